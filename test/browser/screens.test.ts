@@ -40,7 +40,7 @@ const variants = [
 ].slice(0, isAll ? undefined : 2) as readonly { width: number; scheme: 'light' | 'dark'; language: string }[]
 
 needing(['chromium'], 'console pages', () => {
-  describe('console pages', () => {
+  describe('every console page', () => {
     let browser: TestBrowser
     let world: World
     let receiver: Awaited<ReturnType<typeof startReceiver>>
@@ -71,7 +71,7 @@ needing(['chromium'], 'console pages', () => {
     })
 
     it.each(variants)(
-      'fit the viewport and pass accessibility checks at $width pixels in $scheme mode and language $language',
+      'fits the viewport and passes accessibility checks ($width px, $scheme mode, $language)',
       async ({ width, scheme, language }) => {
         const page = await openConsole(browser, world, '/keys')
         const failures: string[] = []

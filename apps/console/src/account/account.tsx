@@ -11,7 +11,7 @@ import { useFilters } from '../components/filters.js'
 import { Dialog, Field, Form, SubmitButton } from '../components/form.js'
 import { Button, CopyButton, ErrorNotice, QueryResult, Notice, Page, Section } from '../components/page.js'
 import { DescriptionItem, RoomLink } from '../components/inline.js'
-import { Table, type Column } from '../components/table.js'
+import { Table, type TableColumn } from '../components/table.js'
 import { Time, useTexts } from '../preferences/preferences.js'
 import { OwnedRooms } from './owned-rooms.js'
 
@@ -119,7 +119,7 @@ const EraseAccount = ({ account, onClose }: { readonly account: string; readonly
       )}
       <ErrorNotice error={erasure.error ?? preview.error} />
       {!erasure.data && (
-        <Form onSend={(read) => erasure.mutate({ body: { account, reason: read('reason') } })}>
+        <Form onSubmit={(read) => erasure.mutate({ body: { account, reason: read('reason') } })}>
           <Field label={texts.reason} name="reason" required maxLength={500} />
           <div className="row">
             <SubmitButton label={texts.title} isDangerous disabled={erasure.isPending || !data} />
@@ -151,7 +151,7 @@ const AccountEvents = ({ account }: { readonly account: string }) => {
     queryFn: ({ signal }) => fetchFirstEvents(exportUrl('ndjson'), signal),
     staleTime: Infinity,
   })
-  const columns: readonly Column<ExportedEvent>[] = [
+  const columns: readonly TableColumn<ExportedEvent>[] = [
     { title: history.time, cell: ({ metadata }) => <Time at={metadata.occurredAt ?? metadata.recordedAt} /> },
     {
       title: history.event,

@@ -8,7 +8,7 @@ import { useHasScope } from '../api/session.js'
 import { Button, QueryResult, Section } from '../components/page.js'
 import { IdField } from '../components/pickers.js'
 import { RoomLink } from '../components/inline.js'
-import { Table, type Column } from '../components/table.js'
+import { Table, type TableColumn } from '../components/table.js'
 import { Time, useTexts } from '../preferences/preferences.js'
 
 /** Lists the rooms that an account currently owns. The user can transfer several at once and follow each transfer's progress. */
@@ -26,7 +26,7 @@ export const OwnedRooms = ({ account }: { readonly account: string }) => {
   const selectedRooms = owned.filter(({ roomId }) => selectedIds.includes(roomId))
   const toggle = (roomId: string) =>
     setSelectedIds(selectedIds.includes(roomId) ? selectedIds.filter((id) => id !== roomId) : [...selectedIds, roomId])
-  const columns: readonly Column<Schemas['Broadcast']>[] = [
+  const columns: readonly TableColumn<Schemas['Broadcast']>[] = [
     {
       title: rooms.room,
       cell: ({ roomId, roomName }) => (

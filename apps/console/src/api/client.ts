@@ -20,10 +20,10 @@ export type Schemas = components['schemas']
 export type Problem = Schemas['Problem']
 
 /** An API client typed from the OpenAPI document. The browser sends the session cookie automatically. */
-export const client = createFetchClient<paths, 'application/json'>({ baseUrl: serviceUrl('') })
+export const apiClient = createFetchClient<paths, 'application/json'>({ baseUrl: serviceUrl('') })
 
 /** React Query hooks for the same API, such as `api.useQuery('get', '/v1/rooms/{roomId}', …)`. */
-export const api = createQueryClient(client)
+export const api = createQueryClient(apiClient)
 
 /** Returns whether a retry might succeed: the service was unreachable, rate-limited the request, or returned a 5xx status. */
 export const canRetry = (error: unknown): boolean => {

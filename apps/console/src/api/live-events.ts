@@ -115,8 +115,8 @@ export const matchRoomQueries = (roomId: string) => (query: Query) => {
  *   apart.
  * @returns A function that adds an item to the current batch.
  */
-export const createBatcher = <Report>(delayMs: number, processBatch: (items: readonly Report[]) => unknown): ((item: Report) => void) => {
-  let items: Report[] = []
+export const createBatcher = <Item>(delayMs: number, processBatch: (items: readonly Item[]) => unknown): ((item: Item) => void) => {
+  let items: Item[] = []
   let lastFlushAt = 0
   const flush = () => {
     const batch = items

@@ -1,6 +1,6 @@
 import { useQueryClient } from '@tanstack/react-query'
 import { useEffect } from 'react'
-import { api, client } from './client.js'
+import { api, apiClient } from './client.js'
 import type { paths } from './schema.js'
 
 export type Scope = 'rooms:read' | 'rooms:command' | 'events:read' | 'audit:read' | 'admin'
@@ -49,7 +49,7 @@ export const useSignIn = () => {
 export const useSignOut = () => {
   const queryClient = useQueryClient()
   return async () => {
-    await client.DELETE('/session')
+    await apiClient.DELETE('/session')
     await queryClient.resetQueries({ queryKey: ['get', '/session'] })
   }
 }

@@ -2,9 +2,9 @@ import { useState } from 'react'
 import { servicePath, api, type Schemas } from '../api/client.js'
 import { paginationOptions, type PagedQuery } from '../api/pagination.js'
 import { Field, Form } from '../components/form.js'
-import { Lines, Section } from '../components/page.js'
+import { TextLines, Section } from '../components/page.js'
 import { Badge } from '../components/inline.js'
-import { PagedTable, type Column } from '../components/table.js'
+import { PagedTable, type TableColumn } from '../components/table.js'
 import { Time, useTexts } from '../preferences/preferences.js'
 
 type Page = Schemas['AccessPage']
@@ -24,7 +24,7 @@ export const AccessLog = () => {
       <p className="quiet">{texts.accessLogDetail}</p>
       <Form
         className="fields"
-        onSend={(read) => setQuery(Object.fromEntries(filters.map((name) => [name, read(name)]).filter(([, value]) => value)))}
+        onSubmit={(read) => setQuery(Object.fromEntries(filters.map((name) => [name, read(name)]).filter(([, value]) => value)))}
       >
         {filters.map((name) => (
           <Field key={name} label={fields[name]} name={name} />
@@ -44,7 +44,7 @@ export const AccessLog = () => {
 const AccessTable = ({ query }: { readonly query: Readonly<Record<string, string>> }) => {
   const { audit: texts, history } = useTexts()
   const entries = api.useInfiniteQuery('get', '/v1/audit/access-log', { params: { query } }, options) as unknown as PagedQuery<AccessEntry>
-  const columns: readonly Column<AccessEntry>[] = [
+  const columns: readonly TableColumn<AccessEntry>[] = [
     { title: history.time, className: 'when', cell: ({ at }) => <Time at={at} /> },
     { title: history.actor, cell: ({ by }) => (by.onBehalfOf ? `${by.onBehalfOf} (${by.id})` : by.id) },
     {
@@ -52,7 +52,7 @@ const AccessTable = ({ query }: { readonly query: Readonly<Record<string, string
       cell: ({ call, filter, status }) => (
         <>
           {call} {status === 403 && <Badge tone="warn">{texts.denied}</Badge>}
-          <Lines className="line quiet" lines={Object.entries(filter).map((entry) => entry.join('='))} />
+          <TextLines className="line quiet" lines={Object.entries(filter).map((entry) => entry.join('='))} />
         </>
       ),
     },

@@ -7,7 +7,7 @@ import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/f
 import { Checkbox, Field, Form, type FieldReader } from '../components/form.js'
 import { ErrorNotice, QueryResult, Section } from '../components/page.js'
 import { RoomLink } from '../components/inline.js'
-import { Table, type Column } from '../components/table.js'
+import { Table, type TableColumn } from '../components/table.js'
 import { Time, useTexts } from '../preferences/preferences.js'
 
 type Anomaly = Schemas['AnomaliesItem']
@@ -18,7 +18,7 @@ const keyOf = ({ kind, eventIds }: Anomaly): string => `${kind} ${eventIds.join(
 const maxSelected = 100
 
 /** An inbox of anomalies, newest first. By default, it lists those that have not been reviewed. One note can cover several anomalies. */
-export const Anomalies = () => {
+export const AnomalyInbox = () => {
   const { anomalies, audit: texts, any, rooms, history, fields } = useTexts()
   const [{ kind, roomId, reviewed }] = useFilters()
   const filter = { ...(kind && { kind }), ...(roomId && { roomId }), ...(reviewed !== 'any' && { reviewed: reviewed === 'true' }) }
@@ -36,7 +36,7 @@ export const Anomalies = () => {
       isSelected(anomaly) ? selected.filter((item) => keyOf(item) !== keyOf(anomaly)) : [...selected, anomaly].slice(-maxSelected),
     )
   const titles = Object.fromEntries(Object.entries(anomalies).map(([name, { title }]) => [name, title]))
-  const columns: readonly Column<Anomaly>[] = [
+  const columns: readonly TableColumn<Anomaly>[] = [
     {
       title: texts.select,
       className: 'check',
@@ -126,7 +126,7 @@ const ReviewForm = ({ selected, onSelect: setSelected, selectable }: ReviewFormP
     mutate({ body: { note: read('note'), eventIds, kinds } }, { onSuccess })
   }
   return (
-    <Form className="fields reviewing" onSend={save}>
+    <Form className="fields reviewing" onSubmit={save}>
       <Checkbox
         label={texts.selectAll(selectable.length)}
         checked={selected.length >= selectable.length}

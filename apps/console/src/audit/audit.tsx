@@ -2,9 +2,9 @@ import { api } from '../api/client.js'
 import { Page } from '../components/page.js'
 import { useTexts } from '../preferences/preferences.js'
 import { AccessLog } from './access-log.js'
-import { Anomalies } from './anomalies.js'
+import { AnomalyInbox } from './anomalies.js'
 import { LedgerIntegrity } from './ledger-integrity.js'
-import { VerifyExport } from './verify-export.js'
+import { ExportVerifier } from './verify-export.js'
 import { OwnerLookup } from './owner-lookup.js'
 
 /** The page for auditors: owner lookup, export verification, ledger integrity, the access log, and anomalies. */
@@ -14,11 +14,11 @@ export const AuditPage = () => {
   return (
     <Page title={layout.audit} actions={data && data.open > 0 && <a href="#anomalies">{audit.unreviewedCount(data.open)}</a>}>
       <OwnerLookup />
-      <VerifyExport />
+      <ExportVerifier />
       <LedgerIntegrity />
       <AccessLog />
       {/* This list has no length limit, so it must come last. */}
-      <Anomalies />
+      <AnomalyInbox />
     </Page>
   )
 }

@@ -8,7 +8,7 @@ import {
   parseNoteVerifier,
   type Checkpoint,
 } from '#audit/verify'
-import { servicePath, client, type Schemas } from '../api/client.js'
+import { servicePath, apiClient, type Schemas } from '../api/client.js'
 import { downloadText } from '../components/download.js'
 import { Button, QueryResult, Notice, Section } from '../components/page.js'
 import { useTexts, useTimeFormat } from '../preferences/preferences.js'
@@ -97,8 +97,8 @@ const readStoredCheckpoint = (): StoredCheckpoint | undefined => {
 const checkIntegrity = async (): Promise<IntegrityResult> => {
   const stored = readStoredCheckpoint()
   const [checkpoints, keys] = await Promise.all([
-    client.GET('/v1/audit/checkpoints', { params: { query: { limit: 1 } } }),
-    client.GET('/v1/audit/public-keys'),
+    apiClient.GET('/v1/audit/checkpoints', { params: { query: { limit: 1 } } }),
+    apiClient.GET('/v1/audit/public-keys'),
   ])
   if (checkpoints.error ?? keys.error) {
     throw checkpoints.error ?? keys.error
@@ -129,7 +129,7 @@ const isPrefixOf = async (from: Checkpoint, to: Checkpoint): Promise<boolean> =>
   if (from.origin !== to.origin || from.size > to.size) {
     return false
   }
-  const { data, error } = await client.GET('/v1/audit/proofs/consistency', { params: { query: { from: from.size, to: to.size } } })
+  const { data, error } = await apiClient.GET('/v1/audit/proofs/consistency', { params: { query: { from: from.size, to: to.size } } })
   if (!data) {
     throw error
   }

@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
-import { servicePath, client } from '../api/client.js'
+import { servicePath, apiClient } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
 import { useFilters } from '../components/filters.js'
 import { Form, type FieldReader } from '../components/form.js'
@@ -34,7 +34,7 @@ export const OwnerLookup = () => {
   }
   return (
     <Section title={texts.ownerLookup}>
-      <Form className="fields" onSend={find} onInput={() => setHiddenQueryId(queryId)}>
+      <Form className="fields" onSubmit={find} onInput={() => setHiddenQueryId(queryId)}>
         <IdField suggest="rooms" label={rooms.room} name="roomId" value={roomId} required />
         <TimeField label={texts.dateAndTime} name="at" value={at} required />
         <button type="submit">{texts.find}</button>
@@ -47,7 +47,7 @@ export const OwnerLookup = () => {
 
 const fetchOwner = async ({ roomId, at }: OwnerQuery, zone: string, language: string, canReadRooms: boolean) => {
   const params = { query: { roomId, at, zone }, header: { 'Accept-Language': language } }
-  const { data, error } = await client.GET('/v1/audit/owner', { params })
+  const { data, error } = await apiClient.GET('/v1/audit/owner', { params })
   if (!data) {
     throw error
   }
@@ -56,8 +56,8 @@ const fetchOwner = async ({ roomId, at }: OwnerQuery, zone: string, language: st
     return { ...data, owners: [], roomName: undefined }
   }
   const [trail, searchResults] = await Promise.all([
-    client.GET('/v1/rooms/{roomId}/owners', { params: { path: { roomId }, query: { limit: 500 } } }),
-    client.GET('/v1/search', { params: { query: { q: roomId } } }),
+    apiClient.GET('/v1/rooms/{roomId}/owners', { params: { path: { roomId }, query: { limit: 500 } } }),
+    apiClient.GET('/v1/search', { params: { query: { q: roomId } } }),
   ])
   return {
     ...data,

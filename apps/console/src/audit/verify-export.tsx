@@ -1,8 +1,8 @@
 import { useMutation } from '@tanstack/react-query'
 import { useRef, useState } from 'react'
-import { client } from '../api/client.js'
+import { apiClient } from '../api/client.js'
 import { Checkbox, Field, Form, createFieldReader } from '../components/form.js'
-import { ErrorNotice, Lines, Notice, Section } from '../components/page.js'
+import { ErrorNotice, TextLines, Notice, Section } from '../components/page.js'
 import { usePreferences, useTexts, type Language } from '../preferences/preferences.js'
 import { verifierTexts } from '../texts/verifying.js'
 import { formatVerdict } from '../verifying/format-verdict.js'
@@ -10,7 +10,7 @@ import { verifyFile, type FileVerdict } from '../verifying/verify-file.js'
 
 /** Fetches this ledger's public keys as verifier strings, along with the rotation statements that link each key to the next. */
 const fetchLedgerKeys = async () => {
-  const { data, error } = await client.GET('/v1/audit/public-keys')
+  const { data, error } = await apiClient.GET('/v1/audit/public-keys')
   if (!data) {
     throw error
   }
@@ -18,7 +18,7 @@ const fetchLedgerKeys = async () => {
 }
 
 /** Verifies an export in the browser, without uploading the file. */
-export const VerifyExport = () => {
+export const ExportVerifier = () => {
   const { language } = usePreferences()
   const [auditTexts, texts] = [useTexts().audit, verifierTexts[language]]
   const [progress, setProgress] = useState(0)
@@ -68,7 +68,7 @@ const Verdict = ({ verdict, language }: { readonly verdict: FileVerdict; readonl
   const [title, ...details] = formatVerdict(verdict, language)
   return (
     <Notice role="alert" title={title!} tone={verdict.is === 'verified' ? 'good' : 'bad'}>
-      <Lines lines={details} />
+      <TextLines lines={details} />
     </Notice>
   )
 }

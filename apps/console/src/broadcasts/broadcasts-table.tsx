@@ -5,7 +5,7 @@ import { paginationOptions } from '../api/pagination.js'
 import { useFilters } from '../components/filters.js'
 import { Section } from '../components/page.js'
 import { Badge, RoomLink } from '../components/inline.js'
-import { PagedTable, type Column } from '../components/table.js'
+import { PagedTable, type TableColumn } from '../components/table.js'
 import { useTexts } from '../preferences/preferences.js'
 import { TimeOrRange } from '../room/shared.js'
 import { formatDuration, Quantity, OwnerLink, type BroadcastFilter } from './totals.js'
@@ -32,7 +32,7 @@ export const BroadcastsTable = ({ title, selection }: { readonly title: string; 
   const params = Object.fromEntries(Object.entries({ ...selection, sort }).flatMap(([name, value]) => (value ? [[name, value]] : [])))
   const options = { ...paginationOptions, placeholderData: keepPreviousData }
   const query = api.useInfiniteQuery('get', '/v1/broadcasts', { params: { query: { ...params, limit: 100 } as object } }, options)
-  const statisticColumn = (title: string, name: keyof NonNullable<Broadcast['statistics']>, sort?: string): Column<Broadcast> => ({
+  const statisticColumn = (title: string, name: keyof NonNullable<Broadcast['statistics']>, sort?: string): TableColumn<Broadcast> => ({
     title,
     sort,
     className: 'number',
@@ -56,7 +56,7 @@ export const BroadcastsTable = ({ title, selection }: { readonly title: string; 
       )
     },
   })
-  const columns: readonly Column<Broadcast>[] = [
+  const columns: readonly TableColumn<Broadcast>[] = [
     { title: rooms.room, cell: ({ roomId, roomName, life }) => <RoomLink roomId={roomId} name={roomName} life={life} /> },
     {
       title: trail.start,

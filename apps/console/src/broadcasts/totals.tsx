@@ -3,7 +3,7 @@ import { useMemo, type ReactNode } from 'react'
 import { api, type Schemas } from '../api/client.js'
 import { flattenPages, paginationOptions, loadAllPages, useLoadMore } from '../api/pagination.js'
 import { downloadCsv } from '../components/download.js'
-import { Table, type Column } from '../components/table.js'
+import { Table, type TableColumn } from '../components/table.js'
 import { Button, QueryResult, Section } from '../components/page.js'
 import { AccountLink, RoomLink } from '../components/inline.js'
 import { usePreferences, useTexts, useZoneName } from '../preferences/preferences.js'
@@ -103,13 +103,13 @@ export const TotalsTable = ({ label, keyTitle, totals, renderKey, isComplete, on
     return isComplete && rounded.length > 1 ? [...rounded, computeGrandTotal(rounded)] : rounded
   }, [totals, isComplete])
   const longest = Math.max(...totals.map(({ seconds }) => seconds))
-  const statisticColumn = (title: string, name: (typeof statisticFields)[number]): Column<Row> => ({
+  const statisticColumn = (title: string, name: (typeof statisticFields)[number]): TableColumn<Row> => ({
     title,
     className: 'number',
     cell: (row) =>
       hasStatistics(row) ? <Quantity value={row[name]} isLowerBound={row.withoutStatistics > 0} /> : <span className="quiet">–</span>,
   })
-  const columns: readonly Column<Row>[] = [
+  const columns: readonly TableColumn<Row>[] = [
     { title: keyTitle, cell: ({ key, isTotal }) => (isTotal ? <strong>{texts.total}</strong> : renderKey(key)) },
     {
       title: texts.duration,

@@ -3,7 +3,7 @@ import { api, type Schemas } from '../api/client.js'
 import { paginationOptions } from '../api/pagination.js'
 import { Button, CopyButton, ErrorNotice, JsonBlock, QueryResult, Notice, Page, Section } from '../components/page.js'
 import { Badge, RoomLink } from '../components/inline.js'
-import { PagedTable, Table, type Column } from '../components/table.js'
+import { PagedTable, Table, type TableColumn } from '../components/table.js'
 import { Time, useTexts } from '../preferences/preferences.js'
 import { CallbackActivity, callbackResultLabel } from './last-hour.js'
 
@@ -69,7 +69,7 @@ const CallbackUrl = ({ address }: Pick<Report, 'address'>) => (
 /** Lists the most recent callbacks and the delay of each. */
 const RecentCallbacks = ({ arrivals }: { readonly arrivals: Report['recent'] }) => {
   const { callbacks: texts, history, sources } = useTexts()
-  const columns: readonly Column<Report['recent'][number]>[] = [
+  const columns: readonly TableColumn<Report['recent'][number]>[] = [
     { title: history.time, className: 'when', cell: ({ at }) => <Time at={at} /> },
     { title: sources.command, cell: ({ command }) => command },
     { title: texts.result, cell: ({ result }) => callbackResultLabel(texts.resultNames, result) },
@@ -112,7 +112,7 @@ const VendorSetup = ({ report: { address, neverReceived } }: { readonly report: 
 
 const RejectedCallbacks = ({ refusals }: Pick<Report, 'refusals'>) => {
   const { callbacks: texts, fields, history, sources } = useTexts()
-  const columns: readonly Column<Report['refusals'][number]>[] = [
+  const columns: readonly TableColumn<Report['refusals'][number]>[] = [
     { title: history.time, cell: ({ at }) => <Time at={at} /> },
     { title: fields.reason, cell: ({ reason }) => reason },
     { title: sources.command, cell: ({ command }) => command },
@@ -129,7 +129,7 @@ const RejectedCallbacks = ({ refusals }: Pick<Report, 'refusals'>) => {
 const Quarantine = () => {
   const { callbacks: texts, history, sources } = useTexts()
   const query = api.useInfiniteQuery('get', '/v1/quarantine', {}, paginationOptions)
-  const columns: readonly Column<Schemas['QuarantinedCallback']>[] = [
+  const columns: readonly TableColumn<Schemas['QuarantinedCallback']>[] = [
     { title: history.time, cell: ({ recordedAt }) => <Time at={recordedAt} /> },
     {
       title: texts.quarantineReason,

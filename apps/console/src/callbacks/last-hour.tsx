@@ -1,6 +1,6 @@
 import type { Schemas } from '../api/client.js'
 import { Section } from '../components/page.js'
-import { Table, type Column } from '../components/table.js'
+import { Table, type TableColumn } from '../components/table.js'
 import { Time, useShortTimeFormat, useTexts } from '../preferences/preferences.js'
 
 type Minute = Schemas['CallbackReport']['minutes'][number]
@@ -38,7 +38,7 @@ export const CallbackActivity = ({ report: { minutes, recent }, fetchedAt }: Cal
       .map(([result, count]) => `${callbackResultLabel(texts.resultNames, result)}: ${count}`)
       .join(', ')
   const formatDelay = ({ maxDelayMs }: Minute) => (maxDelayMs === null ? '–' : texts.seconds(maxDelayMs / 1000))
-  const columns: readonly Column<Minute>[] = [
+  const columns: readonly TableColumn<Minute>[] = [
     { title: texts.minute, cell: ({ at }) => formatMinute(at) },
     { title: texts.count, className: 'number', cell: countCallbacks },
     { title: texts.results, cell: formatResults },

@@ -52,7 +52,7 @@ export const CommandDialog = ({ title, room, command, isDangerous, reason, child
   }
   return (
     <Dialog title={title} onClose={onClose}>
-      <Form ref={form} onSend={send} onChange={() => setCurl('')}>
+      <Form ref={form} onSubmit={send} onChange={() => setCurl('')}>
         {children}
         <Field label={fields.reason} name="reason" maxLength={500} defaultValue={reason ?? ''} />
         {user?.mayActFor && <Field label={fields.onBehalfOf} name="onBehalfOf" />}

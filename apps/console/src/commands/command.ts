@@ -1,6 +1,6 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { useRef } from 'react'
-import { servicePath, serviceUrl, client, toProblem, type Problem, type Schemas } from '../api/client.js'
+import { servicePath, serviceUrl, apiClient, toProblem, type Problem, type Schemas } from '../api/client.js'
 
 type Operation = Schemas['Operation']
 
@@ -65,14 +65,14 @@ const sendCommand = async (
 /** Fetches the operation of a command that the vendor rejected, so that one rejection does not fail a whole batch. */
 const fetchRejectedOperation = async (error: unknown): Promise<Operation> => {
   const { operationId } = toProblem(error)
-  const { data } = operationId ? await client.GET('/v1/operations/{operationId}', { params: { path: { operationId } } }) : {}
+  const { data } = operationId ? await apiClient.GET('/v1/operations/{operationId}', { params: { path: { operationId } } }) : {}
   if (!data) {
     throw error
   }
   return data
 }
 
-/** Avoids `randomUUID`, which is unavailable on pages served over plain HTTP. */
+/** Creates a random key without `randomUUID`, which is unavailable on pages served over plain HTTP. */
 const createIdempotencyKey = (): string => crypto.getRandomValues(new Uint32Array(4)).join('-')
 
 const startedOperationsKey = ['started operations']

@@ -84,7 +84,7 @@ export const CreateRoomDialog = ({ onClose }: Pick<DialogProps, 'onClose'>) => {
       <details>
         <summary>{more}</summary>
         <div className="stack">
-          <InfoFields info={{}} without="notice" />
+          <InfoFields info={{}} omitField="notice" />
         </div>
       </details>
     </CommandDialog>
@@ -130,10 +130,10 @@ const readChangedFields = (form: FormData, info: RoomInfo): Schemas['UpdateRoomB
   )
 
 /** Renders an input for each editable room property. */
-const InfoFields = ({ info, without }: { readonly info: RoomInfo; readonly without?: string }) => {
+const InfoFields = ({ info, omitField }: { readonly info: RoomInfo; readonly omitField?: string }) => {
   const texts = useTexts()
   return infoFields
-    .filter(([name]) => name !== without)
+    .filter(([name]) => name !== omitField)
     .map(([name, kind]) => {
       const [label, value] = [texts.fields[name], asText(info[name])]
       if (kind !== 'boolean' && typeof kind === 'string') {

@@ -3,8 +3,8 @@ import { useEffect, useState, type ReactNode } from 'react'
 import { api, toProblem, type Schemas } from '../api/client.js'
 import { matchRoomQueries } from '../api/live-events.js'
 import { useHasScope } from '../api/session.js'
-import { Button, Lines } from '../components/page.js'
-import { Badge, fieldLabel, RoomLink, type Tone } from '../components/inline.js'
+import { Button, TextLines } from '../components/page.js'
+import { Badge, fieldLabel, RoomLink, type StatusTone } from '../components/inline.js'
 import { useTexts } from '../preferences/preferences.js'
 import { buildChangeOwnerCommand, roomPath, useStartedOperations, type RoomCommand } from './command.js'
 import { CommandDialog } from './command-dialog.js'
@@ -12,7 +12,7 @@ import { ConfirmRoomIdField } from './dialogs.js'
 
 type Operation = Schemas['Operation']
 
-export const toneByStatus: Readonly<Record<Operation['status'], Tone>> = {
+export const toneByStatus: Readonly<Record<Operation['status'], StatusTone>> = {
   requested: 'busy',
   accepted: 'busy',
   unresolved: 'warn',
@@ -116,7 +116,7 @@ export const RetryButton = ({ operation }: { readonly operation: Operation }) =>
 export const OperationParameters = ({ operation: { parameters } }: { readonly operation: Pick<Operation, 'parameters'> }) => {
   const { fields } = useTexts()
   return (
-    <Lines
+    <TextLines
       className="line quiet"
       lines={Object.entries(parameters).map(([name, value]) => `${fieldLabel(fields, name)}: ${String(value)}`)}
     />

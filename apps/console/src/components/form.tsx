@@ -12,16 +12,16 @@ export const createFieldReader =
     String(form.get(name) ?? '').trim()
 
 interface FormProps extends Omit<ComponentProps<'form'>, 'onSubmit'> {
-  readonly onSend?: (read: FieldReader, form: HTMLFormElement) => unknown
+  readonly onSubmit?: (read: FieldReader, form: HTMLFormElement) => unknown
 }
 
-/** A form that is handled in JavaScript instead of by page navigation. Omit `onSend` if the fields apply their changes immediately. */
-export const Form = ({ onSend, ...props }: FormProps) => (
+/** A form that is handled in JavaScript instead of by page navigation. Omit `onSubmit` if the fields apply their changes immediately. */
+export const Form = ({ onSubmit, ...props }: FormProps) => (
   <form
     {...props}
     onSubmit={(event) => {
       event.preventDefault()
-      onSend?.(createFieldReader(new FormData(event.currentTarget)), event.currentTarget)
+      onSubmit?.(createFieldReader(new FormData(event.currentTarget)), event.currentTarget)
     }}
   />
 )

@@ -3,10 +3,10 @@ import type { ReactNode } from 'react'
 import { useTexts } from '../preferences/preferences.js'
 import { CopyButton } from './page.js'
 
-export type Tone = 'good' | 'warn' | 'bad' | 'busy' | 'quiet'
+export type StatusTone = 'good' | 'warn' | 'bad' | 'busy' | 'quiet'
 
 interface BadgeProps {
-  readonly tone?: Tone
+  readonly tone?: StatusTone
   readonly title?: string
   readonly children: ReactNode
 }

@@ -91,7 +91,7 @@ export const ErrorNotice = ({ error, onRetry }: { readonly error: unknown; reado
     <Notice role="alert" title={titlesByStatus[status] ?? title}>
       {/* Omit `detail` if there are field errors, because it repeats the first one. */}
       {status === 0 ? texts.unreachableDetail : fieldErrors.length === 0 && detail}
-      <Lines lines={fieldErrors} />
+      <TextLines lines={fieldErrors} />
       {requestId && <span className="line quiet">{texts.requestId(requestId)}</span>}
       {onRetry && canRetry(error) && <Button kind="main" label={texts.retry} onClick={() => void onRetry()} />}
     </Notice>
@@ -99,7 +99,7 @@ export const ErrorNotice = ({ error, onRetry }: { readonly error: unknown; reado
 }
 
 /** Renders each string on its own line. */
-export const Lines = ({ lines, className = 'line' }: { readonly lines: readonly string[]; readonly className?: string }) =>
+export const TextLines = ({ lines, className = 'line' }: { readonly lines: readonly string[]; readonly className?: string }) =>
   lines.map((text) => (
     <span key={text} className={className}>
       {text}
@@ -123,12 +123,12 @@ export const QueryResult = <Data,>({ query, children }: { readonly query: Query<
     <>
       <ErrorNotice error={error} onRetry={refetch} />
       {error !== null && dataUpdatedAt ? <p>{texts.staleData(formatTime(new Date(dataUpdatedAt).toISOString()))}</p> : null}
-      {data === undefined ? error === null && <Loading /> : children(data)}
+      {data === undefined ? error === null && <LoadingIndicator /> : children(data)}
     </>
   )
 }
 
-export const Loading = ({ text }: { readonly text?: string }) => {
+export const LoadingIndicator = ({ text }: { readonly text?: string }) => {
   const { loading } = useTexts().states
   return (
     <p className={`quiet loading ${text ? 'waiting' : ''}`} aria-busy="true">

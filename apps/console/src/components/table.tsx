@@ -5,7 +5,7 @@ import { useTexts } from '../preferences/preferences.js'
 import { useFilters } from './filters.js'
 import { Button, QueryResult } from './page.js'
 
-export interface Column<Row> {
+export interface TableColumn<Row> {
   readonly title: string
   readonly cell: (row: Row) => ReactNode
   /** Use `when` for the width of a timestamp, `recent` for the width of a relative time, or `number` to align right. */
@@ -17,7 +17,7 @@ export interface Column<Row> {
 interface TableProps<Row> {
   /** The table's accessible name. */
   readonly label: string
-  readonly columns: readonly Column<Row>[]
+  readonly columns: readonly TableColumn<Row>[]
   readonly rows: readonly Row[]
   readonly keyOf: (row: Row) => string
   /** The text shown instead of the table if there are no rows. */
@@ -150,7 +150,7 @@ const VirtualTable = <Row,>(props: TableProps<Row>) => {
   )
 }
 
-interface SortableHeaderProps extends Pick<Column<never>, 'title' | 'className'> {
+interface SortableHeaderProps extends Pick<TableColumn<never>, 'title' | 'className'> {
   readonly sort: string
   readonly defaultSort: string | undefined
 }

@@ -5,9 +5,9 @@ import { useLiveEvents } from '../api/live-events.js'
 import { matchesFilter } from '../api/event-stream.js'
 import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/filters.js'
 import { Dialog, Field, Form } from '../components/form.js'
-import { Button, CodeBlock, CopyButton, ErrorNotice, JsonBlock, QueryResult, Loading, Page, Section } from '../components/page.js'
+import { Button, CodeBlock, CopyButton, ErrorNotice, JsonBlock, QueryResult, LoadingIndicator, Page, Section } from '../components/page.js'
 import { Badge, RoomLink } from '../components/inline.js'
-import { Table, type Column } from '../components/table.js'
+import { Table, type TableColumn } from '../components/table.js'
 import { Time, useTexts } from '../preferences/preferences.js'
 
 type FeedEvent = Schemas['CloudEvent']
@@ -62,7 +62,7 @@ const LiveEvents = ({ filter }: FilterProps) => {
     }
     setPaused(isPaused.current ? [] : undefined)
   }
-  const columns: readonly Column<FeedEvent>[] = [
+  const columns: readonly TableColumn<FeedEvent>[] = [
     { title: texts.recorded, cell: ({ recordedtime }) => <Time at={recordedtime} precise /> },
     {
       title: texts.type,
@@ -90,7 +90,7 @@ const LiveEvents = ({ filter }: FilterProps) => {
       }
     >
       {shown.length === 0 ? (
-        <Loading text={texts.waiting} />
+        <LoadingIndicator text={texts.waiting} />
       ) : (
         <Table label={texts.live} columns={columns} rows={shown} keyOf={({ id }) => id} />
       )}
@@ -136,7 +136,7 @@ const Consumers = () => {
   const texts = useTexts().feed
   const [dialog, setDialog] = useState<{ readonly name: string; readonly Component: typeof SeekDialog }>()
   const consumers = api.useQuery('get', '/v1/consumers', {}, { refetchInterval: 5_000 })
-  const columns: readonly Column<Consumer>[] = [
+  const columns: readonly TableColumn<Consumer>[] = [
     { title: texts.name, cell: ({ name }) => name },
     {
       title: texts.lag,
@@ -188,7 +188,7 @@ const SeekDialog = ({ name, onClose }: ConsumerDialogProps) => {
   const { mutate, error } = api.useMutation('post', '/v1/consumers/{name}/seek', useRefetchAndClose(onClose))
   return (
     <Dialog title={`${feed.seek}: ${name}`} onClose={onClose}>
-      <Form onSend={(read) => mutate({ params: { path: { name } }, body: { to: read('to') } })}>
+      <Form onSubmit={(read) => mutate({ params: { path: { name } }, body: { to: read('to') } })}>
         <Field label={feed.seekTo} name="to" required placeholder={feed.seekDetail} />
         <ErrorNotice error={error} />
         <button type="submit">{send}</button>

@@ -6,13 +6,13 @@ import type { Scope } from '../api/session.js'
 import { Checkbox, Field, Form } from '../components/form.js'
 import { CodeBlock, CopyButton, ErrorNotice, QueryResult, Notice, Page, Section } from '../components/page.js'
 import { Badge, SecretValue } from '../components/inline.js'
-import { Table, type Column } from '../components/table.js'
+import { Table, type TableColumn } from '../components/table.js'
 import { Time, useTexts } from '../preferences/preferences.js'
 
 /** Lists the API keys and their scopes. Keys are defined in a file on the server, so this page only generates the line for a new key. */
 export const KeysPage = () => {
   const { layout, keys: texts } = useTexts()
-  const columns: readonly Column<Schemas['KnownKey']>[] = [
+  const columns: readonly TableColumn<Schemas['KnownKey']>[] = [
     { title: texts.id, cell: ({ id }) => <strong>{id}</strong> },
     {
       title: texts.scopes,
@@ -62,7 +62,7 @@ const CredentialTester = () => {
   const { mutate, data, error } = useMutation({ mutationFn: testCredential, gcTime: 0 })
   return (
     <Section title={texts.testTitle}>
-      <Form onSend={(read) => mutate(read('token'))} className="fields">
+      <Form onSubmit={(read) => mutate(read('token'))} className="fields">
         <Field label={texts.token} name="token" type="password" required />
         <button type="submit">{texts.test}</button>
       </Form>
@@ -96,7 +96,7 @@ const KeyGenerator = () => {
   return (
     <Section title={texts.generate}>
       <p className="quiet">{texts.generateDetail}</p>
-      <Form onSend={(_, form) => setGenerated(generateKey(new FormData(form)))} className="stack">
+      <Form onSubmit={(_, form) => setGenerated(generateKey(new FormData(form)))} className="stack">
         <Field label={texts.id} name="id" required placeholder="dashboard" />
         <fieldset className="card">
           <legend>{texts.scopes}</legend>

@@ -1,7 +1,7 @@
 import { useQuery, useQueryClient } from '@tanstack/react-query'
 import { Link, Navigate, Outlet, useLocation } from '@tanstack/react-router'
 import { useEffect, type ReactNode } from 'react'
-import { api, canRetry, client } from '../api/client.js'
+import { api, canRetry, apiClient } from '../api/client.js'
 import { useHasScope, useSession, type Scope } from '../api/session.js'
 import { QueryResult, Notice } from '../components/page.js'
 import { Badge } from '../components/inline.js'
@@ -83,7 +83,7 @@ const HealthIndicator = () => {
   const liveness = useQuery({
     queryKey: ['alive'],
     queryFn: async () => {
-      const { response } = await client.GET('/health/live', { signal: AbortSignal.timeout(5_000) })
+      const { response } = await apiClient.GET('/health/live', { signal: AbortSignal.timeout(5_000) })
       if (!response.ok) {
         throw new Error(String(response.status))
       }
@@ -96,7 +96,7 @@ const HealthIndicator = () => {
   const { data: state = 'checking' } = useQuery({
     queryKey: ['health'],
     queryFn: async () => {
-      const { data } = await client.GET('/health/ready')
+      const { data } = await apiClient.GET('/health/ready')
       if (!data) {
         return 'notReady'
       }

@@ -1,6 +1,6 @@
 import { Link, useLocation, useNavigate } from '@tanstack/react-router'
 import { useEffect, useRef, useState } from 'react'
-import { client, type Schemas } from '../api/client.js'
+import { apiClient, type Schemas } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
 import { Form } from '../components/form.js'
 import { handlePickerArrowKeys, useDebouncedSearch } from '../components/pickers.js'
@@ -40,7 +40,7 @@ export const GlobalSearch = () => {
     if (!q) {
       return
     }
-    const { data } = await client.GET('/v1/search', { params: { query: { q } } })
+    const { data } = await apiClient.GET('/v1/search', { params: { query: { q } } })
     const { rooms = [], accounts = [], operations = [] } = data ?? {}
     if (operations.length > 0) {
       return navigate({ to: '/operations', search: { operationId: q } })
@@ -58,7 +58,7 @@ export const GlobalSearch = () => {
   }
   return (
     <search className="picker">
-      <Form onSend={() => find(text.trim())}>
+      <Form onSubmit={() => find(text.trim())}>
         <input
           ref={field}
           type="search"

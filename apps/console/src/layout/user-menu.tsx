@@ -64,7 +64,7 @@ export const SignInPage = ({ session }: { readonly session: Session }) => {
     <main className="sign-in">
       <h1>Room Ledger</h1>
       <p>{texts.about}</p>
-      <Form onSend={(read) => mutate({ body: { apiKey: read('apiKey') } })}>
+      <Form onSubmit={(read) => mutate({ body: { apiKey: read('apiKey') } })}>
         <Field label={texts.apiKey} name="apiKey" type="password" autoComplete="current-password" required autoFocus />
         <button type="submit" disabled={isPending}>
           {texts.signIn}

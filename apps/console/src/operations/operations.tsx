@@ -4,7 +4,7 @@ import { flattenPages, paginationOptions, useLoadMore } from '../api/pagination.
 import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/filters.js'
 import { QueryResult, Page, Section } from '../components/page.js'
 import { Badge, RoomLink } from '../components/inline.js'
-import { Table, type Column } from '../components/table.js'
+import { Table, type TableColumn } from '../components/table.js'
 import { Time, useTexts } from '../preferences/preferences.js'
 
 /** Lists the operations of all users, with pending operations at the top. */
@@ -86,7 +86,7 @@ interface OperationsTableProps {
 /** A table of operations, showing each one's parameters, requester, reason, status, and vendor response. */
 const OperationsTable = ({ operations, withRoom, ...table }: OperationsTableProps) => {
   const { operations: texts, rooms, layout, actor, fields } = useTexts()
-  const columns: readonly Column<Operation>[] = [
+  const columns: readonly TableColumn<Operation>[] = [
     {
       title: texts.operation,
       cell: (operation) => (

@@ -5,10 +5,10 @@ import { useFilters } from '../components/filters.js'
 import { Select } from '../components/form.js'
 import { QueryResult, Section } from '../components/page.js'
 import { Badge, fieldLabel, isEmptyValue, FieldValue } from '../components/inline.js'
-import { Table, toSearchText, type Column } from '../components/table.js'
+import { Table, toSearchText, type TableColumn } from '../components/table.js'
 import { Time, useTexts } from '../preferences/preferences.js'
 import { TimeOrRange, wasRecordedLate, useAsOf, ActorLabel, type HistoryEntry, type RoomSectionProps } from './shared.js'
-import { Evidence } from './evidence.js'
+import { EntryEvidence } from './evidence.js'
 
 /** Lists a room's events, newest first by default, with old and new values. Each command is grouped with its outcome. */
 export const RoomHistory = ({ roomId, position }: RoomSectionProps) => {
@@ -48,7 +48,7 @@ const keyOf = ({ key }: Group): string => key
 const HistoryTable = ({ entries, onEnd }: { readonly entries: readonly HistoryEntry[]; readonly onEnd: () => void }) => {
   const { history: texts, eventTypes } = useTexts()
   const groups = useMemo(() => groupByOperation(entries), [entries])
-  const columns: readonly Column<Group>[] = [
+  const columns: readonly TableColumn<Group>[] = [
     { title: texts.time, className: 'when', cell: (group) => <TimeCell entry={summarizeGroup(group).main} /> },
     { title: texts.event, cell: (group) => <EventCell group={group} /> },
     { title: texts.actor, cell: (group) => <ActorLabel {...summarizeGroup(group).main} /> },
@@ -118,7 +118,7 @@ const Details = ({ entries }: { readonly entries: readonly HistoryEntry[] }) => 
   return (
     <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
       <summary>{useTexts().history.eventCount(entries.length)}</summary>
-      {isOpen && entries.map((entry) => <Evidence key={entry.eventId} entry={entry} />)}
+      {isOpen && entries.map((entry) => <EntryEvidence key={entry.eventId} entry={entry} />)}
     </details>
   )
 }

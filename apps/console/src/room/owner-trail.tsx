@@ -5,7 +5,7 @@ import { useFilters } from '../components/filters.js'
 import { Select } from '../components/form.js'
 import { Button, QueryResult, Section } from '../components/page.js'
 import { AccountLink, Badge } from '../components/inline.js'
-import { Table, type Column } from '../components/table.js'
+import { Table, type TableColumn } from '../components/table.js'
 import { Time, useTexts } from '../preferences/preferences.js'
 import { TimeOrRange, wasRecordedLate, useAsOf, ActorLabel, type RoomSectionProps } from './shared.js'
 import { OwnerTimeline } from './owner-timeline.js'
@@ -13,7 +13,7 @@ import { OwnerTimeline } from './owner-timeline.js'
 type Owner = Schemas['OwnersItem']
 
 /** Fetches all pages of a room's owner trail. It ignores `at`, so that a past owner has an end time instead of appearing ongoing. */
-export const useOwners = ({ roomId, position }: RoomSectionProps) => {
+export const useOwnerTrail = ({ roomId, position }: RoomSectionProps) => {
   const { knownAt } = useAsOf()
   const params = { path: { roomId }, query: { limit: 500, minPosition: position, ...(knownAt && { knownAt }) } }
   const query = api.useInfiniteQuery('get', '/v1/rooms/{roomId}/owners', { params }, livePaginationOptions)
@@ -36,7 +36,7 @@ export const OwnerTrail = ({ roomId, position, life: latestLife }: RoomSectionPr
   const [search, setFilters] = useFilters()
   const { at } = useAsOf()
   const life = Number(search['life'] ?? latestLife)
-  const query = useOwners({ roomId, position })
+  const query = useOwnerTrail({ roomId, position })
   const broadcastOptions = Object.fromEntries(
     Array.from({ length: latestLife }, (_, index) => [index + 1, texts.broadcastNumber(index + 1)]),
   )
@@ -80,7 +80,7 @@ export const OwnersTable = ({ owners }: { readonly owners: readonly Owner[] }) =
   const { rooms, trail: texts, sources, fields } = useTexts()
   const [isExpanded, setExpanded] = useState(false)
   const isTruncated = owners.length > initialRowCount && !isExpanded
-  const columns: readonly Column<Owner>[] = [
+  const columns: readonly TableColumn<Owner>[] = [
     { title: fields.owner, cell: ({ to }) => <AccountLink account={to} /> },
     { title: texts.start, className: 'when', cell: ({ since, sinceWithin }) => <TimeOrRange at={since} within={sinceWithin} /> },
     {

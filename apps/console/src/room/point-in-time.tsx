@@ -21,7 +21,7 @@ export const PointInTimeForm = ({ roomId }: { readonly roomId: string }) => {
   const isNow = !asOf.at && !asOf.knownAt
   return (
     <Section title={texts.pointInTime} actions={!isNow && <Button kind="plain" label={texts.backToNow} onClick={() => show({})} />}>
-      <Form className="fields" onSend={send}>
+      <Form className="fields" onSubmit={send}>
         <TimeField label={texts.at} name="at" value={asOf.at} />
         <TimeField label={texts.knownAt} name="knownAt" value={asOf.knownAt} />
         <button type="submit">{texts.show}</button>

@@ -6,7 +6,7 @@ import { Button, CopyButton, Section } from '../components/page.js'
 import { AccountLink, Badge, fieldLabel, isEmptyValue, DescriptionItem, FieldValue } from '../components/inline.js'
 import { Time, useTexts, useTimeFormat } from '../preferences/preferences.js'
 import { TimeOrRange, useAsOf } from './shared.js'
-import { selectOwners, useOwners } from './owner-trail.js'
+import { selectOwners, useOwnerTrail } from './owner-trail.js'
 
 interface RoomSummaryProps {
   readonly room: Schemas['Room']
@@ -64,7 +64,7 @@ const OwnerHeadline = ({ room, isNow }: RoomSummaryProps) => {
   const canCommand = useHasScope()('rooms:command')
   const [isTransferringBack, setTransferringBack] = useState(false)
   const { at, knownAt } = useAsOf()
-  const { data } = useOwners(room)
+  const { data } = useOwnerTrail(room)
   const { roomId, life, owner, status, destroyedAt, uncertain } = room
   const owners = data ? selectOwners(data, life, at) : []
   const index = owners.findLastIndex(({ to }) => to === owner)

@@ -4,7 +4,7 @@ import { RoomProgress } from '../commands/progress.js'
 import { api, toProblem } from '../api/client.js'
 import { useLiveRoom } from '../api/live-events.js'
 import { RoomOperations } from '../operations/operations.js'
-import { ErrorNotice, QueryResult, Loading, Notice, Page } from '../components/page.js'
+import { ErrorNotice, QueryResult, LoadingIndicator, Notice, Page } from '../components/page.js'
 import { useTexts } from '../preferences/preferences.js'
 import { RoomActions, ReconcileButton } from './actions.js'
 import { useAsOf } from './shared.js'
@@ -42,7 +42,7 @@ export const RoomPage = () => {
       <RoomProgress roomId={roomId} pending={data?.pendingOperations ?? []}>
         {reconcileMessage && <p>{reconcileMessage}</p>}
       </RoomProgress>
-      {!data && room.isPending && <Loading />}
+      {!data && room.isPending && <LoadingIndicator />}
       {!data && isNotFound && <Notice title={texts.notFound}>{texts.notFoundDetail}</Notice>}
       {!data && !isNotFound && <ErrorNotice error={room.error} />}
       {data && (

@@ -4,7 +4,7 @@ import type { Schemas } from '../api/client.js'
 import { flattenPages, loadAllPages, useLoadMore } from '../api/pagination.js'
 import { useHasScope } from '../api/session.js'
 import { downloadCsv } from '../components/download.js'
-import { Table, type Column } from '../components/table.js'
+import { Table, type TableColumn } from '../components/table.js'
 import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/filters.js'
 import { Button, QueryResult, Notice, Page } from '../components/page.js'
 import { AccountLink, Badge, RoomLink } from '../components/inline.js'
@@ -88,7 +88,7 @@ const keyOf = ({ roomId }: Room): string => roomId
 
 const RoomsTable = ({ rooms, onEnd }: { readonly rooms: readonly Room[]; readonly onEnd: () => void }) => {
   const { layout, rooms: texts, fields } = useTexts()
-  const columns: readonly Column<Room>[] = [
+  const columns: readonly TableColumn<Room>[] = [
     { title: texts.room, sort: 'roomId', cell: ({ roomId, info }) => <RoomLink roomId={roomId} name={info.roomName ?? ''} /> },
     { title: fields.owner, cell: ({ owner }) => <AccountLink account={owner} /> },
     {

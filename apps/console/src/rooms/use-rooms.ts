@@ -1,6 +1,6 @@
 import { keepPreviousData, useQueryClient, type InfiniteData, type QueryClient } from '@tanstack/react-query'
 import { useEffect, useMemo, useState } from 'react'
-import { api, client, type Schemas } from '../api/client.js'
+import { api, apiClient, type Schemas } from '../api/client.js'
 import { createBatcher, useLiveEvents } from '../api/live-events.js'
 import { trimToFirstPages, paginationOptions } from '../api/pagination.js'
 import type { SearchParams } from '../components/filters.js'
@@ -18,7 +18,7 @@ const noRoomIds: ReadonlySet<string> = new Set()
  * appear, or disappear. Those changes wait until `update` is called, so that rows never shift under the pointer.
  */
 export const useRooms = (search: SearchParams) => {
-  const query = { ...search, limit: 100 } as NonNullable<Parameters<typeof client.GET<'/v1/rooms', object>>[1]>
+  const query = { ...search, limit: 100 } as NonNullable<Parameters<typeof apiClient.GET<'/v1/rooms', object>>[1]>
   const init = { params: { query } }
   const rooms = api.useInfiniteQuery('get', '/v1/rooms', init, { ...paginationOptions, placeholderData: keepPreviousData })
   return { rooms, ...useLiveRooms(['get', '/v1/rooms', init]) }
@@ -80,8 +80,8 @@ const refreshList = async (queryClient: QueryClient, queryKey: readonly unknown[
 /** Fetches up to five rooms individually. For more, fetches the 100 most recently updated rooms in a single request. */
 const fetchLatestRooms = async (rooms: readonly Room[]) => {
   if (rooms.length > 5) {
-    return (await client.GET('/v1/rooms', { params: { query: { sort: '-updatedAt', limit: 100 } } })).data?.items ?? []
+    return (await apiClient.GET('/v1/rooms', { params: { query: { sort: '-updatedAt', limit: 100 } } })).data?.items ?? []
   }
-  const responses = await Promise.all(rooms.map(({ roomId }) => client.GET('/v1/rooms/{roomId}', { params: { path: { roomId } } })))
+  const responses = await Promise.all(rooms.map(({ roomId }) => apiClient.GET('/v1/rooms/{roomId}', { params: { path: { roomId } } })))
   return responses.flatMap(({ data }) => data ?? [])
 }

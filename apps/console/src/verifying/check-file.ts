@@ -47,7 +47,7 @@ const check = async ({ file, trusted }: VerifyRequest, onProgress: OnProgress): 
 }
 
 /** Verifies an export on the calling thread, using the same code as `room-ledger verify`. The file is read in chunks. */
-export const checkFile = (task: VerifyRequest, onProgress: OnProgress): Promise<FileVerdict> =>
+export const verifyFileOnThisThread = (task: VerifyRequest, onProgress: OnProgress): Promise<FileVerdict> =>
   check(task, onProgress).catch((error: unknown) => {
     // The file was modified, moved, or deleted after the user selected it.
     if (error instanceof DOMException) {

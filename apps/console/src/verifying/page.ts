@@ -1,5 +1,5 @@
 import { verifierTexts } from '../texts/verifying.js'
-import { checkFile } from './check-file.js'
+import { verifyFileOnThisThread } from './check-file.js'
 import { formatVerdict } from './format-verdict.js'
 
 // The offline verifier page, which `npm run verifier` bundles into a single HTML file. It verifies on the main thread, because a
@@ -41,7 +41,7 @@ form.addEventListener('input', async () => {
     allowUnsealed: formData.has('allowUnsealed'),
   }
   try {
-    const verdict = await checkFile({ file, trusted }, (bytesRead) => {
+    const verdict = await verifyFileOnThisThread({ file, trusted }, (bytesRead) => {
       if (run !== latestRun) {
         throw new Error('Verification was canceled because the input changed.')
       }

@@ -1,4 +1,4 @@
-import { checkFile } from './check-file.js'
+import { verifyFileOnThisThread } from './check-file.js'
 import type { VerifyMessage, VerifyRequest } from './file-verdict.js'
 
 // The verification worker. It receives a file, posts progress updates, and finally posts the verdict.
@@ -7,5 +7,5 @@ const reply = (message: VerifyMessage): void => postMessage(message)
 
 addEventListener('message', ({ data }: MessageEvent<VerifyRequest>) => {
   // `reportError` fires the worker's `error` event on the page, which an unhandled rejection would not.
-  checkFile(data, (bytesRead) => reply({ bytesRead })).then(reply, reportError)
+  verifyFileOnThisThread(data, (bytesRead) => reply({ bytesRead })).then(reply, reportError)
 })

@@ -1,5 +1,5 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query'
-import { api, client, type Schemas } from '../api/client.js'
+import { api, apiClient, type Schemas } from '../api/client.js'
 import { Dialog, Field, Form } from '../components/form.js'
 import { Button, ErrorNotice } from '../components/page.js'
 import { Badge, SecretValue } from '../components/inline.js'
@@ -29,7 +29,7 @@ export const ManageWebhookDialog = ({ webhook: { name, state, types, lastAnswers
   const skip = useMutation({
     mutationFn: async ({ roomId, position: after }: Webhook['waitingRooms'][number]) => {
       const query = { after, limit: 1, roomId, ...(types && { types: types.join(',') }) }
-      const { data, error } = await client.GET('/v1/events', { params: { query } })
+      const { data, error } = await apiClient.GET('/v1/events', { params: { query } })
       if (!data) {
         throw error
       }
@@ -38,7 +38,7 @@ export const ManageWebhookDialog = ({ webhook: { name, state, types, lastAnswers
       if (!event) {
         return
       }
-      const skipped = await client.POST('/v1/webhooks/{name}/skip', { params, body: { cursor: event.cursor } })
+      const skipped = await apiClient.POST('/v1/webhooks/{name}/skip', { params, body: { cursor: event.cursor } })
       if (skipped.error) {
         throw skipped.error
       }
@@ -57,7 +57,7 @@ export const ManageWebhookDialog = ({ webhook: { name, state, types, lastAnswers
       </div>
       <div role="status">{secret.data && <WebhookSecret secret={secret.data.secret} />}</div>
       <ErrorNotice error={[pause, resume, seek, skip, secret, remove].find(({ error }) => error)?.error} />
-      <Form onSend={(read) => seek.mutate({ params, body: { to: read('to') } })}>
+      <Form onSubmit={(read) => seek.mutate({ params, body: { to: read('to') } })}>
         <Field label={feed.seekTo} name="to" required placeholder={feed.seekDetail} />
         <button type="submit" className="second">
           {feed.seek}

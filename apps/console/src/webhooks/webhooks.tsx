@@ -3,7 +3,7 @@ import { api, type Schemas } from '../api/client.js'
 import { Dialog, Field, Form, Select, SubmitButton, type FieldReader } from '../components/form.js'
 import { Button, ErrorNotice, QueryResult, Page, Section } from '../components/page.js'
 import { Badge, RoomLink } from '../components/inline.js'
-import { Table, type Column } from '../components/table.js'
+import { Table, type TableColumn } from '../components/table.js'
 import { Time, useTexts } from '../preferences/preferences.js'
 import { AttemptResult, ManageWebhookDialog, SendTestButton, useRefetchWebhooks, WebhookSecret, type Webhook } from './manage-webhook.js'
 
@@ -14,7 +14,7 @@ export const WebhooksPage = () => {
   const [managedName, setManagedName] = useState<string>()
   const webhooks = api.useQuery('get', '/v1/webhooks', { params: { query: { limit: 500 } } }, { refetchInterval: 5_000 })
   const managedWebhook = webhooks.data?.items.find(({ name }) => name === managedName)
-  const columns: readonly Column<Webhook>[] = [
+  const columns: readonly TableColumn<Webhook>[] = [
     {
       title: feed.name,
       cell: ({ name, url }) => (
@@ -70,7 +70,7 @@ const WebhookState = ({ webhook: { state, why, waitingRooms } }: { readonly webh
 const BlockedRooms = ({ webhooks }: { readonly webhooks: readonly Webhook[] }) => {
   const { webhooks: texts, rooms, feed } = useTexts()
   const rows = webhooks.flatMap(({ name, waitingRooms }) => waitingRooms.map((room) => ({ name, ...room })))
-  const columns: readonly Column<(typeof rows)[0]>[] = [
+  const columns: readonly TableColumn<(typeof rows)[0]>[] = [
     { title: rooms.room, cell: ({ roomId }) => <RoomLink roomId={roomId} /> },
     { title: feed.name, cell: ({ name }) => name },
     { title: texts.lastResponse, cell: ({ answer }) => answer },
@@ -116,7 +116,7 @@ const NewWebhookDialog = ({ onClose }: { readonly onClose: () => void }) => {
   }
   return (
     <Dialog title={texts.newWebhook} onClose={onClose}>
-      <Form onSend={(read, form) => mutate({ params: { path: { name: read('name') } }, body: buildRequestBody(read, form) })}>
+      <Form onSubmit={(read, form) => mutate({ params: { path: { name: read('name') } }, body: buildRequestBody(read, form) })}>
         <Field label={feed.name} name="name" required pattern="[\w.\-]+" maxLength={64} placeholder="warehouse" />
         <Field label={texts.url} name="url" type="url" required placeholder="https://example.com/events" />
         <Field label={texts.from} name="from" placeholder={feed.seekDetail} defaultValue="now" />
