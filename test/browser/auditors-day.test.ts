@@ -63,7 +63,7 @@ needing(['chromium'], 'the Audit page', () => {
       const { after, by } = items.find(({ link }: { link: string }) => link === 'inferred').sinceWithin
       const between = new Date((Date.parse(after) + Date.parse(by)) / 2).toISOString()
       const page = await lookUpOwner(between)
-      await page.getByText('is not known: anna or ben, or somebody in between whom nobody reported.').first().waitFor()
+      await page.getByText('is unknown: it was anna or ben, or somebody in between whom nobody reported.').first().waitFor()
       await page.getByRole('link', { name: 'View room details' }).click()
       await page
         .getByRole('list', { name: 'Owners over time' })
