@@ -4,20 +4,23 @@ import { flawsOf } from './as-described.js'
 const json = { 'content-type': 'application/json; charset=utf-8' }
 const page = { items: [], nextCursor: null }
 
-describe('the check of answers against the description', () => {
-  it('given an answer as described, then it finds nothing', () => {
+describe('checking responses against the OpenAPI description', () => {
+  it('finds no problem in a documented response or on an undocumented path', () => {
     expect(flawsOf('get', '/v1/rooms', { status: 200, headers: json, body: page })).toBeUndefined()
     expect(flawsOf('get', '/elsewhere', { status: 200, headers: json, body: {} })).toBeUndefined()
   })
 
   it.each([
-    ['a status', { status: 201, headers: json, body: page }],
-    ['a type', { status: 200, headers: { 'content-type': 'text/html' }, body: {} }],
-    ['a header', { status: 200, headers: { ...json, 'ledger-position': '1' }, body: page }],
-    ['a field too many', { status: 200, headers: json, body: { ...page, more: 1 } }],
-    ['a field too few', { status: 200, headers: json, body: { items: [] } }],
-    ['a problem', { status: 404, headers: { 'content-type': 'application/problem+json' }, body: { type: '/problems/not-found' } }],
-  ])('given %s that is not described, then it says so', (_, answer) => {
+    ['an undocumented status', { status: 201, headers: json, body: page }],
+    ['an undocumented content type', { status: 200, headers: { 'content-type': 'text/html' }, body: {} }],
+    ['an undocumented header', { status: 200, headers: { ...json, 'ledger-position': '1' }, body: page }],
+    ['an undocumented field', { status: 200, headers: json, body: { ...page, more: 1 } }],
+    ['a missing field', { status: 200, headers: json, body: { items: [] } }],
+    [
+      'an undocumented problem type',
+      { status: 404, headers: { 'content-type': 'application/problem+json' }, body: { type: '/problems/not-found' } },
+    ],
+  ])('reports %s', (_, answer) => {
     expect(flawsOf('get', '/v1/rooms', answer)).toBeTruthy()
   })
 })

@@ -5,7 +5,7 @@ import request, { type Response, type Test } from 'supertest'
 
 type Json = { readonly [name: string]: Json }
 
-/** A field that is not described is wrong here. Clients have to expect new ones, so the description itself does not say that. */
+/** Parses the description so that undocumented fields fail validation. The published one allows them, because clients must expect new fields. */
 const closed = (text: string): Json =>
   JSON.parse(text, (_, value) =>
     value?.type && value.properties && value.additionalProperties === undefined ? { ...value, additionalProperties: false } : value,
@@ -17,7 +17,7 @@ ajv.addSchema(api, 'api')
 
 const paths = Object.entries(api['paths']!)
   .map(([path, methods]) => ({ path, methods, pattern: new RegExp(`^${path.replaceAll('.', '\\.').replaceAll(/\{\w+\}/g, '[^/]+')}$`) }))
-  // `/v1/audit/checkpoints/latest` goes before what has a parameter there.
+  // Match literal paths such as `/v1/audit/checkpoints/latest` before paths that have a parameter in the same place.
   .toSorted((a, b) => a.path.split('{').length - b.path.split('{').length)
 
 const resolve = (part: Json | undefined): Json | undefined =>
@@ -33,7 +33,7 @@ const schemaAt = (...path: readonly string[]) =>
 const headerNames = Object.keys(api['components']!['headers']!)
 const problemJson = 'application/problem+json'
 
-/** What of an answer is not as docs/openapi.json says; undefined: nothing, or it does not describe that address. */
+/** Describes how a response differs from docs/openapi.json. Returns undefined if it conforms or if the route is undocumented. */
 export const flawsOf = (
   method: string,
   path: string,
@@ -78,7 +78,7 @@ export const flawsOf = (
 
 const check = (test: Test): Test =>
   test.expect((response: Response) => {
-    // As it was sent: `URL` would turn `/./live` into `/live`.
+    // Extract the path exactly as it was sent. `URL` would normalize `/./live` to `/live`.
     const path = /^\w+:\/\/[^/]+([^?#]*)/.exec(test.url)![1]!
     const flaws = flawsOf(test.method.toLowerCase(), path, response)
     if (flaws) {
@@ -86,7 +86,7 @@ const check = (test: Test): Test =>
     }
   })
 
-/** A client whose requests fail where the answer is not as the API is described. */
+/** Creates a supertest client that fails any request whose response does not match docs/openapi.json. */
 export const requestAsDescribed = (url: string): ReturnType<typeof request> =>
   new Proxy(request(url), {
     get: (client, method: 'get') => (path: string) => check(client[method](path)),

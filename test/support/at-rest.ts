@@ -3,7 +3,7 @@ import { cpuMsOf } from './process-figures.js'
 import { callWith } from './settings-for.js'
 import { type Program } from './program.js'
 
-/** Waits until a program is ready, its projections have caught up, and it does nothing any more: what comes then is measured alone. */
+/** Waits until the service is ready, its projections have caught up, and its CPU is idle, so that startup work does not skew a measurement. */
 export const atRest = async (program: Program, url: string, secret: string, patienceMs = 900_000): Promise<void> => {
   const call = callWith(secret)
   const isBusy = async (): Promise<boolean> => {

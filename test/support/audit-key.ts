@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createKeyFile } from '#audit'
 
-/** One ledger for all tests, whatever application each of them is for: the name is part of the key. */
+/** The ledger origin that all tests use, whatever their application ID, because the origin is part of the key's identity. */
 export const originForTests = 'room-ledger.local/tests'
 
 /**
- * A key that signs checkpoints. All tests have the same, since those that share a real server are instances of one ledger;
- * it outlives them, since the server may too.
+ * Returns the path of the checkpoint signing key, and creates the key if needed. All tests use the same key, because tests that
+ * share a real server act as instances of one ledger. The file is kept after the run, because the server may be reused too.
  */
 export const keyForTests = (): string => {
   const file = join(tmpdir(), 'room-ledger-tests-audit-key.pem')
@@ -17,7 +17,7 @@ export const keyForTests = (): string => {
       createKeyFile(file)
     }
   } catch (error) {
-    // Another test was faster.
+    // EEXIST means that another test created the key first.
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') {
       throw error
     }

@@ -15,15 +15,15 @@ const sources = [
   'package.json',
   'package-lock.json',
 ]
-/** Not below node_modules, where the compiler would not look at anything. */
+/** The build cache is outside node_modules, because the compiler ignores files there. */
 const cache = join(tmpdir(), 'room-ledger-builds')
-/** Milliseconds after which a build that has not ended is taken for one that was killed. */
+/** After this many milliseconds, an unfinished build is assumed to have been killed. */
 const maxBuild = 120_000
 
 /**
- * Bundles the program from the sources as they are, apart from `dist`, which may be old, or in use by another process. A
- * bundle of the same sources is reused: many test files run the program.
- * @returns a folder in which `dist` is
+ * Bundles the program from the current sources. `dist` is not used, because it may be stale or in use by another process.
+ * Many test files run the program, so the bundle is reused until the sources change.
+ * @returns the directory that contains the bundle's `dist` directory
  */
 export const buildProgram = async (): Promise<string> => {
   const built = join(cache, await stateOf(sources))
@@ -33,7 +33,7 @@ export const buildProgram = async (): Promise<string> => {
   return built
 }
 
-/** A name for the state of files: what one of them is called, its size and the time of its last change. */
+/** Hashes the name, size, and modification time of each source file into a cache key. */
 const stateOf = async (names: readonly string[]): Promise<string> => {
   const digest = createHash('sha256')
   for (const name of names) {
@@ -48,7 +48,7 @@ const stateOf = async (names: readonly string[]): Promise<string> => {
   return digest.digest('hex').slice(0, 16)
 }
 
-/** Of several who want it at once one builds, the others wait. */
+/** Builds under a lock, so that one process builds while the others wait. */
 const buildOnce = async (built: string): Promise<void> => {
   await mkdir(cache, { recursive: true })
   const lock = `${built}.lock`
@@ -59,7 +59,7 @@ const buildOnce = async (built: string): Promise<void> => {
     )
     if (mine) {
       try {
-        // Another one may have ended between the look and the lock.
+        // Another process may have finished the build between our check and acquiring the lock.
         return existsSync(built) ? undefined : await build(built)
       } finally {
         await rm(lock, { recursive: true, force: true })
@@ -75,7 +75,7 @@ const buildOnce = async (built: string): Promise<void> => {
 const build = async (built: string): Promise<void> => {
   const folder = await mkdtemp(join(cache, 'building-'))
   try {
-    // Only the process that builds loads the bundler.
+    // Import lazily, so that only the process that builds loads the bundler.
     const { bundleProgram } = await import('./bundle-program.js')
     await bundleProgram(root, folder, built)
     for (const older of await readdir(cache)) {
@@ -88,9 +88,9 @@ const build = async (built: string): Promise<void> => {
   }
 }
 
-/** Others may be running what they have built an hour ago. */
+/** Removes a build only after 24 hours, because other test runs may still be using a recent one. */
 const removeIfOld = async (folder: string): Promise<void> => {
-  // Or it is gone since it was listed: a lock, or a build that has got its name.
+  // The entry may be gone by now, if it was a lock or a temporary build directory that has been renamed.
   const found = statSync(folder, { throwIfNoEntry: false })
   if (found && Date.now() - found.mtimeMs > 24 * 3_600_000) {
     await rm(folder, { recursive: true, force: true })

@@ -3,7 +3,7 @@ import { join, relative } from 'node:path'
 import { build, type Plugin } from 'vite'
 import { conditions } from '../../vitest.config.js'
 
-/** What is run by its own path: programs, and threads. */
+/** Entry points that are loaded by path: programs, worker threads, and preloaded modules. */
 const entries = [
   'apps/cli/src/main',
   'apps/service/src/startup/run',
@@ -13,14 +13,14 @@ const entries = [
   'libs/store/src/sqlite/integrity',
   'test/support/own-addresses',
 ]
-/** What programs read or run as it is written. */
+/** Files that are copied unchanged, because the programs read or run them as source. */
 const files = ['package.json', 'libs/store/src/projections', 'libs/audit/verify.mjs', 'libs/audit/verify.html']
 
 /**
- * Bundles the programs with all packages they import. A process then starts with less than half of the processor time that
- * `dist` needs, most of which goes into finding thousands of files.
- * @param folder where the bundle is written
- * @param place where it is run: the addresses of files beside a source are written into the bundle
+ * Bundles the programs with the packages they import. A bundled process starts in less than half the CPU time that `dist`
+ * needs, most of which is spent resolving thousands of files.
+ * @param folder the directory to write the bundle to
+ * @param place the directory the bundle will run from. URLs relative to a source file are compiled in with this path.
  */
 export const bundleProgram = async (root: string, folder: string, place: string): Promise<void> => {
   const addresses: Plugin = {
@@ -38,7 +38,7 @@ export const bundleProgram = async (root: string, folder: string, place: string)
     root,
     logLevel: 'warn',
     resolve: { conditions },
-    // Packages of Nest require these by name too, and what decorators say is kept in one copy.
+    // Nest also requires these packages by name, and decorator metadata must live in a single copy of each.
     ssr: { noExternal: true, external: ['class-transformer', 'class-validator'], resolve: { conditions } },
     plugins: [addresses],
     build: {
@@ -55,7 +55,7 @@ export const bundleProgram = async (root: string, folder: string, place: string)
   for (const name of files) {
     await cp(join(root, name), join(folder, name === 'package.json' ? '' : 'dist', name), { recursive: true })
   }
-  // What is found by name at run time: documents, and the files of Swagger UI.
+  // Link the files that are looked up at run time: the documentation and the Swagger UI assets.
   for (const name of ['docs', 'node_modules']) {
     await symlink(join(root, name), join(folder, name))
   }

@@ -2,8 +2,8 @@ import { vi } from 'vitest'
 import { createProgram } from '../../apps/cli/src/program.js'
 
 /**
- * Runs a command of `room-ledger` as a function, for a tenth of what a process takes. What a command shares with other processes
- * (a lock, a signal, a umask) needs `runProgram`.
+ * Runs a `room-ledger` command in this process, at a tenth of the cost of spawning one. Use `runProgram` to test
+ * process-level behavior such as locks, signals, or the umask.
  */
 export const callProgram = async (args: readonly string[], env: Readonly<Record<string, string>>, folder: string) => {
   const { env: ownEnv } = process

@@ -6,9 +6,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { makeCertificate } from '../double/certificate.js'
 
-/** A place for checkpoints, seen from outside. */
+/** A checkpoint sink whose contents a test can inspect. */
 export interface SinkForTest {
-  /** Settings of a program that uses it. */
+  /** The environment variables that point the service at this sink. */
   readonly env: Readonly<Record<string, string>>
   read(name: string): Promise<string | undefined>
   close(): Promise<void>
@@ -26,7 +26,7 @@ export const directoryForTest = async (): Promise<SinkForTest> => {
 
 const authorization = `Basic ${Buffer.from('ledger:p@ss').toString('base64')}`
 
-/** Takes what is put under `/of/this`, with a password and a token in the query, and gives it again. */
+/** Starts an HTTPS sink that stores and serves files under `/of/this`. It requires a password and a token in the query string. */
 export const httpsForTest = async (): Promise<SinkForTest & { readonly held: Map<string, string> }> => {
   const { cert, key, caFile, remove } = await makeCertificate()
   const held = new Map<string, string>()

@@ -12,7 +12,7 @@ export interface SentSpan {
   readonly links?: readonly { readonly traceId: string; readonly spanId: string }[]
 }
 
-/** Takes traces as an OpenTelemetry collector does: OTLP over HTTP, in JSON. */
+/** Starts a fake OpenTelemetry collector that accepts traces as OTLP JSON over HTTP. */
 export const openCollector = async () => {
   const spans: SentSpan[] = []
   const bodies: string[] = []
@@ -30,13 +30,13 @@ export const openCollector = async () => {
   await once(server, 'listening')
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
-    /** What it has taken. */
+    /** Returns the spans that the collector has accepted. */
     spans: (): readonly SentSpan[] => spans,
-    /** What came, word for word. */
+    /** Returns the JSON body of every request, one per line. */
     text: (): string => bodies.join('\n'),
-    /** How many batches came. */
+    /** Returns the number of batches received. */
     batches: (): number => bodies.length,
-    /** From now on it answers with this status, or not at all. */
+    /** Sets the status of future responses. With `never`, the collector stops responding. */
     answerWith: (next: typeof status): void => void (status = next),
     close: async (): Promise<void> => {
       server.closeAllConnections()

@@ -9,17 +9,17 @@ import { eventually, type World } from './world.js'
 
 export interface ConsumerOptions {
   readonly page: string
-  /** Its name, which stands in its first line. */
+  /** The consumer's file name, which appears in the first line of its code block. */
   readonly file: string
   readonly command: string
   readonly env: Readonly<Record<string, string>>
-  /** The ids that it has handled, by its own books. */
+  /** Returns the IDs of the events that the consumer has recorded as handled. */
   handled(folder: string): readonly string[]
-  /** Whether it keeps copies of events, and deletes them when an account is erased. */
+  /** Whether the consumer stores copies of events and deletes them when an account is erased. */
   readonly keepsCopies?: boolean
 }
 
-/** The ids in a consumer's own database, in the order in which it wrote them down. */
+/** Creates a function that reads the event IDs from a consumer's SQLite database, in insertion order. */
 export const idsIn =
   (database: string) =>
   (folder: string): readonly string[] => {
@@ -41,7 +41,10 @@ export const idsIn =
     }
   }
 
-/** Erases an account that had a room of its name: the copies of these events must go. @param kept ids of all copies */
+/**
+ * Creates a room named after an account, erases the account, and waits until the consumer has deleted its copies of the room's events.
+ * @param kept returns the IDs of all events that the consumer has a copy of
+ */
 export const tryErasure = async (world: World, account: string, kept: () => readonly string[]): Promise<void> => {
   const roomId = `live_${account}`
   const tell = (command: string, EventTime: number, more: object) =>
@@ -55,7 +58,7 @@ export const tryErasure = async (world: World, account: string, kept: () => read
   await eventually(() => !ids.some((id) => kept().includes(id)))
 }
 
-/** Facts about some rooms, one after another, each told until the service has taken it. */
+/** Creates a function that sends callbacks for three rooms, one at a time, and retries each until the service accepts it. */
 const writer = (world: World, rooms: string) => {
   let written = 0
   return async (count: number): Promise<void> => {
@@ -79,10 +82,10 @@ const writer = (world: World, rooms: string) => {
 }
 
 /**
- * Takes a consumer out of its page and runs it as it stands there, while facts come in: it is killed and started again, and the
- * service is restarted under it. In the end it must have handled each event of the ledger, in the ledger's order.
- * @param world keeps its port
- * @param rooms begins the names of the rooms, which nobody else uses.
+ * Extracts a consumer from a documentation page and runs it unchanged while callbacks arrive. The consumer is killed and
+ * restarted, and then the service is restarted. By the end, the consumer must have handled every event in ledger order.
+ * @param world must listen on the same port after a restart
+ * @param rooms a room ID prefix that no other test uses
  */
 export const tryConsumer = async (
   world: World,
@@ -101,7 +104,7 @@ export const tryConsumer = async (
   const write = writer(world, rooms)
   const ledger = async () =>
     (await world.store.events('room-')).filter(({ stream }) => stream.startsWith(`room-${rooms}-`)).map(({ id }) => id)
-  /** An event may come twice: it counts where it came first. Of a shared store, others' events are not our business. */
+  /** Counts a redelivered event at its first delivery, and ignores events that other tests wrote to a shared store. */
   const handledOf = (ids: readonly string[]) => [...new Set(handled(folder))].filter((id) => ids.includes(id))
   const follows = async (): Promise<void> => {
     const all = await ledger()

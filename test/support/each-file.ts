@@ -6,10 +6,10 @@ if (!isAll) {
   configureGlobal({ seed: 1 })
 }
 
-// Runs before each file of tests. They share a process, so what it replaces is replaced once.
+// This module runs before each test file. Test files share a process, so globals are patched only once.
 const shared = globalThis as { foreignAddresses?: string[]; clock?: typeof setTimeout }
 shared.foreignAddresses ??= (await import('./own-addresses.js')).foreignAddresses
-// On one that stands still a test would wait for ever. Vitest restores each spy at the end of its file, even on a fake clock that is gone.
+// A leaked fake clock would hang later tests. Vitest restores each spy at the end of a file, even a spy on an uninstalled fake clock.
 shared.clock ??= setTimeout
 if (setTimeout !== shared.clock) {
   throw new Error('a file of tests that ran before this one has left its own setTimeout')

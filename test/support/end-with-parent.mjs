@@ -1,6 +1,6 @@
-// For a program under test that was started with an IPC channel: it ends when the process that started it is gone, even by SIGKILL.
+// Preload this into a program that has an IPC channel. The program then exits when its parent does, even if the parent gets SIGKILL.
 if (process.env['ENDS_WITH_PARENT']) {
-  // Its own children end in their own way.
+  // The program's own child processes must not inherit this behavior.
   delete process.env['ENDS_WITH_PARENT']
   process.once('disconnect', () => process.kill(process.pid, 'SIGKILL'))
   process.channel.unref()

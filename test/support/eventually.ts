@@ -1,6 +1,6 @@
 /**
- * Asks again until the answer pleases, for two minutes at the most; what the last answer was is the failure's message. It asks less
- * often the longer it lasts, a tenth of the time later at the most: questions cost as much as what is waited for.
+ * Polls until the result satisfies the predicate. After two minutes, it throws an error that includes the last result.
+ * The interval is a tenth of the elapsed time (10 to 250 ms), because polling competes for CPU with the awaited work.
  */
 export const eventually = async <T>(ask: () => T | Promise<T>, pleases: (answer: T) => boolean = Boolean): Promise<T> => {
   const begun = Date.now()

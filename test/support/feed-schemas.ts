@@ -3,7 +3,7 @@ import { Ajv, type ValidateFunction } from 'ajv'
 import formats from 'ajv-formats'
 import { parse } from 'yaml'
 
-/** @returns a validator for each schema that docs/asyncapi.yaml names */
+/** Returns a function that looks up the validator for a schema in docs/asyncapi.yaml by name. */
 export const readFeedSchemas = async (): Promise<(name: string) => ValidateFunction> => {
   const ajv = new Ajv({ strict: false, allErrors: true })
   formats.default(ajv)

@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** Files of a folder that hold a text, as it is or in a form that a program would find it in. */
+/** Lists the files in a directory that contain a string, either verbatim or encoded as hex, base64, or Unicode escapes. */
 export const filesWith = (folder: string, text: string): readonly string[] => {
   const bytes = Buffer.from(text)
-  // Of a text within another, base64 has one of three forms; the characters at its ends depend on the neighbours.
+  // A substring has three possible base64 encodings, depending on its offset. The outermost characters depend on the neighboring bytes.
   const inBase64 = [0, 1, 2].map((before) =>
     Buffer.concat([Buffer.alloc(before), bytes])
       .toString('base64')
@@ -14,7 +14,7 @@ export const filesWith = (folder: string, text: string): readonly string[] => {
   return [...readFilesIn(folder)].filter(([, content]) => forms.some((form) => content.includes(form))).map(([file]) => file)
 }
 
-/** What a folder holds, by path. */
+/** Reads every file in a directory tree into a map from path to contents. */
 export const readFilesIn = (folder: string): ReadonlyMap<string, Buffer> =>
   new Map(
     readdirSync(folder, { recursive: true, withFileTypes: true })
@@ -23,7 +23,7 @@ export const readFilesIn = (folder: string): ReadonlyMap<string, Buffer> =>
       .map((file) => [file, readIfThere(file)]),
   )
 
-/** A running service removes files of its own. */
+/** Treats a missing file as empty, because a running service may delete its files at any time. */
 const readIfThere = (file: string): Buffer => {
   try {
     return readFileSync(file)

@@ -2,14 +2,14 @@ import { randomInt } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer } from 'node:net'
 
-/** Each process of a run has its own ports, and takes them in turn: none takes a port whose server is only stopped for a while. */
+/** Each test process cycles through its own port range, so that no test takes the port of a server that is only temporarily stopped. */
 const portsEach = 1_000
 const first = 15_000 + (Number(process.env['VITEST_POOL_ID'] ?? 0) % 17) * portsEach
 let taken = randomInt(portsEach)
 
 /**
- * A free port that stays free while nobody listens there. The system itself assigns none below 32768 (ip(7), ip_local_port_range),
- * so a server that stops and starts again finds its port as it was.
+ * Returns a free port that stays free while nothing listens on it. Linux assigns no ephemeral ports below 32768 (see
+ * ip_local_port_range in ip(7)), so a server can stop and restart on the same port.
  */
 export const freePort = async (): Promise<number> => {
   for (;;) {

@@ -3,7 +3,10 @@ import { once } from 'node:events'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 
-/** The one block of code of a page that contains a text, as a reader copies it. @throws Error when there is none, or more. */
+/**
+ * Returns the code block of a Markdown page that contains `text`, exactly as a reader would copy it.
+ * @throws Error unless exactly one block matches
+ */
 export const codeOf = async (page: string, text: string): Promise<string> => {
   const markdown = await readFile(page, 'utf8')
   const blocks = [...markdown.matchAll(/^```\w+\n(.*?)^```$/gms)].map(([, code]) => code!).filter((code) => code.includes(text))
@@ -13,7 +16,7 @@ export const codeOf = async (page: string, text: string): Promise<string> => {
   return blocks[0]!
 }
 
-/** Puts an `npx` into a folder that runs the program under test, as `npx room-ledger …` does in the project. For the PATH of a shell. */
+/** Writes a fake `npx` to a directory. With that directory on the PATH, `npx room-ledger …` runs the program under test. */
 export const writeNpx = async (folder: string, built: string): Promise<void> => {
   const program = `"${process.execPath}" --disable-warning=ExperimentalWarning "${built}/dist/apps/cli/src/main.js"`
   await writeFile(join(folder, 'npx'), `#!/bin/sh\nshift\nexec ${program} "$@"\n`, { mode: 0o755 })
@@ -21,22 +24,22 @@ export const writeNpx = async (folder: string, built: string): Promise<void> => 
 
 export interface ForeignProgram {
   readonly ended: Promise<unknown>
-  /** What it said, on either channel. */
+  /** Returns the program's combined standard output and standard error. */
   output(): string
-  /** Sends SIGTERM to it, and not to what it started. */
+  /** Sends SIGTERM to the program, but not to its child processes. */
   stop(): void
-  /** Ends it and all that it started, in the middle of whatever they are doing. */
+  /** Sends SIGKILL to the program and all of its child processes. */
   kill(): Promise<void>
 }
 
-/** Starts a program that is none of the project's, with nothing in its environment but `env` and what finds programs. */
+/** Starts an external program. Its environment contains only `env`, PATH, and HOME. */
 export const startForeign = (
   command: string,
   args: readonly string[],
   { cwd, env = {} }: { readonly cwd?: string; readonly env?: Readonly<Record<string, string>> } = {},
 ): ForeignProgram => {
   const { PATH, HOME } = process.env
-  // The leader of a group of its own, so that a shell does not leave its children behind.
+  // Use a separate process group, so that killing a shell also kills its children.
   const child = spawn(command, args, { cwd, env: { PATH, HOME, ...env }, stdio: ['ignore', 'pipe', 'pipe'], detached: true })
   let said = ''
   for (const channel of [child.stdout, child.stderr]) {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 
-/** Stands in for curl where a machine has none: the options that the printed lines use, no others. */
+/** A fallback for machines without curl. It supports only the options that our printed example commands use. */
 const curl = `#!${process.execPath}
 const headers = {}
 let method, body, url
@@ -21,7 +21,7 @@ while (args.length > 0) {
 process.stdout.write(await (await fetch(url, { method, headers, body })).text())
 `
 
-/** Runs a line as a user would type it in. @returns standard output. */
+/** Runs a command line in a shell, as a user would, and returns its standard output. */
 export const inShell = async (line: string): Promise<string> => {
   const folder = await mkdtemp(join(tmpdir(), 'room-ledger-curl-'))
   try {

@@ -1,19 +1,19 @@
 import { once } from 'node:events'
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
 
-/** A line to a server that can be cut: whatever is said on it goes on, until it does not. */
+/** A TCP proxy that simulates network failures. */
 export interface Line {
   readonly url: string
-  /** Ends every connection at once, as a lost network does; new ones are taken. */
+  /** Resets every open connection. New connections are still accepted. */
   cut(): void
-  /** Leaves every connection open and carries nothing on it any more, as a firewall does that forgot it; new ones work. */
+  /** Keeps existing connections open but discards their data, like a firewall that has lost their state. New connections work. */
   drop(): void
-  /** Connections that were opened so far. */
+  /** Returns the number of connections opened so far. */
   opened(): number
   close(): Promise<void>
 }
 
-/** @param target where it leads; asked for each connection. */
+/** @param target returns the URL to forward to. It is called for each new connection. */
 export const openLine = async (target: () => string): Promise<Line> => {
   const sockets = new Set<Socket>()
   let opened = 0

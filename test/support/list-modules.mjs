@@ -1,5 +1,5 @@
-// For a program under test: `node --import list-modules.mjs …` writes the address of each module that it loads into the file
-// LOADED_MODULES, after the number of the thread that loads it; 0 is the main one.
+// With `node --import list-modules.mjs …`, a program logs every module it loads to the file named by LOADED_MODULES.
+// Each line contains the thread ID (0 for the main thread) and the module's URL.
 import { appendFileSync } from 'node:fs'
 import { registerHooks } from 'node:module'
 import { threadId } from 'node:worker_threads'

@@ -8,13 +8,13 @@ import { callbackOf, openVendor } from './vendor-load.js'
 import { settingsFor } from './settings-for.js'
 import { readLogOf } from './test-store.js'
 
-/** Appends that are asked for at a time: the store writes them in commits of 500. */
+/** The number of concurrent appends. The store commits them in batches of 500. */
 const atATime = 2_000
 
 /**
- * Writes a store of many events as the service would have written them had it been sent that many callbacks: each room is
- * made, then given away again and again.
- * @param folder for what the service leaves while it is shown to us; removed afterwards
+ * Fills a SQLite store with the events that the service would have written for `count` callbacks. Each room is created and
+ * then changes owner repeatedly.
+ * @param folder a directory for the temporary files of the service that produces the sample events. They are removed afterward.
  */
 export const writeManyEvents = async (options: {
   readonly file: string
@@ -42,7 +42,7 @@ export const writeManyEvents = async (options: {
   }
 }
 
-/** What the service makes of a room that is created and given away. */
+/** Runs the real service to capture the events it records when a room is created and changes owner. */
 const samplesIn = async (folder: string): Promise<readonly RecordedEvent[]> => {
   const here = join(folder, 'samples')
   await mkdir(here, { recursive: true })
@@ -60,7 +60,7 @@ const samplesIn = async (folder: string): Promise<readonly RecordedEvent[]> => {
   return samples
 }
 
-/** The samples with another room, callback and time in their place. */
+/** Returns a function that copies a sample event and substitutes the room, callback, and time. */
 const makerOf = (samples: readonly RecordedEvent[]) => {
   const [created, given] = samples
   if (created?.type !== 'RoomCreated' || given?.type !== 'OwnerChanged') {

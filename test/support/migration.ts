@@ -6,11 +6,11 @@ import { openSqliteEventStore } from '#store/sqlite'
 import { runProgram } from './program.js'
 
 /**
- * Fills a file with a log as a ledger has it: rooms that take turns, now and then several events of one room at once, and
- * streams of other kinds between them.
+ * Fills a SQLite file with a realistic log: interleaved rooms, occasional multi-event appends, and other kinds of streams
+ * in between.
  *
- * @param kind what the rooms' streams begin with
- * @returns the file
+ * @param kind the prefix of the room streams
+ * @returns the path of the file
  */
 export const fillLedger = async (folder: string, events: number, kind: string): Promise<string> => {
   const file = join(folder, 'ledger.db')
@@ -65,11 +65,11 @@ export interface MigrationRun {
   readonly ended: Promise<{ readonly code: number | null; readonly stdout: string; readonly stderr: string }>
   kill(): void
   hasEnded(): boolean
-  /** A low priority, from now on. */
+  /** Lowers the scheduling priority of the migration process. */
   letOthersGoFirst(): void
 }
 
-/** Runs `room-ledger migrate` as a user does. */
+/** Runs `room-ledger migrate` as a child process. */
 export const runMigration = (from: string, to: string, env: Readonly<Record<string, string>> = {}): MigrationRun => {
   const program = runProgram(['migrate', '--from', from, ...(to ? ['--to', to] : [])], env)
   return {
@@ -80,7 +80,7 @@ export const runMigration = (from: string, to: string, env: Readonly<Record<stri
   }
 }
 
-/** An event by itself, in the order in which it stands in the log; what each store counts in its own way is left out. */
+/** Reads the events of all streams with a prefix, in log order. Positions are omitted, because they differ between stores. */
 export const logOf = async (store: EventStore, kind: string): Promise<readonly Omit<RecordedEvent, 'position'>[]> => {
   const log: Omit<RecordedEvent, 'position'>[] = []
   for await (const { position: _, ...event } of store.readAll({ prefixes: [kind] })) {

@@ -2,17 +2,17 @@ import { accessSync, constants, globSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { expect, it } from 'vitest'
 
-/** `.ci/run` cannot bring them to every machine. */
+/** Programs that Debian does not package, so `.ci/run` cannot install them everywhere. */
 const notInDebian = ['duckdb']
 
-/** Does the same as the other for less: without windows, Chromium takes half of the processor time. */
+/** Cheaper alternatives to prefer. The headless Chromium shell uses half the CPU time of the full browser. */
 const lighter: Readonly<Record<string, string>> = { chromium: 'chromium-headless-shell' }
 
-/** Where a program of the machine's is; undefined where it has none. */
+/** Returns the path of an installed program, or undefined if it is not installed. */
 export const pathOf = (program: string): string | undefined => find(lighter[program] ?? program) ?? find(program)
 
 const find = (program: string): string | undefined =>
-  [...(process.env['PATH'] ?? '').split(delimiter), ...globSync('/usr/lib/postgresql/*/bin')] // where Debian keeps PostgreSQL's server
+  [...(process.env['PATH'] ?? '').split(delimiter), ...globSync('/usr/lib/postgresql/*/bin')] // Debian installs the PostgreSQL server here.
     .map((folder) => join(folder, program))
     .find((file) => {
       try {
@@ -24,8 +24,8 @@ const find = (program: string): string | undefined =>
     })
 
 /**
- * Defines tests that need programs of the machine. Where one is missing they are not there and a line says so; but in CI,
- * where `.ci/run` has installed what it could, that is a failure.
+ * Defines tests that depend on installed programs. If a program is missing, the tests are omitted and a notice is printed.
+ * In CI, a missing program is a failure if `.ci/run` should have been able to install it.
  */
 export const needing = (programs: readonly string[], what: string, define: () => void): void => {
   const absent = programs.filter((program) => pathOf(program) === undefined)
@@ -36,7 +36,7 @@ export const needing = (programs: readonly string[], what: string, define: () =>
   if (!process.env['CI'] || absent.every((program) => notInDebian.includes(program))) {
     return console.log(`NOT RUN: ${what}: there is no ${missing} on this machine.`)
   }
-  it(`${what}: needs what is missing here`, () => {
+  it(`${what}: has the required programs installed`, () => {
     expect.fail(`There is no ${missing} on this machine. .ci/run installs it with apt where it may; else install it by hand.`)
   })
 }

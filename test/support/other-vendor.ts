@@ -12,7 +12,7 @@ export interface OtherVendorSettings {
   readonly token: string
 }
 
-/** What the commands read of a call's body. */
+/** The request body fields that the commands read. */
 interface Body {
   readonly RoomId?: string
   readonly NewOwner_Account?: string
@@ -24,13 +24,13 @@ interface Room {
   owner: string
 }
 
-/** Accounts go out as the vendor's samples have them: a long one of digits as a bare number (trtc 64423). */
+/** Serializes an account as the vendor's samples do: an all-digit ID becomes an unquoted number, however long (trtc 64423). */
 const account = (id: string): string => (/^\d+$/.test(id) ? id : JSON.stringify(id))
 
 /**
- * A second vendor, written after the vendor's pages alone: it shares no line with the service or its sandbox, and
- * differs from the sandbox where the pages leave room to: bare numbers, no RequestId, no totals, EventTime of a create
- * inside RoomInfo, and callbacks that overtake the answer they belong to.
+ * Starts a second fake vendor, written only from the vendor's documentation. It shares no code with the service or the sandbox,
+ * and it differs from the sandbox wherever the documentation allows: unquoted numeric accounts, no RequestId, no totals,
+ * EventTime inside RoomInfo on creation, and callbacks that arrive before the response to the call that caused them.
  */
 export const createOtherVendor = async ({ sdkAppId, adminAccount, secretKey, token }: OtherVendorSettings) => {
   const rooms = new Map<string, Room>()
@@ -39,7 +39,7 @@ export const createOtherVendor = async ({ sdkAppId, adminAccount, secretKey, tok
   let callbackUrl = ''
   let gatewayBreaks = false
 
-  /** Version 2.0 of the signature (trtc 69883). @returns 0, or the vendor's code for what is wrong. */
+  /** Verifies the query and its version 2.0 UserSig (trtc 69883). Returns 0 if they are valid, or the vendor's error code. */
   const check = (query: URLSearchParams): number => {
     if (query.get('sdkappid') !== String(sdkAppId)) {
       return 60006
@@ -79,7 +79,7 @@ export const createOtherVendor = async ({ sdkAppId, adminAccount, secretKey, tok
     const address = `${callbackUrl}?SdkAppid=${sdkAppId}&CallbackCommand=${command}&contenttype=json&Sign=${sign}&RequestTime=${requestTime}`
     const body = `{"CallbackCommand":"${command}","Operator_Account":${account(adminAccount)},${fields}}`
     const answer = await fetch(address, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body }).catch(() => undefined)
-    // What reaches nobody is lost: the vendor does not try again.
+    // An undeliverable callback is lost, because the vendor does not retry.
     if (answer) {
       acknowledgements.push(await answer.json())
     }
@@ -151,11 +151,11 @@ export const createOtherVendor = async ({ sdkAppId, adminAccount, secretKey, tok
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     rooms,
-    /** Methods and paths that were called. */
+    /** The method and path of each request received. */
     calls,
-    /** What the callbacks were answered with. */
+    /** The response bodies that the service returned for callbacks. */
     acknowledgements,
-    /** From now on writes are done, and their answers replaced by a 502 at once. */
+    /** While enabled, writes take effect but get an immediate 502 response. */
     breakGateway: (breaks: boolean): void => void (gatewayBreaks = breaks),
     callBackAt: (url: string): void => void (callbackUrl = url),
     close: async (): Promise<void> => {

@@ -1,5 +1,5 @@
-// Loaded by every process of the tests: a resolver and a connector that reach this machine alone. A test of a guard must not
-// depend on the guard: where it fails, no name server is asked, and no other machine is connected to.
+// Every test process loads this module, which restricts DNS lookups and connections to this machine. A test of a network guard
+// must be safe even if the guard is broken, so no name server is queried and no other machine is contacted.
 import dns from 'node:dns'
 import { syncBuiltinESMExports } from 'node:module'
 import net, { BlockList, isIP, isIPv6, Socket } from 'node:net'
@@ -12,7 +12,7 @@ for (const address of ['::', '::1', '0.0.0.0', ...ofThisMachine.map(({ address }
   own.addAddress(address, isIPv6(address) ? 'ipv6' : 'ipv4')
 }
 
-/** Addresses of others that something tried to connect to. Files of tests share a process, and this list. */
+/** The external IP addresses that code tried to connect to. All test files in a process share this list. */
 export const foreignAddresses: string[] = []
 
 const refuseForeign = (socket: Socket, address = ''): void => {
@@ -28,7 +28,7 @@ type Normalized = readonly [options: { readonly host?: string }, ...unknown[]]
 const { _normalizeArgs: normalize } = net as unknown as { readonly _normalizeArgs: (args: readonly unknown[]) => Normalized }
 const connect = Socket.prototype.connect as Connect
 const connectHere: Connect = function (...args) {
-  // Node calls this with arguments that it has normalised before. It stops when the socket is destroyed before the next step.
+  // Node may pass arguments that are already normalized. It aborts the connection if the socket is destroyed before the next step.
   const [{ host }] = Array.isArray(args[0]) ? (args[0] as unknown as Normalized) : normalize(args)
   this.on('lookup', (_error, address) => refuseForeign(this, address))
   connect.apply(this, args)

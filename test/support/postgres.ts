@@ -7,18 +7,18 @@ import { join } from 'node:path'
 import { eventually } from './eventually.js'
 import { pathOf } from './needing.js'
 
-/** An empty PostgreSQL of the machine's, on a socket in a folder of its own. */
+/** An empty database on the locally installed PostgreSQL, listening on a Unix socket in a temporary directory. */
 export interface Postgres {
-  /** For programs that are to use it. */
+  /** The environment variables that clients need to connect. */
   readonly env: Readonly<Record<string, string>>
-  /** Lines of the answer, without a header. */
+  /** Runs a query and returns the result rows, without a header. */
   query(sql: string): readonly string[]
   close(): Promise<void>
 }
 
 export const startPostgres = async (): Promise<Postgres> => {
   const folder = await mkdtemp(join(tmpdir(), 'room-ledger-postgres-'))
-  // It refuses to run as root.
+  // PostgreSQL refuses to run as root.
   const user = process.getuid?.() === 0 ? { uid: idOf('-u'), gid: idOf('-g') } : {}
   if (user.uid !== undefined) {
     chownSync(folder, user.uid, user.gid)
@@ -50,7 +50,7 @@ export const startPostgres = async (): Promise<Postgres> => {
     env,
     query,
     close: async () => {
-      // Ends at once, whether anybody is connected or not.
+      // SIGINT requests a fast shutdown, which does not wait for clients to disconnect.
       server.kill('SIGINT')
       await ended
       await rm(folder, { recursive: true, force: true })

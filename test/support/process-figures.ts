@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
 
-// Linux alone tells these of other processes.
+// These functions read /proc, so they work only on Linux.
 
-/** Memory that a process takes up. */
+/** Returns the resident memory of a process, in megabytes. */
 export const residentMb = (pid: number): number => Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024
 
-/** Processor time that a process has used, in milliseconds. The clock ticks 100 times a second. */
+/** Returns the CPU time that a process has used, in milliseconds. /proc reports it in ticks of 10 ms. */
 export const cpuMsOf = (pid: number): number => {
   const fields = readFileSync(`/proc/${pid}/stat`, 'utf8')
     .replace(/^.*\) /s, '')
@@ -13,13 +13,13 @@ export const cpuMsOf = (pid: number): number => {
   return (Number(fields[11]) + Number(fields[12])) * 10
 }
 
-/** How many sockets a process holds open. */
+/** Counts the open sockets of a process. */
 export const socketsOf = (pid: number): number =>
   readdirSync(`/proc/${pid}/fd`).filter((fd) => {
     try {
       return readlinkSync(`/proc/${pid}/fd/${fd}`).startsWith('socket:')
     } catch {
-      // Closed between the two looks.
+      // The descriptor was closed after the directory was listed.
       return false
     }
   }).length

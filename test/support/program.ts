@@ -5,35 +5,38 @@ import { fileURLToPath } from 'node:url'
 import { serviceNodeFlags } from '../../apps/cli/src/node-flags.js'
 import { buildProgram } from './build-program.js'
 
-/** A folder in which `dist` is. The program is bundled when the first test is loaded that runs it. */
+/** The directory that contains the bundled `dist`. The bundle is built when the first test that needs it is loaded. */
 export const built = await buildProgram()
 
 export interface Program {
   readonly pid: number
   stdout(): string
   stderr(): string
-  /** Both, for messages. */
+  /** Returns standard output and standard error together, for use in failure messages. */
   output(): string
-  /** Waits until standard output shows something. @throws Error with the output when the program ends before, or after two minutes. */
+  /**
+   * Waits until standard output matches a pattern.
+   * @throws Error with the output if the program exits first or two minutes pass
+   */
   shows(pattern: RegExp): Promise<RegExpExecArray>
   kill(signal: NodeJS.Signals): void
   hasEnded(): boolean
-  /** Exit code and signal, once it has ended. */
+  /** Resolves with the exit code, signal, and running time when the program exits. */
   readonly ended: Promise<{ code: number | null; signal: NodeJS.Signals | null; afterMs: number }>
 }
 
-/** Runs `room-ledger serve`, with nothing in its environment but `env`. */
+/** Runs `room-ledger serve` without inheriting any environment variable except PATH. */
 export const serve = (cwd: string, env: Readonly<Record<string, string>>): Program => runProgram(['serve'], env, cwd)
 
 const loadedBefore = [
   fileURLToPath(new URL('end-with-parent.mjs', import.meta.url)),
-  // Bundled, since Node takes as long to strip its types as to start.
+  // Use the bundled copy, because stripping its types would take Node as long as starting up.
   join(built, 'dist/test/support/own-addresses.js'),
 ].map((file) => `--import=${file}`)
 
 /**
- * Runs `room-ledger` as a user does, with nothing in its environment but `env`.
- * @param from the folder in which `dist` is
+ * Runs `room-ledger` as a child process without inheriting any environment variable except PATH.
+ * @param from the directory that contains `dist`
  */
 export const runProgram = (args: readonly string[], env: Readonly<Record<string, string>>, cwd?: string, from = built): Program => {
   const started = performance.now()
@@ -76,5 +79,5 @@ export const runProgram = (args: readonly string[], env: Readonly<Record<string,
   }
 }
 
-/** Where a program listens, once it does. */
+/** Waits until the program is listening and returns its URL. */
 export const urlOf = async (program: Program): Promise<string> => (await program.shows(/listening on (http[^\s",]+)/))[1]!

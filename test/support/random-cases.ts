@@ -1,5 +1,8 @@
-/** `npm run test:all`: all there is, and new random cases each time. `npm test` tries the same ones, so that a rare one stops nobody's work. */
+/**
+ * True under `npm run test:all`, which runs every test with new random cases each time. `npm test` uses a fixed seed, so that
+ * a rare failing case does not block unrelated work.
+ */
 export const isAll = process.env['TEST_ALL'] !== undefined
 
-/** How many random cases to try where one costs much: `npm test` does with a tenth. */
+/** Scales the number of expensive random cases. `npm test` runs a tenth of them. */
 export const casesOf = (count: number): number => (isAll ? count : Math.ceil(count / 10))

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 
-/** A connection on which anything can be said, past every HTTP client's own idea of what may be. */
+/** Opens a plain TCP connection, for sending requests that an HTTP client would reject or normalize. */
 export const openSocket = async (url: string): Promise<Socket> => {
   const { hostname, port } = new URL(url)
   const socket = connect(Number(port), hostname)
@@ -9,7 +9,7 @@ export const openSocket = async (url: string): Promise<Socket> => {
   return socket
 }
 
-/** What comes until the other side ends, or cuts off, the connection. */
+/** Collects everything received until the peer closes or resets the connection. */
 export const heard = (socket: Socket): Promise<string> =>
   new Promise((resolve) => {
     let text = ''
@@ -18,13 +18,13 @@ export const heard = (socket: Socket): Promise<string> =>
   })
 
 export interface RawAnswer {
-  /** 0 when nothing that looks like HTTP came. */
+  /** The status code, or 0 if the response was not HTTP. */
   readonly status: number
   readonly head: string
   readonly body: string
 }
 
-/** Sends bytes as they are, a character each, and reads what comes. The request should ask for `Connection: close`. */
+/** Sends a string unchanged, one byte per character, and reads the response. The request should include `Connection: close`. */
 export const sendRaw = async (url: string, text: string): Promise<RawAnswer> => {
   const socket = await openSocket(url)
   const answer = heard(socket)
@@ -33,7 +33,7 @@ export const sendRaw = async (url: string, text: string): Promise<RawAnswer> => 
   return { status: Number(/^HTTP\/1\.1 (\d{3}) /.exec(head)?.[1] ?? 0), head, body }
 }
 
-/** One GET, its path and headers as they are given. */
+/** Sends a GET request without normalizing its path or headers. */
 export const getRaw = (url: string, path: string, headers: Readonly<Record<string, string>> = {}): Promise<RawAnswer> => {
   const lines = Object.entries({ Host: new URL(url).host, Connection: 'close', ...headers }).map(([name, value]) => `${name}: ${value}`)
   return sendRaw(url, [`GET ${path} HTTP/1.1`, ...lines, '', ''].join('\r\n'))

@@ -3,19 +3,22 @@ import { createServer, type IncomingHttpHeaders } from 'node:http'
 import { freePort } from './free-port.js'
 
 export interface Delivery {
-  /** Path and query. */
+  /** The path and query string. */
   readonly url: string
   readonly headers: IncomingHttpHeaders
   readonly body: string
   readonly bytes: Buffer
 }
-/** A status, or more than that; `reset`: the line is cut. */
+/** A status code, a full response, or `reset` to destroy the connection. */
 type Answer =
   | number
   | 'reset'
   | { readonly status: number; readonly headers?: Readonly<Record<string, string>>; readonly body: string | Buffer }
 
-/** A program that webhooks are sent to. @param answer the status to give; it may take its time */
+/**
+ * Starts an HTTP server that records the webhooks it receives.
+ * @param answer chooses the response to each delivery, and may be asynchronous
+ */
 export const startReceiver = async (answer: (delivery: Delivery, count: number) => Answer | Promise<Answer> = () => 204) => {
   const deliveries: Delivery[] = []
   const server = createServer(async (request, response) => {
@@ -43,7 +46,7 @@ export const startReceiver = async (answer: (delivery: Delivery, count: number) 
   return {
     url: `http://127.0.0.1:${port}/events`,
     deliveries,
-    /** Refuses connections, as where no program runs, until it listens again. */
+    /** Stops listening, so that connections are refused until `listenAgain` is called. */
     refuse: close,
     listenAgain: (): Promise<void> => listen(port),
     close,

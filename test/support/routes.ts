@@ -3,13 +3,13 @@ import type { FastifyInstance } from 'fastify'
 
 export interface Route {
   readonly method: string
-  /** As it is registered, e.g. `/v1/rooms/:roomId`. */
+  /** The route pattern, such as `/v1/rooms/:roomId`. */
   readonly url: string
 }
 
 /**
- * Lists every route that a service registers while it starts: a list made by hand would miss some.
- * @param start starts the service, and whatever else.
+ * Lists every route that the service registers during startup. A manually maintained list would miss some.
+ * @param start starts the service, and may start other servers too
  */
 export const routesOf = async <Started>(start: () => Promise<Started>): Promise<{ started: Started; routes: readonly Route[] }> => {
   const instances: Route[][] = []

@@ -1,5 +1,5 @@
-// Lets plain Node run sources unbuilt: `node --conditions=source --import ./test/support/run-typescript.mjs file.ts`.
-// Node strips the types by itself; only the `.js` of relative imports has to find the `.ts` that it stands for.
+// Lets Node run the sources without a build: `node --conditions=source --import ./test/support/run-typescript.mjs file.ts`.
+// Node strips the types itself, so this hook only maps `.js` in relative imports to `.ts`.
 import { registerHooks } from 'node:module'
 
 registerHooks({

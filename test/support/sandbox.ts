@@ -1,4 +1,4 @@
-/** The vendor's stand-in, for tests that lie beside another program: those import no app but their own. */
+/** Re-exports the vendor sandbox for the tests of other apps, which may not import another app directly. */
 export { createSandbox, type Sandbox } from '../../apps/sandbox/src/index.js'
-/** And the service. */
+/** Re-exports the service for the same reason. */
 export { startService } from '../../apps/service/src/startup/start.js'

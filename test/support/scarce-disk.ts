@@ -2,10 +2,10 @@ import { execFileSync } from 'node:child_process'
 import { closeSync, mkdirSync, openSync, rmSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** A disk of which the space can be taken away and given back. */
+/** A disk that a test can fill up and free again. */
 export interface ScarceDisk {
   readonly folder: string
-  /** @param pid of the process that is to find it full */
+  /** @param pid the process whose writes should fail */
   fill(pid: number): void
   free(pid: number): void
   close(): void
@@ -25,7 +25,7 @@ const quietly = (program: string, ...args: readonly string[]): boolean => {
   }
 }
 
-/** A small file system of its own, filled to the last byte: what a full disk is. Needs the right to mount. */
+/** Simulates a full disk by mounting a small file system and filling it completely. Requires permission to mount. */
 const smallFileSystem: Scarcity = {
   name: 'a file system without space (ENOSPC)',
   make: (above) => {
@@ -38,7 +38,7 @@ const smallFileSystem: Scarcity = {
       fill: () => {
         const file = openSync(filler, 'w')
         try {
-          // The last bytes too.
+          // Use smaller and smaller writes to fill the last bytes.
           for (const size of [65_536, 4_096, 1]) {
             writeUntilFull(file, Buffer.alloc(size))
           }
@@ -47,7 +47,7 @@ const smallFileSystem: Scarcity = {
         }
       },
       free: () => rmSync(filler),
-      // Lazily: a process that was killed may not have let go yet.
+      // Unmount lazily, because a killed process may still have files open.
       close: () => void execFileSync('umount', ['-l', folder]),
     }
   },
@@ -63,7 +63,7 @@ const writeUntilFull = (file: number, bytes: Buffer): void => {
   }
 }
 
-/** The operating system lets a process write no further than the first page of any file. Anybody may do so to what is theirs. */
+/** Simulates a full disk by limiting a process to the first 4,096 bytes of any file. Needs no privileges for the user's own processes. */
 const fileSizeLimit: Scarcity = {
   name: 'a limit of the size of files (EFBIG)',
   make: (folder) => ({
@@ -84,7 +84,7 @@ const mayMount = (): boolean => {
   }
 }
 
-/** What this machine allows. */
+/** Returns the ways of simulating a full disk that work on this machine. */
 export const scarcities = (): readonly Scarcity[] => [
   ...(mayMount() ? [smallFileSystem] : []),
   ...(quietly('prlimit', '--version') ? [fileSizeLimit] : []),

@@ -3,16 +3,16 @@ import { join } from 'node:path'
 import { keyForTests, originForTests } from './audit-key.js'
 import { allScopes, keyEntry } from './keys-file.js'
 
-/** The vendor application of all tests. */
+/** The vendor application that all tests use. */
 export const sdkAppId = 1400000000
 export const adminAccount = 'administrator'
 export const secretKey = '00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff'
 export const token = 'a-callback-token'
 
 /**
- * What the service needs to know beside its store, with the keys of `writeKey` and without the walk for drift: callbacks of
- * tests are about rooms that no vendor has, and the walk would record that.
- * @param vendor where the vendor is; default: nowhere
+ * Returns all required service settings except the store. API keys come from the file that `writeKey` creates. The drift scan is
+ * disabled, because tests send callbacks for rooms that the vendor does not have, and the scan would record that as drift.
+ * @param vendor the vendor's base URL. The default is unreachable.
  */
 export const settingsFor = (folder: string, vendor = 'http://127.0.0.1:9') => ({
   PORT: '0',
@@ -28,7 +28,7 @@ export const settingsFor = (folder: string, vendor = 'http://127.0.0.1:9') => ({
   RECONCILE_RATE: '0',
 })
 
-/** A keys file with one key that may do everything. @returns its path and the secret. */
+/** Writes an API keys file with one key that has every scope. Returns the file's path and the key's secret. */
 export const writeKey = async (folder: string): Promise<{ file: string; secret: string }> => {
   const secret = 'a-key-for-trying'
   const file = join(folder, 'keys.json')
@@ -36,7 +36,7 @@ export const writeKey = async (folder: string): Promise<{ file: string; secret: 
   return { file, secret }
 }
 
-/** Requests with an API key, of which the body is JSON both ways. */
+/** Creates a function that sends JSON requests with an API key and parses the JSON responses. */
 export const callWith =
   (secret: string) =>
   async (url: string, method: string, body?: object, headers: Readonly<Record<string, string>> = {}) => {

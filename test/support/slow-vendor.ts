@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { setTimeout as pause } from 'node:timers/promises'
 
-/** Stands before a vendor and takes its time, so that calls that are under way together are seen to be. */
+/** Starts a proxy that delays calls to the vendor, so that tests can observe which calls overlap. */
 export const createSlowVendor = async (slowMs: number) => {
   const underWay = new Map<string, number>()
   const calls: { readonly roomId: string; readonly command: string; readonly together: number }[] = []
@@ -28,9 +28,9 @@ export const createSlowVendor = async (slowMs: number) => {
 
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
-    /** Whose answers it hands on. */
+    /** Sets the URL of the vendor that calls are forwarded to. */
     standsBefore: (url: string): void => void (target = url),
-    /** Calls in the order in which they came; `together` = how many of that room were under way then, this one included. */
+    /** Returns a room's calls in arrival order. `together` is the number of its calls in flight on arrival, including that call. */
     callsOf: (roomId: string) => calls.filter((call) => call.roomId === roomId),
     close: (): Promise<unknown> => {
       server.closeAllConnections()

@@ -17,11 +17,11 @@ const readPieces = (pieces: readonly string[], lastEventId?: string) => {
   return { messages, comments, lastEventId: parser.lastEventId(), within: parser.isWithin() }
 }
 
-describe('reading events that are sent', () => {
+describe('SSE parser', () => {
   const body =
     'retry: 2000\n\nid: 1\nevent: a\ndata: {"x":1}\n\n: still here\n\nid: 2\r\ndata:one\r\ndata: two\r\n\r\nid: 3\n\ndata\rdata: z\r\r'
 
-  it('given blocks, comments and an id without data, then each is what the standard makes of it', () => {
+  it('parses events, comments, and an ID without data as the standard specifies', () => {
     expect(readPieces([body, '\n'])).toEqual({
       messages: [
         { id: '1', event: 'a', data: '{"x":1}' },
@@ -34,18 +34,18 @@ describe('reading events that are sent', () => {
     })
   })
 
-  it('given the same text in any pieces, then it is read the same', () => {
+  it('produces the same messages however the input is split into chunks', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(body.length)), (cuts) => {
         const at = [0, ...cuts.toSorted((a, b) => a - b), body.length]
         const pieces = at.slice(1).map((end, index) => body.slice(at[index], end))
-        // Whether a carriage return at a piece's end was a line's end or half of one shows in the next piece.
+        // Only the next chunk shows whether a trailing CR is a whole line ending or the first half of a CRLF.
         expect(readPieces([...pieces, '\n']).messages).toEqual(readPieces([body, '\n']).messages)
       }),
     )
   })
 
-  it('given a block that is not whole, then neither it nor its id counts', () => {
+  it('ignores an incomplete event and its ID', () => {
     expect(readPieces(['id: 8\ndata: whole\n\nid: 9\ndata: half\n'], '7')).toMatchObject({
       messages: [{ id: '8', data: 'whole' }],
       lastEventId: '8',
@@ -54,7 +54,7 @@ describe('reading events that are sent', () => {
   })
 })
 
-describe('a client of a stream', () => {
+describe('SSE client', () => {
   const ends: (() => void)[] = []
   afterEach(() => {
     for (const end of ends.splice(0)) {
@@ -72,7 +72,7 @@ describe('a client of a stream', () => {
   }
   const stream = { 'content-type': 'text/event-stream; charset=utf-8' }
 
-  it('given a line that is cut in the middle of an event, when it comes again with the last id, then it gets that event once', async () => {
+  it('receives an interrupted event exactly once after reconnecting with the last event ID', async () => {
     const url = await serve((request, response) => {
       const from = Number(request.headers['last-event-id'] ?? 0)
       response.writeHead(200, stream)
@@ -92,7 +92,7 @@ describe('a client of a stream', () => {
     expect(messages.map(({ data }) => data)).toEqual(['größe 1', 'größe 2', 'größe 3', 'größe 4'])
   })
 
-  it('given a client that stops reading, then the sender is held back, and goes on when it reads on', async () => {
+  it('applies backpressure to the sender until the client resumes reading', async () => {
     const count = 1000
     let sent = false
     const url = await serve((_, response) => {
@@ -110,7 +110,7 @@ describe('a client of a stream', () => {
     line.cut()
   })
 
-  it('given heartbeats, then they are told; given an answer that is no stream, then it is thrown with its status', async () => {
+  it('reports heartbeats, and throws with the status if the response is not a stream', async () => {
     const url = await serve((request, response) => {
       if (request.url === '/no') {
         return void response.writeHead(409, { 'content-type': 'application/problem+json' }).end('{"status":409}')

@@ -6,28 +6,28 @@ export type { SseMessage } from './sse-parser.js'
 
 export interface SseOptions {
   readonly headers?: Readonly<Record<string, string>>
-  /** Where an earlier line broke off. */
+  /** The last event ID of an earlier connection, to resume from. */
   readonly lastEventId?: string | undefined
-  /** So many bytes of the body are taken, then the line is cut, be it in the middle of an event. */
+  /** Closes the connection after this many body bytes, even in the middle of an event. */
   readonly cutAfterBytes?: number | undefined
   readonly onMessage?: (message: SseMessage) => void
   readonly onHeartbeat?: (comment: string) => void
 }
 
-/** One open line. Its last event id is what the next one has to begin with. */
+/** An open SSE connection. Pass its last event ID to the next connection to resume. */
 export interface SseLine {
   lastEventId(): string | undefined
-  /** Whether the line broke off within an event. */
+  /** Whether the connection ended in the middle of an event. */
   brokeWithin(): boolean
-  /** From now on nothing is read: the sender gets rid of as much as the network's buffers take. */
+  /** Pauses reading. The sender can then write only as much as the network buffers hold. */
   stopReading(): void
   readOn(): void
   cut(): void
-  /** Resolves when the line has ended, on either side. */
+  /** Resolves when either side closes the connection. */
   readonly ended: Promise<void>
 }
 
-/** An answer that is no stream. */
+/** Thrown when the response is not an event stream. */
 export class SseRefused extends Error {
   constructor(
     readonly status: number,
@@ -38,8 +38,8 @@ export class SseRefused extends Error {
 }
 
 /**
- * Opens a stream of server-sent events, as a browser's EventSource does, without its reconnecting.
- * @throws SseRefused for any other answer; the connection's own error when there is none
+ * Opens a stream of server-sent events like a browser's EventSource, but does not reconnect.
+ * @throws SseRefused if the response is not an event stream, or the connection error if there is no response
  */
 export const openSse = async (url: string, options: SseOptions = {}): Promise<SseLine> => {
   const { headers = {}, lastEventId, cutAfterBytes = Infinity, onMessage = () => undefined, onHeartbeat } = options
@@ -57,7 +57,7 @@ export const openSse = async (url: string, options: SseOptions = {}): Promise<Ss
   const parser = createSseParser({ lastEventId, onMessage, ...(onHeartbeat && { onComment: onHeartbeat }) })
   const decoder = new TextDecoder()
   let left = cutAfterBytes
-  // After a cut nothing counts, though a piece may still be on its way to us.
+  // Ignore chunks that still arrive after the connection was cut.
   answer.on('data', (chunk: Buffer) => {
     if (left <= 0) {
       return

@@ -1,5 +1,5 @@
 export interface SseMessage {
-  /** The last event id, which may be that of an earlier block. */
+  /** The last event ID, which may have been set by an earlier event. */
   readonly id: string
   readonly event: string
   readonly data: string
@@ -12,9 +12,9 @@ export interface SseParserOptions {
 }
 
 /**
- * Reads server-sent events out of text that comes in pieces (https://html.spec.whatwg.org/multipage/server-sent-events.html).
- * The usual package has a `source` condition of its own, which resolves to TypeScript that Node does not run below
- * `node_modules`, so it cannot stand beside ours.
+ * Parses server-sent events from chunks of text (https://html.spec.whatwg.org/multipage/server-sent-events.html).
+ * The popular parser package cannot be used here. It has a `source` export condition, as this project does, which resolves to
+ * TypeScript that Node refuses to run inside `node_modules`.
  */
 export const createSseParser = ({ lastEventId, onMessage, onComment = () => undefined }: SseParserOptions) => {
   let known = lastEventId
@@ -24,7 +24,7 @@ export const createSseParser = ({ lastEventId, onMessage, onComment = () => unde
   let rest = ''
   let within = false
 
-  /** A block counts only once its blank line is there; its id does so even without data. */
+  /** Completes an event when its blank line arrives. The ID takes effect even if the event has no data. */
   const dispatch = (): void => {
     known = id
     if (data.length > 0) {
@@ -61,11 +61,11 @@ export const createSseParser = ({ lastEventId, onMessage, onComment = () => unde
 
   return {
     lastEventId: (): string | undefined => known,
-    /** Whether a block has begun that is not whole. */
+    /** Whether the parser is in the middle of an event. */
     isWithin: (): boolean => within || rest !== '',
     feed: (piece: string): void => {
       const text = rest + piece
-      // A carriage return at the very end may be half of a line's end.
+      // A trailing CR may be the first half of a CRLF, so it waits for the next chunk.
       const lines = text.split(text.endsWith('\r') ? /\r\n|\n|\r(?!$)/ : /\r\n|\n|\r/)
       rest = lines.pop()!
       for (const each of lines) {

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach } from 'vitest'
 import { serve, type Program } from './program.js'
 
-/** For a file of tests, or a part of one: each has a folder of its own, and what it starts there ends with it. */
+/** Registers hooks that give each test a temporary directory and kill the services that the test started. */
 export const startedPrograms = () => {
   let folder: string
   let programs: Program[] = []

@@ -10,7 +10,7 @@ export const vendorApi: Readonly<Record<CommandKind, string>> = {
   'destroy-room': 'destroy_room',
 }
 
-/** The steps of which the tests of operations are made: actions at the vendor, commands to the service, looks at both. */
+/** Creates the helpers for operation tests: actions at the vendor, commands to the service, and queries of both. */
 export const stepsIn = (world: World) => {
   const sandbox = async (method: string, path: string, body?: object) => {
     const answer = await fetch(`${world.sandbox.url}/_sandbox/${path}`, { method, ...(body && { body: JSON.stringify(body) }) })
@@ -24,13 +24,13 @@ export const stepsIn = (world: World) => {
   const pathOf = (roomId: string): string => `/v1/rooms/${encodeURIComponent(roomId)}`
 
   return {
-    /** Replaces the faults; what is not named is off. */
+    /** Replaces the sandbox's fault settings. Omitted faults are turned off. */
     faults: (faults: object = {}) => sandbox('PUT', 'faults', faults),
-    /** Something that a client does at the vendor, past the service. */
+    /** Performs a client action directly at the vendor, bypassing the service. */
     act: (action: string, roomId: string, more: object = {}) => sandbox('POST', 'act', { account: 'anna', roomId, action, ...more }),
-    /** The vendor's own view of a room. */
+    /** Returns the room as the vendor sees it. */
     truth: async (roomId: string) => (await sandbox('GET', 'rooms')).items.find((room: { roomId: string }) => room.roomId === roomId),
-    /** Callbacks of a room that the vendor sent, or meant to. */
+    /** Lists the callback commands that the vendor sent or intended to send for a room. */
     told: (roomId: string): string[] =>
       world.sandbox.deliveries().flatMap((delivery) => (delivery.roomId === roomId ? [delivery.command] : [])),
 
@@ -40,7 +40,7 @@ export const stepsIn = (world: World) => {
     giveTo: (roomId: string, newOwner: string) => world.api('put', `${pathOf(roomId)}/owner`).send({ newOwner }),
     destroy: (roomId: string) => world.api('delete', pathOf(roomId)),
     reconcile: (roomId: string) => world.api('post', `${pathOf(roomId)}/reconcile`),
-    /** One of the four, with parameters that change something on a room that `create` made. */
+    /** Sends a command of the given kind, with parameters that change a room made by `create`. */
     command(kind: CommandKind, roomId: string) {
       switch (kind) {
         case 'create-room':
@@ -53,7 +53,7 @@ export const stepsIn = (world: World) => {
           return this.destroy(roomId)
       }
     },
-    /** What must stand before a command of that kind can change something. */
+    /** Creates the room if a command of the given kind needs it to exist. */
     async prepare(kind: CommandKind, roomId: string) {
       if (kind !== 'create-room') {
         expect((await this.create(roomId).set('Prefer', 'wait=10')).status).toBe(200)
@@ -64,7 +64,7 @@ export const stepsIn = (world: World) => {
     history: async (roomId: string) => (await get(`${pathOf(roomId)}/history?limit=500`)).items,
     owners: (roomId: string) => get(`${pathOf(roomId)}/owners`),
     operation: (operationId: string) => get(`/v1/operations/${operationId}`),
-    /** Waits until an operation has ended. */
+    /** Waits until an operation is confirmed or rejected. */
     ended: (operationId: string) =>
       eventually(
         () => get(`/v1/operations/${operationId}`),

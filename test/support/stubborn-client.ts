@@ -1,15 +1,15 @@
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 
-/** A client that does not leave: it ignores the other side's end, and goes on sending. */
+/** A client that keeps sending after the server has closed its side of the connection. */
 export interface StubbornClient {
   readonly socket: Socket
   readonly text: () => string
-  /** Milliseconds after the first byte of an answer until the connection was cut off. */
+  /** Resolves with the milliseconds from the first response byte until the connection was closed. */
   readonly cutOff: Promise<number>
 }
 
-/** @param drip is sent every 100 ms for as long as the connection lasts. */
+/** @param drip the string to send every 100 ms while the connection is open */
 export const openStubborn = async (url: string, begin: string, drip: string): Promise<StubbornClient> => {
   const { hostname, port } = new URL(url)
   const socket = connect({ port: Number(port), host: hostname, allowHalfOpen: true }).on('error', () => undefined)

@@ -1,4 +1,4 @@
-// Loaded before a program: a port that the system chose is taken as soon as the program gives it back, as another program may do.
+// Preload this into a program to simulate a port race: whenever the program closes a server, another server takes its port immediately.
 import { Server } from 'node:net'
 
 const { close } = Server.prototype

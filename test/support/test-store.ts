@@ -4,10 +4,10 @@ import type { JsonObject, RecordedEvent } from '#store'
 import { openEsdbEventStore } from '#store/eventstoredb'
 import { startDouble, type Double } from '../double/index.js'
 
-/** The store that the end-to-end tests run on: the project of vitest.config.ts chooses. */
+/** The store that the end-to-end tests run against. Each project in vitest.config.ts selects one. */
 export const engineUnderTest: 'eventstoredb' | 'sqlite' = process.env['TEST_ENGINE'] === 'eventstoredb' ? 'eventstoredb' : 'sqlite'
 
-/** A real EventStoreDB, empty when the run begins. Without it a double of its protocol takes its place. */
+/** The URL of a real EventStoreDB that is empty when the run starts. If it is unset, tests use the in-memory double. */
 export const realServer = process.env['TEST_EVENTSTORE_URL']
 
 export interface StoredEvent {
@@ -18,22 +18,22 @@ export interface StoredEvent {
   readonly metadata: JsonObject
 }
 
-/** What stands in a store in the streams that begin so, in the order of the log, read past the service. */
+/** Reads the events of all streams with a prefix directly from the store, in log order. */
 export const readLogOf = async (url: string, prefix: string): Promise<RecordedEvent[]> =>
   url.startsWith('sqlite:') ? readFile(url.slice('sqlite:'.length), prefix) : readServer(url, prefix)
 
 export interface TestStore {
   readonly url: string
-  /** Settings of the service that choose this store. */
+  /** The environment variables that point the service at this store. */
   readonly env: Readonly<Record<string, string>>
-  /** What stands in the streams that begin so, in the order of the log, read past the service. */
+  /** Reads the events of all streams with a prefix directly from the store, in log order. */
   events(prefix: string): Promise<StoredEvent[]>
-  /** Where it is the double of EventStoreDB. */
+  /** Set only if the store is the EventStoreDB double. */
   readonly double?: Double
   close(): Promise<void>
 }
 
-/** @param folder where files may lie; its owner removes it. */
+/** @param folder a directory for the store's files, which the caller must remove */
 export const openTestStore = async (folder: string, engine = engineUnderTest): Promise<TestStore> => {
   const env = (url: string) => ({ EVENT_STORE_URL: url })
   if (engine === 'sqlite') {
@@ -68,7 +68,7 @@ const readFile = (file: string, prefix: string): RecordedEvent[] => {
   }
 }
 
-/** What stands at a server in the streams that begin so, in the order of the log. */
+/** Reads the events of all streams with a prefix from an EventStoreDB server, in log order. */
 export const readServer = async (connectionString: string, prefix: string): Promise<RecordedEvent[]> => {
   const store = await openEsdbEventStore({ connectionString })
   try {

@@ -3,7 +3,7 @@ import { Pool } from 'undici'
 import { signCallback } from '#live-engine/wire'
 import { sdkAppId, token } from './settings-for.js'
 
-/** The n-th callback of a run: every room is made, then given away again and again. */
+/** Builds the nth callback of a run. Each room is created and then changes owner repeatedly. */
 export const callbackOf = (rooms: number, n: number, startedAt: number) => {
   const roomId = `bench-${startedAt.toString(36)}-${n % rooms}`
   const round = Math.floor(n / rooms)
@@ -23,7 +23,7 @@ export const callbackOf = (rooms: number, n: number, startedAt: number) => {
   return { roomId, body }
 }
 
-/** Calls `work` so often a second, whether or not the calls before have ended. @returns how long each took in milliseconds, sorted. */
+/** Calls `work` `rate` times per second without waiting for earlier calls. Returns the sorted durations in milliseconds. */
 export const atRate = async (rate: number, seconds: number, work: () => Promise<void>): Promise<number[]> => {
   const took: number[] = []
   const pending: Promise<void>[] = []
@@ -46,13 +46,13 @@ export const atRate = async (rate: number, seconds: number, work: () => Promise<
 export const percentile = (sorted: readonly number[], share: number): number =>
   sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? 0
 
-/** Sends callbacks over so many kept connections, as the vendor does. */
+/** Creates a client that sends signed callbacks over a pool of keep-alive connections, as the vendor does. */
 export const openVendor = (serviceUrl: string, connections: number) => {
   const pool = new Pool(serviceUrl, { connections, pipelining: 1 })
   const requestTime = String(Math.floor(Date.now() / 1000))
   let sign = { requestTime, text: signCallback(token, requestTime) }
   return {
-    /** @returns the position of what it was recorded as */
+    /** Sends a callback and returns the ledger position at which it was recorded. */
     send: async (body: { readonly CallbackCommand: string }): Promise<string> => {
       const now = String(Math.floor(Date.now() / 1000))
       if (sign.requestTime !== now) {

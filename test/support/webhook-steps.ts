@@ -14,7 +14,7 @@ export interface Sent {
   readonly recordedtime: string
 }
 
-/** For a file of tests on webhooks: a service with keys of several owners, receivers that end with each test, and steps. */
+/** Sets up a webhook test file. Starts a service with several API keys, closes receivers after each test, and returns helpers. */
 export const webhookSteps = () => {
   let world: World
   const receivers: Awaited<ReturnType<typeof startReceiver>>[] = []

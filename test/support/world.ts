@@ -21,20 +21,20 @@ export interface World {
   readonly folder: string
   readonly sandbox: Sandbox
   readonly store: TestStore
-  /** RFC 3339: what is older belongs to others who use the same store. */
+  /** An RFC 3339 timestamp. Older events belong to other tests that share the store. */
   readonly startedAt: string
   readonly url: string
-  /** The secret of a key that may do everything, for programs that are no part of the test. */
+  /** The secret of an API key with every scope, for passing to external programs. */
   readonly secret: string
-  /** Requests with that key. */
+  /** Starts a request with the API key that has every scope. */
   api(method: Method, path: string): request.Test
-  /** Requests with a key that may only read rooms. */
+  /** Starts a request with an API key that can only read rooms. */
   reader(method: Method, path: string): request.Test
-  /** Requests without a credential. */
+  /** A client that sends no credentials. */
   anonymous: ReturnType<typeof request>
-  /** Sends a callback as the vendor would. */
+  /** Sends a signed callback, as the vendor would. */
   callback(body: object | string, options?: CallbackOptions): request.Test
-  /** Stops the service and starts it again on the same store and files, which may be changed in between. */
+  /** Restarts the service on the same store and files. `change` runs while the service is stopped. */
   restart(env?: Record<string, string>, change?: () => void): Promise<void>
   close(): Promise<void>
 }
@@ -45,13 +45,13 @@ export interface CallbackOptions {
   readonly path?: string
 }
 
-/** Starts the real service on a real store, with the vendor's stand-in beside it. */
+/** Starts the real service with a test store and the vendor sandbox. */
 export const createWorld = async (
   more: Record<string, string> = {},
   sandboxOptions: SandboxOptions = {},
   engine = engineUnderTest,
 ): Promise<World> => {
-  // Files of tests share a process, and its counters.
+  // Test files share a process, and therefore its metrics.
   metricsRegistry.resetMetrics()
   const folder = await mkdtemp(join(tmpdir(), 'room-ledger-'))
   const secret = randomBytes(12).toString('hex')

@@ -14,15 +14,15 @@ export interface Aftermath {
 
 export interface AftermathOptions {
   readonly eventStoreUrl: string
-  /** For all of it together. */
+  /** The timeout for all checks combined. */
   readonly patienceMs?: number
-  /** Callbacks were lost of which nobody here knows: the vendor is asked about every room. */
+  /** Reconciles every room. Use this when callbacks may have been lost before the relay saw them. */
   readonly reconcileAll?: boolean
 }
 
 type Row = Readonly<Record<string, unknown>>
 
-/** Waits until everything has ended, and tells what is not as was promised. */
+/** Waits for all work to finish, and then reports every guarantee that was violated. */
 export const aftermathOf = async (
   field: Field,
   clients: Clients,
@@ -48,7 +48,7 @@ export const aftermathOf = async (
   await until('no callback is under way', async () => field.callbacks.idle(), Boolean)
   const ended: Record<string, number> = { confirmed: 0, rejected: 0 }
   const operations = new Set(asked.flatMap(({ operationId }) => operationId ?? []))
-  // Of some their clients never heard: the line was cut, and there was no key to ask again with.
+  // Clients never learned the IDs of some operations, because the connection dropped and they had no idempotency key to retry with.
   for (const { type, data } of await readLogOf(eventStoreUrl, `room-${field.run}`)) {
     if (type.endsWith('Requested')) {
       operations.add(String(data['operationId']))
@@ -68,7 +68,7 @@ export const aftermathOf = async (
   }
 
   const truth = await truthOf(field)
-  // What reached nobody the ledger cannot know, nor can it know that: an operator asks the vendor about such rooms.
+  // The ledger cannot detect a callback that never arrived, so reconcile the affected rooms as an operator would.
   const lost = new Set([...unheard(field), ...(reconcileAll ? truth.keys() : [])])
   for (const roomId of lost) {
     await until(
@@ -117,7 +117,7 @@ export const aftermathOf = async (
   }
 }
 
-/** The run's rooms as the vendor has them, each in its latest life. */
+/** Returns the vendor's view of the latest life of each room in this run. */
 export const truthOf = async ({ sandbox, run }: Field): Promise<Map<string, Row>> => {
   const { items } = (await (await fetch(`${sandbox.url}/_sandbox/rooms`)).json()) as { items: Row[] }
   const ofRun = items.filter(({ roomId }) => String(roomId).startsWith(run)).toSorted((a, b) => Number(a['life']) - Number(b['life']))
@@ -125,8 +125,8 @@ export const truthOf = async ({ sandbox, run }: Field): Promise<Map<string, Row>
 }
 
 /**
- * Where the ledger says something else of a room than the vendor; it may know less.
- * @param unheard a callback reached nobody: how the room was at its end cannot be asked any more once it is destroyed.
+ * Lists the fields in which the ledger contradicts the vendor. Room info that the ledger does not know is ignored.
+ * @param unheard whether one of the room's callbacks was lost. If so, its final state cannot be recovered after it is destroyed.
  */
 const differences = (ledger: Row, vendor: Row, unheard: boolean): unknown[] => {
   const info = vendor['info'] as Row
@@ -143,13 +143,13 @@ const differences = (ledger: Row, vendor: Row, unheard: boolean): unknown[] => {
 
 const roomIdOf = (body: string): string | undefined => /"RoomId":"([^"]+)"/.exec(body)?.[1]
 
-/** Rooms of which a callback was never acknowledged. */
+/** Returns the IDs of the rooms with a callback that was never acknowledged. */
 const unheard = ({ callbacks }: Field): Set<string> => {
   const heard = new Set(callbacks.exchanges.filter(({ status }) => status === 200).map(({ body }) => body))
   return new Set(callbacks.exchanges.flatMap(({ body }) => (heard.has(body) ? [] : (roomIdOf(body) ?? []))))
 }
 
-/** Ids of the facts of each room, in recorded order. */
+/** Returns the IDs of each room's facts, in recorded order. */
 const factsOf = (log: readonly RecordedEvent[]): Map<string, string[]> => {
   const rooms = new Map<string, string[]>()
   for (const { id, type, data } of log) {

@@ -5,17 +5,17 @@ import type { JsonObject } from '#store'
 import type { Dice } from '../../double/dice.js'
 import type { ExportFile } from './export-file.js'
 
-/** An export that somebody has altered, and what the verifier must say of it. */
+/** A tampered export, and the message that the verifier must print for it. */
 export interface Alteration {
   readonly what: string
   readonly pieces: readonly Buffer[]
-  /** Some line of what it prints must be like this. */
+  /** A pattern that the verifier's output must match. */
   readonly says: RegExp
 }
 
 type Alter = (file: ExportFile, dice: Dice) => Alteration
 
-/** Everything that can be done to an export, the usual crimes more than once. */
+/** Returns every way of tampering with an export. The most likely kinds have several variants. */
 export const alterations = (origin: string): Readonly<Record<string, Alter>> => {
   const other = {
     name: origin,
@@ -27,7 +27,7 @@ export const alterations = (origin: string): Readonly<Record<string, Alter>> => 
       const bytes = Buffer.from(file.line(line))
       const at = Math.floor(dice() * (bytes.length - 1))
       const before = bytes[at]!
-      // A line break would make two lines of one; any other byte will do.
+      // Use any different byte except a newline, which would split the line in two.
       do {
         bytes[at] = Math.floor(dice() * 256)
       } while (bytes[at] === before || bytes[at] === 10)
@@ -100,7 +100,7 @@ export const alterations = (origin: string): Readonly<Record<string, Alter>> => 
         { ...head, note: 'nothing to see here' },
       ]
       const edit = edits[Math.floor(dice() * edits.length)]!
-      // Without a mark of its own the seal is found to be where it should not be.
+      // If the header no longer says that the export is sealed, the verifier reports the seal as unexpected.
       return { ...replaced(file, 1, lineOf(edit)), says: /Line 1 |in line 1\b/, what: `first line: ${JSON.stringify(edit)}` }
     },
     'last line': (file, dice) => {
@@ -126,7 +126,7 @@ export const alterations = (origin: string): Readonly<Record<string, Alter>> => 
   }
 }
 
-/** A line that is neither the first nor the last. */
+/** Picks a random event line, which is any line except the header and the footer. */
 const anyEvent = (file: ExportFile, dice: Dice): number => 2 + Math.floor(dice() * (file.count - 2))
 
 const twoEvents = (file: ExportFile, dice: Dice): readonly [number, number] => {
@@ -153,7 +153,7 @@ const inserted = (file: ExportFile, before: number, line: Buffer): Pick<Alterati
   says: new RegExp(`Line ${before}( \\(event .*\\))? was inserted`),
 })
 
-/** Some value in it says something else. */
+/** Returns a copy of the event content with one random falsification. */
 const falsified = (content: ExportRow['content'], dice: Dice): ExportRow['content'] => {
   const data = content.data as JsonObject
   const metadata = content.metadata as JsonObject
@@ -168,7 +168,7 @@ const falsified = (content: ExportRow['content'], dice: Dice): ExportRow['conten
   return versions[Math.floor(dice() * versions.length)]!
 }
 
-/** As somebody would write it who knows the form: commitment and leaf fit what it says. */
+/** Forges a row as someone who knows the format would, with a commitment and leaf that match the falsified content. */
 const committed = ({ content, salt }: ExportRow, dice: Dice): Buffer => {
   const { data, metadata, ...rest } = falsified(content, dice)
   return written(toMerkleLeaf({ ...rest, data: data as JsonObject, metadata: { ...(metadata as JsonObject), salt: salt! } }))

@@ -13,13 +13,13 @@ import { openExportFile, writePieces } from './export-file.js'
 export interface AlteredExport {
   readonly violations: readonly string[]
   readonly figures: Readonly<Record<string, number | string>>
-  /** Of the verifier's process at its highest, over all runs. */
+  /** The verifier's peak memory across all runs, in megabytes. */
   readonly peakMb: number
 }
 
 /**
- * Writes a ledger, exports it by the built program, alters the file in random ways, and has the built program verify each.
- * @param events of rooms; the service adds some of its own
+ * Writes a ledger, exports it with the built program, tampers with the export in random ways, and verifies each tampered copy.
+ * @param events the number of room events. The service adds a few events of its own.
  */
 export const alteredExport = async ({ seed, events, times }: { seed: number; events: number; times: number }): Promise<AlteredExport> => {
   const folder = await mkdtemp(join(tmpdir(), 'room-ledger-altered-'))
@@ -95,8 +95,8 @@ export const alteredExport = async ({ seed, events, times }: { seed: number; eve
 }
 
 /**
- * What the process took up at its highest, told as it ends. Not by `resourceUsage`: that begins with what the process had taken up that
- * started it, and here that one holds the whole export.
+ * A preloaded module that prints the process's peak memory on exit. `resourceUsage` is unsuitable, because it starts from the
+ * parent's peak, and here the parent has the whole export in memory.
  */
 const tellsItsPeak = `data:text/javascript,${encodeURIComponent(
   "import{readFileSync}from'node:fs';process.on('exit',()=>process.stderr.write(`peak ${/VmHWM:\\s+(\\d+)/.exec(readFileSync('/proc/self/status','utf8'))[1]} kB\\n`))",
@@ -116,7 +116,7 @@ const exportIt = async (
     const url = await urlOf(service)
     const ask = async (path: string): Promise<Response> => fetch(`${url}${path}`, { headers: { Authorization: `Bearer ${secret}` } })
     const began = performance.now()
-    // The tree is read in first; until then nothing is signed.
+    // The service signs no checkpoint until it has loaded the Merkle tree.
     for (const deadline = Date.now() + 600_000; ;) {
       const answer = await ask('/v1/audit/checkpoints/latest')
       if (answer.ok) {

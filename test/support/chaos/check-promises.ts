@@ -4,7 +4,7 @@ import type { Act, Asked } from './clients.js'
 import type { Exchange } from './relay.js'
 
 export interface Evidence {
-  /** Of the run's rooms, in the order of the log. */
+  /** The events of this run's rooms, in log order. */
   readonly log: readonly RecordedEvent[]
   readonly asked: readonly Asked[]
   readonly acts: readonly Act[]
@@ -12,7 +12,7 @@ export interface Evidence {
   readonly vendorCalls: readonly Exchange[]
 }
 
-/** Something that must stand in a room's stream, with the time in which it was asked for and promised. */
+/** An event that must be in a room's stream, with the times at which it was sent and acknowledged. */
 interface Promised {
   readonly what: string
   readonly stream: string
@@ -22,8 +22,8 @@ interface Promised {
 }
 
 /**
- * Holds the log against what clients and vendor were told. @returns what is wrong, in words; nothing when each
- * acknowledged callback and each operation stands there exactly once and in order, and was sent to the vendor at most once.
+ * Compares the log with the responses that clients and the vendor received, and describes each violation. Every acknowledged
+ * callback and operation must be in the log exactly once and in order, and no operation may be sent to the vendor twice.
  */
 export const checkPromises = (evidence: Evidence): string[] => {
   const promised: Promised[] = []
@@ -89,7 +89,7 @@ const callbackFaults = ({ log, callbacks }: Evidence, promised: Promised[]): str
   return faults
 }
 
-/** Sent once, without a key, and the line was cut: whether it was taken its client cannot know. */
+/** Whether the connection dropped on a command without an idempotency key, so that its client cannot know if it was accepted. */
 const isLost = ({ key, operationId, statuses }: Asked): boolean => key === null && operationId === undefined && statuses.at(-1) === 0
 
 const kindOf = (type: string): string | undefined =>
@@ -159,19 +159,22 @@ const operationFaults = ({ log, asked, acts }: Evidence, promised: Promised[]): 
   return faults
 }
 
-/** This vendor does all that it says OK to. Where a client of it then did otherwise, and neither was heard of, no look can tell. */
+/**
+ * Whether a later client action may have overwritten the command. The sandbox applies every call that it accepts, but if both
+ * callbacks are lost, reconciliation cannot tell an overwritten command from one that was never applied.
+ */
 const wasUndone = ({ kind, roomId, sentAt }: Asked, acts: readonly Act[]): boolean => {
   const undoes = new Set([...(kind === 'change-owner' ? [] : ['rename']), ...(kind === 'update-room' ? [] : ['transferOwner'])])
   return kind !== 'destroy-room' && acts.some((act) => act.roomId === roomId && undoes.has(act.action) && act.sentAt > sentAt)
 }
 
-/** What was promised before something else was even sent stands before it. */
+/** Checks that an event that was acknowledged before another was sent also precedes it in the stream. */
 const disorder = (promised: readonly Promised[]): string[] => {
   const faults: string[] = []
   for (const [stream, all] of groupBy(promised, ({ stream }) => stream)) {
     let latest: Promised | undefined
     for (const one of all.toSorted((a, b) => (a.position < b.position ? 1 : -1))) {
-      // From the end of the stream on: nothing that stands behind may have been promised before this one was sent.
+      // Scanning backward: no later event in the stream may have been acknowledged before this one was sent.
       if (latest && latest.answeredAt < one.sentAt) {
         faults.push(`in ${stream}, ${one.what} stands before ${latest.what}`)
       }
@@ -184,8 +187,8 @@ const disorder = (promised: readonly Promised[]): string[] => {
 }
 
 /**
- * Clients never ask for the same thing twice, but to destroy a room that was opened again: so the same call means the same
- * operation. Looks may be repeated.
+ * Finds writes that were sent to the vendor more than once. Clients never send the same command twice, except to destroy a
+ * room that was recreated, so identical calls belong to the same operation. Reads may be repeated.
  */
 const doubledCalls = ({ vendorCalls, asked }: Evidence): string[] => {
   const destroys = groupBy(asked, ({ kind, roomId }) => (kind === 'destroy-room' ? roomId : undefined))

@@ -4,29 +4,29 @@ import type { CommandKind } from '../steps.js'
 import { sdkAppId, token } from '../world.js'
 import type { Field } from './field.js'
 
-/** A command as its client knows it: sent until it was answered, always with the same key; without one, until the line is cut. */
+/** A command from the client's point of view. It is retried with the same idempotency key. Without a key, a dropped connection ends the retries. */
 export interface Asked {
   readonly key: string | null
   readonly kind: CommandKind
   readonly roomId: string
   readonly body: object
   readonly sentAt: number
-  /** When the first answer came, whatever it was. */
+  /** When the first attempt ended, whatever its result. */
   firstAnsweredAt?: number
   answeredAt?: number
   operationId?: string
-  /** HTTP statuses in their order; 0: the line was cut. */
+  /** The HTTP status of each attempt, in order. 0 means that the connection failed. */
   readonly statuses: number[]
 }
 
-/** What a client did at the vendor, past the service. */
+/** An action that a client performed directly at the vendor, bypassing the service. */
 export interface Act {
   readonly roomId: string
   readonly action: string
   readonly sentAt: number
 }
 
-/** Milliseconds for which a client asks again. */
+/** How long a client keeps retrying, in milliseconds. */
 const patience = 240_000
 
 const request = (kind: CommandKind, roomId: string): readonly [method: string, path: string] => {
@@ -43,7 +43,7 @@ const request = (kind: CommandKind, roomId: string): readonly [method: string, p
   }
 }
 
-/** Clients of the service, and clients of the vendor, who send again what was not taken. */
+/** Creates clients for the service and the vendor. Commands and callbacks are retried until they are accepted. */
 export const clientsOf = (field: Field) => {
   const acts: Act[] = []
   const send = async (url: string, { kind, roomId, key, body }: Asked, wait: number) => {
@@ -65,7 +65,7 @@ export const clientsOf = (field: Field) => {
   }
 
   return {
-    /** Sends until there is an answer other than "come again": 503, or a line that is cut (which tells nothing where there is no key). */
+    /** Sends a command and retries after a 503. It also retries after a connection failure, but only with an idempotency key. */
     command: async (asked: Asked, wait = 0, to: () => string = field.next): Promise<Asked> => {
       for (const deadline = Date.now() + patience; Date.now() < deadline; await delay(100)) {
         const { status, operationId } = await send(to(), asked, wait).catch(() => ({ status: 0, operationId: undefined }))
@@ -85,7 +85,7 @@ export const clientsOf = (field: Field) => {
       }
       return asked
     },
-    /** A callback of a vendor that never gives up. @returns whether it was acknowledged */
+    /** Sends a callback and keeps retrying, unlike the real vendor. Returns whether it was acknowledged before the timeout. */
     callback: async (body: { readonly CallbackCommand: string }): Promise<boolean> => {
       const text = JSON.stringify(body)
       for (const deadline = Date.now() + patience; Date.now() < deadline; await delay(100)) {
@@ -108,7 +108,7 @@ export const clientsOf = (field: Field) => {
       }
       return false
     },
-    /** Something that a client does at the vendor, past the service; the vendor may refuse it. */
+    /** Performs a client action directly at the vendor, bypassing the service. The vendor may reject it. */
     act: async (roomId: string, action: { readonly action: string; readonly [name: string]: string }): Promise<void> => {
       acts.push({ roomId, action: action.action, sentAt: performance.now() })
       const body = JSON.stringify({ account: 'administrator', roomId, ...action })

@@ -8,7 +8,7 @@ import { startKilledInTurn } from './killed-in-turn.js'
 
 export interface ConsumersKilled {
   readonly seed: number
-  /** How often an instance of the service is killed. */
+  /** The number of times that a service instance is killed. */
   readonly kills: number
 }
 
@@ -17,7 +17,7 @@ interface Page {
   readonly cursor: string
 }
 
-/** Two readers of one named consumer, by turns at each instance of the service that there is, while these are killed. */
+/** Runs two readers of one named consumer, which alternate between service instances while the instances are killed. */
 export const consumersKilled = async ({ seed, kills }: ConsumersKilled) => {
   const roll = rollDice(seed)
   const field = await createField()
@@ -31,7 +31,7 @@ export const consumersKilled = async ({ seed, kills }: ConsumersKilled) => {
     const writing = [1, 2].map((lane) => tell(field, lane, () => over))
     const readers = [1, 2].map((lane) => consumer.read(rollDice(seed + lane), () => over))
     for (let kill = 0; kill < kills; kill += 1) {
-      // Whatever the machine has time for: something is to be under way each time.
+      // Wait for progress instead of a fixed time, so that each kill interrupts work even on a slow machine.
       await eventually(() => consumer.figures.acknowledged > 2 * kill + 1)
       await delay(800 * roll())
       await instances.killNext()
@@ -63,7 +63,7 @@ const consumerOf = (field: Field) => {
   const pages: (readonly string[])[] = []
   const strange: string[] = []
   const figures = { pages: 0, acknowledged: 0, 'acknowledged too late': 0, unanswered: 0 }
-  /** Undefined where the line was cut, or the service was not ready. */
+  /** Sends a request. Returns undefined if the connection failed or the response was a 5xx. */
   const ask = async (method: string, path = '', body?: object): Promise<{ status: number; body: unknown } | undefined> => {
     try {
       const answer = await fetch(`${field.next()}/v1/consumers/${field.run}${path}`, {
@@ -77,7 +77,7 @@ const consumerOf = (field: Field) => {
         return known
       }
     } catch {
-      // Killed meanwhile: it may have been done, or not.
+      // The instance was killed, so the request may or may not have taken effect.
     }
     figures.unanswered += 1
     await delay(50)
@@ -122,7 +122,7 @@ const consumerOf = (field: Field) => {
     figures,
     register: () => answered('PUT', '', { from: 'now' }),
     look: async () => (await answered('GET')).body as { lag: number },
-    /** Reads pages, and acknowledges all, some or nothing of each, until told that it is over. */
+    /** Reads pages until `isOver` returns true, and randomly acknowledges all, part, or none of each page. */
     read: async (roll: () => number, isOver: () => boolean): Promise<void> => {
       while (!isOver()) {
         const given = await page(`limit=${1 + Math.floor(roll() * 40)}&wait=1`)
@@ -146,7 +146,7 @@ const consumerOf = (field: Field) => {
         }
       }
     },
-    /** @returns what was never given out, and pages that are no stretch of the ledger */
+    /** Reports events that were never delivered and pages that are not a contiguous range of the ledger. */
     disorder: (ledger: readonly string[]): string[] => {
       const place = new Map(ledger.map((id, index) => [id, index]))
       const given = new Set(pages.flat())

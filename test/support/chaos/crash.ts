@@ -15,11 +15,11 @@ import { spawnInstance, type Spawned } from './spawned.js'
 export interface Crash {
   readonly seed: number
   readonly kills: number
-  /** Longest time that the service runs before it is killed, in milliseconds. */
+  /** The maximum time that the service runs before it is killed, in milliseconds. */
   readonly livesMs: number
 }
 
-/** Kills the service so many times at random moments of its life, one in five of its start, under mixed load and a bad line to the vendor. */
+/** Repeatedly kills the service at random times, under mixed load and with an unreliable vendor. Every fifth kill happens during startup. */
 export const crash = async ({ seed, kills, livesMs }: Crash): Promise<Aftermath> => {
   const roll = rollDice(seed)
   const field = await createField()
@@ -104,7 +104,7 @@ export const crash = async ({ seed, kills, livesMs }: Crash): Promise<Aftermath>
   }
 }
 
-/** Every key once more: the same operation, and neither a call of the vendor nor a line in the log. */
+/** Resends every command that has an idempotency key. Each must return the same operation, with no vendor write and no new event. */
 const sentAgain = async (field: Field, clients: Clients, asked: readonly Asked[], eventStoreUrl: string): Promise<string[]> => {
   const writes = (): number => field.vendorCalls.exchanges.filter(({ path }) => !path.includes('/get_')).length
   const state = async (): Promise<string> => `${writes()} calls, ${(await readLogOf(eventStoreUrl, 'room-')).length} events`

@@ -10,7 +10,7 @@ export interface Wound {
 
 const kinds = ['cut', 'flip', 'flip', 'flip', 'blot', 'loss'] as const
 
-/** Does one thing to one of the files at a random place: cuts it off, flips a bit, zeroes a sector, or removes it. */
+/** Damages a random database file at a random offset: truncates it, flips a bit, zeroes a sector, or deletes it. */
 export const wound = (folder: string, dice: Dice): Wound => {
   const files = readdirSync(folder)
     .filter((name) => /\.db(-wal|-head|-shm)?$/.test(name) && statSync(join(folder, name)).size > 0)
@@ -43,7 +43,7 @@ const overwrite = (path: string, at: number, by: (old: Buffer) => Buffer): void 
   }
 }
 
-/** A store's files as a kill would leave them at this moment. */
+/** Copies a store's files in the state that a kill would leave them in right now. */
 export const copyStore = (from: string, to: string): void => {
   for (const suffix of ['', '-wal', '-shm', '-head']) {
     if (existsSync(from + suffix)) {

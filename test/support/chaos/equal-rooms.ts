@@ -5,7 +5,7 @@ import type { Sandbox } from '../../../apps/sandbox/src/index.js'
 
 type Row = Readonly<Record<string, unknown>>
 
-/** What `get_room_info` shows of a living room: after a look the ledger must have all of it. */
+/** The fields that `get_room_info` returns for an active room. After reconciliation, the ledger must have all of them. */
 const shown = [
   'roomName',
   'takeSeatMode',
@@ -21,11 +21,11 @@ const shown = [
 ]
 
 /**
- * Where the ledger, after a look at the vendor, says anything else of a room than the vendor.
+ * Lists the fields in which a reconciled room differs between the ledger and the vendor.
  *
- * What nobody can ask the vendor for any more is compared only where the callback that told it arrived: how many lives there
- * were, when a room was made or destroyed, why and with which totals, and how a destroyed room looked and who owned it at its end.
- * @param deliveries of this room's callbacks
+ * Some values cannot be fetched from the vendor later, so they are compared only if their callback was delivered: the number of
+ * lives, the creation and destruction times, the cause and totals of the destruction, and a destroyed room's final info and owner.
+ * @param deliveries the deliveries of this room's callbacks
  */
 export const inequalities = (ledger: Row, vendor: Row, deliveries: readonly CallbackDelivery[]): string[] => {
   const arrived = (...events: string[]): boolean => {
@@ -67,13 +67,13 @@ export const inequalities = (ledger: Row, vendor: Row, deliveries: readonly Call
 const inOurSpelling = (totals: Row): Row =>
   Object.fromEntries(Object.entries(totals).map(([name, value]) => [name.charAt(0).toLowerCase() + name.slice(1), value]))
 
-/** Keeps what became of all callbacks of a sandbox, which itself remembers only the latest. */
+/** Collects all of a sandbox's callback deliveries. The sandbox itself keeps only the most recent ones. */
 export const watchDeliveries = (sandbox: Sandbox) => {
   const seen = new Set<CallbackDelivery>()
   const look = (): void => sandbox.deliveries().forEach((delivery) => seen.add(delivery))
   const timer = setInterval(look, 100)
   return {
-    /** By room, in the order of what happened. */
+    /** Returns the deliveries grouped by room, in chronological order. */
     ofRooms: (): ReadonlyMap<string, CallbackDelivery[]> => {
       look()
       return Map.groupBy([...seen], ({ roomId }) => roomId)
@@ -83,7 +83,7 @@ export const watchDeliveries = (sandbox: Sandbox) => {
   }
 }
 
-/** @returns what still differs after so many milliseconds; the directory and the histories follow the log. */
+/** Polls until nothing differs or the timeout expires, and returns the remaining differences. The room index and histories lag behind the log. */
 export const settledInequalities = async (compare: () => Promise<string[]>, patienceMs: number): Promise<string[]> => {
   for (const deadline = Date.now() + patienceMs; ; await delay(50)) {
     const found = await compare()

@@ -1,7 +1,7 @@
-/** That a request was answered with one of the documented 5xx; whether it may be, the answers tell. */
+/** Matches the log line for a documented 502 or 503. The checks on the responses decide whether that status was justified. */
 const documented = /"statusCode":50[23]\b.*"msg":"request errored"/
 
-/** Lines of a program's output that say that something went wrong which was not meant to. */
+/** Returns up to 20 lines of a program's output that report unexpected errors. */
 export const errorsIn = (output: string): string[] =>
   output
     .split('\n')

@@ -1,12 +1,12 @@
 import { closeSync, openSync, readFileSync, writeSync } from 'node:fs'
 
-/** An export as its lines, counted from 1, each with its line break; the file itself is held once. */
+/** An export file, addressed by line number starting at 1. Lines include their newline and share a single buffer. */
 export interface ExportFile {
-  /** Lines in all: first line, events, last line. */
+  /** The total number of lines, including the header and footer. */
   readonly count: number
   line(number: number): Buffer
   text(number: number): string
-  /** All bytes between two lines, the second not among them. */
+  /** Returns the bytes from line `from` up to, but not including, line `to`. */
   between(from: number, to: number): Buffer
   readonly bytes: number
 }

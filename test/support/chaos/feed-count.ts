@@ -1,22 +1,22 @@
-/** What each event has once, and nothing else has. */
+/** A byte sequence that appears exactly once in each event and nowhere else. */
 const mark = Buffer.from('\ndata:')
 
 export interface CountOptions {
   readonly onHead: (status: number) => void
-  /** Told the body itself, where somebody wants to look at it. */
+  /** Receives the decoded body, for callers that need to inspect it. */
   readonly onText?: (text: string) => void
 }
 
 /**
- * Counts the events in an answer, chunked (RFC 9112, 7.1) or not, without reading them: a thousand subscribers in one process must not
- * be what is measured.
- * @returns takes the next bytes from the line; gives the number of events that they begin the data of
+ * Counts the events in an HTTP response, chunked (RFC 9112, section 7.1) or not, without parsing them. Otherwise, the cost of
+ * running a thousand subscribers in one process would dominate the measurement.
+ * @returns a function that takes the next bytes from the socket and returns the number of events whose data starts in them
  */
 export const countEvents = ({ onHead, onText }: CountOptions): ((bytes: Buffer) => number) => {
   const decoder = new TextDecoder()
   let head = ''
   let isBody = false
-  /** Of the current chunk, with the line end behind it. */
+  /** The bytes remaining in the current chunk, including its trailing CRLF. */
   let left = 0
   let sizeLine = ''
   let tail = Buffer.alloc(0)
@@ -37,7 +37,7 @@ export const countEvents = ({ onHead, onText }: CountOptions): ((bytes: Buffer) 
     for (let at = 0; at < bytes.length;) {
       if (left > 0) {
         const body = bytes.subarray(at, at + Math.min(left, bytes.length - at))
-        // The line end is no part of the body.
+        // The chunk's trailing CRLF is not part of the body.
         found += inBody(body.subarray(0, Math.max(0, Math.min(body.length, left - 2))))
         left -= body.length
         at += body.length

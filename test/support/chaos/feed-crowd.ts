@@ -1,4 +1,4 @@
-// Many subscribers in a process of their own, told what to do by its parent: each message has one answer.
+// A child process that runs many feed subscribers. It sends one reply to each message from its parent.
 import { connect, type Socket } from 'node:net'
 import { createSseParser } from '../sse-parser.js'
 import { countEvents } from './feed-count.js'
@@ -7,13 +7,13 @@ export interface Connect {
   readonly connect: { readonly url: string; readonly secret: string; readonly subscribers: number; readonly sampleEvery: number }
 }
 export interface Measure {
-  /** When each callback was sent, by its number; milliseconds since 1970. */
+  /** `sentAt` maps each callback's number to the time it was sent, in milliseconds since the Unix epoch. */
   readonly measure: { readonly sentAt: ReadonlyMap<number, number>; readonly startedAt: number; readonly patienceMs: number }
 }
 export interface Measured {
-  /** Numbers of the callbacks in the order in which they were delivered. */
+  /** The callback numbers in delivery order. */
   readonly order: readonly number[]
-  /** What was not delivered as it should have been. */
+  /** A description of each delivery error. */
   readonly wrong: readonly string[]
   readonly p50: number
   readonly p99: number
@@ -24,9 +24,9 @@ export type Order = Connect | Measure | { readonly disconnect: true }
 interface Subscriber {
   readonly socket: Socket
   received: number
-  /** Each time something came: how many events there were then, and when it was. */
+  /** A flat list of pairs, one for each read that contained events: the running event count and the arrival time. */
   readonly came: number[]
-  /** What came to those who are looked at closely: times of the events. */
+  /** The timestamps of the events received. Only sampled subscribers record them. */
   readonly times?: string[]
 }
 

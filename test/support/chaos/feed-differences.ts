@@ -1,7 +1,7 @@
 import type { RecordedEvent } from '#store'
 import type { Taken } from './feed-readers.js'
 
-/** What is not as was promised: each of the ledger's events once, in its order, nothing else, and no cursor twice. */
+/** Checks that a reader received exactly the ledger's events, once each and in order, with no repeated cursor. Returns the violations. */
 export const differences = (reader: string, taken: readonly Taken[], ledger: readonly RecordedEvent[]): string[] => {
   const found: string[] = []
   if (taken.length !== ledger.length) {

@@ -15,18 +15,18 @@ import type { Measured, Order } from './feed-crowd.js'
 
 export interface FeedFanOut {
   readonly subscribers: number
-  /** Callbacks a second. */
+  /** Callbacks per second. */
   readonly rate: number
-  /** Of each phase: without subscribers, and with them. */
+  /** The duration of each phase. A round has one phase without subscribers and one with them. */
   readonly seconds: number
   readonly rounds: number
-  /** Before anything is measured, with subscribers: code that is cold is slower by half. */
+  /** The duration of the warm-up with subscribers. Code that has not warmed up is about 50% slower. */
   readonly warmSeconds: number
 }
 
 const rooms = 2_000
 
-/** Callbacks at a rate, with nobody who listens and with many, in turn: how long they take, and how soon everybody has them. */
+/** Sends callbacks at a fixed rate, alternately with no subscribers and with many, and measures callback and delivery latency. */
 export const feedFanOut = async ({ subscribers, rate, seconds, rounds, warmSeconds }: FeedFanOut) => {
   const folder = await mkdtemp(join(tmpdir(), 'room-ledger-fan-out-'))
   const file = join(folder, 'room-ledger.db')

@@ -15,21 +15,24 @@ import { differences } from './feed-differences.js'
 import { subscribe, type Subscriber } from './feed-readers.js'
 
 export interface FeedNeverReads {
-  /** In the ledger from the start. */
+  /** The number of events in the ledger at the start. */
   readonly events: number
-  /** Subscribers who never read. */
+  /** The number of subscribers that never read. */
   readonly still: number
-  /** How long callbacks come without them, and then with them, in milliseconds. */
+  /** How long callbacks are sent without the stalled subscribers, and then with them, in milliseconds. */
   readonly phaseMs: number
-  /** Whether to wait until the service drops them; else they go once the service has done what it could. */
+  /** Whether to wait until the service drops the stalled subscribers. Otherwise, they disconnect once the service is idle. */
   readonly untilDropped: boolean
 }
 
 const rooms = 500
-/** Callbacks a second meanwhile. */
+/** Callbacks per second during the test. */
 const rate = 50
 
-/** Subscribers who ask for everything and read nothing, beside others who read: memory, who is dropped when, and what each is given. */
+/**
+ * Runs subscribers that request the whole feed but never read, alongside normal subscribers. Measures memory use and when the
+ * stalled subscribers are dropped, and checks what the others receive.
+ */
 export const feedNeverReads = async ({ events, still, phaseMs, untilDropped }: FeedNeverReads) => {
   const folder = await mkdtemp(join(tmpdir(), 'room-ledger-never-reads-'))
   const file = join(folder, 'room-ledger.db')
@@ -67,7 +70,7 @@ export const feedNeverReads = async ({ events, still, phaseMs, untilDropped }: F
       )
     }
 
-    // What a reader costs who reads is there before: it has gone through the same events, one after the other.
+    // Read the same events with three consecutive normal subscribers first, so that the memory baseline includes their cost.
     for (let time = 0; time < 3; time += 1) {
       const early = reader('start')
       await until(() => early.taken.length >= events)
@@ -129,7 +132,7 @@ export const feedNeverReads = async ({ events, still, phaseMs, untilDropped }: F
         ...errorsIn(program.output()),
         ...(program.hasEnded() ? [`the service ended: ${program.output().slice(-2000)}`] : []),
       ],
-      /** Megabytes for each who never reads. */
+      /** Megabytes of memory per stalled subscriber. */
       eachMb: (peak - before) / still,
       droppedAfter,
       p99: percentile(beside!, 0.99),
@@ -162,7 +165,7 @@ const until = async (isSo: () => boolean): Promise<void> => {
   }
 }
 
-/** What it is sent stays in the network's buffers, and then at the sender. */
+/** Subscribes without reading, so that data piles up in the network buffers and then in the service. */
 const askAndNeverRead = (url: string, secret: string): Socket => {
   const { hostname, port, host } = new URL(url)
   const socket = connect(Number(port), hostname).on('error', () => undefined)

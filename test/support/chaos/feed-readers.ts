@@ -1,45 +1,45 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { openSse, SseRefused, type SseLine } from '../sse-client.js'
 
-/** An event as a reader of the feed was given it. */
+/** An event as a feed reader received it. */
 export interface Taken {
-  /** Where a reader goes on behind it. */
+  /** The cursor for resuming after this event. */
   readonly cursor: string
   readonly eventId: string
   readonly type: string
   readonly roomId: string
   readonly revision: number
-  /** Milliseconds from its being written to its being taken. */
+  /** Milliseconds between recording the event and receiving it. */
   readonly tookMs: number
 }
 
 export interface FeedReader {
   readonly taken: readonly Taken[]
-  /** How often it came (again), how often it was cut by its own dice, and how often in the middle of an event or an answer. */
+  /** The number of connections, deliberate disconnects, and disconnects in the middle of an event. */
   readonly figures: { readonly came: number; readonly cut: number; readonly within: number }
-  /** What it should not have been told. */
+  /** A description of each unexpected response or event. */
   readonly strange: readonly string[]
   stop(): Promise<void>
 }
 
 export interface Subscriber extends FeedReader {
-  /** Reads on after it stopped of itself. */
+  /** Resumes reading after the subscriber paused at `stopsAfter`. */
   readOn(): void
-  /** Cuts its line, and comes again. */
+  /** Drops the connection and reconnects. */
   hangUp(): void
 }
 
 export interface ReaderOptions {
-  /** Where the service is just now. */
+  /** Returns the current URL of the service. */
   readonly service: () => string
   readonly secret: string
-  /** `after`, and what it wants to see. */
+  /** The query parameters: `after` and any filters. */
   readonly query: Readonly<Record<string, string>>
-  /** So many events, and it does not read any more. */
+  /** The subscriber stops reading after this many events. */
   readonly stopsAfter?: number
 }
 
-/** How a line shall end: after so many bytes, at the latest after so long. */
+/** When to drop a connection: after `bytes` bytes or `ms` milliseconds, whichever comes first. */
 export interface Cut {
   readonly bytes: number
   readonly ms: number
@@ -63,10 +63,13 @@ const takenFrom = ({ id, type, subject, revision, cursor, recordedtime }: CloudE
   tookMs: Date.now() - Date.parse(recordedtime),
 })
 
-/** While the service is away one asks again, soon: the fewer come, the less is tried. */
+/** The retry delay while the service is down. It is short, because more reconnects exercise more cases. */
 const pauseMs = 50
 
-/** @param cutNext told for each line; undefined: it stays. It begins at `query.after`, and from then on at the last id it saw. */
+/**
+ * Subscribes to the feed at `query.after`, and reconnects with the last event ID whenever the connection ends.
+ * @param cutNext decides when to drop each connection. If it returns undefined, the connection stays open.
+ */
 export const subscribe = (
   { service, secret, query, stopsAfter = Infinity }: ReaderOptions,
   cutNext: () => Cut | undefined = () => undefined,
@@ -97,7 +100,7 @@ export const subscribe = (
     })
   let cut: Cut | undefined
   const readOnce = async (): Promise<void> => {
-    // As long as nobody answers it is not used up.
+    // Keep the same planned cut until a connection succeeds.
     cut ??= cutNext()
     line = await open(cut)
     figures.came += 1
@@ -149,7 +152,10 @@ export const subscribe = (
   }
 }
 
-/** Asks for one page after the other, and waits for the next one where there is none. @param cutNext as above; bytes are the page's limit. */
+/**
+ * Reads the feed page by page, with long polling.
+ * @param cutNext works as in `subscribe`, except that `bytes` is used as the page limit
+ */
 export const pageThrough = ({ service, secret, query }: ReaderOptions, cutNext: () => Cut | undefined): FeedReader => {
   const taken: Taken[] = []
   const strange: string[] = []
@@ -201,7 +207,7 @@ export const pageThrough = ({ service, secret, query }: ReaderOptions, cutNext: 
   }
 }
 
-/** Everything from a cursor to the end, page after page. */
+/** Reads every page from a cursor to the end of the feed. */
 export const allPages = async ({ service, secret, query }: ReaderOptions): Promise<readonly Taken[]> => {
   const taken: Taken[] = []
   for (let after = query['after'] ?? 'start'; ;) {

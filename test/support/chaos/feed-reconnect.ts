@@ -12,17 +12,17 @@ import { spawnInstance, type Spawned } from './spawned.js'
 
 export interface FeedReconnect {
   readonly seed: number
-  /** How often each reader comes again at a moment that the dice choose. */
+  /** The number of times that each reader disconnects at a random point and reconnects. */
   readonly reconnects: number
-  /** How often the service is ended meanwhile, by SIGKILL or SIGTERM. */
+  /** The number of times that the service is stopped with SIGKILL or SIGTERM and restarted. */
   readonly restarts: number
-  /** Longest life of the service between them, in milliseconds. */
+  /** The maximum time that the service runs between restarts, in milliseconds. */
   readonly livesMs: number
 }
 
 const wanted = ['OwnerChanged', 'RoomUpdateRequested', 'RequestAccepted']
 
-/** Readers that are cut at random moments, and a service that is ended and started again, while writers write. */
+/** Disconnects feed readers at random points and restarts the service while events are being written. */
 export const feedReconnect = async ({ seed, reconnects, restarts, livesMs }: FeedReconnect) => {
   const roll = rollDice(seed)
   const field = await createField()
@@ -74,10 +74,10 @@ export const feedReconnect = async ({ seed, reconnects, restarts, livesMs }: Fee
     for (const deadline = Date.now() + 60_000; !complete() && Date.now() < deadline;) {
       await delay(50)
     }
-    // Something that comes twice may come late.
+    // Allow time for late duplicates to arrive.
     await delay(300)
     await Promise.all(Object.values(readers).map((each) => each.stop()))
-    // The service may have found something out by itself since: who was still there has been given that too.
+    // The service may have recorded more events on its own since then, and readers that were still connected received them too.
     const later = expectedOf((await readLogOf(store.url, 'room-')).slice(before))
     const givenTo = (name: string, taken: readonly Taken[]) => later[name]!.slice(0, Math.max(taken.length, expected[name]!.length))
     const all = readers['one who wants all']!.taken.map(({ cursor }) => cursor)
@@ -117,7 +117,7 @@ export const feedReconnect = async ({ seed, reconnects, restarts, livesMs }: Fee
   }
 }
 
-/** Half of the lines break after some bytes, the others after some time. */
+/** Plans disconnects: half after a random number of bytes, and half after a random time. */
 const cuts = (roll: () => number, times: number): (() => Cut | undefined) => {
   let left = times
   return () => {
@@ -129,13 +129,13 @@ const cuts = (roll: () => number, times: number): (() => Cut | undefined) => {
   }
 }
 
-/** Half of the pages are given up after some time, if they have not come, and some of them are short. */
+/** Gives half of the page requests a short random timeout and a small random limit. */
 const pageCuts =
   (roll: () => number): (() => Cut | undefined) =>
   () =>
     roll() < 0.5 ? { bytes: 1 + Math.floor(roll() * 40), ms: roll() * 20 } : undefined
 
-/** One room that gets callbacks all the time. */
+/** Sends a steady stream of callbacks for one room. */
 const tellOf = async (RoomId: string, { callback }: ReturnType<typeof clientsOf>, isOver: () => boolean): Promise<void> => {
   for (let n = 0; !isOver(); n += 1) {
     const RoomInfo = { RoomId, RoomName: `Größe ${n} 🎤` }
@@ -145,7 +145,7 @@ const tellOf = async (RoomId: string, { callback }: ReturnType<typeof clientsOf>
   }
 }
 
-/** Ends an instance. @returns what was wrong with its end */
+/** Stops an instance with a signal. Reports a violation if SIGTERM does not cause a clean exit within 10 seconds. */
 const endedBy = async (field: Field, { url, program }: Spawned, signal: 'SIGKILL' | 'SIGTERM'): Promise<string[]> => {
   const begun = performance.now()
   program.kill(signal)
@@ -157,10 +157,10 @@ const endedBy = async (field: Field, { url, program }: Spawned, signal: 'SIGKILL
     : [`with open streams SIGTERM ended it with ${code} after ${seconds.toFixed(1)} s: ${program.output().slice(-2000)}`]
 }
 
-/** The ledger and what is made of it, once nothing more is written. */
+/** Waits until the ledger stops growing, and returns it together with the result of `read`. */
 const atRest = async <T>(url: string, before: number, read: () => Promise<T>): Promise<{ ledger: readonly RecordedEvent[]; pages: T }> => {
   for (const deadline = Date.now() + 60_000; ;) {
-    // The ledger first: what is written while the pages are read must show as growth.
+    // Read the ledger first, so that anything written while the pages are being read shows up as growth.
     const ledger = (await readLogOf(url, 'room-')).slice(before)
     const pages = await read()
     await delay(1500)

@@ -7,26 +7,26 @@ import { settingsFor, writeKey } from '../settings-for.js'
 import { adminAccount, sdkAppId, secretKey, token } from '../world.js'
 import { createRelay, type Relay } from './relay.js'
 
-/** Everything around the instances of the service: a vendor, lines to and from it that are listened to, and a key. */
+/** The environment for the service instances in a chaos test: a vendor sandbox, recording proxies in both directions, and an API key. */
 export interface Field {
   readonly folder: string
-  /** Room ids begin with it: a store may hold what earlier runs have left. */
+  /** The prefix of this run's room IDs. The store may still contain rooms from earlier runs. */
   readonly run: string
   readonly secret: string
   readonly sandbox: Sandbox
-  /** From the service to the vendor. */
+  /** The proxy for calls from the service to the vendor. */
   readonly vendorCalls: Relay
-  /** From the vendor to the service. */
+  /** The proxy for callbacks from the vendor to the service. */
   readonly callbacks: Relay
-  /** Where requests and callbacks go, in turn. An instance that is gone is to be taken out, as a load balancer would. */
+  /** The URLs that receive requests and callbacks, round-robin. Remove an instance when it stops, as a load balancer would. */
   readonly instances: string[]
   next(): string
-  /** Settings of one instance, which has a folder of its own. */
+  /** Returns the settings for one instance, which gets its own data directory. */
   env(name: string, eventStoreUrl: string, more?: Readonly<Record<string, string>>): Record<string, string>
   close(): Promise<void>
 }
 
-/** @param options.retry how often the vendor sends a callback again that was not acknowledged; the vendor itself never does. */
+/** @param options.retry the number of times that the sandbox retries an unacknowledged callback. The real vendor never retries. */
 export const createField = async ({ retry = 0 }: { readonly retry?: number } = {}): Promise<Field> => {
   const folder = await mkdtemp(join(tmpdir(), 'room-ledger-chaos-'))
   const { secret } = await writeKey(folder)
@@ -52,7 +52,7 @@ export const createField = async ({ retry = 0 }: { readonly retry?: number } = {
       ...settingsFor(folder, vendorCalls.url),
       DATA_DIR: join(folder, name),
       EVENT_STORE_URL: eventStoreUrl,
-      // So that what a killed instance leaves is settled soon.
+      // Use short timeouts, so that the operations of a killed instance are resolved quickly.
       LIVE_TIMEOUT_MS: '1000',
       CONFIRMATION_TIMEOUT_MS: '2000',
       ...more,

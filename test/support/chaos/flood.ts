@@ -12,14 +12,14 @@ import { serve, urlOf, type Program } from '../program.js'
 
 export interface Flood {
   readonly seconds: number
-  /** How long the rate is measured that the service bears. */
+  /** How long to measure the service's maximum throughput. */
   readonly measureSeconds: number
-  /** Of that rate. */
+  /** The flood rate, as a multiple of the measured throughput. */
   readonly times: number
 }
 
 const rooms = 5_000
-/** More than the service lets in, so that it has something to refuse. */
+/** This exceeds the service's concurrency limit, so that it has to reject some requests. */
 const connections = 1_500
 
 interface Tally {
@@ -29,7 +29,7 @@ interface Tally {
   readonly strange: string[]
 }
 
-/** Sends callbacks at a rate, whether or not those before are answered. */
+/** Creates a sender that can send callbacks at a fixed rate without waiting for earlier responses. */
 const createSender = (url: string, startedAt: number) => {
   const pool = new Pool(url, { connections, pipelining: 1, bodyTimeout: 30_000, headersTimeout: 30_000 })
   const tally: Tally = { took: [], acknowledged: new Set(), refused: new Set(), strange: [] }
@@ -67,7 +67,7 @@ const createSender = (url: string, startedAt: number) => {
     tally,
     notSent: () => notSent,
     sent: () => sent,
-    /** As many at a time as given, each after the one before. @returns callbacks a second */
+    /** Runs `callers` concurrent loops that each send one callback at a time. Returns the callbacks per second. */
     asItBears: async (seconds: number, callers: number): Promise<number> => {
       const from = sent
       const begun = performance.now()
@@ -88,7 +88,7 @@ const createSender = (url: string, startedAt: number) => {
           break
         }
         for (const now = elapsed * rate; due < now; due += 1) {
-          // Who has no line left is no longer a sender at this rate: it shows in the figures.
+          // If every connection is busy, the sender cannot keep up the rate. Count the skipped callback for the report.
           if (underWay >= connections) {
             notSent += 1
             continue
@@ -104,7 +104,7 @@ const createSender = (url: string, startedAt: number) => {
   }
 }
 
-/** What others see of the service meanwhile, and what it takes up. */
+/** Polls the service's read endpoints and samples its memory during the flood. */
 const watch = (url: string, secret: string, pid: number) => {
   const over = new AbortController()
   const reads: number[] = []
@@ -140,7 +140,7 @@ const watch = (url: string, secret: string, pid: number) => {
   }
 }
 
-/** Megabytes a minute, by the method of least squares. */
+/** Returns the memory growth in megabytes per minute, using a least-squares fit. */
 const slopeOf = (memory: readonly { at: number; mb: number }[]): number => {
   const mean = (of: (each: { at: number; mb: number }) => number) => memory.reduce((sum, each) => sum + of(each), 0) / memory.length
   const [at, mb] = [mean((each) => each.at), mean((each) => each.mb)]
@@ -157,7 +157,7 @@ const startProgram = async (folder: string): Promise<{ program: Program; url: st
   return { program, url: await urlOf(program), secret }
 }
 
-/** Measures what the service bears, sends a multiple of that, and compares the ledger with what was answered. */
+/** Measures the service's throughput, sends a multiple of that rate, and compares the ledger with the responses. */
 export const flood = async ({ seconds, measureSeconds, times }: Flood) => {
   const folder = await mkdtemp(join(tmpdir(), 'room-ledger-flood-'))
   let program: Program | undefined
@@ -211,7 +211,7 @@ export const flood = async ({ seconds, measureSeconds, times }: Flood) => {
   }
 }
 
-/** How often each callback stands in the ledger, by the number that its time tells. */
+/** Counts how often each callback appears in the ledger. A callback's number is derived from its timestamp. */
 const numbersIn = (path: string, startedAt: number): Map<number, number> => {
   using db = new DatabaseSync(path, { readOnly: true })
   const numbers = new Map<number, number>()

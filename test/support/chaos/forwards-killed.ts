@@ -10,14 +10,14 @@ import { startKilledInTurn } from './killed-in-turn.js'
 export interface ForwardsKilled {
   readonly seed: number
   readonly callbacks: number
-  /** How often an instance of the service is killed. */
+  /** The number of times that a service instance is killed. */
   readonly kills: number
 }
 
 const rooms = 20
 const moods = ['well', 'well', 'slow', 'failing', 'resetting', 'refusing'] as const
 
-/** Callbacks that are passed on to a backend which refuses connections, is slow, fails or cuts the line by turns, while instances of the service are killed. */
+/** Forwards callbacks to a backend that randomly refuses connections, slows down, fails, or resets, while service instances are killed. */
 export const forwardsKilled = async ({ seed, callbacks, kills }: ForwardsKilled) => {
   const roll = rollDice(seed)
   const field = await createField()
@@ -77,7 +77,7 @@ export const forwardsKilled = async ({ seed, callbacks, kills }: ForwardsKilled)
       const before = taken.length
       const telling = [0, 1, 2, 3].map((lane) => tell(lane, Math.round(((kill + 1) * callbacks) / (kills + 1))))
       if (kill < kills) {
-        // In the midst of it: another instance takes over after six seconds of silence, and begins then.
+        // Kill only while forwarding is in progress. It resumes when another instance takes over, after six seconds of silence.
         for (const deadline = Date.now() + 60_000; taken.length <= before && Date.now() < deadline;) {
           await delay(5)
         }
@@ -93,7 +93,7 @@ export const forwardsKilled = async ({ seed, callbacks, kills }: ForwardsKilled)
       const arrived = new Set(taken.map(({ body }) => body))
       return all.filter(({ body }) => !arrived.has(body)).length
     }
-    // A backend that was down is tried again after a minute at the most.
+    // The service retries a failed backend after at most one minute.
     for (const deadline = Date.now() + 90_000; left() > 0 && Date.now() < deadline;) {
       await delay(100)
     }
@@ -115,7 +115,7 @@ export const forwardsKilled = async ({ seed, callbacks, kills }: ForwardsKilled)
   }
 }
 
-/** @returns rooms whose callbacks were taken for the first time in another order than that of the ledger */
+/** Reports the rooms whose callbacks were first accepted in a different order than the ledger's. */
 const disorder = (recorded: readonly { readonly stream: string; readonly body: string }[], taken: readonly Delivery[]): string[] => {
   const first = [...new Set(taken.map(({ body }) => body))]
   const place = new Map(first.map((body, index) => [body, index]))

@@ -4,7 +4,7 @@ import { errorsIn } from './errors-in.js'
 import type { Field } from './field.js'
 import { spawnInstance, type Spawned } from './spawned.js'
 
-/** Instances of the service that are killed in turn, each replaced by a new one: two, or one on SQLite. */
+/** Starts two service instances, or one on SQLite. `killNext` kills them in rotation and starts a replacement each time. */
 export const startKilledInTurn = async (field: Field, storeUrl: string, settings: Readonly<Record<string, string>> = {}) => {
   const names = engineUnderTest === 'sqlite' ? ['one'] : ['one', 'two']
   const running = new Map<string, Spawned>()
@@ -35,12 +35,12 @@ export const startKilledInTurn = async (field: Field, storeUrl: string, settings
       said.push(...errorsIn(killed.program.output()))
       await start(name)
     },
-    /** What was wrong with any of them, apart from having been killed. */
+    /** Returns the problems of all instances so far, other than being killed. */
     complaints: (): string[] => [
       ...said,
       ...[...running.values()].flatMap((instance) => [...instance.complaints(), ...errorsIn(instance.program.output())]),
     ],
-    /** Of the largest one. */
+    /** Returns the resident memory of the largest instance, in megabytes. */
     residentMb: (): number =>
       Math.max(0, ...[...running.values()].flatMap(({ program }) => (program.hasEnded() ? [] : [residentMb(program.pid) || 0]))),
     end,

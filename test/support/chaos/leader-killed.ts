@@ -13,17 +13,17 @@ export interface LeaderKilled {
   readonly times: number
 }
 
-/** Milliseconds. */
+/** The measurements of one failover, in milliseconds. */
 export interface Failover {
-  /** The longest time around the kill in which no callback was acknowledged. */
+  /** The longest interval around the kill in which no callback was acknowledged. */
   readonly gapMs: number
-  /** From the kill until each instance was ready for good; 0: it was all the time. */
+  /** The time from the kill until each instance became ready and stayed ready. 0 means that it was ready throughout. */
   readonly readyMs: readonly number[]
-  /** The same for the projections, which the service can do without for a while. */
+  /** The same measurement for the projections, which the service can run without for a while. */
   readonly projectionsMs: readonly number[]
 }
 
-/** Two instances under load on a cluster whose leader is killed, and started again as a follower, so many times. */
+/** Runs two instances under load while the cluster's leader is repeatedly killed and restarted as a follower. */
 export const leaderKilled = ({ cluster, seed, times }: LeaderKilled): Promise<Aftermath & { readonly failovers: Failover[] }> =>
   withTwoInstances({ eventStoreUrl: cluster.url }, async (field, clients, instances) => {
     const roll = rollDice(seed)
@@ -67,7 +67,7 @@ export const leaderKilled = ({ cluster, seed, times }: LeaderKilled): Promise<Af
     return { violations: [...violations, ...instances.flatMap((instance) => instance.complaints())], figures, failovers }
   })
 
-/** @returns the longest time between two acknowledgements, in milliseconds */
+/** Returns the longest interval without an acknowledgment between `from` and `to`, in milliseconds. */
 const maxGap = (exchanges: readonly Exchange[], from: number, to: number): number => {
   const times = exchanges.flatMap(({ status, answeredAt = 0 }) =>
     status === 200 && answeredAt > from && answeredAt < to ? answeredAt : [],

@@ -5,23 +5,23 @@ import type { Field } from './field.js'
 
 export interface LoadOptions {
   readonly seed: number
-  /** Commands, actions at the vendor and callbacks together. */
+  /** The total number of commands, vendor actions, and callbacks. */
   readonly actions: number
   /** Called before each action. It may delay the action, or end the load with `false`. */
   readonly before?: (index: number) => Promise<boolean | void> | boolean | void
-  /** Which part of the commands has no Idempotency-Key; default: none. */
+  /** The fraction of commands that have no Idempotency-Key. Defaults to 0. */
   readonly keyless?: number
-  /** How many of the rooms take the id of the one before, which was just destroyed; default: none. */
+  /** The fraction of rooms that reuse the ID of the room that was just destroyed. Defaults to 0. */
   readonly reuse?: number
 }
 
-/** How many go on at a time. */
+/** The number of concurrent workers. */
 const lanes = 16
 
-/** Actions in one room before it is destroyed and another opened. */
+/** The number of actions in each room, from creation to destruction. */
 const roomLength = 15
 
-/** Drives rooms through the service and past it: in ten of sixteen lanes by commands, in the rest by callbacks of a vendor of its own. */
+/** Generates load with 16 workers. Ten send commands and act directly at the vendor, and the other six send synthetic callbacks. */
 export const runLoad = async ({ run }: Field, clients: Clients, options: LoadOptions): Promise<readonly Asked[]> => {
   const { seed, actions, before = () => undefined, keyless = 0, reuse = 0 } = options
   const asked: Asked[] = []
@@ -37,7 +37,7 @@ export const runLoad = async ({ run }: Field, clients: Clients, options: LoadOpt
   const byCommands = async (lane: number): Promise<void> => {
     const roll = rollDice(seed + lane)
     const command = async (kind: CommandKind, roomId: string, body: object): Promise<Asked> => {
-      // The dice are not cast where the answer is known: what they were cast for before stays the same.
+      // Draw no random number when `keyless` is 0, so that the option does not shift a seed's random sequence.
       const key = keyless > 0 && roll() < keyless ? null : `${run}-${lane}-${asked.length}`
       const one: Asked = { key, kind, roomId, body, sentAt: performance.now(), statuses: [] }
       asked.push(one)
@@ -74,7 +74,7 @@ export const runLoad = async ({ run }: Field, clients: Clients, options: LoadOpt
     }
   }
 
-  /** Two lanes tell of the same rooms: they meet in the log. */
+  /** Each pair of workers sends callbacks for the same rooms, so that their appends compete. */
   const byCallbacks = async (lane: number): Promise<void> => {
     const roll = rollDice(seed + lane)
     const group = Math.floor(lane / 2)
@@ -95,7 +95,7 @@ export const runLoad = async ({ run }: Field, clients: Clients, options: LoadOpt
   return asked
 }
 
-/** @param dice which of them; 0 to 1 */
+/** @param dice a random number from 0 to 1 that selects the kind of callback */
 const callbackOf = (RoomId: string, unique: string, dice: number) => {
   const about = { Operator_Account: 'erik', EventTime: Date.now() }
   if (dice < 0.5) {

@@ -1,6 +1,6 @@
 import type { Evidence } from './check-promises.js'
 
-/** Acknowledged callbacks and operations that the log does not have, and those that it has more than once. */
+/** Counts the acknowledged callbacks and operations that are missing from the log, and those that appear more than once. */
 export const countLostAndDoubled = ({ log, asked, callbacks }: Pick<Evidence, 'log' | 'asked' | 'callbacks'>) => {
   const written = new Map<string, number>()
   for (const { type, data, metadata } of log) {

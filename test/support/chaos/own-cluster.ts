@@ -2,45 +2,45 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { ownServer } from './own-server.js'
 
-/** Three EventStoreDB nodes that a command of the user runs, so that whichever leads can be killed. */
+/** A three-node EventStoreDB cluster that is started with a user-supplied command, so that tests can kill its leader. */
 export interface OwnCluster {
   readonly url: string
-  /** Returns when one leads and two follow. */
+  /** Resolves when the cluster has one leader and two followers. */
   start(): Promise<void>
-  /** SIGKILL to the one that leads. */
+  /** Sends SIGKILL to the leader. */
   killLeader(): Promise<KilledLeader>
   kill(): Promise<void>
 }
 
 export interface KilledLeader {
-  /** Milliseconds of `performance.now()`. */
+  /** The time of the kill, from `performance.now()`. */
   readonly killedAt: number
-  /** Milliseconds from then until the others had another leader. */
+  /** Milliseconds from the kill until the other nodes elected a new leader. */
   readonly electedMs: Promise<number>
-  /** Returns when it follows the new leader. */
+  /** Restarts the node and resolves when it follows the new leader. */
   startAgain(): Promise<void>
 }
 
 export interface OwnClusterOptions {
   /**
-   * For the shell: runs one node in the foreground, without TLS, that speaks HTTP on `$PORT` and to the others on `$NODE_PORT`,
-   * finds them at `$SEEDS`, and has its files in `$DATA`. `$NODE` is 0, 1 or 2.
+   * A shell command that runs one node in the foreground without TLS. The node must serve HTTP on `$PORT` and cluster traffic on
+   * `$NODE_PORT`, discover its peers at `$SEEDS`, and store its files in `$DATA`. `$NODE` is 0, 1, or 2.
    */
   readonly command: string
   readonly killCommand: string | undefined
-  /** Of the first node; the others have the next ones, and each speaks to the others 1,000 higher. */
+  /** The first node's HTTP port. The other nodes use the next two ports, and each node's cluster port is 1,000 higher. */
   readonly port: number
   readonly data: string
 }
 
-/** As a node's `/gossip` shows it. */
+/** A cluster member, as reported by a node's `/gossip` endpoint. */
 interface Member {
   readonly state: string
   readonly isAlive: boolean
   readonly httpEndPointPort: number
 }
 
-/** Milliseconds for a leader to be found, or for a node to catch up; both need the processor. */
+/** The timeout for an election or for a node to catch up, in milliseconds. Both are slow on a busy CPU. */
 const patience = 180_000
 
 export const ownCluster = ({ command, killCommand, port, data }: OwnClusterOptions): OwnCluster => {
@@ -51,10 +51,10 @@ export const ownCluster = ({ command, killCommand, port, data }: OwnClusterOptio
     return ownServer({ command, killCommand, port: own, data: join(data, String(index)), more })
   })
 
-  /** Waits until the three agree, and starts those that do not run. @returns the index of the leader */
+  /** Starts any stopped nodes and waits until all three agree on a leader. Returns the leader's index. */
   const complete = async (): Promise<number> => {
     for (const deadline = Date.now() + patience; Date.now() < deadline; await delay(100)) {
-      // One that wrote more than the new leader has ends when it comes back, and drops that at its next start.
+      // A node that is ahead of the new leader exits when it rejoins, and truncates the extra data on its next start.
       await Promise.all(nodes.filter((node) => !node.runs()).map((node) => node.start().catch(() => undefined)))
       const views = await Promise.all(ports.map(membersAt))
       const leaders = new Set(views.map((members) => members.find(({ state, isAlive }) => isAlive && state === 'Leader')?.httpEndPointPort))
@@ -67,7 +67,7 @@ export const ownCluster = ({ command, killCommand, port, data }: OwnClusterOptio
     throw new Error(`The three nodes from port ${port} on do not become a leader and two followers`)
   }
 
-  /** Waits until one that is left leads. @returns when that was seen */
+  /** Waits until a surviving node becomes the leader. Returns the time at which that was observed, or Infinity on timeout. */
   const elected = async (dead: number): Promise<number> => {
     const left = ports.filter((own) => own !== dead)
     for (const deadline = Date.now() + patience; Date.now() < deadline; await delay(50)) {

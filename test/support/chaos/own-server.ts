@@ -2,27 +2,27 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
 
-/** An EventStoreDB that a command of the user runs, so that it can be killed. */
+/** An EventStoreDB server that is started with a user-supplied command, so that tests can kill it. */
 export interface OwnServer {
   readonly url: string
-  /** Returns when it answers. @returns milliseconds that took */
+  /** Starts the server and waits until it responds. Returns the startup time in milliseconds. */
   start(): Promise<number>
   runs(): boolean
-  /** SIGKILL to it and all that it started. */
+  /** Sends SIGKILL to the server and all of its child processes. */
   kill(): Promise<void>
 }
 
-/** Milliseconds for a server to answer. */
+/** The startup timeout, in milliseconds. */
 const patience = 60_000
 
 export interface OwnServerOptions {
-  /** For the shell: runs an EventStoreDB in the foreground that listens on `$PORT`, without TLS, with its files in `$DATA`. */
+  /** A shell command that runs EventStoreDB in the foreground without TLS, listening on `$PORT` and storing its files in `$DATA`. */
   readonly command: string
-  /** For the shell: kills it, where it is no child of the command (a container is not); the command is to end with it. */
+  /** A shell command that kills the server if it is not a child of `command`, such as a container. `command` must then exit too. */
   readonly killCommand: string | undefined
   readonly port: number
   readonly data: string
-  /** What else the commands find in their environment. */
+  /** Additional environment variables for both commands. */
   readonly more?: Readonly<Record<string, string>>
 }
 
@@ -31,7 +31,7 @@ export const ownServer = ({ command, killCommand, port, data, more }: OwnServerO
   const url = `esdb://127.0.0.1:${port}?tls=false`
   let child: ReturnType<typeof spawn> | undefined
   let output = ''
-  // An interrupted run leaves no server behind.
+  // The exit handler below ensures that an interrupted run leaves no server behind.
   const runs = (): boolean => child !== undefined && child.exitCode === null && child.signalCode === null
   process.once('exit', () => void (runs() && killCommand === undefined && process.kill(-child!.pid!, 'SIGKILL')))
   const hear = (text: Buffer): void => void (output = (output + text.toString()).slice(-4000))
@@ -40,7 +40,7 @@ export const ownServer = ({ command, killCommand, port, data, more }: OwnServerO
     runs,
     start: async () => {
       const begun = performance.now()
-      // A process group of its own: what the shell starts is killed with it.
+      // Use a separate process group, so that killing the shell also kills its children.
       child = spawn('sh', ['-c', command], {
         env,
         stdio: ['ignore', 'pipe', 'pipe'],
@@ -73,7 +73,7 @@ export const ownServer = ({ command, killCommand, port, data, more }: OwnServerO
   }
 }
 
-/** Whether it calls itself alive. */
+/** Returns whether the server's liveness check succeeds. */
 const answers = (port: number): Promise<boolean> =>
   fetch(`http://127.0.0.1:${port}/health/live`).then(
     ({ ok }) => ok,

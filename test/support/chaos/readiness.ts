@@ -1,17 +1,20 @@
 import { setTimeout as delay } from 'node:timers/promises'
 
-/** When something was not so. */
+/** Tracks the periods during which a health condition was failing. */
 export interface Spells {
-  /** Milliseconds of `performance.now()` at which the last one ended; 0 = there was none, Infinity = it goes on. */
+  /** Returns the `performance.now()` time at which the last period ended, 0 if there was none, or Infinity if it is ongoing. */
   lastEnd(): number
 }
 
-/** Asks an instance all the time how it is. */
+/** Continuously polls an instance's readiness endpoint. */
 export interface Readiness {
   readonly notReady: Spells
-  /** Ready or not: a projection was faulted, or the store did not tell how they are. */
+  /** The periods in which the instance was not ready, a projection was faulted, or the store did not report projection states. */
   readonly projectionsNotRunning: Spells
-  /** Returns when it has been ready, with running projections, for that many milliseconds. @throws when it does not become so in two minutes */
+  /**
+   * Resolves once the instance has been ready, with its projections running, for `ms` milliseconds.
+   * @throws Error if that does not happen within two minutes
+   */
   steady(ms: number): Promise<void>
   stop(): Promise<void>
 }

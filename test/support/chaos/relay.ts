@@ -4,28 +4,28 @@ import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { Agent, request } from 'undici'
 
-/** One request and what its sender saw come back. Times are milliseconds of one clock. */
+/** A request and the response that its sender received. Times are in milliseconds, from `performance.now()`. */
 export interface Exchange {
   readonly path: string
   readonly body: string
   readonly sentAt: number
   answeredAt?: number
-  /** Left out: no answer, or nobody waited for it any more. */
+  /** Undefined if there was no response or the sender had already disconnected. */
   status?: number
 }
 
-/** Stands between two programs and writes down what they say to each other; it adds nothing and holds nothing back. */
+/** An HTTP proxy that records the requests between two programs. By default, it neither changes nor delays their bodies. */
 export interface Relay {
   readonly url: string
   readonly exchanges: readonly Exchange[]
-  /** Whether every request was answered or given up. */
+  /** Whether every request has completed or been abandoned. */
   idle(): boolean
   close(): Promise<void>
 }
 
 /**
- * @param target where the next request goes
- * @param around told of each request before it goes on; what it returns is waited for before the answer does.
+ * @param target returns the base URL for the next request
+ * @param around called before each request is forwarded. If it returns a function, the response waits for that function.
  */
 export const createRelay = async (
   target: () => string,
@@ -64,7 +64,7 @@ export const createRelay = async (
   const server = createServer((incoming, response) => {
     underWay += 1
     void forward(incoming, response)
-      // A target that does not answer is passed on as such: the line is cut.
+      // If the target does not respond, drop the sender's connection too.
       .catch(() => response.destroy())
       .finally(() => (underWay -= 1))
   }).listen(0, '127.0.0.1')

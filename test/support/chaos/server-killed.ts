@@ -12,13 +12,13 @@ export interface ServerKilled {
 }
 
 export interface Return {
-  /** Milliseconds from the start of the server until it answered. */
+  /** Milliseconds from starting the server until it responded. */
   readonly startMs: number
-  /** Milliseconds from there until each instance was ready. */
+  /** Milliseconds from the server's first response until each instance was ready. */
   readonly readyMs: readonly number[]
 }
 
-/** Two instances under load on a server that is killed and started again, so many times. */
+/** Runs two instances under load while the EventStoreDB server is repeatedly killed and restarted. */
 export const serverKilled = ({ server, seed, times }: ServerKilled): Promise<Aftermath & { readonly returns: readonly Return[] }> =>
   withTwoInstances({ eventStoreUrl: server.url }, async (field, clients, instances) => {
     const roll = rollDice(seed)
@@ -29,7 +29,7 @@ export const serverKilled = ({ server, seed, times }: ServerKilled): Promise<Aft
       for (let time = 0; time < times; time += 1) {
         await delay(2000 + roll() * 2000)
         await server.kill()
-        // Once for longer than the service has patience.
+        // Make the third outage longer than the service's retry timeout.
         await delay(time === 2 ? 15_000 : roll() * 3000)
         const startMs = await server.start()
         const readyMs = await Promise.all(instances.map(({ url }) => readyAfter(url)))
@@ -47,7 +47,7 @@ export const serverKilled = ({ server, seed, times }: ServerKilled): Promise<Aft
     return { violations: [...violations, ...instances.flatMap((instance) => instance.complaints())], figures, returns }
   })
 
-/** @returns milliseconds until the instance called itself ready; Infinity when it does not within a minute */
+/** Returns the milliseconds until the instance reports ready, or Infinity if that takes more than a minute. */
 const readyAfter = async (url: string): Promise<number> => {
   const begun = performance.now()
   let last = 'nothing'

@@ -1,13 +1,13 @@
 import { connect, type Socket } from 'node:net'
 
-/** In a process of its own: many connections that do everything a client should not. */
+/** The parent's instructions for this child process, which opens many misbehaving connections to the service under test. */
 interface Orders {
   readonly url: string
   readonly secret: string
   readonly connections: number
 }
 
-/** What one of them does once it is connected; when it is cut off, it comes again. */
+/** The behavior of one client after it connects. A client that is disconnected reconnects. */
 type Attack = (socket: Socket, headers: string) => void
 
 const get = (path: string, headers: string): string => `GET ${path} HTTP/1.1\r\n${headers}\r\n`
@@ -21,22 +21,22 @@ const every = (ms: number, socket: Socket, act: () => void): void => {
   const timer = setInterval(act, ms)
   socket.once('close', () => clearInterval(timer))
 }
-/** Asks again as soon as something of an answer comes. */
+/** Sends the next request as soon as any response data arrives. */
 const again = (socket: Socket, text: () => string): void => {
   socket.on('data', () => socket.write(text()))
   socket.write(text())
 }
 
 const attacks: readonly Attack[] = [
-  // Thousands of requests at once, no answer read.
+  // Pipeline many requests and never read the responses.
   (socket, headers) => void socket.pause().write(get('/openapi.json', headers).repeat(1_500)),
   (socket, headers) => void socket.pause().write(get('/v1/rooms?limit=500', headers).repeat(400)),
-  // Reads, a little at a time.
+  // Read the responses very slowly.
   (socket, headers) => {
     socket.pause().write(get('/v1/events?limit=500', headers).repeat(100))
     every(200, socket, () => void socket.read(1024))
   },
-  // Never finishes: headers, a body.
+  // Never finish sending the headers or the body.
   (socket) => {
     socket.write('GET /health/live HTTP/1.1\r\nHost: x\r\nX-Slow: ')
     every(500, socket, () => void socket.write('x'))
@@ -45,11 +45,11 @@ const attacks: readonly Attack[] = [
     socket.write(post('/v1/rooms', headers, 1_000))
     every(500, socket, () => void socket.write(' '))
   },
-  // As fast as it is answered.
+  // Send requests as fast as the service responds.
   (socket, headers) => again(socket, () => get(heavy[Math.floor(Math.random() * heavy.length)]!, headers)),
   (socket) => again(socket, () => get('/v1/rooms', wrong)),
   (socket) => void socket.resume().write(post('/v1/rooms', wrong, largest) + ' '.repeat(largest)),
-  // Streams of any length, never read.
+  // Request unbounded streams and never read them.
   (socket, headers) => void socket.pause().write(get('/v1/audit/export', headers)),
   (socket, headers) => void socket.pause().write(get('/v1/events/stream?after=start', headers)),
 ]
@@ -61,7 +61,7 @@ const besiege = ({ url, secret, connections }: Orders): void => {
     const socket = connect({ port: Number(port), host: hostname, allowHalfOpen: true })
     socket.on('error', () => undefined)
     socket.once('connect', () => attack(socket, headers))
-    // One that does not go by itself: the service has to cut it off.
+    // These clients never disconnect on their own, so the service has to close the connection.
     socket.once('close', () => setTimeout(come, 200, attack))
   }
   for (let n = 0; n < connections; n += 1) {

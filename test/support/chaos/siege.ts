@@ -15,15 +15,15 @@ import { readLogOf } from '../test-store.js'
 export interface Siege {
   readonly connections: number
   readonly seconds: number
-  /** In the ledger from the start. */
+  /** The number of events in the ledger at the start. */
   readonly events: number
 }
 
 const rooms = 500
-/** Callbacks a second. */
+/** Callbacks per second. */
 const rate = 50
 
-/** Everything at once that a client should not do, while the vendor's callbacks go on. */
+/** Runs every kind of misbehaving client at once while the vendor keeps sending callbacks. */
 export const siege = async ({ connections, seconds, events }: Siege) => {
   const folder = await mkdtemp(join(tmpdir(), 'room-ledger-siege-'))
   const file = join(folder, 'room-ledger.db')
@@ -74,7 +74,7 @@ export const siege = async ({ connections, seconds, events }: Siege) => {
     crowd.send({ url, secret, connections })
     const meanwhile = await phase(seconds * 1000)
     const ended = program.hasEnded()
-    // While they are all still there.
+    // Shut down while all of the clients are still connected.
     program.kill('SIGTERM')
     const { code } = await program.ended
     await vendor.close()

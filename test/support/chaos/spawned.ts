@@ -3,14 +3,14 @@ import { join } from 'node:path'
 import { serve, type Program } from '../program.js'
 import type { Field } from './field.js'
 
-/** An instance of the service: the built program, in a process and with files of its own. */
+/** A service instance that runs the built program in its own process, with its own data directory. */
 export interface Spawned {
   readonly name: string
   readonly url: string
   readonly program: Program
-  /** SIGKILL; the load balancer learns of it when it has happened. */
+  /** Sends SIGKILL. The instance leaves the load balancer's list only after it has exited. */
   kill(): Promise<void>
-  /** What is wrong with a program that should be running: it has ended, or wrote an error's trace. */
+  /** Reports the problems of an instance that should be running: it has exited or written to standard error. */
   complaints(): string[]
 }
 

@@ -9,12 +9,12 @@ import { runLoad } from './load.js'
 
 export interface StoreFaults {
   readonly seed: number
-  /** Commands, actions at the vendor and callbacks together. */
+  /** The total number of commands, vendor actions, and callbacks. */
   readonly actions: number
   readonly faults: number
 }
 
-/** Everything that a server or a line may do to a call. */
+/** Every way in which the server or the network can fail a single call. */
 const kinds: readonly Fault[] = [
   { kind: 'drop-before' },
   { kind: 'drop-after' },
@@ -27,7 +27,7 @@ const kinds: readonly Fault[] = [
   { kind: 'deadline' },
   { kind: 'timeout-after', on: 'append' },
   { kind: 'denied' },
-  // Of the few that nobody waits out: they come through to clients as 503, in the middle of what they asked for.
+  // The service does not retry these faults, so clients get a 503 in the middle of a command.
   { kind: 'denied', on: 'append' },
   { kind: 'denied', on: 'append' },
   { kind: 'denied', on: 'read' },
@@ -35,7 +35,7 @@ const kinds: readonly Fault[] = [
   { kind: 'break' },
 ]
 
-/** One fault in ten befalls the server as a whole. */
+/** Faults that affect the whole server. They make up a tenth of all faults. */
 const wholeServer: readonly ((double: Double, roll: number) => void | Promise<void>)[] = [
   (double) => double.cutConnections(),
   (double) => double.dropSubscriptions(),
@@ -46,7 +46,7 @@ const wholeServer: readonly ((double: Double, roll: number) => void | Promise<vo
   },
 ]
 
-/** Runs the real service on the double, which strikes at random moments while rooms are driven. The same seed, the same dice. */
+/** Runs the real service under load against the EventStoreDB double, which injects random faults. The seed fixes the random choices. */
 export const storeFaults = async ({ seed, actions, faults }: StoreFaults): Promise<Aftermath & { readonly met: number }> => {
   const roll = rollDice(seed)
   const escaped: string[] = []
@@ -61,7 +61,7 @@ export const storeFaults = async ({ seed, actions, faults }: StoreFaults): Promi
     service = await startService({ ...field.env('one', double.url), LOG_LEVEL: 'fatal' })
     field.instances.push(service.url)
     const ofServer = Math.floor(faults / 10)
-    // Met long before the end, so that the number is reached; about five calls of the store an action.
+    // Choose a rate that injects all faults well before the load ends. Each action makes about five store calls.
     double.faults.random({ seed, share: Math.min(0.5, (2.5 * faults) / (5 * actions)), faults: kinds, atMost: faults - ofServer })
     const moments = new Map<number, number>()
     while (moments.size < ofServer) {

@@ -13,9 +13,9 @@ import { copyStore, wound } from './damage.js'
 
 export interface TornFile {
   readonly seed: number
-  /** Places of damage. */
+  /** The number of damaged copies to test. */
   readonly places: number
-  /** Every so manieth is shown to the whole service, the others to its store alone. */
+  /** Every nth copy is opened by the whole service. The others are opened by the store alone. */
   readonly wholeServiceEvery: number
 }
 
@@ -36,8 +36,8 @@ const env = (folder: string) => ({
 })
 
 /**
- * Damages a ledger of acknowledged callbacks at random places, as a kill and as a good end leave it behind, and looks whether it
- * is refused with a message, or whole.
+ * Damages a ledger of acknowledged callbacks at random offsets, both after a kill and after a clean shutdown. Each damaged copy
+ * must either be rejected with an error that names the file or still be intact.
  */
 export const tornFile = async ({ seed, places, wholeServiceEvery }: TornFile) => {
   const folder = await mkdtemp(join(tmpdir(), 'room-ledger-torn-'))
@@ -66,7 +66,7 @@ export const tornFile = async ({ seed, places, wholeServiceEvery }: TornFile) =>
   }
 }
 
-/** One ledger, copied as it stands at three moments. */
+/** Builds one ledger and copies its files at three different stages. */
 const makeLedgers = async (folder: string): Promise<readonly Ledger[]> => {
   const live = join(folder, 'live')
   await mkdir(live)
@@ -108,7 +108,7 @@ const makeLedgers = async (folder: string): Promise<readonly Ledger[]> => {
   return [inLog, halfWay, await keep('closed')]
 }
 
-/** The keys and checkpoints of the audit stand beside them. */
+/** Distinguishes room events from the audit keys and checkpoints in the same log. */
 const isOfRoom = ({ stream }: RecordedEvent): boolean => stream.startsWith('room-')
 
 const readEvents = (path: string): readonly RecordedEvent[] => {
@@ -174,12 +174,12 @@ const serviceRefuses = async (folder: string): Promise<Error | undefined> => {
   }
 }
 
-/** Reads it in each way there is, and writes on. */
+/** Reads the store in every supported way, appends to each room stream, and reports any problems. */
 const wrongIn = async (path: string, expected: readonly RecordedEvent[]): Promise<readonly string[]> => {
   const store = await openSqliteEventStore(path)
   try {
     const wrong: string[] = []
-    // A service that has looked at it may have signed what it found.
+    // A service that opened the file may have appended a checkpoint, so ignore extra events at the end.
     const found = (await Array.fromAsync(store.readAll())).slice(0, expected.length)
     if (!isDeepStrictEqual(found, expected)) {
       wrong.push('the log is not what was acknowledged')

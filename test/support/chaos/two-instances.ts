@@ -5,11 +5,11 @@ import { runLoad } from './load.js'
 import { spawnInstance, type Spawned } from './spawned.js'
 
 export interface Instances {
-  /** Where the program was built. */
+  /** The URL of the store that both instances share. */
   readonly eventStoreUrl: string
 }
 
-/** Two processes of the service on one store, and clients who take turns with them. */
+/** Runs `use` with two service processes on one store, and with clients that alternate between them. */
 export const withTwoInstances = async <T>(
   { eventStoreUrl }: Instances,
   use: (field: Field, clients: Clients, instances: readonly [Spawned, Spawned]) => Promise<T>,
@@ -32,7 +32,7 @@ export const withTwoInstances = async <T>(
   }
 }
 
-/** One is killed in the middle of the load. What it had begun is for the other to end. */
+/** Kills one of two instances halfway through the load. The other must finish the operations that were interrupted. */
 export const oneOfTwoKilled = ({
   eventStoreUrl,
   seed,
@@ -51,7 +51,7 @@ export const oneOfTwoKilled = ({
     return { violations: [...violations, ...left.complaints()], figures }
   })
 
-/** Each key goes to both at the same moment, also the one of a destroy. @returns what is wrong */
+/** Sends each command, including destroy commands, to both instances at once with the same idempotency key. Returns the violations. */
 export const sameKeyToBoth = ({ eventStoreUrl, keys, ...where }: Instances & { keys: number }): Promise<readonly string[]> =>
   withTwoInstances({ eventStoreUrl, ...where }, async (field, clients, instances) => {
     const both = async (key: string, kind: Asked['kind'], roomId: string, body: object): Promise<Asked[]> => {

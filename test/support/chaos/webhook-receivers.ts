@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
 import { Webhook } from 'standardwebhooks'
 
-/** How a receiver fails until it is repaired. */
+/** The ways in which a receiver can fail until it is repaired. */
 export const ailments = ['500s', 'hanging', 'resetting', 'slow', 'gone'] as const
 export type Ailment = (typeof ailments)[number] | 'none'
 
@@ -13,12 +13,12 @@ interface Sent {
   readonly revision: number
 }
 
-/** One signature in so many is checked: the official package takes longer for it than all else here. */
+/** Only every 20th signature is verified, because the official package takes longer to verify one than all other work here. */
 const checked = 20
 
 /**
- * A program that webhooks are sent to. It keeps no event, only how far each room is: what it takes must be the next of its
- * room, or one that it has taken before.
+ * Starts a webhook receiver that stores only the latest revision of each room. Every event that it accepts must be either the
+ * room's next event or a redelivery.
  */
 export const startWebhookReceiver = async (ailment: Ailment, roll: () => number) => {
   const rooms = new Map<string, number>()
@@ -67,7 +67,7 @@ export const startWebhookReceiver = async (ailment: Ailment, roll: () => number)
       await delay(300)
     }
     const isReset = isIll && ailment === 'resetting' && roll() < 0.3
-    // Some are taken although the answer is lost.
+    // Half of the reset requests are processed even though their response is lost.
     if (!isReset || roll() < 0.5) {
       ;[JSON.parse(body) as Sent | Sent[]].flat().forEach(take)
     }

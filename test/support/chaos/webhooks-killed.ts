@@ -9,18 +9,18 @@ import { ailments, startWebhookReceiver } from './webhook-receivers.js'
 export interface WebhooksKilled {
   readonly seed: number
   readonly events: number
-  /** Five of them fail, each in another way. */
+  /** The number of receivers. The first five fail, each in a different way. */
   readonly receivers: number
-  /** How often an instance of the service is killed. */
+  /** The number of times that a service instance is killed. */
   readonly kills: number
-  /** Milliseconds for all to arrive once everything is repaired. */
+  /** The timeout for all events to arrive after the receivers are repaired, in milliseconds. */
   readonly patienceMs: number
 }
 
 const lanes = 16
 const roomsEach = 10
 
-/** Webhooks to receivers that fail in all ways, while events come and instances of the service are killed. */
+/** Delivers webhooks to receivers that fail in different ways, while events arrive and service instances are killed. */
 export const webhooksKilled = async ({ seed, events, receivers: count, kills, patienceMs }: WebhooksKilled) => {
   const field = await createField()
   const store = await openTestStore(field.folder)
@@ -80,7 +80,7 @@ export const webhooksKilled = async ({ seed, events, receivers: count, kills, pa
       await delay(100)
     }
     const secondsUntilAllArrived = secondsSoFar()
-    // A real server is used again.
+    // Delete the webhooks, because later tests may reuse a real server.
     await askAll('DELETE')
     const sum = (name: 'requests' | 'taken' | 'again') => receivers.reduce((all, { figures }) => all + figures[name], 0)
     return {
@@ -106,7 +106,7 @@ export const webhooksKilled = async ({ seed, events, receivers: count, kills, pa
 }
 
 const webhooksOf = (field: Field, count: number) => {
-  /** Asks until an instance answers. */
+  /** Retries the request up to 50 times until an instance responds successfully. */
   const ask = async (method: string, path: string, body?: object): Promise<unknown> => {
     for (let tries = 0; ; tries += 1) {
       const answer = await fetch(`${field.next()}/v1/webhooks/${path}`, {

@@ -3,7 +3,7 @@ import { sdkAppId, token } from '../../world.js'
 import { mutate, spoil, type Chooser } from './junk.js'
 import type { RawRequest } from './raw-http.js'
 
-/** Bodies as the vendor's pages show them. */
+/** Valid callback bodies, as shown in the vendor's documentation. */
 const bodies: readonly ((roomId: string, time: number, choose: Chooser) => { readonly CallbackCommand: string })[] = [
   (RoomId, EventTime) => ({
     CallbackCommand: callbackCommands.created,
@@ -70,7 +70,7 @@ const contentTypes = [
   '',
 ]
 
-/** A callback of which usually one thing is wrong, sometimes nothing, sometimes more. */
+/** Generates a callback that usually has one defect, and sometimes none or several. */
 export const fuzzedCallback = (choose: Chooser, junk: readonly string[], roomIds: readonly string[]): RawRequest => {
   const { pick, chance, below } = choose
   const body = pick(bodies)(pick(roomIds), Date.now() - below(1_000_000), choose)

@@ -7,11 +7,14 @@ import type { RawAnswer, RawRequest, Silence } from './raw-http.js'
 const sha256 = (bytes: Buffer | string): string => createHash('sha256').update(bytes).digest('hex')
 const isCallback = ({ path }: RawRequest): boolean => path.startsWith('/callbacks/')
 
-/** Collects what was answered, and holds the log against it. @param secrets what no answer may hold */
+/**
+ * Collects the responses and checks the log against them.
+ * @param secrets strings that must not appear in any response
+ */
 export const createEvidence = (secrets: readonly string[]) => {
   const faults: string[] = []
   const statuses = new Map<string, number>()
-  /** SHA-256 of the bodies of callbacks that were acknowledged; true: with a place in the log. */
+  /** Maps the SHA-256 of each acknowledged callback body to whether a response included a ledger position. */
   const acknowledged = new Map<string, boolean>()
   const operations = new Set<string>()
   let keysWithoutOperation = 0
@@ -79,7 +82,7 @@ export const createEvidence = (secrets: readonly string[]) => {
       const stored = new Set<string>()
       const strangers = { claims: 0 }
       for (const { id, stream, type, data, metadata } of log) {
-        // What the service tells of its own: who looked, what it signed, how far consumers are, whose it is, whether it may write and believe.
+        // Skip the service's own streams: access records, checkpoints, consumer positions, drift state, ledger identity, and write checks.
         if (/^(audit|feedConsumer|(drift|ledger|writeCheck)$)/.test(stream)) {
           continue
         }
@@ -89,7 +92,7 @@ export const createEvidence = (secrets: readonly string[]) => {
           if (!told.has(sha)) {
             wrong.push(`event ${id} (${type}) is a callback that was not acknowledged: ${body.body.slice(0, 300)}`)
           }
-          // The same body under another command is another callback.
+          // The same body with a different command counts as a different callback.
           const place = `${stream} ${body.command} ${sha}`
           if (stored.has(place)) {
             wrong.push(`a callback stands twice in ${stream}: ${body.body.slice(0, 300)}`)

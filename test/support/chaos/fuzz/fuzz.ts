@@ -15,20 +15,20 @@ import { inspected, restingMemory, saidByInspector } from './resting-memory.js'
 export interface Fuzz {
   readonly seed: number
   readonly requests: number
-  /** After so many of them the memory is measured for the first time. */
+  /** The number of requests before the first memory measurement. */
   readonly warmUp: number
-  /** How long the service is left alone before each measurement, in milliseconds. */
+  /** How long the service stays idle before each measurement, in milliseconds. */
   readonly quietMs: number
 }
 
 export interface FuzzResult {
   readonly violations: readonly string[]
   readonly figures: Readonly<Record<string, number | string>>
-  /** By how much the memory at rest grew after the warm-up, in megabytes. */
+  /** The growth in idle memory after the warm-up, in megabytes. */
   readonly grownMb: number
 }
 
-/** Kept-open connections at a time. */
+/** The number of concurrent keep-alive connections. */
 const lines = 12
 
 const roomIds = [
@@ -47,7 +47,7 @@ const roomIds = [
   'x'.repeat(48),
 ]
 
-/** Sends so many generated callbacks and API requests, most of them spoilt, over kept connections to the built program. */
+/** Sends generated callbacks and API requests, most of them malformed, to the built program over keep-alive connections. */
 export const fuzz = async ({ seed, requests, warmUp, quietMs }: Fuzz): Promise<FuzzResult> => {
   const field = await createField()
   const eventStoreUrl = `sqlite:${join(field.folder, 'room-ledger.db')}`
@@ -87,7 +87,7 @@ export const fuzz = async ({ seed, requests, warmUp, quietMs }: Fuzz): Promise<F
     const seconds = (performance.now() - again + warm - begun) / 1000
     const after = await restingMemory(instance.program, quietMs)
     await field.sandbox.idle()
-    // What was begun for the last ones is ended, or at least let go of.
+    // Give the service time to finish or abandon the work for the last requests.
     await delay(500)
     const endedEarly = instance.program.hasEnded()
     const stderr = instance.program.stderr().replace(saidByInspector, '')

@@ -1,13 +1,13 @@
 import { connect, type Socket } from 'node:net'
 
-/** A request as it goes over the line: nothing is checked, escaped or completed. */
+/** A request that is written to the socket as is, without validation or escaping. */
 export interface RawRequest {
   readonly method: string
   readonly path: string
-  /** A name may come twice. `Host` and `Content-Length` are added unless they stand here. */
+  /** Names may repeat. `Host` and `Content-Length` are added if they are missing. */
   readonly headers: readonly (readonly [name: string, value: string])[]
   readonly body?: Buffer
-  /** It leaves the connection in a state in which nothing more can be said, or makes the server end it. */
+  /** Whether the request leaves the connection unusable or makes the server close it. */
   readonly ends?: boolean
 }
 
@@ -17,12 +17,12 @@ export interface RawAnswer {
   readonly body: string
 }
 
-/** What a server did instead of answering. */
+/** Why there was no response: the connection was closed (`cut`), or the request timed out (`late`). */
 export type Silence = 'cut' | 'late'
 
 const patienceMs = 30_000
 
-/** A connection that is kept open for as long as the server keeps it, and opened again when it does not. One request at a time. */
+/** Creates a client that sends one request at a time over a keep-alive connection, and reconnects if the server closes it. */
 export const createRawClient = (host: string, port: number) => {
   let socket: Socket | undefined
   let received = Buffer.alloc(0)
@@ -42,7 +42,7 @@ export const createRawClient = (host: string, port: number) => {
       received = Buffer.concat([received, chunk])
       changed()
     })
-    // A line that breaks shows as one that is closed.
+    // A connection error is handled by the `close` event that follows it.
     opened.on('error', () => undefined)
     opened.on('close', () => opened === socket && changed())
     return (socket = opened)

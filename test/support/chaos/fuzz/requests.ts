@@ -66,7 +66,7 @@ const audit = [
   'kind=owner-gap',
 ]
 
-/** Routes with what they take. Left out: answers without end, erasures, and webhooks, which would send to other hosts. */
+/** Routes and their inputs. The list omits endless streams, erasures, and webhooks, which would send requests to other hosts. */
 const listed: readonly Route[] = [
   ['POST', '/v1/rooms', (choose, roomId) => ({ roomId, seatTemplate: 'Karaoke', owner: 'anna', reason: 'fuzz', ...info(choose) })],
   ['PATCH', '/v1/rooms/{roomId}', (choose) => ({ reason: 'fuzz', ...info(choose) })],
@@ -119,7 +119,7 @@ interface Described {
 const { paths } = JSON.parse(readFileSync(new URL('../../../../docs/openapi.json', import.meta.url), 'utf8')) as {
   readonly paths: Readonly<Record<string, Readonly<Record<string, Described>>>>
 }
-/** All other commands and queries, with the examples of the API's description: a new one needs no line above. */
+/** All other commands and queries, with their examples from the OpenAPI description. New routes are therefore fuzzed automatically. */
 const described = Object.entries(paths).flatMap(([pattern, operations]) =>
   Object.entries(operations).flatMap(([name, { tags, requestBody }]): Route[] => {
     const [method, path] = [name.toUpperCase(), pattern.replaceAll(/\{\w+\}/g, '{roomId}')]
@@ -135,7 +135,7 @@ const routes = [...listed, ...described]
 
 const methods = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE', 'HEAD', 'OPTIONS', 'TRACE', 'PROPFIND', 'QUERY']
 
-/** As they stand in a path. The last of them is longer than any id. */
+/** Unusual IDs, exactly as they appear in the path. The last one exceeds every ID length limit. */
 const oddIds = [
   '%00',
   '%2e%2e',
@@ -193,7 +193,7 @@ const oddHeaders: readonly (readonly [string, string])[] = [
   ['__proto__', 'x'],
 ]
 
-/** After these the server ends the connection, or nobody could say where the next request begins. */
+/** Headers that make the server close the connection or make the start of the next request ambiguous. */
 const breakingHeaders: readonly (readonly [string, string])[] = [
   ['Content-Length', '-1'],
   ['Content-Length', '1, 2'],
@@ -206,7 +206,7 @@ const breakingHeaders: readonly (readonly [string, string])[] = [
   ['Connection', 'close'],
 ]
 
-/** An API request of which usually one thing is wrong, sometimes nothing. */
+/** Generates an API request that usually has one defect, and sometimes none. */
 export const fuzzedRequest = (choose: Chooser, junk: readonly string[], roomIds: readonly string[], credential: string): RawRequest => {
   const { pick, chance, below } = choose
   const [usual, pattern, makeBody, queries = []] = pick(routes)

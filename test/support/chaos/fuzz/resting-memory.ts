@@ -4,15 +4,15 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import type { Program } from '../../program.js'
 
-/** For the environment of a program whose memory is to be measured: it can be told to put away what it no longer uses. */
+/** The environment for a program whose memory is measured. It enables the inspector, which is used to trigger garbage collection. */
 export const inspected = { NODE_OPTIONS: '--inspect=127.0.0.1:0' }
 
-/** What Node says on standard error because of it. */
+/** Matches the lines that the inspector prints to standard error. */
 export const saidByInspector = /^(Debugger .*|For help, see: .*|Waiting for the debugger .*)\n/gm
 
 /**
- * Resident memory of a program that is left alone and has collected its garbage, of which V8 lets a lot lie while there is
- * room: the median of nine looks. @returns megabytes
+ * Returns the resident memory of an idle program in megabytes, as the median of nine samples. Garbage is collected first,
+ * because V8 leaves a lot of it uncollected while memory is plentiful.
  */
 export const restingMemory = async (program: Program, quietMs: number): Promise<number> => {
   await delay(quietMs)
@@ -26,7 +26,7 @@ export const restingMemory = async (program: Program, quietMs: number): Promise<
   return Math.round(looks.toSorted((a, b) => a - b)[4]! / 1024)
 }
 
-/** Through the protocol of Node's inspector, twice: what finalizers let go of goes the second time. */
+/** Collects garbage through the inspector protocol. It runs twice, because the second pass frees what finalizers released. */
 const collectGarbage = (inspector: string): Promise<void> =>
   new Promise((resolve, reject) => {
     const line = new WebSocket(inspector)
