@@ -9,7 +9,7 @@ it('lists every document in docs/README.md', async () => {
   expect(pages.filter((page) => !list.includes(`(${page})`))).toEqual([])
 })
 
-/** The ids of the headings of a page, as GitHub and VitePress make them. */
+/** Returns the heading anchors of a page, as GitHub and VitePress generate them. */
 const headingsOf = (text: string) =>
   [...text.replaceAll(/^ *```[^]*?^ *```$/gm, '').matchAll(/^#+ (.+)$/gm)].map(([, title]) =>
     title!
@@ -18,7 +18,7 @@ const headingsOf = (text: string) =>
       .replaceAll(' ', '-'),
   )
 
-it('given a link from a page to another, then there is that page, and that heading', async () => {
+it('links only to pages and headings that exist', async () => {
   const pages = [
     'README.md',
     'CONTRIBUTING.md',
@@ -47,7 +47,7 @@ it('given a link from a page to another, then there is that page, and that headi
 })
 
 it.each(['docs/explanation/architecture.md', 'CONTRIBUTING.md'])(
-  'given a file or a folder that %s names, then it is there',
+  '%s mentions only files and directories that exist',
   async (page) => {
     const paths = [...(await readFile(page, 'utf8')).matchAll(/`((?:apps|deploy|libs|test)\/[\w./-]+)`/g)].map(([, path]) => path!)
     expect(paths.length).toBeGreaterThan(10)
@@ -55,14 +55,14 @@ it.each(['docs/explanation/architecture.md', 'CONTRIBUTING.md'])(
   },
 )
 
-it('given a lib, then the architecture says what it is', async () => {
+it('describes every library on the architecture page', async () => {
   const [, table] = (await readFile('docs/explanation/architecture.md', 'utf8')).split('## Libraries')
   const named = [...table!.matchAll(/^\| (`.+?`) \|/gm)].flatMap(([, names]) => names!.replaceAll('`', '').split(', '))
   const libs = (await readdir('libs')).filter((name) => existsSync(join('libs', name, 'src')))
   expect(named.toSorted()).toEqual(libs.toSorted())
 })
 
-it('given a call that a page names, then the API has it', async () => {
+it('mentions only routes that the API has', async () => {
   const { paths } = JSON.parse(await readFile('docs/openapi.json', 'utf8')) as { paths: Record<string, object> }
   const patterns = Object.keys(paths).map((path) => new RegExp(`^${path.replaceAll('.', '\\.').replaceAll(/\{\w+\}/g, '[^/]+')}$`))
   const pages = (await readdir('docs', { recursive: true })).filter((file) => /^(explanation|how-to|reference|tutorial).+\.md$/.test(file))
@@ -72,7 +72,7 @@ it('given a call that a page names, then the API has it', async () => {
   expect(calls.filter((call) => !patterns.some((pattern) => pattern.test(call)))).toEqual([])
 })
 
-it('says how to run a program that needs Node 24, where it has one', async () => {
+it('explains how to run examples that need Node 24', async () => {
   const pages = (await readdir('docs', { recursive: true })).filter((file) => /^(how-to|tutorial|reference).+\.md$/.test(file))
   const texts = await Promise.all(pages.map(async (page) => [page, await readFile(join('docs', page), 'utf8')] as const))
   const demanding = texts.filter(([, text]) => /^import .* from 'node:sqlite'$|\bnode [\w-]+\.ts\b/m.test(text))

@@ -5,14 +5,14 @@ import { join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { describe, expect, it } from 'vitest'
 
-/** Each import that breaks a rule: the rule, and the file. */
+/** Runs dependency-cruiser and returns the rule and the file of each violation. */
 const violationsIn = async (folder: string): Promise<(readonly [rule: string, file: string])[]> => {
   const args = ['node_modules/.bin/depcruise', '--output-type', 'err', 'apps', 'libs']
   const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: folder }).catch((error: { stdout: string }) => error)
   return [...stdout.matchAll(/^\s+error ([\w-]+): (\S+)/gm)].map(([, rule, file]) => [rule!, file!])
 }
 
-/** The code as it stands, with files of one's own: others build the sources meanwhile, so nothing is written among them. */
+/** Copies the repository and adds `files` to the copy. Other tests build the real sources at the same time, so those stay untouched. */
 const copyWith = async (files: Readonly<Record<string, string>>): Promise<string> => {
   const folder = await mkdtemp(join(tmpdir(), 'room-ledger-imports-'))
   for (const name of ['package.json', 'tsconfig.json', '.dependency-cruiser.cjs', 'vitest.config.ts', 'docs', 'apps', 'libs', 'test']) {
@@ -26,7 +26,7 @@ const copyWith = async (files: Readonly<Record<string, string>>): Promise<string
   return folder
 }
 
-/** The rule, a file that breaks it, and what that file imports. */
+/** Each entry has a rule, a file that violates it, and the module that the file imports. */
 const planted = [
   ['room-is-pure', 'libs/room/src/planted.ts', 'node:fs'],
   ['async-has-no-dependencies', 'libs/async/src/planted.ts', '#store'],
@@ -42,8 +42,8 @@ const planted = [
   ['apps-import-no-other-app', 'apps/cli/src/planted.ts', '../../sandbox/src/planted.js'],
 ] as const
 
-describe('who may import whom', () => {
-  it('given the code as it stands, and files that import what they may not, when cruised, then each of the rules is named, and no other file', async () => {
+describe('import rules', () => {
+  it('reports one deliberate violation of each rule, and nothing in the real code', async () => {
     const folder = await copyWith(
       Object.fromEntries(planted.map(([, file, source]) => [file, `import * as other from '${source}'\nexport const a = other\n`])),
     )

@@ -6,33 +6,33 @@ import { createLedgers, keeperOf, type Keep, type Ledger } from './ledger.js'
 import { startService, type Service } from './service.js'
 
 export interface Options {
-  /** Where all files of a run lie. */
+  /** The directory for all files of this run. */
   readonly folder: string
-  /** Where its ledgers lie: one that is there is taken as it is. */
+  /** The directory for generated ledgers. An existing ledger is reused. */
   readonly ledgers: string
   readonly isQuick: boolean
   readonly rounds: number
-  /** Of the largest ledger. */
+  /** The number of events in the largest ledger. */
   readonly events: number
-  /** Where profiles of the service go. */
+  /** The directory for the service's CPU profiles. */
   readonly profile: string | undefined
 }
 
-/** What a part of the benchmarks is given. Processes that it starts end with it. */
+/** The context that each benchmark receives. Processes that a benchmark starts are stopped when it ends. */
 export interface Bench extends Pick<Options, 'isQuick' | 'rounds' | 'events'> {
-  /** Of one measurement. */
+  /** The duration of one measurement. */
   readonly seconds: number
-  /** A new folder. */
+  /** Creates an empty directory. */
   folder(name: string): Promise<string>
   ledger(size: Size): Promise<Ledger>
-  /** For a ledger of another kind. */
+  /** Provides a ledger with a custom workload. */
   readonly keep: Keep
   service(folder: string, env?: Readonly<Record<string, string>>): Promise<Service>
-  /** Bare Fastify that answers callbacks, and appends them to a store where one is named. */
+  /** Starts a bare Fastify server that acknowledges callbacks and, if a store is given, appends them first. */
   floor(store?: string): Promise<Floor>
-  /** @param program a file, relative to test/bench */
+  /** @param program a path relative to test/bench */
   child(program: string, args?: readonly string[]): Child
-  /** Sends requests in a process of its own, for one caller at a time. */
+  /** Sends requests from a separate process. Supports one caller at a time. */
   generator(): Generator
 }
 

@@ -5,7 +5,7 @@ import type { Load, Series } from './generator/index.js'
 import { untilIdle } from './idle.js'
 
 export interface CallbackLoad extends Load {
-  /** Processor time for each callback, what is derived from it included; milliseconds. */
+  /** CPU time per callback in milliseconds, including the updates to derived data. */
   readonly cpuMs: number
 }
 
@@ -14,10 +14,10 @@ export interface Receiver {
   readonly pid: number
 }
 
-/** A series may happen faster than the clock runs; a minute too late or too early would make an anomaly of each callback. */
+/** A series can run ahead of the clock. If its timestamps were a minute off, every callback would be recorded as an anomaly. */
 const headStartMs = 30_000
 
-/** Sends a series of callbacks to one receiver, piece by piece, each going on where the last one ended, about as they happen. */
+/** Sends a callback series to one receiver in segments. Each segment continues the previous one, with timestamps close to the clock. */
 export const callbackSender = (bench: Bench, { url, pid }: Receiver, series: Series, from = 0) => {
   const generator = bench.generator()
   let sent = from
@@ -29,7 +29,7 @@ export const callbackSender = (bench: Bench, { url, pid }: Receiver, series: Ser
     const load = await generator.run({ url, series: now, from: sent, seconds: bench.seconds, ...options })
     sent += load.count
     happenedBy = first + load.count
-    // What is derived from the callbacks must not weigh on the next measurement.
+    // Let the derived data catch up, so that it does not slow down the next measurement.
     await untilIdle(pid)
     return { ...load, cpuMs: (cpuMsOf(pid) - cpu) / load.count }
   }
@@ -41,7 +41,7 @@ export interface Targets {
   readonly p99?: Target
 }
 
-/** What the rounds of the service and of its floor say about callbacks. */
+/** Summarizes the callback rounds of the service and its baseline. */
 export const compareCallbacks = (
   what: string,
   service: readonly CallbackLoad[],

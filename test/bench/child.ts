@@ -2,15 +2,15 @@ import { fork } from 'node:child_process'
 import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
 
-/** A program of the benchmarks in a process of its own. It ends with this one. */
+/** A benchmark helper that runs as a child process and exits with its parent. */
 export interface Child {
   readonly pid: number
-  /** One question at a time. @throws Error when the child fails, or ends */
+  /** Sends one request at a time. @throws Error if the child fails or exits */
   ask<Answer>(question: object): Promise<Answer>
   end(): Promise<void>
 }
 
-/** @param program a file, relative to test/bench */
+/** @param program a path relative to test/bench */
 export const startChild = (program: string, args: readonly string[] = []): Child => {
   const child = fork(fileURLToPath(new URL(program, import.meta.url)), args, { serialization: 'advanced' })
   const ended = once(child, 'exit')
@@ -35,7 +35,7 @@ export const startChild = (program: string, args: readonly string[] = []): Child
   }
 }
 
-/** In the child: answers each question of the parent. */
+/** Runs in the child process and handles each request from the parent. */
 export const answerParent = <Question, Answer>(answer: (question: Question) => Promise<Answer>): void => {
   process.on('message', (question: Question) => {
     answer(question).then(

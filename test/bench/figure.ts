@@ -1,15 +1,15 @@
-/** One line of the table: what was measured, in each round. */
+/** One row of the results table. */
 export interface Figure {
   readonly what: string
   readonly unit: '/s' | 'ms' | 's' | 'MB' | ''
-  /** A value a round. */
+  /** One value per round. */
   readonly values: readonly number[]
-  /** What the same machine does without the service, measured in the same rounds. */
+  /** The baseline: what the same machine achieves without the service, measured in the same rounds. */
   readonly floor?: { readonly name: string; readonly values: readonly number[] }
   readonly target?: Target
 }
 
-/** A bound of the ratio to the floor, or of the value where there is no floor. */
+/** A limit on the ratio to the baseline, or on the value itself if there is no baseline. */
 export type Target = { readonly atLeast: number } | { readonly atMost: number }
 
 export const percentile = (values: readonly number[], share: number): number => {
@@ -19,7 +19,7 @@ export const percentile = (values: readonly number[], share: number): number => 
 
 export const median = (values: readonly number[]): number => percentile(values, 0.5)
 
-/** The median of the rounds' own ratios: a machine that is slow for a round is slow for both. */
+/** The median of the per-round ratios. A slow round affects both sides equally, so it cancels out. */
 export const ratioOf = ({ values, floor }: Figure): number | undefined =>
   floor && median(values.map((value, round) => value / (floor.values[round] ?? median(floor.values))))
 

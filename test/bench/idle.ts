@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { cpuMsOf } from '../support/process-figures.js'
 
-/** Waits until a process has hardly anything to do: that a large file is sound is checked beside the work, and not what is measured. */
+/** Waits until a process is nearly idle, so that the background integrity check of a large file does not affect the measurement. */
 export const untilIdle = async (pid: number): Promise<void> => {
   for (let used = Infinity; used > 50;) {
     const before = cpuMsOf(pid)

@@ -7,22 +7,22 @@ import { settingsFor } from '../support/settings-for.js'
 import { callbackAt, type Series } from './generator/series.js'
 import { checkout } from './service.js'
 
-/** The data folder of a service, filled with callbacks. */
+/** A service data directory that is filled with callbacks. */
 export interface Ledger {
   readonly folder: string
   readonly events: number
   readonly series: Series
-  /** Callbacks a second, when it was made. */
+  /** The import rate in callbacks per second, measured when the ledger was generated. */
   readonly importRate: number
 }
 
-/** Makes a data folder once: the next run finds it there, with what was said about it. */
+/** Generates a data directory, or reuses the directory and its description from an earlier run. */
 export type Keep = <About extends object>(
   name: string,
   make: (folder: string) => Promise<About>,
 ) => Promise<About & { readonly folder: string }>
 
-/** @param at where the folders lie, perhaps from an earlier run */
+/** @param at the parent directory of the ledgers, which may be left from an earlier run */
 export const keeperOf =
   (at: string): Keep =>
   async (name, make) => {
@@ -38,7 +38,7 @@ export const keeperOf =
     return { ...made, folder }
   }
 
-/** Ledgers of so many events, about five for each room: made once, since several parts read them, and none adds to them. */
+/** Provides ledgers of a given size, with about five events per room. Benchmarks only read them, so each is generated once. */
 export const createLedgers =
   (keep: Keep) =>
   (events: number): Promise<Ledger> =>
@@ -47,7 +47,7 @@ export const createLedgers =
       return { events, series, importRate: await importCallbacks(folder, series, events) }
     })
 
-/** Fills a store with the callbacks of a series, by `room-ledger import`. @returns callbacks a second */
+/** Fills a store with a callback series by running `room-ledger import`. @returns callbacks per second */
 export const importCallbacks = async (folder: string, series: Series, count: number): Promise<number> => {
   const file = join(folder, 'callbacks.ndjson')
   const lines = createWriteStream(file)

@@ -11,14 +11,14 @@ import { tableOf } from './table.js'
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
   options: {
-    /** Small ledgers and short rounds: a look, not a measurement. */
+    /** Uses small ledgers and short rounds. This checks that the benchmarks run, but the results are not meaningful. */
     quick: { type: 'boolean', default: false },
     rounds: { type: 'string' },
-    /** Of the largest ledger; default: 1,000,000. */
+    /** The number of events in the largest ledger. Defaults to 1,000,000. */
     events: { type: 'string' },
-    /** Where the large ledgers are kept for the next run; default: nowhere. */
+    /** A directory in which to keep the large ledgers for the next run. By default, they are deleted. */
     ledgers: { type: 'string' },
-    /** Where the service's processor profiles go, one for each of its threads; they slow it down. */
+    /** A directory for CPU profiles of the service, one per thread. Profiling slows the service down. */
     profile: { type: 'string' },
     json: { type: 'string' },
   },
@@ -34,9 +34,9 @@ const folder = await mkdtemp(join(tmpdir(), 'room-ledger-bench-'))
 const figures: Figure[] = []
 let running = new AsyncDisposableStack()
 
-/** Ends what runs, and shows what has been measured by then. */
+/** Stops the running benchmark and prints the results so far. */
 const end = async (exitCode: number): Promise<never> => {
-  // What is measured just now loses its processes, and fails.
+  // The current measurement fails because its processes are stopped.
   process.on('uncaughtException', () => undefined)
   await running.disposeAsync()
   await rm(folder, { recursive: true, force: true })
@@ -50,7 +50,7 @@ const end = async (exitCode: number): Promise<never> => {
 }
 let ending: Promise<never> | undefined
 const finish = (exitCode: number): Promise<never> => (ending ??= end(exitCode))
-// Some send it twice: the second must not cut off the ending.
+// Some shells send the signal twice. The second one must not interrupt the cleanup.
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   process.on(signal, () => void finish(130))
 }

@@ -1,6 +1,6 @@
 /**
- * Measures one after another in each round, every second time backwards, so that a slow moment of the machine meets all alike.
- * A round before the first warms code and files, and does not count.
+ * Runs the measurements in sequence in each round and reverses the order every other round, so that slow periods affect all equally.
+ * An extra warm-up round runs first and is not counted.
  */
 export const alternate = async <Name extends string, Measured>(
   rounds: number,

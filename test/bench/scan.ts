@@ -1,4 +1,4 @@
-// Reads every event of a store through its port, as the feed does, and does nothing with them: `scan.ts FILE`.
+// Baseline: `scan.ts FILE` reads every event through the store interface, as the feed does, and discards it.
 import { openSqliteEventStore } from '#store/sqlite'
 import { answerParent } from './child.js'
 

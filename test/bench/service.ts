@@ -5,24 +5,24 @@ import { runProgram, urlOf } from '../support/program.js'
 import { settingsFor, writeKey } from '../support/settings-for.js'
 import { untilIdle } from './idle.js'
 
-/** Holds the `dist` that users run. Tests run a bundle, which starts sooner and takes less memory. */
+/** The directory that contains the `dist` that users run. Tests use a bundle instead, which starts faster and uses less memory. */
 export const checkout = fileURLToPath(new URL('../..', import.meta.url))
 
-/** The built program, as `npm start` runs it. */
+/** The built service, started the same way as by `npm start`. */
 export interface Service {
   readonly url: string
   readonly pid: number
   readonly secret: string
   memoryMb(): number
-  /** Waits until everything that is derived from the log has caught up with it. */
+  /** Waits until all derived data has caught up with the log. */
   caughtUp(): Promise<void>
   get(path: string): Promise<Response>
-  /** Stands still while something else is measured, and has then dealt with what that has left. */
+  /** Suspends the service while something else is measured, then waits until it has processed the resulting events. */
   paused<Measured>(measure: () => Promise<Measured>): Promise<Measured>
   stop(): Promise<void>
 }
 
-/** @param folder its data; what is there is opened again */
+/** @param folder the data directory; existing data is reopened */
 export const startService = async (folder: string, env: Readonly<Record<string, string>> = {}): Promise<Service> => {
   const { secret } = await writeKey(folder)
   const program = runProgram(['serve'], { ...settingsFor(folder), NODE_ENV: 'production', ...env }, folder, checkout)
@@ -59,7 +59,7 @@ export const startService = async (folder: string, env: Readonly<Record<string, 
   }
 }
 
-/** Each part that follows the log says whether it has caught up, or how far behind it is. */
+/** Every component that follows the log reports either whether it has caught up or how far behind it is. */
 const isCaughtUp = async (answer: Response): Promise<boolean> => {
   const text = await answer.text()
   return answer.ok && !text.includes('"caughtUp":false') && !/^room_ledger_(directory|audit)_lag [^0]/m.test(text)

@@ -28,7 +28,7 @@ const row = (figure: Figure): readonly string[] => {
   ]
 }
 
-/** The figures as a table in Markdown, ratios first. */
+/** Formats the results as a Markdown table, with ratios first. */
 export const tableOf = (figures: readonly Figure[]): string => {
   const rows = [['what', 'ratio', 'target', 'median', 'spread', 'floor'], ...figures.map(row)]
   const widths = rows[0]!.map((_, column) => Math.max(3, ...rows.map((cells) => cells[column]!.length)))

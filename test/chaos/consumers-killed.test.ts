@@ -6,7 +6,7 @@ import { isAll } from '../support/random-cases.js'
 const kills = numberOf('CONSUMER_KILLS', isAll ? 3 : 2)
 
 it(
-  `given readers of a named consumer, when instances are killed, then all is given out at least once, in order (CHAOS_SEED=${seed})`,
+  `delivers every event to a named consumer at least once and in order while instances are killed (CHAOS_SEED=${seed})`,
   async () => {
     const { violations, figures } = await consumersKilled({ seed, kills })
     console.log(`a named consumer, CHAOS_SEED=${seed}:`, figures)

@@ -8,7 +8,7 @@ const { maxMs, ...size } = sized({
 })
 
 it(
-  `given writers, ${size.restarts} restarts of the service and readers that reconnect ${size.reconnects} times (CHAOS_SEED=${seed}), then each is given exactly the ledger's events, in order, none twice`,
+  `gives each reader every event once and in order across ${size.restarts} restarts and ${size.reconnects} reconnects (CHAOS_SEED=${seed})`,
   async () => {
     const { violations, figures } = await feedReconnect({ seed, ...size })
     console.log(`feed reconnect, CHAOS_SEED=${seed}:`, JSON.stringify(figures))

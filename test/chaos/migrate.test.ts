@@ -14,7 +14,7 @@ import { fillLedger, logOf, runMigration } from '../support/migration.js'
 
 import { engineUnderTest, realServer } from '../support/test-store.js'
 
-/** `MIGRATE_EVENTS=100000 TEST_EVENTSTORE_URL=esdb://… npx vitest run test/chaos/migrate.test.ts` is the run in full size. */
+/** For a full-size run, use `MIGRATE_EVENTS=100000 TEST_EVENTSTORE_URL=esdb://… npx vitest run test/chaos/migrate.test.ts`. */
 const events = Number(process.env['MIGRATE_EVENTS'] ?? 3_000)
 const minutes = 60_000
 const timeout = 5 * minutes + (events / 100) * 1_000
@@ -28,7 +28,7 @@ interface Target {
   readonly url: string
   readonly kind: string
   open(): Promise<EventStore>
-  /** Looks into it while the migration has it open. */
+  /** Checks whether the target has an event, even while the migration is writing to it. */
   has(stream: string, revision: number): Promise<boolean>
   close(): Promise<void>
 }
@@ -42,7 +42,7 @@ const sqliteTarget = (): Target => {
     kind: 'room',
     open: () => openSqliteEventStore(file),
     has: async (stream, revision) => {
-      // Looked into while it is being made, it could not be made.
+      // Opening the database while the migration is still creating it would make the creation fail.
       if (!statSync(`${file}-wal`, { throwIfNoEntry: false })?.size) {
         return false
       }
@@ -75,7 +75,7 @@ const openTarget = async (): Promise<Target> => {
   if (engineUnderTest === 'sqlite') {
     return sqliteTarget()
   }
-  // Others have rooms there.
+  // Other tests store rooms on the same server.
   if (realServer) {
     return esdbTarget('EventStoreDB', realServer, `migrated${randomUUID().replaceAll('-', '')}`, async () => undefined)
   }
@@ -84,7 +84,7 @@ const openTarget = async (): Promise<Target> => {
 }
 
 it(
-  'given a ledger on its way to another store, when the migration is killed twice, then the third run ends verified with the same log',
+  'completes and verifies a migration on the third run after it was killed twice',
   async () => {
     const target = await openTarget()
     const file = await fillLedger(folder, events, target.kind)
@@ -97,7 +97,7 @@ it(
     for (const part of [0.2, 0.5]) {
       const { stream, revision } = log[Math.floor(events * part)]!
       const run = runMigration(`sqlite:${file}`, target.url)
-      // A small one must not be done before we look, on a machine that is busy.
+      // On a busy machine, a small migration could otherwise finish before the test checks its progress.
       if (events < 10_000) {
         run.letOthersGoFirst()
       }
@@ -128,7 +128,7 @@ it(
   timeout,
 )
 
-it('given what a user may get wrong, then one message names the option and the exit code is not 0', async () => {
+it('exits with an error that names the option when the arguments are invalid', async () => {
   const refused = async (from: string, to: string, env?: Record<string, string>) => {
     const { code, stdout, stderr } = await runMigration(from, to, env).ended
     expect({ code, stdout }).toEqual({ code: 1, stdout: '' })

@@ -1,7 +1,7 @@
 import { defineConfig, mergeConfig } from 'vitest/config'
 import { conditions } from '../../vitest.config.js'
 
-/** `npm run chaos`: the suites in full size, one after another, with figures. Some need a real server, and run here alone. */
+/** `npm run chaos` runs the full-size suites one at a time and prints measurements. Suites that need a real server run only here. */
 export default mergeConfig(
   { resolve: { conditions }, ssr: { resolve: { conditions } } },
   defineConfig({

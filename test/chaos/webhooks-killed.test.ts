@@ -6,11 +6,11 @@ const size = sized({
   sample: { events: 200, receivers: 7, kills: 1, patienceMs: 100_000 },
   full: { events: 20_000, receivers: 20, kills: 10, patienceMs: 600_000 },
 })
-/** MB. */
+/** In megabytes. */
 const maxMemoryMb = 600
 
 it(
-  `given ${size.receivers} webhooks of which five fail, when the service is killed ${size.kills} times, then each gets every event, in order (CHAOS_SEED=${seed})`,
+  `delivers every event in order to ${size.receivers} webhooks, five of them failing, across ${size.kills} crashes (CHAOS_SEED=${seed})`,
   async () => {
     const { violations, figures } = await webhooksKilled({ seed, ...size })
     console.log(`webhooks, CHAOS_SEED=${seed}:`, figures)

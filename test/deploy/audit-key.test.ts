@@ -9,7 +9,7 @@ import { root } from './support/compose-model.js'
 
 const make = (file: string) => promisify(execFile)(process.execPath, [join(root, 'deploy/make-audit-key.mjs'), file])
 
-describe('making the key of the audit', () => {
+describe('creating the audit signing key', () => {
   let folder: string
   let file: string
   beforeEach(async () => {
@@ -18,14 +18,14 @@ describe('making the key of the audit', () => {
   })
   afterEach(() => rm(folder, { recursive: true, force: true }))
 
-  it('given none, then it is an Ed25519 key in PKCS#8 that its owner alone can read', async () => {
+  it('creates an Ed25519 key in PKCS#8 format that only its owner can read', async () => {
     await make(file)
     expect(createPrivateKey(await readFile(file)).asymmetricKeyType).toBe('ed25519')
     expect((await stat(file)).mode & 0o777).toBe(0o600)
     expect(await readdir(folder)).toEqual(['audit-key.pem'])
   })
 
-  it('given one, then it stays as it is, however many ask at once', async () => {
+  it('keeps an existing key, even when several processes run at once', async () => {
     await Promise.all([make(file), make(file), make(file)])
     const first = await readFile(file, 'utf8')
     await make(file)
@@ -33,7 +33,7 @@ describe('making the key of the audit', () => {
     expect(await readdir(folder)).toEqual(['audit-key.pem'])
   })
 
-  it('given something else in its place, then it fails and leaves that alone', async () => {
+  it('fails without overwriting a file that is not a key', async () => {
     await writeFile(file, 'no key at all')
     await expect(make(file)).rejects.toThrow()
     expect(await readFile(file, 'utf8')).toBe('no key at all')

@@ -31,7 +31,7 @@ const main = 'apps/cli/src/main'
 const other = 'libs/room/src/other'
 const texts = 'apps/console/src/texts.ts'
 
-/** All work on one folder, and each leaves it built. */
+/** These tests share one directory, and each leaves it fully built. */
 describe('the build', () => {
   let folder: string
   const at = (name: string): string => join(folder, name)
@@ -40,12 +40,12 @@ describe('the build', () => {
     writeFileSync(at(name), text)
   }
   const build = (): void => void execFileSync(process.execPath, ['build.ts'], { cwd: folder, stdio: 'pipe' })
-  /** What a browser loads of the console. */
+  /** Returns the console files that a browser loads. */
   const consoleScript = (): string => {
     const [, address] = /<script [^>]*src="([^"]+)"/.exec(readFileSync(at('dist/apps/console/index.html'), 'utf8'))!
     return readFileSync(at(`dist/apps/console${address}`), 'utf8')
   }
-  /** Each file that was built, and when it was last written. */
+  /** Returns the modification time of every output file. */
   const written = (): Map<string, bigint> =>
     new Map(
       readdirSync(at('dist'), { recursive: true, encoding: 'utf8' })
@@ -69,13 +69,13 @@ describe('the build', () => {
   })
   afterAll(() => rmSync(folder, { recursive: true }))
 
-  it('given nothing has changed, when built again, then nothing is written', () => {
+  it('writes nothing when no source has changed', () => {
     const before = written()
     build()
     expect(written()).toEqual(before)
   })
 
-  it('given one source has changed, when built again, then only that one is compiled', () => {
+  it('recompiles only the source file that changed', () => {
     const before = written()
     write(`${main}.ts`, 'export const main: number = 2\n')
     build()
@@ -83,14 +83,14 @@ describe('the build', () => {
     expect(written().get(`${other}.js`)).toBe(before.get(`${other}.js`))
   })
 
-  it('given a text of the console has changed, when built again, then the page has the new one', () => {
+  it('rebuilds the console when one of its strings changes', () => {
     expect(consoleScript()).toContain('Rooms')
     write(texts, `export const title: string = 'All rooms'\n`)
     build()
     expect(consoleScript()).toContain('All rooms')
   })
 
-  it('given a file of it is missing and another is cut off, when built again, then both are as they were', () => {
+  it('restores missing and truncated output files', () => {
     const files = [at(`dist/${main}.js`), at(`dist/${other}.js`)] as const
     const before = files.map((file) => readFileSync(file, 'utf8'))
     rmSync(files[0])
@@ -99,7 +99,7 @@ describe('the build', () => {
     expect(files.map((file) => readFileSync(file, 'utf8'))).toEqual(before)
   })
 
-  it('given a source was removed, when built again, then what came of it is gone too', () => {
+  it('removes the output of a deleted source file', () => {
     rmSync(at(`${other}.ts`))
     build()
     expect(existsSync(at(`dist/${other}.js`))).toBe(false)

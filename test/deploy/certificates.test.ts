@@ -7,8 +7,8 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { root } from './support/compose-model.js'
 
 /**
- * In the place of es-gencert-cli 1.0.2: its options, its refusal of a folder that is there, the modes of its files. A
- * certificate says whose it is and who signed it, in words.
+ * A fake es-gencert-cli 1.0.2. Like the real tool, it takes the same options, rejects an existing directory, and sets the same file
+ * modes. Its certificates are plain text that names the subject and the signer.
  */
 const standIn = `#!/usr/bin/env bash
 set -eu
@@ -26,7 +26,7 @@ else
 fi
 `
 
-describe('making certificates', () => {
+describe('generating certificates', () => {
   let folder: string
   beforeEach(async () => {
     folder = await mkdtemp(join(tmpdir(), 'room-ledger-certificates-'))
@@ -54,7 +54,7 @@ describe('making certificates', () => {
   const nodes = () => Promise.all([text('nodes/node1/node.crt'), text('nodes/node2/node.crt')])
   const trusted = async () => ({ files: await readdir(join(folder, 'trusted/authorities')), all: await text('trusted/ca.crt') })
 
-  it('given nothing, then there is an authority, and a certificate with the name of each node', async () => {
+  it('creates a CA and a certificate for each node on the first run', async () => {
     await run()
     expect(await nodes()).toEqual(['2 for node1,localhost 127.0.0.1 by authority 1', '3 for node2,localhost 127.0.0.1 by authority 1'])
     expect(await text('nodes/node1/node.key')).toBe('key 2')
@@ -65,7 +65,7 @@ describe('making certificates', () => {
     ])
   })
 
-  it('given all of it, then nothing changes; given one missing, then only that one is made', async () => {
+  it('creates only the certificates that are missing', async () => {
     await run()
     await run('make')
     expect(await nodes()).toEqual([expect.stringMatching(/^2 /), expect.stringMatching(/^3 /)])
@@ -75,7 +75,7 @@ describe('making certificates', () => {
     expect(await nodes()).toEqual([expect.stringMatching(/^2 /), expect.stringMatching(/^4 .* by authority 1$/)])
   })
 
-  it('when they are renewed, then all nodes have new ones from the same authority', async () => {
+  it('renews every node certificate with the same CA', async () => {
     await run()
     await run('renew')
     expect(await nodes()).toEqual([expect.stringMatching(/^4 .* by authority 1$/), expect.stringMatching(/^5 .* by authority 1$/)])
@@ -83,7 +83,7 @@ describe('making certificates', () => {
     expect(await readdir(join(folder, 'nodes/node1'))).toEqual(['node.crt', 'node.key'])
   })
 
-  it('when the authority is changed, then both are trusted until the old one is forgotten', async () => {
+  it('trusts both CAs after a rotation until the old one is removed', async () => {
     await run()
     await run('new-authority')
     expect(await trusted()).toEqual({ files: ['current.crt', 'previous.crt'], all: 'authority 4\nauthority 1' })
@@ -95,14 +95,14 @@ describe('making certificates', () => {
     expect(await trusted()).toEqual({ files: ['current.crt'], all: 'authority 4' })
   })
 
-  it('given a folder that a broken run left behind, then the next one begins again', async () => {
+  it('starts over when a failed run left a directory behind', async () => {
     await mkdir(join(folder, 'authority/new'))
     await mkdir(join(folder, 'nodes/node1/new'))
     await run()
     expect(await nodes()).toEqual([expect.stringContaining('authority 1'), expect.stringContaining('authority 1')])
   })
 
-  it('given that no authority can be made, which the tool does not tell by its exit code, then the old one stays', async () => {
+  it('keeps the old CA when the tool fails to create a new one but exits with 0', async () => {
     await run()
     await writeFile(join(folder, 'bin/es-gencert-cli'), '#!/bin/sh\nexit 0\n')
     await expect(run('new-authority')).rejects.toMatchObject({ code: 1 })
@@ -110,7 +110,7 @@ describe('making certificates', () => {
     expect((await trusted()).files).toEqual(['current.crt'])
   })
 
-  it('given a word that it does not know, then it does nothing', async () => {
+  it('changes nothing for an unknown command', async () => {
     await expect(run('destroy')).rejects.toMatchObject({ code: 64 })
     expect(await readdir(join(folder, 'authority'))).toEqual([])
   })

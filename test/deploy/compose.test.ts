@@ -17,42 +17,42 @@ describe.each([
   const lasting = each.filter(([, { restart }]) => restart !== undefined)
 
   if (composeCommand) {
-    it('given docker compose, then reading the file comes to the same: what is asserted below holds without it too', () => {
+    it('parses the file the same way as Docker Compose, so the other tests also hold without Docker', () => {
       const read = resolveByReading(profiles)
-      // Reading knows all volumes of the file, compose those of the profiles.
+      // Our parser lists all volumes in the file, while Compose lists only those of the active profiles.
       expect({ ...resolveByCompose(profiles), volumes: read.volumes }).toEqual(read)
     })
   }
 
-  it.each(each)('%s: the image is pinned by an exact tag', (_name, { image, built }) => {
+  it.each(each)('%s pins its image to an exact tag', (_name, { image, built }) => {
     const tag = /:([^/:]+)$/.exec(image)?.[1]
     expect(tag).toMatch(/^v?\d+\.\d+\.\d+/)
     expect(image).toMatch(built ? `room-ledger:${version}` : /^(?!room-ledger:)/)
   })
 
-  it.each(each)('%s: cannot take all memory or processes of the machine', (_name, { limited }) => {
+  it.each(each)('%s has memory and process limits', (_name, { limited }) => {
     expect(limited).toBe(true)
   })
 
-  it.each(lasting)('%s: lasts, has a health check, and what depends on it waits for that', (name, { healthcheck, restart }) => {
+  it.each(lasting)('%s restarts automatically and has a health check that its dependents wait for', (name, { healthcheck, restart }) => {
     expect(restart).toBe('unless-stopped')
     expect(healthcheck?.[0]).toBe('CMD')
     const conditions = each.flatMap(([, { dependsOn }]) => dependsOn[name] ?? [])
     expect(conditions.filter((condition) => condition !== 'service_healthy')).toEqual([])
   })
 
-  it('what does not last does one job before others start', () => {
+  it('runs one-off jobs to completion before their dependents start', () => {
     for (const [name] of each.filter(([, { restart }]) => restart === undefined)) {
       const conditions = each.flatMap(([, { dependsOn }]) => dependsOn[name] ?? [])
       expect(new Set(conditions)).toEqual(new Set(['service_completed_successfully']))
     }
   })
 
-  it.each(each)('%s: what it depends on is there too', (_name, { dependsOn }) => {
+  it.each(each)('%s depends only on services that are enabled', (_name, { dependsOn }) => {
     expect(Object.keys(dependsOn).filter((name) => !(name in model.services))).toEqual([])
   })
 
-  it.each(each.filter(([, { built }]) => built))('%s: an ordinary user on a file system that cannot be written', (_name, service) => {
+  it.each(each.filter(([, { built }]) => built))('%s runs as a non-root user on a read-only file system', (_name, service) => {
     expect(service.user).toMatch(/^[1-9]\d*:[1-9]\d*$/)
     expect(service).toMatchObject({
       readOnly: true,
@@ -64,20 +64,20 @@ describe.each([
     expect(service.mounts.filter(({ type }) => type === 'bind')).toEqual([])
   })
 
-  it.each(each)('%s: gains no privileges, and its ports are open to this machine alone', (_name, { securityOpt, ports }) => {
+  it.each(each)('%s cannot gain privileges and publishes ports on loopback only', (_name, { securityOpt, ports }) => {
     expect(securityOpt).toContain('no-new-privileges:true')
     for (const port of ports) {
       expect(port).toMatch(/^127\.0\.0\.1:\d+:\d+$/)
     }
   })
 
-  it.each(each)('%s: what is mounted is there', (_name, { mounts }) => {
+  it.each(each)('%s mounts only volumes and files that exist', (_name, { mounts }) => {
     const isThere = ({ type, source }: Mount): boolean =>
       type === 'volume' ? model.volumes.includes(source) : relative(root, source).startsWith('deploy/') && existsSync(source)
     expect(mounts.filter((mount) => !isThere(mount))).toEqual([])
   })
 
-  it('no two publish the same port, and a volume has one writer at the most', () => {
+  it('publishes each port once and gives each volume at most one writer', () => {
     const published = each.flatMap(([, { ports }]) => ports.map((port) => port.split(':')[1]))
     expect(published).toEqual([...new Set(published)])
     const written = each.flatMap(([, { mounts }]) => mounts.filter(({ readOnly }) => !readOnly).map(({ source }) => source))
@@ -86,7 +86,7 @@ describe.each([
 })
 
 it.each(['docker-compose.yml', 'docker-compose.production.yml', 'deploy/monitoring/docker-compose.yml'])(
-  '%s names the licence of each image',
+  '%s states the license of each image',
   (file) => {
     const images = readFileSync(`${root}${file}`, 'utf8').match(/^ +image: .*$/gm) ?? []
     expect(images.length).toBeGreaterThan(0)
@@ -94,8 +94,8 @@ it.each(['docker-compose.yml', 'docker-compose.production.yml', 'deploy/monitori
   },
 )
 
-describe('the two ways to run it', () => {
-  it('share nothing: side by side they do not meet', () => {
+describe('the single-node and cluster setups', () => {
+  it('share no resources, so they can run side by side', () => {
     const single = new Set(Object.keys(resolve([]).services))
     const { services } = resolve(['cluster'])
     const own = Object.entries(services).filter(([name]) => !single.has(name))
@@ -109,7 +109,7 @@ describe('the two ways to run it', () => {
     }
   })
 
-  it('need no more than what the names at the end of the line bring along', () => {
+  it('start completely when only `service` or `proxy` is named', () => {
     const { services } = resolve(['cluster'])
     const withNeeds = (name: string): string[] => [name, ...Object.keys(services[name]?.dependsOn ?? {}).flatMap(withNeeds)]
     const single = Object.keys(resolve([]).services)

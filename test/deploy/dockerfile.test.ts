@@ -13,21 +13,21 @@ const { dependencies, devDependencies } = JSON.parse(read('package.json')) as Re
   Record<string, string>
 >
 
-describe('the image', () => {
-  it('is of the Node that the project is developed with, by its exact tag', () => {
+describe('the Docker image', () => {
+  it('pins the Node version that the project uses', () => {
     const from = [...dockerfile.matchAll(/^FROM (\S+)/gm)].map(([, image]) => image!)
     const named = [...dockerfile.matchAll(/ AS (\w+)$/gm)].map(([, name]) => name!)
     expect(new Set(from.filter((image) => !named.includes(image)))).toEqual(new Set([`node:${devDependencies['node']}-bookworm-slim`]))
   })
 
-  it('holds what was built and what production needs, and nothing of what builds', () => {
+  it('contains the build output and production dependencies, but no build tools', () => {
     expect(stages.length).toBeGreaterThan(2)
     expect(last).not.toMatch(/npm|COPY \. /)
     expect(stages.find((stage) => stage.includes('AS dependencies'))).toContain('npm ci --omit=dev')
   })
 
-  it('lacks no package that the program imports: what only development has is not in it', () => {
-    // What runs in a browser is built whole, with its packages in it.
+  it('includes every package that the programs import at runtime', () => {
+    // Browser code is bundled together with its dependencies.
     const forBrowsers = ['apps/console/**', 'libs/audit/src/crypto/browser.ts']
     const imports = globSync('{apps,libs}/*/src/**/*.ts', { cwd: root, exclude: forBrowsers }).flatMap((file) =>
       [...read(file).matchAll(/^(?:import|export) (?!type )(?:[\w*{][\w\s,{}*$]* from )?'([@\w][\w@/.-]*(?::\w+)?[\w/]*)'$/gm)].map(
@@ -39,7 +39,7 @@ describe('the image', () => {
     expect([...packages].filter((name) => !(name in dependencies))).toEqual([])
   })
 
-  it('runs as an ordinary user, without a shell in between', () => {
+  it('runs as a non-root user and starts Node without a shell', () => {
     expect(last).toMatch(/^USER [1-9]\d*:[1-9]\d*$/m)
     for (const word of ['ENTRYPOINT', 'CMD']) {
       const given = new RegExp(`^${word} (.*)$`, 'm').exec(last)![1]!
@@ -48,7 +48,7 @@ describe('the image', () => {
     expect(last).toMatch(/^HEALTHCHECK .*CMD \["node", .*\/health\/live/m)
   })
 
-  it('copies only what .dockerignore lets through', () => {
+  it('copies only files that .dockerignore allows', () => {
     const allowed = read('.dockerignore')
       .split('\n')
       .filter((line) => line.startsWith('!'))

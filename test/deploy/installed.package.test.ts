@@ -8,7 +8,7 @@ import { freePort } from '../support/free-port.js'
 import { codeOf, startForeign, type ForeignProgram } from '../support/how-to.js'
 import { root } from './support/compose-model.js'
 
-/** Without the programs of this project: the machine's own Node may be older. */
+/** The PATH without this project's binaries. The system's Node may be older than the project's. */
 const ownPath = process.env['PATH']!.split(delimiter)
   .filter((folder) => !folder.includes('node_modules'))
   .join(delimiter)
@@ -16,7 +16,7 @@ const nodes = {
   "the machine's own Node": ownPath,
   [`Node ${process.versions.node}`]: [dirname(process.execPath), ownPath].join(delimiter),
 }
-/** `npm run test:all` installs from the address of the repository as well. */
+/** `npm run test:all` also installs from the repository's Git URL. */
 const fromGit = process.env['INSTALL_FROM'] === 'git'
 
 const minutes = 60_000
@@ -39,7 +39,7 @@ describe(`installed from ${fromGit ? 'a git address' : 'a packed file'} into an 
     let service: ForeignProgram | undefined
     afterEach(() => service?.kill())
 
-    it('serves a room, its owners, the console, /docs and the verifier; exports, verifies and imports; and ends with npx', async () => {
+    it('serves the API, the console, /docs, and the verifier; exports, verifies, and imports; and stops when npx stops', async () => {
       const data = await mkdtemp(join(folder, 'data-'))
       const env = { PATH, PORT: '0', DATA_DIR: data }
       const ledger = (...args: string[]) => run(PATH, folder, 'npx', 'room-ledger', ...args)
@@ -80,7 +80,7 @@ describe(`installed from ${fromGit ? 'a git address' : 'a packed file'} into an 
     })
   })
 
-  it('offers room-ledger/live-engine to TypeScript and to Node, and nothing else', async () => {
+  it('exports only room-ledger/live-engine, to both TypeScript and Node', async () => {
     const consumer = join(folder, 'consumer')
     await mkdir(consumer)
     await writeFile(join(consumer, 'package.json'), '{"type":"module"}')
@@ -107,7 +107,7 @@ createClient({ baseUrl: '', sdkAppId: 1, adminAccount: '', secretKey: '' }).getR
     }
   })
 
-  it('runs the examples of the page on receiving callbacks', async () => {
+  it('runs the examples in the guide to receiving callbacks', async () => {
     const page = join(root, 'docs/how-to/receive-callbacks-in-your-own-service.md')
     for (const file of ['owners.mjs', 'send-callback.mjs']) {
       await writeFile(join(folder, file), await codeOf(page, `// ${file}`))

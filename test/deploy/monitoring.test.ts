@@ -18,14 +18,14 @@ const rules = groups.flatMap((group) => group.rules)
 const { panels } = JSON.parse(read(`${folder}/dashboard.json`)) as { panels: { targets: { expr: string; legendFormat: string }[] }[] }
 const documented = [...read('docs/reference/metrics.md').matchAll(/^\|(.*?)\|/gm)].flatMap(([, cell]) => cell!.match(/`(\w+)`/g) ?? [])
 
-/** Names of metrics in a text; a histogram's own name for its buckets. */
+/** Extracts the metric names from a text. A histogram's bucket series counts as the histogram. */
 const namesIn = (text: string): string[] =>
   (text.match(/\b(room_ledger|live|http|process|nodejs)_\w+/g) ?? []).map((name) => name.replace(/_bucket$/, ''))
 
 const promtool = (args: readonly string[], input?: string): string =>
   execFileSync('promtool', args, { cwd: join(root, folder), encoding: 'utf8', input, stdio: ['pipe', 'pipe', 'pipe'] })
 
-describe('metrics, alert rules and dashboard', () => {
+describe('metrics, alert rules, and the dashboard', () => {
   let world: World
   let text: string
   const metrics = async () => (await world.anonymous.get('/metrics').expect(200)).text
@@ -40,20 +40,20 @@ describe('metrics, alert rules and dashboard', () => {
     ['an alert rule', rules.map(({ expr }) => expr)],
     ['the dashboard', panels.flatMap(({ targets }) => targets.map(({ expr }) => expr))],
     ['the page on metrics', documented],
-  ])('given the metrics that %s names, then /metrics has each', (_, texts) => {
+  ])('exposes every metric that %s mentions', (_, texts) => {
     const shown = new Set([...text.matchAll(/^# TYPE (\w+) /gm)].map(([, name]) => name!))
     const named = texts.flatMap(namesIn)
     expect(named.length).toBeGreaterThan(10)
     expect(named.filter((name) => !shown.has(name))).toEqual([])
   })
 
-  it('given the metrics of the ledger itself, then the page on metrics has each', () => {
+  it('documents every Room Ledger metric', () => {
     const shown = [...text.matchAll(/^# TYPE ((room_ledger|live)_\w+) /gm)].map(([, name]) => name!)
     expect(shown.filter((name) => !documented.includes(`\`${name}\``))).toEqual([])
   })
 
-  it('given a panel, then the metrics that it shows have the labels that it groups by and names', () => {
-    // Of the instance that Prometheus asks.
+  it('uses only existing labels in dashboard panels', () => {
+    // Prometheus adds these labels for each scrape target.
     const ofTarget = ['instance', 'job']
     const labelsOf = (name: string) => (metricsRegistry.getSingleMetric(name) as unknown as { labelNames: string[] }).labelNames
     const unknown = panels
@@ -68,23 +68,23 @@ describe('metrics, alert rules and dashboard', () => {
     expect(unknown).toEqual([])
   })
 
-  it('given an alert, then it names a page that exists', () => {
+  it('links every alert to a page that exists', () => {
     expect(rules.filter(({ annotations }) => !existsSync(join(root, annotations.runbook)))).toEqual([])
   })
 
-  it('given a room that was created by an operation, then its callback and its confirmation were measured', () => {
+  it('measures the callback and the confirmation of a create operation', () => {
     expect(text).toMatch(/^room_ledger_callback_lag_seconds_count 1$/m)
     expect(text).toMatch(/^room_ledger_confirmation_seconds_count\{kind="create-room",source="callback"\} 1$/m)
   })
 
   needing(['promtool'], 'promtool on metrics and alert rules', () => {
-    it('given the metrics, then promtool has no complaint', () => {
-      // Gauges of prom-client with the name of a counter: they were released so.
+    it('passes promtool\'s metrics check', () => {
+      // These prom-client gauges are named like counters. Their names are released and cannot change.
       const ours = text.replaceAll(/^.*nodejs_active_(handles|requests|resources)_total.*\n/gm, '')
       expect(promtool(['check', 'metrics'], ours)).toBe('')
     })
 
-    it('given the alert rules and their examples, then promtool accepts and passes them', () => {
+    it('passes promtool\'s rule check and the alert tests', () => {
       expect(promtool(['check', 'config', 'prometheus.yml'])).toContain('SUCCESS')
       expect(promtool(['test', 'rules', 'alerts.test.yml'])).toContain('SUCCESS')
     })

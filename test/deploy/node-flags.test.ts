@@ -49,7 +49,7 @@ describe("the service's Node flags", () => {
     expect(await heapLimitOfService(command, env)).toBe(heapLimitWith(serviceNodeFlags))
   })
 
-  it('yield to a value in NODE_OPTIONS', async () => {
+  it('can be overridden with NODE_OPTIONS', async () => {
     const override = '--max-old-space-size=3000'
 
     const heapLimit = await heapLimitOfService([...imageEntryPoint, 'serve'], { NODE_OPTIONS: override })

@@ -8,20 +8,20 @@ const { services } = resolve(['cluster'])
 const nodes = Object.entries(services).filter(([, { environment }]) => environment['EVENTSTORE_CLUSTER_SIZE'] === '3')
 const names = nodes.map(([name]) => name)
 
-it('three nodes, and the certificates are made for exactly them', () => {
+it('defines three nodes and generates certificates for exactly those', () => {
   expect(names).toEqual(['node1', 'node2', 'node3'])
   expect(services['certificates']!.environment['NODES']!.split(' ')).toEqual(names)
 })
 
 describe.each(nodes)('%s', (name, { environment, mounts, ports, dependsOn }) => {
-  it('is known by its name, which its certificate carries, and asks the other two', () => {
+  it('advertises the name in its certificate and gossips with the other two nodes', () => {
     expect(environment).toMatchObject({ EVENTSTORE_NODE_HOST_ADVERTISE_AS: name, EVENTSTORE_REPLICATION_HOST_ADVERTISE_AS: name })
     const others = names.filter((other) => other !== name).map((other) => `${other}:2113`)
     expect(environment['EVENTSTORE_GOSSIP_SEED']!.split(',')).toEqual(others)
     expect(dependsOn).toEqual({ certificates: 'service_completed_successfully' })
   })
 
-  it('speaks TLS only, with its own key and no access to the key of the authority', () => {
+  it('requires TLS, uses its own key, and cannot read the CA key', () => {
     expect(environment).not.toHaveProperty('EVENTSTORE_INSECURE')
     expect(ports).toEqual([])
     expect(mounts).toEqual([
@@ -40,22 +40,22 @@ describe.each(nodes)('%s', (name, { environment, mounts, ports, dependsOn }) => 
   })
 })
 
-it('the single node is insecure on purpose, and alone', () => {
+it('runs the single node in insecure mode and outside any cluster', () => {
   const { environment, ports } = services['eventstoredb']!
   expect(environment).toMatchObject({ EVENTSTORE_INSECURE: 'true', EVENTSTORE_CLUSTER_SIZE: '1', EVENTSTORE_RUN_PROJECTIONS: 'All' })
   expect(ports).toEqual(['127.0.0.1:2113:2113'])
 })
 
-it('the key of the authority is seen by nobody but who makes certificates', () => {
+it('exposes the CA key only to the certificate job', () => {
   const seen = Object.entries(services).filter(([, { mounts }]) => mounts.some(({ source }) => source === 'certificate-authority'))
   expect(seen.map(([name]) => name)).toEqual(['certificates'])
 })
 
-it('the proxy knows both instances, asks whether they are ready, and repeats no command', () => {
+it('balances across both instances, checks their readiness, and never retries a command', () => {
   const text = readFileSync(join(root, 'deploy/cluster/Caddyfile'), 'utf8')
   expect(/reverse_proxy (.*) \{/.exec(text)![1]!.split(' ')).toEqual(['service-a:3000', 'service-b:3000'])
   expect(text).toContain('health_uri /health/ready')
-  // Without it only what reads is sent a second time.
+  // Without this option, the proxy retries only read requests.
   expect(text).not.toContain('lb_retry_match')
   expect(Object.keys(services['proxy']!.dependsOn)).toEqual(['service-a', 'service-b'])
 })

@@ -4,7 +4,7 @@ import { loadSettings } from '#platform'
 import { composeCommand, resolve, resolveByCompose, resolveByReading } from './support/compose.js'
 
 const file = 'docker-compose.production.yml'
-/** What stands in .env, as the page on going to production has it. */
+/** The .env file from the production guide. */
 const given = {
   LIVE_BASE_URL: 'https://adminapisgp.im.qcloud.com',
   LIVE_SDK_APP_ID: '1600012345',
@@ -15,17 +15,17 @@ const given = {
   AUDIT_CHECKPOINT_SINK: '/mnt/checkpoints',
 }
 
-describe('the compose file for production', () => {
+describe('the production Compose file', () => {
   const { services } = resolve(['monitoring'], file, given)
   const service = services['service']!
 
-  it('given no profile, then the service runs alone: neither a sandbox nor what it would depend on', () => {
+  it('runs only the service by default, without a sandbox or other dependencies', () => {
     expect(Object.keys(resolve([], file, given).services)).toEqual(['service'])
     expect(service.dependsOn).toEqual({})
     expect(Object.keys(services).toSorted()).toEqual(['grafana', 'prometheus', 'service'])
   })
 
-  it('given the settings of the page, then the service starts with a real vendor, and writes to its volumes alone', () => {
+  it('uses the real vendor with the documented settings and writes only to its volumes', () => {
     const settings = loadSettings({ ...given, ...service.environment })
     expect(settings).toMatchObject({ host: '0.0.0.0', port: 3000, live: { baseUrl: given.LIVE_BASE_URL } })
     const written = service.mounts.filter(({ readOnly }) => !readOnly).map(({ source, target }) => [source, target])
@@ -36,17 +36,17 @@ describe('the compose file for production', () => {
     expect(service.mounts.find(({ target }) => target === settings.apiKeysFile)?.source).toMatch(/\/keys\.json$/)
   })
 
-  it('is limited, and an ordinary user on a file system that cannot be written', () => {
+  it('has resource limits and runs as a non-root user on a read-only file system', () => {
     expect(service).toMatchObject({ limited: true, user: '1000:1000', readOnly: true, capDrop: ['ALL'] })
     expect(service.ports).toEqual(['127.0.0.1:3000:3000'])
   })
 
   if (composeCommand) {
-    it('given no vendor, then compose refuses: the service would bring a sandbox', () => {
+    it('fails without vendor credentials, because the service would otherwise start a sandbox', () => {
       expect(() => resolveByCompose([], file)).toThrow(/LIVE_BASE_URL/)
     })
 
-    it('given docker compose, then reading the file comes to the same', () => {
+    it('is parsed the same way by Docker Compose and by the tests', () => {
       const read = resolveByReading(['monitoring'], file, given)
       expect({ ...resolveByCompose(['monitoring'], file, given), volumes: read.volumes }).toEqual(read)
     })

@@ -13,26 +13,26 @@ const isSandbox = ({ entrypoint }: ComposeService): boolean => entrypoint?.inclu
 const sandboxes = each.filter(([, service]) => isSandbox(service))
 const instances = each.filter(([, { built, entrypoint }]) => built && entrypoint === undefined)
 
-/** What the image sets, before compose adds to it. */
+/** The environment variables that the image sets. Compose adds to them. */
 const imageEnvironment = Object.fromEntries(
   /^ENV (.*)$/m
     .exec(readFileSync(join(root, 'Dockerfile'), 'utf8'))![1]!
     .split(' ')
     .map((pair) => pair.split('=') as [string, string]),
 )
-/** The loader reads a variable by its name in quotes, wherever it does. */
+/** A variable counts as known if the settings loader contains its name in quotes. */
 const settingsFolder = join(root, 'libs/platform/src/settings')
 const loaderText = readdirSync(settingsFolder)
   .map((file) => readFileSync(join(settingsFolder, file), 'utf8'))
   .join('\n')
 const knownToTheService = (name: string): boolean => loaderText.includes(`'${name}'`)
 
-it('one instance and a sandbox on the single node, two and another sandbox on the cluster', () => {
+it('defines one instance for the single node and two for the cluster, each setup with its own sandbox', () => {
   expect(instances.map(([name]) => name).toSorted()).toEqual(['service', 'service-a', 'service-b'])
   expect(sandboxes.map(([name]) => name).toSorted()).toEqual(['cluster-sandbox', 'sandbox'])
 })
 
-it('what the image sets is known too', () => {
+it('sets only known variables in the image', () => {
   expect(Object.keys(imageEnvironment).filter((name) => name !== 'NODE_ENV' && !knownToTheService(name))).toEqual([])
 })
 
@@ -40,19 +40,19 @@ describe.each(instances)('%s', (name, { environment, mounts, dependsOn }) => {
   const settings = loadSettings({ ...imageEnvironment, ...environment })
   const mountOf = (path: string) => mounts.find(({ target }) => path === target || path.startsWith(`${target}/`))
 
-  it('given its environment, then the service starts with it, and knows each variable', () => {
+  it('has a valid environment that contains only known variables', () => {
     expect(settings).toMatchObject({ host: '0.0.0.0', port: 3000, eventStore: { kind: 'eventstoredb' } })
     expect(Object.keys(environment).filter((variable) => !knownToTheService(variable))).toEqual([])
   })
 
-  it('writes to its own volume, and only reads keys', () => {
+  it('writes to its own volume and mounts keys read-only', () => {
     expect(mountOf(settings.dataDir)).toMatchObject({ type: 'volume', readOnly: false })
     expect(mounts.filter(({ readOnly }) => !readOnly)).toHaveLength(1)
     expect(mountOf(settings.audit.signingKeyFile)).toMatchObject({ type: 'volume', readOnly: true })
     expect(mountOf(settings.apiKeysFile!)).toMatchObject({ type: 'file' })
   })
 
-  it('reaches nodes that are there, waits for them, and finds their authority', () => {
+  it('connects to existing nodes, waits for them, and can read their CA certificate', () => {
     const url = environment['EVENT_STORE_URL']!
     const hosts = /^esdb:\/\/(?:[^@]*@)?([^?]*)/.exec(url)![1]!.split(',')
     for (const host of hosts) {
@@ -64,7 +64,7 @@ describe.each(instances)('%s', (name, { environment, mounts, dependsOn }) => {
     expect(authority === null ? undefined : mountOf(authority)?.source).toBe(tls ? 'trusted' : undefined)
   })
 
-  it('and its sandbox mean the same vendor, and find each other', () => {
+  it('shares credentials with its sandbox, and each can reach the other', () => {
     const vendor = services[new URL(settings.live.baseUrl).hostname]!
     const read = readSandboxSettings(vendor.environment)
     expect(read).toMatchObject({
@@ -84,18 +84,18 @@ describe.each(instances)('%s', (name, { environment, mounts, dependsOn }) => {
   })
 })
 
-it('two instances share the signing key and the API keys, and nothing else', () => {
+it('shares only the signing key and the API keys between the two instances', () => {
   const [a, b] = [services['service-a']!, services['service-b']!]
   const shared = a.mounts.filter(({ source }) => b.mounts.some((other) => other.source === source))
   expect(shared.map(({ target }) => target).toSorted()).toEqual(['/keys', '/run/secrets/api-keys.json', '/trusted'])
   expect(shared.every(({ readOnly }) => readOnly)).toBe(true)
   expect(a.environment).toEqual(b.environment)
-  // The vendor's 200 calls a second are all that there is.
+  // The instances split the vendor's limit of 200 calls per second.
   expect(2 * loadSettings(a.environment).live.rateLimit).toBe(200)
 })
 
 it.each(sandboxes)(
-  '%s knows each variable that it is given, keeps its rooms on a volume, and is asked by nobody else',
+  '%s uses only known variables and stores its rooms on a volume',
   (_, { environment, mounts }) => {
     const asked = new Set<string>()
     const env = new Proxy(environment, { get: (target, name) => (asked.add(String(name)), Reflect.get(target, name)) })
@@ -106,7 +106,7 @@ it.each(sandboxes)(
   },
 )
 
-it('the key for trying opens everything, and the how-to that names its secret says what it is', () => {
+it('gives the demo API key every scope and labels it as a demo key in the guide', () => {
   const howTo = readFileSync(join(root, 'docs/how-to/run-on-eventstoredb.md'), 'utf8')
   const secret = 'trying-only-never-in-production'
   expect(howTo).toContain(secret)

@@ -4,7 +4,7 @@ import { isolateProjection } from '../../libs/store/test/eventstoredb/projection
 import type { Question, Remove } from './answer.js'
 import type { Room } from './corpus.js'
 
-/** Asks what one of the ledger's projections makes of these rooms. */
+/** Builds a scenario that runs one of the ledger's projections over the given rooms. */
 export const aboutRooms = (ledgers: ProjectionDefinition, rooms: readonly Room[]) => {
   const { definition, streamOf, outputOf } = isolateProjection(ledgers)
   const seenLater = (room: Room): boolean => room.removed?.seen === false

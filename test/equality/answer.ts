@@ -1,31 +1,31 @@
 import type { EventStore } from '#store'
 import type { EmittedEvent, ProjectionDefinition } from '#store/projections'
 
-/** Deletes a stream (it may be written on) or tombstones it. Where the store knows no such thing, nothing happens. */
+/** Soft-deletes a stream, which allows later appends, or tombstones it. Does nothing on stores that support neither. */
 export type Remove = (stream: string, how: 'deleted' | 'tombstoned') => Promise<void>
 export type Step = (store: EventStore, remove: Remove) => Promise<void>
 
-/** What is given to an engine, and what it is asked for afterwards. */
+/** The input for a projection engine, and the outputs to read afterward. */
 export interface Question {
   readonly definition: ProjectionDefinition
-  /** What happens before the projection is there. */
+  /** Runs before the projection is created. */
   readonly before?: Step
-  /** What happens then; between the steps the projection comes to rest. */
+  /** Run after the projection is created. The projection catches up after each step. */
   readonly steps: readonly Step[]
-  /** Ids of events that were removed before the projection could see them. */
+  /** IDs of events that were deleted before the projection could process them. */
   readonly unseen?: ReadonlySet<string>
-  /** Streams that it may have emitted to. */
+  /** The streams that the projection may emit to. */
   readonly outputs: readonly string[]
   readonly partitions: readonly string[]
 }
 
 export type Entry = Pick<EmittedEvent, 'type' | 'data' | 'metadata'>
 
-/** What an engine made of it. */
+/** The output of a projection engine. */
 export interface Answer {
   readonly faulted: boolean
-  /** By stream, in order. */
+  /** The emitted events of each stream, in order. */
   readonly emitted: Readonly<Record<string, readonly Entry[]>>
-  /** By partition; `{}` for one that there is not, as EventStoreDB says it. */
+  /** The state of each partition. As in EventStoreDB, an unknown partition has the state `{}`. */
   readonly states: Readonly<Record<string, unknown>>
 }

@@ -5,7 +5,7 @@ import type { Json, JsonObject } from '#store'
 import type { useProjectionWorkbench } from '../../libs/store/test/eventstoredb/projections/workbench.js'
 import type { Answer, Entry, Question, Remove } from './answer.js'
 
-/** The answer of a server: the protocol double, or a real one. */
+/** Runs the projection on a server, which is either the test double or a real EventStoreDB. */
 export const atServer = async (bench: ReturnType<typeof useProjectionWorkbench>, question: Question): Promise<Answer> => {
   const { definition, before, steps, outputs, partitions } = question
   const { store, projections } = await bench.openInstance(definition)
@@ -33,14 +33,14 @@ export const atServer = async (bench: ReturnType<typeof useProjectionWorkbench>,
     emitted[stream] = await entriesIn(client, stream)
   }
   const states: Record<string, unknown> = {}
-  // What a text at fault left behind, the server may not be able to give.
+  // The server may be unable to return the state of a faulted projection.
   for (const partition of faulted ? [] : partitions) {
     states[partition] = await client.getProjectionState(definition.name, { partition, deadline: 3_000 })
   }
   return { faulted, emitted, states }
 }
 
-/** Read past the adapter, which hides the streams of the projection itself, and what a link says. */
+/** Reads with the raw client, because the adapter hides a projection's own streams and the contents of link events. */
 const entriesIn = async (client: EventStoreDBClient, stream: string): Promise<Entry[]> => {
   const entries: Entry[] = []
   try {
@@ -55,7 +55,7 @@ const entriesIn = async (client: EventStoreDBClient, stream: string): Promise<En
   return entries
 }
 
-/** Without the marks that the server makes for itself; a link is bare text. */
+/** Removes the metadata that the server adds for its own use. The body of a link event is plain text. */
 const toEntry = ({ type, data, metadata }: NonNullable<ResolvedEvent['event']>): Entry => {
   const { $v: _mark, $s: _sources, ...rest } = (metadata ?? {}) as JsonObject
   return { type, data: data instanceof Uint8Array ? Buffer.from(data).toString('utf8') : (data as Json), metadata: rest }

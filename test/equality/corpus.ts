@@ -12,7 +12,7 @@ import {
 import type { ProjectionInputEvent } from '../../libs/store/test/projections/projection-runner.js'
 import { oddRooms, type OddRoom } from './odd-rooms.js'
 
-/** What one room's stream holds, and what else happens to it. */
+/** The events of one room's stream, and any special handling of that stream. */
 export interface Room extends Omit<OddRoom, 'events'> {
   readonly id: string
   readonly events: readonly EventToAppend[]
@@ -22,7 +22,7 @@ const rooms = 200
 const person = fc.constantFrom('ann', 'ben', 'carla', '144115216631667826', 'Zoë', '管理员', 'user:7')
 const text = fc.oneof(fc.constantFrom('a', 'b', 'First', ''), fc.string({ unit: 'grapheme', maxLength: 12 }), fc.string({ maxLength: 12 }))
 const key = fc.constantFrom('level', 'theme', 'k', 'toString', '__proto__', 'ключ', 'a.b')
-/** Few moments, so that many facts share one: then rank and id decide. */
+/** There are few distinct timestamps, so that many facts tie and are ordered by rank and ID. */
 const moment = fc.integer({ min: 0, max: 40 }).map((n) => n * 250)
 const operation = fc.integer({ min: 1, max: 80 }).map((n) => `operation-${n}`)
 const requested = ['RoomCreationRequested', 'RoomUpdateRequested', 'OwnerChangeRequested', 'RoomDestructionRequested'] as const
@@ -95,10 +95,10 @@ const event = fc.oneof(
   { weight: 1, arbitrary: outcome },
 )
 
-/** Namespace of the corpus' event ids. */
+/** The UUID namespace for the event IDs in the corpus. */
 const namespace = '5a0f6c0e-6a53-5f0c-8f0e-2b7f3d1c9e44'
 
-/** The recorded corpus: the same events for the same seed, with the same ids, since an id decides where times are equal. */
+/** Generates the corpus. A seed always yields the same events and the same IDs, because IDs break ties between equal timestamps. */
 export const corpus = (seed = 20_260_326): Room[] => {
   const random = fc.sample(fc.array(event, { minLength: 20, maxLength: 40, size: 'max' }), { seed, numRuns: rooms })
   const all: OddRoom[] = [...random.map((events, n) => ({ what: `random events ${n}`, events })), ...oddRooms]

@@ -14,23 +14,23 @@ const events = rooms.reduce((sum, room) => sum + room.events.length, 0)
 const cases = projectionDefinitions.map((definition) => [definition.name, definition] as const)
 const countOf = ({ emitted }: Answer): number => Object.values(emitted).reduce((sum, entries) => sum + entries.length, 0)
 
-/** One line of comparison a room. */
+/** Groups the output by room, so that a failure shows only the room that differs. */
 const byRoom = ({ outputOf }: ReturnType<typeof aboutRooms>, { emitted }: Answer) =>
   rooms.map(({ what, id }) => ({ what, entries: emitted[outputOf(id)] }))
 
-it('the corpus is as large as it is said to be, and the same each time', () => {
+it('generates a deterministic corpus of the stated size', () => {
   expect(rooms.length).toBeGreaterThanOrEqual(200)
   expect(events).toBeGreaterThanOrEqual(5_000)
   expect(corpus()).toEqual(rooms)
   expect(new Set(rooms.flatMap((room) => room.events.map(({ id }) => id))).size).toBe(events)
 })
 
-describe.each(esdbTestServers)('on $name and on the embedded engine', (engine) => {
+describe.each(esdbTestServers)('$name compared with the embedded engine', (engine) => {
   const bench = useProjectionWorkbench(engine.use())
   afterAll(() => logTestedServers('equality of the projections'))
 
   it.each(cases)(
-    'given one corpus, then %s emits the same and is left with the same state',
+    '%s emits the same events and ends in the same state',
     { timeout: 300_000 },
     async (name, definition) => {
       const asked = aboutRooms(definition, rooms)
@@ -53,7 +53,7 @@ describe.each(esdbTestServers)('on $name and on the embedded engine', (engine) =
 })
 
 it.each(cases)(
-  "given one corpus, then %s is run alike by the vendor's published engine, where that can be had",
+  '%s gives the same results on Kurrent\'s published engine, if that is installed',
   { timeout: 120_000 },
   async (name, definition) => {
     const whole = rooms.filter(({ removed }) => !removed)
@@ -71,7 +71,7 @@ it.each(cases)(
       const bare = expected.emitted[asked.outputOf(id)]!.map(({ type, data }) => ({ type, data }))
       const entries = vendors.emitted[asked.outputOf(id)] ?? []
       const state = vendors.states[asked.streamOf(id)] ?? {}
-      // The published engine writes nothing, so there is no metadata.
+      // The published engine stores nothing, so its events have no metadata.
       expect({ what, entries, state }).toEqual({ what, entries: bare, state: {} })
     }
   },

@@ -9,22 +9,22 @@ import {
 } from '../../libs/store/test/projections/history.js'
 import type { ProjectionInputEvent } from '../../libs/store/test/projections/projection-runner.js'
 
-/** A room that chance would not make. */
+/** An edge case that the random generator is unlikely to produce. */
 export interface OddRoom {
   readonly what: string
-  /** Default: one that is given. */
+  /** Defaults to a generated ID. */
   readonly id?: string
   readonly events: readonly ProjectionInputEvent[]
-  /** Every append is made twice, as after a lost answer: same ids, same expectation. */
+  /** Repeats every append with the same event IDs and expected revision, like a retry after a lost response. */
   readonly appendedTwice?: boolean
   /**
-   * What somebody does at the server to the stream, after so many of its events: once the projection has seen them, or
-   * before it has seen any. The embedded store knows no such action.
+   * Deletes the stream on the server after `after` events. `seen` says whether the projection has processed those events by then,
+   * or none of them. The embedded store does not support deletion.
    */
   readonly removed?: { readonly after: number; readonly how: 'deleted' | 'tombstoned'; readonly seen: boolean }
 }
 
-/** A life with all kinds of facts, and the requests that asked for them. */
+/** A room life that includes many kinds of facts and the request that created it. */
 const life = (metadata: JsonObject = {}): ProjectionInputEvent[] => [
   createHistoryFact(
     0,
@@ -41,7 +41,7 @@ const life = (metadata: JsonObject = {}): ProjectionInputEvent[] => [
   createHistoryFact(600, 'RoomUpdated', { info: { roomName: 'too late' } }, metadata),
 ]
 
-/** The vendor's limit is 48 bytes; control characters are refused, all else is taken. */
+/** The vendor limits room IDs to 48 bytes. Every character except control characters is accepted. */
 const ids: readonly string[] = [
   'a/b/../c',
   'with blanks, and  two',
@@ -79,7 +79,7 @@ const carried = createHistoryFact(300, 'RoomUpdated', { info: { notice: 'said tw
 
 export const oddRooms: readonly OddRoom[] = [
   {
-    what: 'more lives than are remembered, each with a fact that comes late',
+    what: 'more lives than the state retains, each with a late fact',
     events: Array.from({ length: 12 }, (_, n) => [
       createdFact(n * 100, { roomName: `life ${n}` }),
       destroyedFact(n * 100 + 50),
@@ -91,7 +91,7 @@ export const oddRooms: readonly OddRoom[] = [
     events: Array.from({ length: 12 }, (_, n) => createdFact(n * 100, { roomName: `superseded ${n}` })),
   },
   {
-    what: 'more open requests than are kept',
+    what: 'more pending requests than the state retains',
     events: [
       ...Array.from({ length: 80 }, (_, n) =>
         createHistoryFact(n, 'OwnerChangeRequested', { operationId: `o${n}`, parameters: {}, requestedBy: { kind: 'oidc', id: 'x' } }),
@@ -102,7 +102,7 @@ export const oddRooms: readonly OddRoom[] = [
     ],
   },
   {
-    what: 'more keys than are kept',
+    what: 'more metadata keys than the state retains',
     events: Array.from({ length: 20 }, (_, n) =>
       createHistoryFact(n, 'RoomMetadataSet', {
         entries: Object.fromEntries(Array.from({ length: 30 }, (_x, k) => [`k${n}-${k}`, `${k}`])),
@@ -110,13 +110,13 @@ export const oddRooms: readonly OddRoom[] = [
     ),
   },
   {
-    what: 'keys deleted that never were',
+    what: 'deleting keys that never existed',
     events: Array.from({ length: 20 }, (_, n) =>
       createHistoryFact(n, 'RoomMetadataDeleted', { keys: Array.from({ length: 10 }, (_x, k) => `k${n}-${k}`) }),
     ),
   },
   {
-    what: 'a room id used again within a second',
+    what: 'a room ID reused within a second',
     events: [
       createdFact(0),
       createdFactWithCoarseTime(1_000),
@@ -126,15 +126,15 @@ export const oddRooms: readonly OddRoom[] = [
       observedFact(1_950, 'ben'),
     ],
   },
-  ...ids.map((id) => ({ what: `the room id ${JSON.stringify(id)}`, id, events: life() })),
+  ...ids.map((id) => ({ what: `the room ID ${JSON.stringify(id)}`, id, events: life() })),
   {
-    what: 'a fact under a second id',
+    what: 'a fact repeated with a different ID',
     events: [createdFact(0), repeated, repeated, renamedFact(250, 'other'), repeated, destroyedFact(300), destroyedFact(300)],
   },
-  { what: 'all facts of a life under a second id', events: [...life(), ...life()] },
-  { what: 'a callback under a second id', events: [createdFact(0), carried, carried, renamedFact(400, 'next'), carried] },
+  { what: 'a whole life repeated with different IDs', events: [...life(), ...life()] },
+  { what: 'a callback repeated with a different ID', events: [createdFact(0), carried, carried, renamedFact(400, 'next'), carried] },
   {
-    what: 'a callback delivered again, under the id that it had',
+    what: 'a callback redelivered with the same ID',
     events: [createdFact(0), carried, renamedFact(400, 'next')],
     appendedTwice: true,
   },
@@ -142,20 +142,20 @@ export const oddRooms: readonly OddRoom[] = [
     what: 'correlation and causation',
     events: life({ $correlationId: '7b0c6c1e-5b0e-4c52-9d7c-0f3c0f6f0001', $causationId: '7b0c6c1e-5b0e-4c52-9d7c-0f3c0f6f0002' }),
   },
-  { what: 'a correlation that is no uuid', events: life({ $correlationId: 'operation "1"\\ 管理员', $causationId: '' }) },
-  { what: 'a causation alone', events: life({ $causationId: 'o1' }) },
-  { what: 'a stream deleted once it was seen', events: life(), removed: { after: 8, how: 'deleted', seen: true } },
+  { what: 'a correlation ID that is not a UUID', events: life({ $correlationId: 'operation "1"\\ 管理员', $causationId: '' }) },
+  { what: 'a causation ID without a correlation ID', events: life({ $causationId: 'o1' }) },
+  { what: 'a stream deleted after it was processed', events: life(), removed: { after: 8, how: 'deleted', seen: true } },
   {
-    what: 'a stream deleted once it was seen, then written on',
+    what: 'a stream deleted after it was processed, then appended to',
     events: [...life(), ...life()],
     removed: { after: 8, how: 'deleted', seen: true },
   },
-  { what: 'a stream tombstoned once it was seen', events: life(), removed: { after: 8, how: 'tombstoned', seen: true } },
-  { what: 'a stream deleted before it was seen', events: life(), removed: { after: 8, how: 'deleted', seen: false } },
+  { what: 'a stream tombstoned after it was processed', events: life(), removed: { after: 8, how: 'tombstoned', seen: true } },
+  { what: 'a stream deleted before it was processed', events: life(), removed: { after: 8, how: 'deleted', seen: false } },
   {
-    what: 'a stream deleted before it was seen, then written on',
+    what: 'a stream deleted before it was processed, then appended to',
     events: [...life(), ...life()],
     removed: { after: 8, how: 'deleted', seen: false },
   },
-  { what: 'a stream tombstoned before it was seen', events: life(), removed: { after: 8, how: 'tombstoned', seen: false } },
+  { what: 'a stream tombstoned before it was processed', events: life(), removed: { after: 8, how: 'tombstoned', seen: false } },
 ]

@@ -2,7 +2,7 @@ import { createMemoryStore } from '../../libs/store/test/memory-store.js'
 import { compileProjection, ProjectionFault, type CompiledProjection } from '../../libs/store/src/projections/compile.js'
 import type { Answer, Entry, Question } from './answer.js'
 
-/** The answer of the service's own engine, over a whole log. It keeps no states. */
+/** Runs the projection over the whole log with the service's embedded engine, which does not persist state. */
 export const onEmbedded = async ({ definition, before, steps, unseen, outputs, partitions }: Question): Promise<Answer> => {
   const store = createMemoryStore()
   for (const step of [...(before ? [before] : []), ...steps]) {

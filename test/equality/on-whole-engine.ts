@@ -6,7 +6,7 @@ import { createInterpreter, type BatchOutcome, type PartitionState } from '../do
 import { createProcessor } from '../double/projections/engine/processor.js'
 import type { Answer, Entry, Question } from './answer.js'
 
-/** The answer of the engine for the whole language, without a server around it. */
+/** Runs the projection with the engine that implements the full projection language, without a server. */
 export const onWholeEngine = async ({ definition, steps, outputs, partitions }: Question): Promise<Answer> => {
   const store = createMemoryStore()
   const states = new Map<string, PartitionState>()

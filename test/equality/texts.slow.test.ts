@@ -36,11 +36,11 @@ const aboutText = ({ source, events, partitions }: Text): Question => {
   }
 }
 
-/** Each engine has events of its own, hence ids of its own. */
+/** Each engine gets its own copy of the events, so the event IDs differ. */
 const withoutIds = (answer: unknown): unknown =>
   JSON.parse(JSON.stringify(answer, (key, value: unknown) => (key === '$causedBy' ? 'id' : Object.is(value, -0) ? 'minus zero' : value)))
 
-describe.each(esdbTestServers)('a text of any kind, on $name and on the engine for the whole language', (engine) => {
+describe.each(esdbTestServers)('projection language features on $name and on the full-language engine', (engine) => {
   const bench = useProjectionWorkbench(engine.use())
   afterAll(() =>
     console.log(
@@ -50,12 +50,12 @@ describe.each(esdbTestServers)('a text of any kind, on $name and on the engine f
     ),
   )
 
-  it.each(texts)('$what', async (text) => {
+  it.each(texts)('behaves the same for: $what', async (text) => {
     const question = aboutText(text)
     const expected = await onWholeEngine(question)
     const answer = await atServer(bench, question)
     expect([expected.faulted, answer.faulted]).toEqual([text.faults ?? false, text.faults ?? false])
-    // How much of it was kept before the fault is the engine's own affair.
+    // Engines may differ in how much output they keep from before the fault.
     expect(text.faults ? {} : withoutIds(answer)).toEqual(text.faults ? {} : withoutIds(expected))
   })
 })

@@ -1,13 +1,13 @@
-/** A projection's text in the language of EventStoreDB, and the events that it is tried on. */
+/** The source of an EventStoreDB projection, and the events to run it on. */
 export interface Text {
   readonly what: string
-  /** `CATEGORY` stands for the category that it reads, `OUT` for the stream that it writes to. */
+  /** `CATEGORY` is a placeholder for the input category, and `OUT` for the output stream. */
   readonly source: string
-  /** Room, type and data; `-` on which the projection comes to rest, so that what it keeps was written down and read back. */
+  /** Each entry is an event. A `-` waits for the projection to catch up, which forces its state to be saved and reloaded. */
   readonly events: readonly (readonly [room: string, type: string, data?: object, metadata?: object] | '-')[]
-  /** Default: one for each room, and the one of a projection without partitions. */
+  /** Defaults to one partition per room, plus the root partition of an unpartitioned projection. */
   readonly partitions?: readonly string[]
-  /** Neither engine goes on: the text is at fault. */
+  /** Set when the source is invalid, so that both engines must fault. */
   readonly faults?: true
 }
 
@@ -15,7 +15,7 @@ const each = (handlers: string): string => `fromCategory('CATEGORY').foreachStre
 const together = (handlers: string): string => `fromCategory('CATEGORY').when(${handlers})`
 const by = (partition: string, handlers: string): string => `fromCategory('CATEGORY').partitionBy(${partition}).when(${handlers})`
 
-/** A value goes into a state, another room's event comes between, and what is found again is emitted. */
+/** Stores a value in the state, processes an event of another room, and then emits the reloaded value. */
 const kept = (what: string, value: string): Text => ({
   what: `a state that holds ${what}`,
   source: each(`{
@@ -60,7 +60,7 @@ const ab: Text['events'] = [
 
 export const texts: readonly Text[] = [
   {
-    what: 'partitionBy a text or a number; anything else skips the event',
+    what: 'partitionBy with strings, numbers, and other values that skip the event',
     source: by(
       '(e) => e.data.key',
       `{ A: (s, e) => { s.n = (s.n || 0) + 1; emit('OUT', 'In', { partition: e.partition, type: typeof e.partition }) } }`,
@@ -69,10 +69,10 @@ export const texts: readonly Text[] = [
     partitions: [...keys.map(String), ...nets, 'end'],
   },
   { what: 'partitionBy -0', source: by('() => -0', '{ A: (s) => { s.n = 1 } }'), events: [['a', 'A']], partitions: ['-0', '0'] },
-  { what: 'partitionBy an empty text', source: by("() => ''", '{ A: () => {} }'), events: [['a', 'A']], faults: true },
+  { what: 'partitionBy with an empty string', source: by("() => ''", '{ A: () => {} }'), events: [['a', 'A']], faults: true },
   { what: 'partitionBy that throws', source: by("() => { throw new Error('x') }", '{ A: () => {} }'), events: [['a', 'A']], faults: true },
   {
-    what: 'partitionBy sees the event, but no partition',
+    what: 'partitionBy receiving the event without a partition',
     source: by(
       '(e) => [e.partition, e.sequenceNumber, e.eventType, e.category.length > 1, e.body.n].join()',
       `{ A: (s, e) => { emit('OUT', 'In', { of: e.partition }) } }`,
@@ -117,7 +117,7 @@ export const texts: readonly Text[] = [
     faults: true,
   },
   {
-    what: '$deleted, where nothing is deleted',
+    what: '$deleted when nothing is deleted',
     source: each(`{ $deleted: (s) => { emit('OUT', 'Deleted', {}) }, A: (s) => { s.n = (s.n || 0) + 1 } }`),
     events: ab,
   },
@@ -133,7 +133,7 @@ export const texts: readonly Text[] = [
     ],
   },
   {
-    what: 'types that objects have by birth',
+    what: 'event types named after Object.prototype members',
     source: each(`{ A: () => { emit('OUT', 'A', {}) }, constructor: () => { emit('OUT', 'constructor', {}) } }`),
     events: [
       ['a', 'toString'],
@@ -149,28 +149,28 @@ export const texts: readonly Text[] = [
     source: `${together('{ $init: () => 5, A: (s, e) => s + e.data.n }')}.outputState()`,
     events: ab,
   },
-  { what: 'a list as the state', source: each('{ $init: () => [], A: (s, e) => { s.push(e.data.n) } }'), events: ab },
-  { what: 'a truth as the state', source: each('{ $init: () => false, A: (s) => !s }'), events: ab },
+  { what: 'an array as the state', source: each('{ $init: () => [], A: (s, e) => { s.push(e.data.n) } }'), events: ab },
+  { what: 'a boolean as the state', source: each('{ $init: () => false, A: (s) => !s }'), events: ab },
   { what: "the event's body as the state", source: each('{ A: (s, e) => e.data }'), events: ab },
   {
-    what: 'a text as the state',
+    what: 'a string as the state',
     source: each("{ $init: () => 'x', A: (s) => s + 'y' }"),
     events: [['a', 'A'], '-', ['b', 'A'], '-', ['a', 'A']],
     faults: true,
   },
   {
-    what: 'results of partitions',
+    what: 'outputState with partitions',
     source: `${each(`{ $init: () => ({ n: 0 }), A: (s, e) => { s.n += e.data.n; emit('OUT', 'A', {}) } }`)}.outputState()`,
     events: ab,
   },
   {
-    what: 'results that are changed and filtered',
+    what: 'transformBy and filterBy',
     source: `${together('{ A: (s, e) => { s.n = e.data.n } }')}.transformBy((s) => ({ d: s.n * 2 })).filterBy((r) => r.d > 2 ? true : 'almost')`,
     events: ab,
   },
   kept('undefined', 'undefined'),
   kept('a date', 'new Date(0)'),
-  kept('a date that is none', 'new Date(NaN)'),
+  kept('an invalid date', 'new Date(NaN)'),
   kept('-0', '-0'),
   kept('unicode', "'Zoë 管理员 😀 \\u2028'"),
   kept('half a surrogate pair', "'a\\ud83d'"),
@@ -178,20 +178,20 @@ export const texts: readonly Text[] = [
   kept('large and small numbers', '[1e21, 1e20, 1e-7, 1e-6, 2 ** 53, 0.1 + 0.2, 1.7976931348623157e308]'),
   kept('a map, a set, a promise', "[new Map([['a', 1]]), new Set([1]), Promise.resolve(1)]"),
   kept('an error', "new Error('x')"),
-  kept('a pattern', '/a/g'),
-  kept('gaps in a list', '[1, , undefined, 3]'),
-  kept('what it inherited', 'Object.create({ inherited: 1 })'),
-  kept('names that are numbers', '({ b: 1, 10: 1, 2: 1, a: 1 })'),
+  kept('a regular expression', '/a/g'),
+  kept('a sparse array', '[1, , undefined, 3]'),
+  kept('inherited properties', 'Object.create({ inherited: 1 })'),
+  kept('numeric keys', '({ b: 1, 10: 1, 2: 1, a: 1 })'),
   kept('nested undefined', '({ a: undefined, b: { c: undefined, d: null } })'),
   faulty('a state that holds NaN', 's.v = [{ n: NaN }]'),
   faulty('a state that holds a symbol', "s.v = Symbol('x')"),
-  faulty('emit with a text as the body', "emit('OUT', 'A', 'text')"),
+  faulty('emit with a string as the body', "emit('OUT', 'A', 'text')"),
   faulty('emit with undefined as metadata', "emit('OUT', 'A', {}, undefined)"),
   faulty('linkTo with undefined as metadata', "linkTo('OUT', e, undefined)"),
   faulty('linkStreamTo with three arguments', "linkStreamTo('OUT', 'x', {})"),
   faulty('a blank type', "emit('OUT', ' ', {})"),
   {
-    what: 'emit with five arguments passes over the metadata',
+    what: 'emit with five arguments, which ignores the metadata',
     source: each(`{ A: () => { emit('OUT', 'A', {}, { m: 1 }, 1) } }`),
     events: ab,
   },

@@ -1,23 +1,23 @@
-// Runs a projection on the vendor's published engine: in comes {source, streams} as JSON, out goes {emitted, states,
-// unhandled}. The first argument names the package.
+// Runs a projection on Kurrent's published engine. Reads {source, streams} as JSON and writes {emitted, states, unhandled}.
+// The first argument is the package name.
 //
-// Exit code 3 and a line on standard error: that engine cannot be had here. Everything else that goes wrong is a finding,
-// and ends with another code.
+// If the engine is unavailable, this prints the reason to stderr and exits with code 3. Any other failure means that the engines
+// disagree, and uses a different exit code.
 import { text } from 'node:stream/consumers'
 
-const cannotBeHad = (why) => {
+const unavailableExitCode = (why) => {
   process.stderr.write(`${String(why?.message ?? why).split('\n')[0]}\n`)
   process.exit(3)
 }
 
 const load = async () => {
   const { createProjection } = await import(process.argv[2])
-  // Its native part is loaded by the first projection that runs: one with which nothing else can be wrong.
+  // The first projection loads the engine's native code, so start with a trivial one that cannot fail for another reason.
   createProjection('fromAll().when({ Nothing: () => {} })', { engineVersion: 1 }).test().dispose()
   return createProjection
 }
 
-const createProjection = await load().catch(cannotBeHad)
+const createProjection = await load().catch(unavailableExitCode)
 const { source, streams } = JSON.parse(await text(process.stdin))
 const run = createProjection(source, { engineVersion: 1 }).test()
 const emitted = {}

@@ -5,24 +5,24 @@ import type { EventToAppend } from '#store'
 
 const program = fileURLToPath(new URL('./vendors-engine-child.mjs', import.meta.url))
 const vendorsPackage = '@kurrent/projections-testing'
-/** The child's word for: that engine cannot be had here. */
-const cannotBeHad = 3
+/** The child process uses this to signal that the engine is unavailable. */
+const unavailableExitCode = 3
 
 export interface VendorsAnswer {
   readonly emitted: Readonly<Record<string, readonly { readonly type: string; readonly data: unknown }[]>>
   readonly states: Readonly<Record<string, unknown>>
-  /** Types that it found no handler for. */
+  /** The event types for which the engine found no handler. */
   readonly unhandled: readonly string[]
 }
 
 /**
- * Runs the vendor's own engine, as it is published on npm (`@kurrent/projections-testing`, Apache-2.0, 77 MB with its
- * native parts, glibc 2.38 or newer). It is no dependency of ours: `npm i --no-save @kurrent/projections-testing
- * @kurrent/kurrentdb-client` brings it. It runs in a process of its own, so that a native part that fails harms nobody.
+ * Runs Kurrent's own projection engine from npm (`@kurrent/projections-testing`, Apache-2.0). It is 77 MB, includes native code, and
+ * needs glibc 2.38 or later, so it is not a dependency. To install it, run
+ * `npm i --no-save @kurrent/projections-testing @kurrent/kurrentdb-client`. It runs in a child process to contain native crashes.
  *
- * @param from the package, or a module that stands for it
- * @returns `why` where that engine cannot be loaded
- * @throws Error where it was loaded and then failed, or refused the text: it disagrees
+ * @param from the package to load, or a fake of it
+ * @returns an object with `why` if the engine cannot be loaded
+ * @throws Error if the engine loads but then fails or rejects the source, which means that it disagrees with ours
  */
 export const askVendorsEngine = async (
   question: { readonly source: string; readonly streams: readonly { readonly name: string; readonly events: readonly EventToAppend[] }[] },
@@ -34,7 +34,7 @@ export const askVendorsEngine = async (
     child.on('error', reject).on('close', (code, signal) => resolve(signal ?? code))
   })
   const [answer, trouble, code] = await Promise.all([text(child.stdout), text(child.stderr), ended])
-  if (code === cannotBeHad) {
+  if (code === unavailableExitCode) {
     return { why: trouble.trim() || `it said nothing, and ended with ${code}` }
   }
   if (code !== 0) {

@@ -7,11 +7,11 @@ interface Release {
   readonly key: string
   /** Reads the token that signs callbacks. The sandbox saves it with its first change to a room. */
   readonly readToken: () => string
-  /** Of its OpenAPI description: by path, then by method. */
+  /** The `paths` object of the release's OpenAPI description, keyed by path and then by method. */
   readonly paths: Readonly<Record<string, { readonly get?: { readonly parameters?: readonly { readonly name: string }[] } }>>
 }
 
-/** A request, and what the release answered. */
+/** A request and the release's response to it. */
 export interface Answer {
   readonly method: string
   readonly path: string
@@ -19,21 +19,21 @@ export interface Answer {
   readonly body?: object
   readonly status: number
   readonly answer: unknown
-  /** Only its form stays. */
+  /** Set for responses whose values vary, so that only their shape is compared. */
   readonly isPassing?: boolean
 }
 
-/** No JSON, an answer without end, texts for people, or what is counted since the start. */
+/** Routes to skip: those that return non-JSON, stream forever, return prose, or count from process start. */
 const unasked =
   /^\/(metrics|session|verify|asyncapi|problems$|health\/live|v1\/(callbacks|events\/stream|audit\/(export|report|public-key$)))/
-/** Answers whose values differ from one moment to the next. */
+/** Routes whose response values change over time. */
 const passing = /^\/(health|v1\/(consumers\/.*\/events|status|keys|projections|audit\/(access-log|checkpoints)|broadcasts\/summary$))/
 
 /**
- * Uses a release as people do, through its API and its sandbox alone: commands with keys and on behalf of others, lost, late and
- * odd callbacks, a room id used twice, a consumer, a webhook.
- * @returns files that go with its data: what the sandbox took, commands with their keys, questions, and the answers; exports and what
- * verifies them
+ * Exercises a release through its API and its sandbox only. The scenario includes commands with idempotency keys and on behalf of
+ * other users; lost, late, and unusual callbacks; a reused room ID; a consumer; and a webhook.
+ * @returns the files to save next to the release's data: the sandbox requests, the commands with their keys, the recorded responses,
+ * and the exports with the material to verify them
  */
 export const liveThroughADay = async ({ url, sandbox, key, readToken, paths }: Release): Promise<Record<string, string>> => {
   const ask = async (method: string, path: string, body?: object, headers: Record<string, string> = {}): Promise<Answer> => {
@@ -66,10 +66,10 @@ export const liveThroughADay = async ({ url, sandbox, key, readToken, paths }: R
     }
     return status
   }
-  /** What a client does at the vendor. */
+  /** Simulates an action that a client app takes directly at the vendor. */
   const act = async (account: string, action: string, more: object): Promise<void> => {
     const given = { account, roomId: 'show', ...more }
-    // Two names of the same field, of which each release knows at least one.
+    // The field has two names, and each release accepts at least one of them.
     if (
       (await control('POST', 'act', { ...given, action })) !== 200 &&
       (await control('POST', 'act', { ...given, deed: action })) !== 200
@@ -98,7 +98,7 @@ export const liveThroughADay = async ({ url, sandbox, key, readToken, paths }: R
   await command('POST', '/v1/rooms', { ...show, owner: '144115216631667826' })
   await control('PUT', 'faults', { drop: 1 })
   await act('144115216631667826', 'transferOwner', { newOwner: 'carla' })
-  // Confirmed by a look at the vendor, as no callback comes.
+  // No callback arrives, so the service confirms this operation by querying the vendor.
   await command('PATCH', '/v1/rooms/show', { roomName: 'Unheard' }, 'Mia Chen')
   await control('PUT', 'faults', { delayMs: 1500 })
   await act('carla', 'rename', { roomName: 'Heard late' })
@@ -114,7 +114,7 @@ export const liveThroughADay = async ({ url, sandbox, key, readToken, paths }: R
   const page = (await ask('GET', '/v1/consumers/warehouse/events?limit=5')).answer as { cursor: string }
   await ask('POST', '/v1/consumers/warehouse/ack', page)
   if ('/v1/webhooks/{name}' in paths) {
-    // Nothing listens there.
+    // Nothing listens at this address.
     await ask('PUT', '/v1/webhooks/hook', { url: 'https://127.0.0.1:9/events', from: 'now' })
     await ask('POST', '/v1/webhooks/hook/pause')
   }
@@ -152,7 +152,7 @@ export const liveThroughADay = async ({ url, sandbox, key, readToken, paths }: R
     if (passing.test(path) || !get.parameters?.some(({ name }) => name === 'limit')) {
       continue
     }
-    // Each place in a list stays valid.
+    // Record the cursors too, because they must stay valid in later versions.
     const { nextCursor, cursor = nextCursor } = (await question(`${path}?limit=1`)).answer as Record<string, string | null | undefined>
     if (cursor) {
       await question(`${path}?limit=2&${route === '/v1/events' ? 'after' : 'cursor'}=${encodeURIComponent(cursor)}`)

@@ -10,11 +10,11 @@ import { eraseAccountAndAddExpiredRoom, waitForRetention } from './erased-data.j
 import { metricsIn } from './metrics-in.js'
 
 /**
- * Adds a release to those that `released.test.ts` compares today's version with: what it offers, and a data folder that it made itself.
+ * Adds a release fixture for `released.test.ts`: the release's public interface, and a data directory that the release wrote.
  *
  *   npm run add-release -- CHECKOUT
  *
- * CHECKOUT is a checkout of the release after `npm ci` and `npm run build`; `.`, the default, is this one.
+ * CHECKOUT is a checkout of the release in which `npm ci` and `npm run build` have run. It defaults to `.`.
  */
 const checkout = resolve(process.argv[2] ?? '.')
 const main = join(checkout, 'dist/apps/cli/src/main.js')
@@ -29,7 +29,7 @@ const settingsOf = (): string[] => {
   return [...new Set(names.map(([, name]) => name!))].toSorted()
 }
 
-/** What `--help` prints of a command and of those below it: their arguments and options, by name. */
+/** Reads the arguments and options of a command and its subcommands from `--help`, keyed by command name. */
 const commandsOf = (path: readonly string[] = []): Record<string, { arguments: string; options: string[] }> => {
   const help = execFileSync(node, [main, ...path, '--help'], { encoding: 'utf8', env: { ...process.env, COLUMNS: '200' } })
   const [, names = ''] = help.split('\nCommands:\n')
@@ -39,7 +39,7 @@ const commandsOf = (path: readonly string[] = []): Record<string, { arguments: s
   return Object.assign({ [path.join(' ')]: own }, ...commands.map((name) => commandsOf([...path, name])))
 }
 
-// Its ledger and its other files are apart where a release does not keep them together.
+// Some releases store the ledger separately from their other files.
 const env = {
   PATH: process.env['PATH'],
   PORT: '0',

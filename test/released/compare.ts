@@ -1,9 +1,9 @@
-// Each function names what a program or a person that relies on `before` would miss in `after`. Additions are no break.
+// Each function lists the breaking changes from `before` to `after`. Additions do not count as breaking.
 
 export type Schema = { readonly [keyword: string]: unknown }
 type Named = Readonly<Record<string, Schema>>
 
-/** Of what is sent to clients every field stays; of what they send nothing more is demanded. */
+/** A response must keep all its fields. A request must not gain required fields. */
 type Way = 'answer' | 'request'
 
 const list = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : value === undefined ? [] : [value])
@@ -11,7 +11,7 @@ export const missing = (before: readonly unknown[], after: readonly unknown[]): 
   before.filter((one) => !after.includes(one))
 const named = (value: unknown): Named => (value ?? {}) as Named
 
-/** Puts in the place of each `$ref` what it refers to in the same document, once within itself. */
+/** Inlines every `$ref` in a document. A recursive reference is expanded only once. */
 export const inline = (document: unknown, part = document, within: readonly string[] = []): unknown => {
   if (Array.isArray(part)) {
     return part.map((item) => inline(document, item, within))
@@ -77,7 +77,7 @@ const contentBreaks = (before: unknown, after: unknown, way: Way, path: string):
     return now ? schemaBreaks(named(schema), named(now['schema']), way, path) : [`${path} is no ${type}`]
   })
 
-/** Compares OpenAPI descriptions: operations, parameters, bodies, and answers that are no problems. */
+/** Compares the operations, parameters, request bodies, and non-error responses of two OpenAPI descriptions. */
 export const apiBreaks = (before: Schema, after: Schema): readonly string[] => {
   const operations = (document: Schema): Map<string, Schema> =>
     new Map(
@@ -119,15 +119,15 @@ export const apiBreaks = (before: Schema, after: Schema): readonly string[] => {
 }
 
 export interface Command {
-  /** Such as `<name> [room]`. */
+  /** For example, `<name> [room]`. */
   readonly arguments: string
-  /** Such as `--url <url>`. */
+  /** For example, `--url <url>`. */
   readonly options: readonly string[]
-  /** Names of options that must be given. */
+  /** The names of the required options. */
   readonly mandatory?: readonly string[]
 }
 
-/** Compares command lines. How a value is called is no promise. */
+/** Compares two CLI definitions. The placeholder names of values may change. */
 export const commandBreaks = (before: Readonly<Record<string, Command>>, after: Readonly<Record<string, Command>>): readonly string[] => {
   const form = (usage: string): string => usage.replaceAll(/\w+(?=[\]>])/g, '')
   return Object.entries(before).flatMap(([name, command]) => {
@@ -149,7 +149,7 @@ export interface Metric {
   readonly labels: readonly string[]
 }
 
-/** Compares metrics. Labels are known of those that have been counted. */
+/** Compares two sets of metrics. Labels are only known for metrics that have samples. */
 export const metricBreaks = (before: Readonly<Record<string, Metric>>, after: Readonly<Record<string, Metric>>): readonly string[] =>
   Object.entries(before).flatMap(([name, { type, labels }]) => {
     const now = after[name]
@@ -159,7 +159,7 @@ export const metricBreaks = (before: Readonly<Record<string, Metric>>, after: Re
     return now.labels.length === 0 ? [] : missing(labels, now.labels).map((label) => `${name} has no ${String(label)}`)
   })
 
-/** Compares two answers as JSON: a field that is gone, another value, an item that is gone. New items may stand between. */
+/** Compares two JSON responses and reports missing fields, changed values, and missing items. New items may appear anywhere. */
 export const answerBreaks = (before: unknown, after: unknown, path = ''): readonly string[] => {
   if (Array.isArray(before) && Array.isArray(after)) {
     let next = 0
@@ -180,7 +180,7 @@ export const answerBreaks = (before: unknown, after: unknown, path = ''): readon
   return before === after ? [] : [`${path} was ${JSON.stringify(before)} and is ${JSON.stringify(after)}`]
 }
 
-/** What stays of an answer whose values come and go: its fields, their types, and the form of a first item. */
+/** Reduces a response whose values vary to its shape: its fields, their types, and the shape of each array's first item. */
 export const formOf = (value: unknown): unknown => {
   if (Array.isArray(value)) {
     return value.slice(0, 1).map(formOf)
@@ -188,6 +188,6 @@ export const formOf = (value: unknown): unknown => {
   if (typeof value !== 'object') {
     return typeof value
   }
-  // Null says nothing of the type.
+  // A null value does not reveal the field's type.
   return value && Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, formOf(inner)]))
 }

@@ -1,6 +1,6 @@
 import type { Metric } from './compare.js'
 
-/** Types of the metrics, and the labels that were seen. */
+/** Returns the type of each metric and the labels that appear in its samples. */
 export const metricsIn = (text: string): Readonly<Record<string, Metric>> =>
   Object.fromEntries(
     [...text.matchAll(/^# TYPE (\S+) (\w+)$/gm)].map(([, name, type]) => {

@@ -24,22 +24,22 @@ interface Offered {
   readonly schemas: Readonly<Record<string, Schema>>
 }
 
-/** What a release said wrongly, and today's version says right: add a line for a correction, and only for that. */
+/** Differences that correct a wrong result in a release. Add an entry only for such a correction. */
 const corrections = [
-  // The description of 9db1f1e: it never answered 201, took whole numbers only, and measured no time of a check.
+  // The OpenAPI description of 9db1f1e was wrong: that release never returned 201, accepted only integers, and did not time checks.
   /^post \/v1\/rooms never answers 201$/,
   /category\[\] was number and is integer$/,
   /^get \/health\/ready .*responseTime is gone$/,
-  // A change that only a look at the vendor shows: its moment has bounds, and who came before is not known.
+  // For a change that only a vendor check reveals, the time is a range and the previous owner is unknown.
   /\/owners.*\.(since|until|from) was "[^"]+" and is null$/,
   /\/owners.*\.link was "continuous" and is "gap"$/,
   /\/owners.*\.continuous was true and is false$/,
-  // The newest come first.
+  // The list is sorted newest first.
   /^\/v1\/audit\/anomalies\?limit=1\.answer\.items\[0\]/,
 ]
 const uncorrected = (breaks: readonly string[]): readonly string[] => breaks.filter((found) => !corrections.some((one) => one.test(found)))
 
-/** Each release, unpacked: `add-release.ts` says what is in it. */
+/** The unpacked release fixtures. See `add-release.ts` for their contents. */
 const releases = readdirSync(import.meta.dirname)
   .filter((name) => name.endsWith('.tgz'))
   .map((name) => {
@@ -56,7 +56,7 @@ const schemasToday = JSON.parse(readFileSync('libs/feed/src/event-schemas.json',
 const eventBreaks = (before: Offered['schemas'], after: Offered['schemas']): readonly string[] =>
   Object.entries(before).flatMap(([name, schema]) => schemaBreaks(inline(schema) as Schema, inline(after[name]) as Schema, 'answer', name))
 
-/** The command line of today, as the program itself declares it. */
+/** The current CLI definition, read from the program itself. */
 const commandsToday = ((): Offered['commands'] => {
   const describeAll = (command: Program, path: readonly string[]): [string, Command][] => {
     const options = command.options.map(({ flags }) => flags)
@@ -68,7 +68,7 @@ const commandsToday = ((): Offered['commands'] => {
   return Object.fromEntries(describeAll(createProgram(), []))
 })()
 
-/** Names that today's programs look up. */
+/** The names of the settings that the current programs read. */
 const settingsToday = (): readonly string[] => {
   const asked = new Set<string>()
   const env = new Proxy({}, { get: (_, name) => void asked.add(String(name)) })
@@ -76,27 +76,27 @@ const settingsToday = (): readonly string[] => {
   return [...asked, ...readSettings({}).known]
 }
 
-describe.each(releases)('what release $release offered', ({ read, offered }) => {
-  it('given its routes, parameters and answers, then today’s API has them', () => {
+describe.each(releases)('the interface of release $release', ({ read, offered }) => {
+  it('keeps every route, parameter, and response field', () => {
     expect(uncorrected(apiBreaks(read('openapi.json'), apiToday))).toEqual([])
   })
 
-  it('given its event schemas, then events of today fit them', () => {
+  it('keeps the event schemas compatible', () => {
     expect(eventBreaks(offered.schemas, schemasToday)).toEqual([])
   })
 
-  it('given its command line, then today’s takes it', () => {
+  it('keeps every CLI command and option', () => {
     expect(commandBreaks(offered.commands, commandsToday)).toEqual([])
   })
 
-  it('given its settings, then today’s version reads them', () => {
+  it('keeps every setting', () => {
     expect(missing(offered.settings, settingsToday())).toEqual([])
   })
 })
 
-describe('a comparison of releases', () => {
+describe('the compatibility check', () => {
   const { offered, read } = releases.at(-1)!
-  /** The text of what is offered, changed in one place. */
+  /** Returns a copy of `value` with one replacement applied to its JSON. */
   const changed = <Value>(value: Value, from: string | RegExp, to: string): Value => {
     const text = JSON.stringify(value)
     expect(text).toMatch(from)
@@ -105,37 +105,37 @@ describe('a comparison of releases', () => {
   const api = (from: string | RegExp, to: string) => apiBreaks(apiToday, changed(apiToday, from, to))
 
   it.each<[string, () => readonly unknown[]]>([
-    ['a field of an answer is gone', () => api('"destroyCause":{"type"', '"cause":{"type"')],
-    ['a field of an answer has another type', () => api('"destroyCause":{"type":["string","null"]', '"destroyCause":{"type":["integer"]')],
-    ['a field of a body is gone', () => api(/"newOwner":\{"type"/, '"owner":{"type"')],
-    ['a body needs a new field', () => api('"required":["newOwner"]', '"required":["newOwner","reason"]')],
-    ['a value is gone', () => api('"enum":["active","destroyed"]', '"enum":["active"]')],
-    ['a parameter is gone', () => api('"name":"updatedSince"', '"name":"changedSince"')],
-    ['a route is gone', () => api('"/v1/rooms/{roomId}/owners"', '"/v1/rooms/{roomId}/owner-trail"')],
-    ['a field of an event is gone', () => eventBreaks(schemasToday, changed(schemasToday, '"from":{"type"', '"before":{"type"'))],
-    ['a flag is gone', () => commandBreaks(offered.commands, changed(offered.commands, '"--bom",', ''))],
-    ['a flag takes a value', () => commandBreaks(offered.commands, changed(offered.commands, '--bom', '--bom <mark>'))],
-    ['a setting is gone', () => missing(offered.settings, changed(offered.settings, '"REQUIRE_REASON",', ''))],
-    ['a metric is gone', () => metricBreaks(offered.metrics, changed(offered.metrics, 'live_callbacks_total', 'callbacks_total'))],
-    ['a field of stored data is gone', () => answerBreaks(read('answers.json'), changed(read('answers.json'), /"life":1,/, ''))],
-  ])('given that %s, then it says so', (_, compare) => {
+    ['a response field is removed', () => api('"destroyCause":{"type"', '"cause":{"type"')],
+    ['a response field changes type', () => api('"destroyCause":{"type":["string","null"]', '"destroyCause":{"type":["integer"]')],
+    ['a request field is removed', () => api(/"newOwner":\{"type"/, '"owner":{"type"')],
+    ['a request field becomes required', () => api('"required":["newOwner"]', '"required":["newOwner","reason"]')],
+    ['an enum value is removed', () => api('"enum":["active","destroyed"]', '"enum":["active"]')],
+    ['a parameter is removed', () => api('"name":"updatedSince"', '"name":"changedSince"')],
+    ['a route is removed', () => api('"/v1/rooms/{roomId}/owners"', '"/v1/rooms/{roomId}/owner-trail"')],
+    ['an event field is removed', () => eventBreaks(schemasToday, changed(schemasToday, '"from":{"type"', '"before":{"type"'))],
+    ['a flag is removed', () => commandBreaks(offered.commands, changed(offered.commands, '"--bom",', ''))],
+    ['a flag starts to require a value', () => commandBreaks(offered.commands, changed(offered.commands, '--bom', '--bom <mark>'))],
+    ['a setting is removed', () => missing(offered.settings, changed(offered.settings, '"REQUIRE_REASON",', ''))],
+    ['a metric is removed', () => metricBreaks(offered.metrics, changed(offered.metrics, 'live_callbacks_total', 'callbacks_total'))],
+    ['a field of stored data is missing', () => answerBreaks(read('answers.json'), changed(read('answers.json'), /"life":1,/, ''))],
+  ])('reports a breaking change when %s', (_, compare) => {
     expect(compare().length).toBeGreaterThan(0)
   })
 
-  it('given that something is new, then it has no complaint', () => {
+  it('accepts additions', () => {
     expect(api('"properties":{', '"properties":{"new":{"type":"string"},')).toEqual([])
     expect(api('"enum":["active","destroyed"]', '"enum":["active","destroyed","paused"]')).toEqual([])
     expect(commandBreaks(offered.commands, changed(offered.commands, '"--bom",', '"--bom","--new",'))).toEqual([])
   })
 })
 
-it('given the verifier where the manual of 965de60 has it, then it verifies an export of that release', () => {
+it('verifies an export of release 965de60 with the verifier at the path that its manual gives', () => {
   const { home } = releases.find(({ release }) => release === '965de60')!
   const program = ['libs/audit-export/verify.mjs', join(home, 'export.ndjson'), '--key', join(home, 'key.pem')]
   expect(execFileSync(process.execPath, program, { encoding: 'utf8' })).toMatch(/^Verified/)
 })
 
-describe.each(releases)('the data folder of release $release', ({ home, read, offered }) => {
+describe.each(releases)('the data directory of release $release', ({ home, read, offered }) => {
   const kept = join(home, 'kept')
   const earlier = join(home, 'data/room-ledger.db')
   let sandbox: Sandbox
@@ -159,7 +159,7 @@ describe.each(releases)('the data folder of release $release', ({ home, read, of
   beforeAll(async () => {
     sandbox = createSandbox({ stateFile: join(kept, 'sandbox.json') })
     await sandbox.listen(0)
-    // Release 9db1f1e kept its ledger apart from DATA_DIR.
+    // Release 9db1f1e stored its ledger outside DATA_DIR.
     service = await start(existsSync(earlier) ? { EVENT_STORE_URL: `sqlite:${earlier}` } : {})
     await eventually(
       async () => (await ask({ method: 'GET', path: '/v1/projections' })).answer as { items: { caughtUp: boolean }[] },
@@ -183,8 +183,8 @@ describe.each(releases)('the data folder of release $release', ({ home, read, of
     return { status: response.status, answer: /[/+]json/.test(response.headers.get('Content-Type') ?? '') ? JSON.parse(text) : text }
   }
 
-  it('given what it answered, when the same is asked, then the answer holds all of it', async () => {
-    // Ports differ, cursors are opaque, notes and remaining steps are prose, and one kind of anomaly has another name.
+  it('returns everything that the release returned for the same requests', async () => {
+    // Ignore ports, opaque cursors, the wording of notes and remaining steps, and one renamed anomaly kind.
     const comparable = (value: unknown): unknown =>
       JSON.parse(
         JSON.stringify(value)
@@ -193,7 +193,7 @@ describe.each(releases)('the data folder of release $release', ({ home, read, of
           .replaceAll(/"(notes|remaining)":\[[^\]]*\]/g, '"$1":[]')
           .replaceAll('"new-operator"', '"operator-new-to-room"'),
       )
-    // Anomalies came by room and time.
+    // The release sorted anomalies by room and time.
     const inOrder = ({ status, answer }: Pick<Answer, 'status' | 'answer'>, path: string): unknown => {
       if (path.split('?')[0] !== '/v1/audit/anomalies') {
         return { status, answer }
@@ -216,7 +216,7 @@ describe.each(releases)('the data folder of release $release', ({ home, read, of
     expect([...filesWith(kept, erasedAccount), ...filesWith(kept, expiredRoomId)]).toEqual([])
   })
 
-  it('given a change in it that nobody reported, then the question who owned the room is answered by the rules of today', async () => {
+  it('applies the current rules to ownership queries around an unreported change', async () => {
     const { items } = (await ask({ method: 'GET', path: '/v1/rooms/show/owners' })).answer as {
       items: { to: string; sinceWithin?: { after: string } }[]
     }
@@ -229,7 +229,7 @@ describe.each(releases)('the data folder of release $release', ({ home, read, of
     })
   })
 
-  it('given its commands with a key, when they are repeated, then they find their operation, and only for the same person', async () => {
+  it('replays the release\'s idempotent commands, but only for the same user', async () => {
     for (const { answer, ...command } of read<Answer[]>('commands.json')) {
       const { operationId } = answer as { operationId: string }
       expect(await ask(command)).toMatchObject({ status: 200, answer: { operationId } })
@@ -237,7 +237,7 @@ describe.each(releases)('the data folder of release $release', ({ home, read, of
     }
   })
 
-  it('given its exports and its last checkpoint, then they verify, and today’s log continues it', async () => {
+  it('verifies the release\'s exports and extends the log from its last checkpoint', async () => {
     const text = (name: string): string => readFileSync(join(home, name), 'utf8')
     const key = createTrustedKeyLookup(text('key.pem'), [], undefined)
     const old = text('checkpoint.txt')
@@ -249,21 +249,21 @@ describe.each(releases)('the data folder of release $release', ({ home, read, of
     expect(await ask({ method: 'GET', path: `/v1/audit/proofs/consistency?from=${size}&to=${size}` })).toMatchObject({ status: 200 })
   })
 
-  it('given what its sandbox was told, then today’s takes it', async () => {
+  it('accepts every sandbox request that the release accepted', async () => {
     for (const { method, path, body } of read<Answer[]>('controls.json')) {
       const headers = { 'Content-Type': 'application/json' }
       const { status } = await fetch(sandbox.url + path, { method, headers, body: JSON.stringify(body) })
-      // 409: the vendor would not do it to the room as it is now.
+      // A 409 is fine: the request is valid, but the room's current state does not allow it.
       expect([200, 409]).toContain(status)
     }
   })
 
-  it('given its metrics, then today’s version has them', async () => {
+  it('keeps every metric', async () => {
     const { answer } = await ask({ method: 'GET', path: '/metrics' })
     expect(uncorrected(metricBreaks(offered.metrics, metricsIn(answer as string)))).toEqual([])
   })
 
-  it('given its folder, when the settings name no ledger, then none begins beside it', async () => {
+  it('does not create a second ledger in the directory when the settings specify no store', async () => {
     const refused = await start({ EVENT_STORE_URL: `sqlite:${join(home, 'elsewhere.db')}` }).catch((error: unknown) => error)
     expect(refused).toBeInstanceOf(SettingsError)
     expect((refused as Error).message).toMatch(/EVENT_STORE_URL names no ledger yet/)

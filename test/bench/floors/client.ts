@@ -1,4 +1,4 @@
-// The bare client of EventStoreDB, without HTTP before it: appends for so many callers at a time.
+// Baseline: concurrent appends through the bare EventStoreDB client, without HTTP.
 import { answerParent } from '../child.js'
 import { callbackAt, type Series } from '../generator/series.js'
 import { loadOf, type Load } from '../generator/load.js'

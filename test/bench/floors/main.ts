@@ -1,4 +1,4 @@
-// The least that a service does: Fastify that answers callbacks, and appends them first where a store is named.
+// Baseline: a minimal Fastify server that acknowledges callbacks and, if a store is given, appends them first.
 import fastify from 'fastify'
 import { answerParent } from '../child.js'
 import type { Callback } from '../generator/callback.js'

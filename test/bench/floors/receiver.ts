@@ -1,4 +1,4 @@
-// A fast receiver of webhooks, which counts the events that it is sent.
+// A fast webhook receiver that counts the events it receives.
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -26,7 +26,7 @@ await once(server.listen(0, '127.0.0.1'), 'listening')
 const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`
 
 export interface ReceiverOrder {
-  /** How long to count from the first event on; without it only the address is asked for. */
+  /** How long to count, starting at the first event. If omitted, the request only returns the receiver's URL. */
   readonly seconds?: number
 }
 

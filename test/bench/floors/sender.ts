@@ -1,4 +1,4 @@
-// Bare undici that sends the same bodies again and again, as many at a time as the service does.
+// Baseline: bare undici sending the same request bodies repeatedly, with the same concurrency as the service.
 import { Agent, request } from 'undici'
 import { answerParent } from '../child.js'
 

@@ -3,7 +3,7 @@ import type { Append } from './stream-of.js'
 
 type Sample = Pick<JSONEventType, 'type' | 'data' | 'metadata'>
 
-/** The bare client, which appends events as the service wrote them, to streams of the same kind. The service must have written some. */
+/** Uses the bare client to append copies of the service's events to similar streams. The service must have written events first. */
 export const appendToServer = async (connectionString: string): Promise<Append> => {
   const client = EventStoreDBClient.connectionString(connectionString)
   const samples: Sample[] = []

@@ -9,7 +9,7 @@ const schema = `
     position INTEGER PRIMARY KEY, stream TEXT NOT NULL, revision INTEGER NOT NULL, id TEXT NOT NULL UNIQUE,
     type TEXT NOT NULL, data TEXT NOT NULL, metadata TEXT NOT NULL, UNIQUE (stream, revision))`
 
-/** One file, synced before the answer. What comes in one round of the event loop shares a commit. */
+/** Appends to one SQLite file and syncs it before responding. Appends in the same event loop iteration share a commit. */
 export const appendToFile = (file: string): Append => {
   const db = new DatabaseSync(file)
   db.exec(schema)

@@ -1,4 +1,4 @@
-/** A callback of the vendor, which says what happened in a room. */
+/** A vendor callback that reports an event in a room. */
 export interface Callback {
   readonly CallbackCommand: string
   readonly [field: string]: unknown
@@ -10,13 +10,13 @@ export interface About {
   readonly RoomId: string
   /** Unix milliseconds. */
   readonly EventTime: number
-  /** Numbers the room. Accounts are derived from it, so that each account owns few rooms. */
+  /** The room's number. Account IDs are derived from it, so that each account owns only a few rooms. */
   readonly slot: number
-  /** How often the room has been given away, this time included. */
+  /** The number of owner changes in the room so far, including this one. */
   readonly given: number
 }
 
-/** Owners are consistent: each change names the owner that the callbacks before it have set. */
+/** Keeps owners consistent: each owner change names the owner that the earlier callbacks set. */
 export const callback = (happening: Happening, { RoomId, EventTime, slot, given }: About): Callback => {
   const about = { Operator_Account: 'anna', EventTime }
   const RoomInfo = { RoomId, RoomName: `Room ${EventTime}`, RoomType: 'Live', MaxMemberCount: 50, Category: [1, 2], ActivityStatus: 1 }

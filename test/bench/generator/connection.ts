@@ -1,14 +1,14 @@
 import { connect } from 'node:net'
 
 export interface Conversation {
-  /** The next request; undefined ends the conversation. */
+  /** Returns the next request, or undefined to close the connection. */
   readonly next: () => Promise<string | undefined> | string | undefined
   readonly answered: (answer: string, ms: number) => void
 }
 
 /**
- * Sends requests over one kept connection, each once the answer before it is whole. Made by hand: what a client library takes of
- * the processor would be missing to the program that is measured.
+ * Sends requests one after another over a keep-alive connection. It uses a raw socket because an HTTP client library would take CPU
+ * time away from the program being measured.
  */
 export const converse = (url: string, { next, answered }: Conversation): Promise<void> =>
   new Promise((resolve, reject) => {

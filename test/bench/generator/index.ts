@@ -6,7 +6,7 @@ export type { Load } from './load.js'
 export type { Series } from './series.js'
 
 export interface Generator {
-  /** One order at a time. @throws Error with the first refusal */
+  /** Runs one job at a time. @throws Error describing the first rejected request */
   run(order: Order): Promise<Load>
 }
 

@@ -1,17 +1,17 @@
 import { percentile } from '../figure.js'
 
-/** How a receiver took what it was sent. */
+/** The throughput and latency of one load run. */
 export interface Load {
   readonly count: number
   readonly seconds: number
-  /** Requests a second. */
+  /** Requests per second. */
   readonly rate: number
-  /** Milliseconds. */
+  /** In milliseconds. */
   readonly p50: number
   readonly p99: number
 }
 
-/** @param took milliseconds of each request @param begun when the first was sent, by `performance.now()` */
+/** @param took the latency of each request in milliseconds @param begun the `performance.now()` value at the first request */
 export const loadOf = (took: readonly number[], begun: number): Load => {
   const seconds = (performance.now() - begun) / 1000
   return { count: took.length, seconds, rate: took.length / seconds, p50: percentile(took, 0.5), p99: percentile(took, 0.99) }

@@ -1,4 +1,4 @@
-// The load generator: sends requests in a process of its own, and says how they were answered.
+// The load generator. It runs in its own process, sends requests, and reports throughput and latency.
 import { setTimeout as delay } from 'node:timers/promises'
 import { answerParent } from '../child.js'
 import { converse } from './connection.js'
@@ -8,15 +8,15 @@ import { requestsFor, type Asked } from './requests.js'
 export type Order = Asked & {
   readonly url: string
   readonly connections: number
-  /** Ends after that time, … */
+  /** The maximum duration of the run. */
   readonly seconds: number
-  /** … or after that many requests, whichever comes first. */
+  /** The maximum number of requests. The run ends at whichever limit it reaches first. */
   readonly count?: number
-  /** Requests a second over all connections; default: as many as are answered. */
+  /** Requests per second across all connections. Defaults to unlimited. */
   readonly perSecond?: number
 }
 
-/** @throws Error with the first refusal */
+/** @throws Error describing the first rejected request */
 const load = async (order: Order): Promise<Load> => {
   const { url, connections, seconds, count = Infinity, perSecond } = order
   const nextRequest = requestsFor(order)

@@ -3,14 +3,14 @@ import { sdkAppId, token } from '../../support/settings-for.js'
 import { callbackAt, type Series } from './series.js'
 
 export type Asked =
-  /** Callbacks of a series from a number on. */
+  /** The callbacks of a series, starting at a given index. */
   | { readonly series: Series; readonly from: number }
-  /** Pages, one after another and from the start again. */
+  /** GET requests that cycle through a list of paths. */
   | { readonly paths: readonly string[]; readonly secret: string }
-  /** Commands that create rooms, whose ids begin so. */
+  /** Commands that create rooms with the given ID prefix. */
   | { readonly creates: string; readonly secret: string }
 
-/** @returns gives the text of the next request each time it is called */
+/** @returns a function that returns the next raw HTTP request on each call */
 export const requestsFor = (asked: Asked): (() => string) => {
   let next = 'from' in asked ? asked.from : 0
   if ('series' in asked) {

@@ -1,23 +1,23 @@
 import { callback, type Callback, type Happening } from './callback.js'
 
 export interface Series {
-  /** Begins the room ids. Each run has its own: a store may hold what earlier runs have left. */
+  /** The room ID prefix. Each run uses its own, because the store may contain rooms from earlier runs. */
   readonly run: string
   readonly shape: Shape
-  /** Rooms that are open at a time. */
+  /** The number of rooms that are open at once. */
   readonly rooms: number
-  /** Unix milliseconds; one callback happens each millisecond from there on. */
+  /** The time of the first callback in Unix milliseconds. Each further callback is one millisecond later. */
   readonly startedAt: number
 }
 
-/** Callbacks between the creation of a room and its end, both included. */
+/** The number of callbacks in a room's life, including its creation and destruction. */
 const lifeLength = 10
 const padding = 'x'.repeat(10_000)
 
 const happeningAt = (age: number): Happening => (age === 0 ? 'create' : age % 2 === 1 ? 'give' : 'rename')
 const givenAt = (age: number): number => Math.ceil(age / 2)
 
-/** Rooms open and end all the time, so that each part of a run has the same mix. The first round creates every room. */
+/** Rooms are created and destroyed continuously, so that the mix of callbacks is steady. The first round creates every room. */
 const lives = ({ run, rooms, startedAt }: Series, n: number): Callback => {
   const slot = n % rooms
   const turn = Math.floor(n / rooms) + (slot % lifeLength)
@@ -27,14 +27,14 @@ const lives = ({ run, rooms, startedAt }: Series, n: number): Callback => {
   return callback(happening, { RoomId, EventTime: startedAt + n, slot, given: givenAt(age) })
 }
 
-/** Rooms that never end. */
+/** Rooms that are never destroyed. */
 const endless = ({ run, rooms, startedAt }: Series, n: number): Callback => {
   const slot = n % rooms
   const age = Math.floor(n / rooms)
   return callback(happeningAt(age), { RoomId: `${run}-${slot}`, EventTime: startedAt + n, slot, given: givenAt(age) })
 }
 
-/** Rooms whose ids are used again for every broadcast, as the vendor's kit does. */
+/** Rooms that reuse their ID for every broadcast, as TUILiveKit does. */
 const reused = ({ run, rooms, startedAt }: Series, n: number): Callback => {
   const slot = n % rooms
   const age = Math.floor(n / rooms) % lifeLength
@@ -42,7 +42,7 @@ const reused = ({ run, rooms, startedAt }: Series, n: number): Callback => {
   return callback(happening, { RoomId: `${run}-${slot}`, EventTime: startedAt + n, slot, given: givenAt(age) })
 }
 
-/** Rooms that are older than the ledger: it hears of nothing but their changes of owner. */
+/** Rooms that were created before the ledger existed, so that it sees only their owner changes. */
 const handedOn = ({ run, rooms, startedAt }: Series, n: number): Callback => {
   const slot = n % rooms
   return callback('give', { RoomId: `${run}-${slot}`, EventTime: startedAt + n, slot, given: Math.floor(n / rooms) + 1 })
@@ -50,7 +50,7 @@ const handedOn = ({ run, rooms, startedAt }: Series, n: number): Callback => {
 
 const minute = 60_000
 
-/** Broadcasts of five minutes to an hour, each reported as a whole, and no two alike; twenty begin in a minute. */
+/** Complete broadcasts that all differ and last between five minutes and an hour. Twenty start per minute. */
 const broadcasts = ({ run, rooms, startedAt }: Series, n: number): Callback => {
   const index = Math.floor(n / 2)
   const slot = index % rooms
@@ -76,11 +76,11 @@ const shapes = {
   broadcasts,
   reused,
   endless,
-  /** Each thousand in another order than it happened in: 617 and 1,000 have no common divisor. */
+  /** Shuffles each block of 1,000 callbacks. Every index occurs once because 617 and 1,000 are coprime. */
   shuffled: (series: Series, n: number) => endless(series, n - (n % 1000) + (((n % 1000) * 617) % 1000)),
   padded: (series: Series, n: number) => ({ ...lives(series, n), CustomInfo: padding }),
 }
 export type Shape = keyof typeof shapes
 
-/** The n-th callback of a series. */
+/** Returns the nth callback of a series. */
 export const callbackAt = (series: Series, n: number): Callback => shapes[series.shape](series, n)

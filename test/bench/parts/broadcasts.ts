@@ -6,7 +6,7 @@ import { importCallbacks } from '../ledger.js'
 
 const day = 86_400_000
 
-/** Lists and sums over very many broadcasts, while callbacks come in. Ten in each room. */
+/** Measures broadcast lists and summaries on a very large ledger while callbacks arrive. Each room has ten broadcasts. */
 export const manyBroadcasts = async (bench: Bench): Promise<readonly Figure[]> => {
   const count = bench.events
   const rooms = count / 10

@@ -7,7 +7,7 @@ import { alternate } from '../rounds.js'
 
 const mixes = { 'whole lives': 'lives', 'owner changes': 'handedOn' } as const
 
-/** Callbacks as the vendor sends them, over 20,000 rooms, beside what Fastify and one synced file do alone. */
+/** Measures realistic callbacks to 20,000 rooms. The baseline is Fastify with one synced SQLite file. */
 export const callbacks = async (bench: Bench): Promise<readonly Figure[]> => {
   const figures: Figure[] = []
   for (const [mix, shape] of Object.entries(mixes)) {
@@ -17,7 +17,7 @@ export const callbacks = async (bench: Bench): Promise<readonly Figure[]> => {
     const service = await bench.service(folder)
     const toService = callbackSender(bench, service, series)
     const toFile = callbackSender(bench, await bench.floor(join(folder, 'floor.db')), series)
-    // The first callback of each room.
+    // Send the first callback of each room before measuring.
     for (const send of [toService, toFile]) {
       await send({ connections: 32, count: rooms, seconds: 60 })
     }

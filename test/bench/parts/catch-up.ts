@@ -8,10 +8,10 @@ import { untilIdle } from '../idle.js'
 import { alternate } from '../rounds.js'
 import type { Service } from '../service.js'
 
-/** One consumer follows a whole ledger from its start, beside a process that reads the same events from the store. */
+/** Measures one consumer that reads a whole ledger. The baseline reads the same events directly from the store. */
 export const catchUp = async (bench: Bench): Promise<readonly Figure[]> => {
   const { folder, events } = await bench.ledger('middle')
-  // The service keeps other processes out of its own file.
+  // The baseline needs a copy because the service locks its database file.
   const copy = join(await bench.folder('scan'), 'room-ledger.db')
   await copyFile(join(folder, 'room-ledger.db'), copy)
   const scan = bench.child('scan.ts', [copy])
@@ -28,7 +28,7 @@ export const catchUp = async (bench: Bench): Promise<readonly Figure[]> => {
   ]
 }
 
-/** @returns events a second */
+/** @returns events per second */
 const consume = ({ url, secret }: Service, count: number): Promise<number> =>
   new Promise((resolve, reject) => {
     const { hostname, port } = new URL(url)

@@ -7,7 +7,7 @@ import type { Figure } from '../figure.js'
 import { untilIdle } from '../idle.js'
 import { importCallbacks } from '../ledger.js'
 
-/** The console in a real browser: many rooms, and one in which much has happened. */
+/** Measures the console in a real browser, with many rooms and with one room that has a long history. */
 export const consoleInBrowser = async (bench: Bench): Promise<readonly Figure[]> => {
   const chromium = pathOf('chromium')
   if (!chromium) {
@@ -39,7 +39,7 @@ export const consoleInBrowser = async (bench: Bench): Promise<readonly Figure[]>
     await page.getByRole('row').nth(1).waitFor()
     first.push((performance.now() - begun) / 1000)
   }
-  // A thousand pages of 100 take minutes.
+  // Loading 1,000 pages of 100 rows takes minutes.
   await page.route('**/v1/rooms?*', (route) => route.continue({ url: route.request().url().replace('limit=100', 'limit=500') }))
   await page.reload()
   const list = await maxTask(page, 'Rooms', rooms + 1)
@@ -53,13 +53,13 @@ export const consoleInBrowser = async (bench: Bench): Promise<readonly Figure[]>
   ]
 }
 
-/** In the page. Browsers report tasks from 50 ms on. */
+/** Runs in the page. Browsers report only tasks that take 50 ms or more. */
 const noteLongTasks = `
   globalThis.longest = 0
   new PerformanceObserver((list) => { for (const { duration } of list.getEntries()) globalThis.longest = Math.max(globalThis.longest, duration) })
     .observe({ type: 'longtask' })`
 
-/** Scrolls through a table, which is read page by page, to its last row, and back. @returns milliseconds */
+/** Scrolls a paginated table to its last row and back. @returns milliseconds */
 const maxTask = async (page: Page, table: string, rows: number): Promise<number> => {
   await page.getByRole('table', { name: table }).getByRole('row').nth(1).waitFor()
   await page.evaluate('globalThis.longest = 0')

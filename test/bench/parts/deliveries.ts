@@ -8,9 +8,9 @@ import { alternate } from '../rounds.js'
 
 const batch = 500
 
-/** A webhook is sent a ledger from its start, beside bare undici that sends the same. */
+/** Measures delivering a whole ledger to a webhook. The baseline sends the same requests with bare undici. */
 export const deliveries = async (bench: Bench): Promise<readonly Figure[]> => {
-  // Its own copy: the places of webhooks are written into the ledger.
+  // Use a copy, because webhook positions are written to the ledger.
   const folder = await bench.folder('deliveries')
   await cp((await bench.ledger('middle')).folder, folder, { recursive: true })
   const service = await bench.service(folder, { DELIVERY_ALLOW: '127.0.0.1' })

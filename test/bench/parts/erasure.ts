@@ -7,7 +7,7 @@ import type { Load, Series } from '../generator/index.js'
 import { untilIdle } from '../idle.js'
 import { importCallbacks } from '../ledger.js'
 
-/** Takes people out of a ledger, each named by one event in forty, while callbacks come in; and looks for them in its files. */
+/** Erases accounts that each appear in 1 of 40 events while callbacks arrive, then searches the files for their IDs. */
 export const erasure = async (bench: Bench): Promise<readonly Figure[]> => {
   const count = bench.isQuick ? 20_000 : 200_000
   const people = 40
@@ -20,7 +20,7 @@ export const erasure = async (bench: Bench): Promise<readonly Figure[]> => {
   await untilIdle(service.pid)
 
   const vendor = bench.generator()
-  // Other people than those who are erased.
+  // These callbacks mention only accounts that are not being erased.
   const series: Series = { run: 'live', shape: 'lives', rooms: 1_000_000, startedAt: Date.now() - 3_600_000 }
   let from = 100_000
   const load = async (): Promise<Load> => {

@@ -6,8 +6,8 @@ import type { ClientOrder } from '../floors/client.js'
 import { alternate } from '../rounds.js'
 
 /**
- * Callbacks about rooms that are new to the service, on a real EventStoreDB whose projections run, beside its bare client alone
- * and behind Fastify. Those append the same events to streams of the same kind, so that the projections have as much to do.
+ * Measures callbacks for new rooms on a real EventStoreDB with running projections. The baselines are the bare client, with and without
+ * Fastify. They append the same events to similar streams, so that the projections have the same amount of work.
  */
 export const eventStore = async (bench: Bench): Promise<readonly Figure[]> => {
   const server = process.env['TEST_EVENTSTORE_URL']
@@ -35,7 +35,7 @@ export const eventStore = async (bench: Bench): Promise<readonly Figure[]> => {
     return load
   }
 
-  /** The server's projections fall behind in each round, and would catch up at the cost of the next. */
+  /** The server's projections fall behind in each round. Waiting for them keeps them from slowing down the next round. */
   const rested = (round: () => Promise<Load>): Promise<Load> => service.caughtUp().then(round)
 
   const figures: Figure[] = []

@@ -2,7 +2,7 @@ import { feedFanOut } from '../../support/chaos/feed-fan-out.js'
 import type { Bench } from '../bench.js'
 import type { Figure } from '../figure.js'
 
-/** A thousand subscribers are given each event, while callbacks go on as if there were none. */
+/** Measures delivering every event to 1,000 subscribers, and the effect on callbacks. */
 export const fanOut = async ({ rounds, isQuick }: Bench): Promise<readonly Figure[]> => {
   const seconds = isQuick ? 2 : 5
   const { figures, violations } = await feedFanOut({ subscribers: 1000, rate: 200, seconds, rounds, warmSeconds: 2 * seconds })

@@ -5,7 +5,7 @@ import type { Figure } from '../figure.js'
 import type { Series } from '../generator/index.js'
 import { alternate } from '../rounds.js'
 
-/** Callbacks that are passed on to a backend that takes them, or never answers, beside a service that passes nothing on. */
+/** Measures callbacks with forwarding to a healthy backend and to one that never responds. The baseline does not forward. */
 export const forwards = async (bench: Bench): Promise<readonly Figure[]> => {
   const [well, hanging] = [await startReceiver(), await startReceiver(() => new Promise(() => undefined))]
   const senderTo = async (name: string, env: Record<string, string>) => {

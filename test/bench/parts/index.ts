@@ -19,7 +19,7 @@ import { start } from './start.js'
 
 export type Part = (bench: Bench) => Promise<readonly Figure[]>
 
-/** In the order in which they run. */
+/** The benchmarks, in the order in which they run. */
 export const parts: Readonly<Record<string, Part>> = {
   callbacks,
   shapes: callbackShapes,

@@ -9,7 +9,7 @@ import { alternate } from '../rounds.js'
 const connections = 32
 const startedAt = Date.now() - 6 * 3_600_000
 
-/** Rooms, the facts of each, and whether these are of many broadcasts or of one. */
+/** Each case has a room count, the number of facts per room, and whether the facts span many broadcasts or one. */
 const pasts = (isQuick: boolean): readonly (readonly [rooms: number, facts: number, shape: 'reused' | 'endless'])[] =>
   isQuick
     ? [
@@ -30,11 +30,11 @@ const pages: Readonly<Record<string, { readonly path: (room: string) => string; 
   'page of its owners': { path: (room) => `/v1/rooms/${room}/owners?limit=50`, atLeast: 0.2 },
 }
 
-/** The cost of one callback, and of a page that is not held in memory, as their room grows. */
+/** Measures how the cost of a callback and of an uncached page changes as a room grows. */
 const growth = async (bench: Bench): Promise<readonly Figure[]> => {
   const folder = await bench.folder('growth')
   const lengths = bench.isQuick ? [10, 100, 1_000] : [10, 100, 1_000, 10_000, 100_000]
-  // Of short rooms there are many: otherwise the measurement itself would make them long.
+  // Use many short rooms, because the measurement's own callbacks would otherwise make them long.
   const seriesOf = (facts: number): Series => ({ run: `of-${facts}`, shape: 'reused', rooms: Math.ceil(10_000 / facts), startedAt })
   for (const facts of lengths) {
     await importCallbacks(folder, seriesOf(facts), facts * seriesOf(facts).rooms)
@@ -45,7 +45,7 @@ const growth = async (bench: Bench): Promise<readonly Figure[]> => {
   const generator = bench.generator()
   let asked = 0
   const readers = lengths.slice(1).map((facts) => {
-    // Each has a filter of its own, which leaves nothing out.
+    // Each request has a distinct filter that matches everything, so that none is served from the cache.
     const path = () => `/v1/rooms/of-${facts}-0/history?limit=50&order=desc&from=${new Date((asked += 1)).toISOString()}`
     const read = (): Promise<Load> =>
       generator.run({
@@ -81,7 +81,7 @@ const growth = async (bench: Bench): Promise<readonly Figure[]> => {
   ]
 }
 
-/** What rooms with a long past cost, beside as many rooms without one in the same service. */
+/** Compares rooms that have a long history with the same number of new rooms in the same service. */
 export const longPasts = async (bench: Bench): Promise<readonly Figure[]> => {
   const figures = [...(await growth(bench))]
   const { url: bareUrl } = await bench.floor()

@@ -6,7 +6,7 @@ import { untilIdle } from '../idle.js'
 import type { Ledger } from '../ledger.js'
 import { alternate } from '../rounds.js'
 
-/** Pages about one room of a ledger, or about an account that had it. */
+/** The endpoints that describe one room or one of its owners. */
 const pages: Readonly<Record<string, (room: string, account: string) => string>> = {
   room: (room) => `/v1/rooms/${room}`,
   'page of the history': (room) => `/v1/rooms/${room}/history?limit=50`,
@@ -16,21 +16,21 @@ const pages: Readonly<Record<string, (room: string, account: string) => string>>
   'ownerships of an account': (_, account) => `/v1/accounts/${account}/ownerships`,
 }
 
-/** Targets: of the rate of bare Fastify. */
+/** The targets, as fractions of the throughput of bare Fastify. */
 const shareOfBare = { room: 0.5, 'page of the history': 0.3, 'owner trail': 0.3, 'list of rooms': 0.4 }
 
 interface Creation {
   readonly RoomInfo: { readonly RoomId: string; readonly Owner_Account: string }
 }
 
-/** The addresses of a page, for a thousand rooms of all ages from all over the ledger. */
+/** Returns the URLs of an endpoint for 1,000 rooms spread evenly across the ledger. */
 export const pathsOf = ({ series }: Ledger, page: string): readonly string[] =>
   Array.from({ length: 1000 }, (_, index) => {
     const { RoomInfo } = callbackAt(series, (index * 7919) % series.rooms) as unknown as Creation
     return pages[page]!(RoomInfo.RoomId, RoomInfo.Owner_Account)
   })
 
-/** What a read costs must hardly depend on how much there is. */
+/** Checks that the cost of a read barely depends on the size of the ledger. */
 export const reads = async (bench: Bench): Promise<readonly Figure[]> => {
   const generator = bench.generator()
   const seconds = bench.seconds / 2
@@ -50,7 +50,7 @@ export const reads = async (bench: Bench): Promise<readonly Figure[]> => {
   const figures: Figure[] = []
   for (const [page, atLeast] of Object.entries(shareOfBare)) {
     const contenders = { service: fromLarge(page, 32), bare }
-    // Not counted: the rooms are read for the first time, and the code is still being compiled.
+    // Warm-up round: the rooms are read for the first time, and the JIT is still compiling.
     await alternate(3, contenders)
     const loads = await alternate(bench.rounds, contenders)
     const [values, floor] = [loads.service, loads.bare].map((each) => each.map(({ rate }) => rate))

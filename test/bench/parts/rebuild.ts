@@ -6,7 +6,7 @@ import { percentile, type Figure } from '../figure.js'
 import { converse } from '../generator/connection.js'
 import type { Ledger } from '../ledger.js'
 
-/** Everything that is derived from a ledger is deleted and built again, while somebody asks whether the service lives. */
+/** Deletes all derived data and measures the rebuild while polling the liveness endpoint. */
 export const rebuild = async (bench: Bench): Promise<readonly Figure[]> => {
   const middle = await bench.ledger('middle')
   const large = await bench.ledger('large')
@@ -42,7 +42,7 @@ const rebuildOf = async (bench: Bench, { folder, events }: Ledger, rounds: numbe
 
 const everyMs = 20
 
-/** An answer that takes long also stands for those that would have been asked for meanwhile. */
+/** A slow response also counts for the requests that would have been sent while it was pending. */
 const probeLiveness = (url: string) => {
   const took: number[] = []
   let isOver = false

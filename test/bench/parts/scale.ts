@@ -8,12 +8,12 @@ import type { Ledger } from '../ledger.js'
 import { alternate } from '../rounds.js'
 import { pathsOf } from './reads.js'
 
-/** Callbacks and reads must hardly depend on how much there is: the large ledger beside the one of middle size. */
+/** Compares a large ledger with a medium one. Callbacks and reads should barely depend on the size. */
 export const scale = async (bench: Bench): Promise<readonly Figure[]> => {
   const generator = bench.generator()
   const loadsOn = async (ledger: Ledger): Promise<Readonly<Record<string, () => Promise<Load>>>> => {
     const folder = await bench.folder('scale')
-    // With their times: a file with another one is taken for altered.
+    // Preserve timestamps, because the service treats a file with a different modification time as altered.
     await cp(ledger.folder, folder, { recursive: true, preserveTimestamps: true })
     const service = await bench.service(folder)
     await service.caughtUp()

@@ -16,10 +16,10 @@ const shapes: Readonly<Record<string, Series>> = {
   'bodies of 10 KB': { run: 'padded', shape: 'padded', rooms, startedAt },
 }
 
-/** Callbacks of other kinds: a service that is fast for the usual ones alone is not fast. */
+/** Measures less common callback workloads, to catch optimizations that help only the usual one. */
 export const callbackShapes = async (bench: Bench): Promise<readonly Figure[]> => {
   const folder = await bench.folder('shapes')
-  // Their facts are not in the service's memory when their next callbacks come.
+  // These rooms are no longer cached when their next callback arrives.
   const facts = bench.isQuick ? 1_000 : 10_000
   const deep: Series = { run: 'deep', shape: 'endless', rooms: 10, startedAt }
   await importCallbacks(folder, deep, deep.rooms * facts)

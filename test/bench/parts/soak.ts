@@ -10,14 +10,14 @@ import type { Service } from '../service.js'
 const rooms = 300
 const subscribers = 200
 
-/** Ten minutes, and the facts of each room. */
+/** The duration (ten minutes) and the number of facts per room. */
 const sizeOf = ({ isQuick }: Bench) => (isQuick ? { minutes: 4, seconds: 5, facts: 20 } : { minutes: 10, seconds: 60, facts: 1_000 })
 
 const pagesOfRooms = Array.from({ length: rooms }, (_, slot) =>
   ['', '/history', '/owners?limit=50'].map((page) => `/v1/rooms/soak-${slot}${page}`),
 ).flat()
 
-/** @param memory of each minute */
+/** @param memory one sample per minute */
 const flatness = (what: string, memory: readonly number[]): readonly Figure[] => [
   {
     what: `${what}: resident memory, second half`,
@@ -29,7 +29,7 @@ const flatness = (what: string, memory: readonly number[]): readonly Figure[] =>
   { what: `${what}: resident memory, at the most`, unit: 'MB', values: [Math.max(...memory)], target: { atMost: 400 } },
 ]
 
-/** Ten minutes of callbacks and reads about rooms with a long past, and nothing else. */
+/** Runs ten minutes of callbacks and reads, and nothing else, against rooms with a long history. */
 export const soakOfRooms = async (bench: Bench): Promise<readonly Figure[]> => {
   const { minutes, seconds, facts } = sizeOf(bench)
   const folder = await bench.folder('soak')
@@ -50,7 +50,7 @@ export const soakOfRooms = async (bench: Bench): Promise<readonly Figure[]> => {
   return flatness('soak of 300 long rooms', memory)
 }
 
-/** The same beside commands, 200 subscribers and an export of everything each minute. It shows what grows with time alone. */
+/** Adds commands, 200 subscribers, and a full export every minute to the same load. This reveals memory that grows over time. */
 export const soak = async (bench: Bench): Promise<readonly Figure[]> => {
   const { minutes, seconds, facts } = sizeOf(bench)
   const sandbox = createSandbox({ sdkAppId, secretKey, adminAccounts: [adminAccount], createIntervalMs: 0 })
@@ -116,7 +116,7 @@ const maxLag = async ({ get }: Service, seconds: number): Promise<number> => {
   return longest
 }
 
-/** @throws Error when it is cut off */
+/** @throws Error if the export is truncated */
 const takeExport = async ({ get }: Service): Promise<void> => {
   const { body } = await get('/v1/audit/export?format=ndjson')
   for await (const _ of body!) {

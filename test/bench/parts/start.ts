@@ -2,7 +2,7 @@ import type { Bench } from '../bench.js'
 import type { Figure } from '../figure.js'
 import { alternate } from '../rounds.js'
 
-/** From the command to the moment at which everything is ready, of ledgers for which nothing has to be rebuilt. */
+/** Measures the time from launch to readiness for ledgers that need no rebuild. */
 export const start = async (bench: Bench): Promise<readonly Figure[]> => {
   const middle = await bench.ledger('middle')
   const large = await bench.ledger('large')

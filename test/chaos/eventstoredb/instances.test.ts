@@ -4,7 +4,7 @@ import { realServer } from '../../support/test-store.js'
 import { startDouble, type Double } from '../../double/index.js'
 import { seed } from '../../support/chaos/size.js'
 
-describe(`two instances of the service on one store (CHAOS_SEED=${seed})`, () => {
+describe(`two service instances that share a store (CHAOS_SEED=${seed})`, () => {
   let double: Double | undefined
   let eventStoreUrl: string
   beforeAll(async () => {
@@ -15,14 +15,14 @@ describe(`two instances of the service on one store (CHAOS_SEED=${seed})`, () =>
   })
   afterAll(() => double?.close())
 
-  it('given load on both, when one is killed, then the other ends every operation, and nothing is lost or done twice', async () => {
+  it('completes every operation on the surviving instance when the other is killed under load, without losses or duplicates', async () => {
     const { violations, figures } = await oneOfTwoKilled({ eventStoreUrl, seed, actions: 300 })
     console.log(`two instances, CHAOS_SEED=${seed}:`, figures)
     expect(violations).toEqual([])
     expect(figures['lines cut']).toBeGreaterThan(0)
   })
 
-  it('given the same key, when both get it at once, then it is one operation and one call of the vendor', async () => {
+  it('runs one operation and one vendor call when both instances receive the same idempotency key at once', async () => {
     expect(await sameKeyToBoth({ eventStoreUrl, keys: 30 })).toEqual([])
   })
 })

@@ -13,11 +13,11 @@ const times = numberOf('LEADER_KILLS', 10)
 if (command === undefined)
 // oxlint-disable-next-line vitest/expect-expect -- only reports the missing setting; Vitest rejects a file without tests
 {
-  it('did not run: TEST_EVENTSTORE_CLUSTER_COMMAND names no cluster whose leader could be killed', () => {
+  it('did not run because TEST_EVENTSTORE_CLUSTER_COMMAND is not set', () => {
     console.log('NOT RUN: a real cluster that loses its leader. Set TEST_EVENTSTORE_CLUSTER_COMMAND, see CONTRIBUTING.md')
   })
 } else {
-  it(`given two instances under load (CHAOS_SEED=${seed}), when the leader of their cluster is killed ${times} times, then nothing is lost or doubled, and both are ready within 10 s`, async () => {
+  it(`loses and duplicates nothing, and both instances are ready within 10 s, when the cluster leader is killed ${times} times under load (CHAOS_SEED=${seed})`, async () => {
     const data = await mkdtemp(join(tmpdir(), 'room-ledger-cluster-'))
     const cluster = ownCluster({ command, killCommand, port, data })
     try {

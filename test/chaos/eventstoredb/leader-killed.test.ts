@@ -4,12 +4,12 @@ import { createWorld, type World } from '../../support/world.js'
 
 const soon = { timeout: 60_000, interval: 50 }
 
-describe('a cluster that loses its leader under the service', () => {
+describe('a cluster that loses its leader while the service runs', () => {
   let cluster: Cluster
   let world: World
   beforeAll(async () => {
     cluster = await startCluster(3)
-    // A client that looks for a leader while there is none ends at a follower: here it always does.
+    // A client that looks for the leader during an election connects to a follower. This test forces that case.
     world = await createWorld({ EVENT_STORE_URL: `${cluster.url}&nodePreference=follower` })
   })
   afterAll(async () => {
@@ -17,7 +17,7 @@ describe('a cluster that loses its leader under the service', () => {
     await cluster.close()
   })
 
-  it('given callbacks all the time, when another leads, then each is there once, the service is ready, and projections go on', async () => {
+  it('records each callback once, becomes ready again, and resumes projections after a leader change', async () => {
     const told = (n: number) => ({
       CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo',
       Operator_Account: 'erik',
@@ -30,7 +30,7 @@ describe('a cluster that loses its leader under the service', () => {
         await cluster.stop(0)
       }
       const answer = world.callback(told(n)).then(({ status }) => void statuses.push(status))
-      // Between the two nobody leads.
+      // The cluster has no leader between these two steps.
       if (n === 10) {
         setTimeout(() => cluster.lead(2), 300)
       }

@@ -11,11 +11,11 @@ const { TEST_EVENTSTORE_COMMAND: command, TEST_EVENTSTORE_KILL_COMMAND: killComm
 if (command === undefined)
 // oxlint-disable-next-line vitest/expect-expect -- only reports the missing setting; Vitest rejects a file without tests
 {
-  it('did not run: TEST_EVENTSTORE_COMMAND names no EventStoreDB that could be killed', () => {
+  it('did not run because TEST_EVENTSTORE_COMMAND is not set', () => {
     console.log('NOT RUN: a real server that is killed under load. Set TEST_EVENTSTORE_COMMAND, see CONTRIBUTING.md')
   })
 } else {
-  it(`given two instances under load (CHAOS_SEED=${seed}), when their server is killed and started five times, then every promise holds, and both are ready within 10 s`, async () => {
+  it(`keeps every guarantee, and both instances are ready within 10 s, when the server is killed and restarted five times under load (CHAOS_SEED=${seed})`, async () => {
     const data = await mkdtemp(join(tmpdir(), 'room-ledger-server-'))
     const server = ownServer({ command, killCommand, port: Number(TEST_EVENTSTORE_PORT ?? 2133), data })
     try {

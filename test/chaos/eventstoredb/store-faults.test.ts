@@ -8,7 +8,7 @@ const { maxMs, ...size } = sized({
 })
 
 it(
-  `given ${size.faults} faults of the store at random moments (CHAOS_SEED=${seed}), when rooms are driven, then each promise stands in the log once and in order`,
+  `stores each acknowledged event once and in order despite ${size.faults} random store failures (CHAOS_SEED=${seed})`,
   async () => {
     const { violations, figures, met } = await storeFaults({ seed, ...size })
     console.log(`store faults, CHAOS_SEED=${seed}:`, figures)

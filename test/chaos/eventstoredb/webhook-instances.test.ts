@@ -28,7 +28,7 @@ afterAll(async () => {
   await Promise.all([field.close(), receiver.close(), double?.close()])
 })
 
-it('given two instances, then one of them delivers; when it is killed, then the other goes on within 10 s, and nothing is lost', async () => {
+it('delivers from one of two instances, and fails over within 10 s without losing events', async () => {
   const { callback } = clientsOf(field)
   const roomId = `${field.run}-followed`
   const arrived = (): number[] => receiver.deliveries.map(({ body }) => (JSON.parse(body) as { revision: number }).revision)
@@ -51,7 +51,7 @@ it('given two instances, then one of them delivers; when it is killed, then the 
   expect(attempts.toSorted()).toEqual([false, true])
   await instances[attempts.indexOf(true)]!.kill()
   await tell(20)
-  // For ten seconds.
+  // `eventually` waits up to 10 seconds.
   await eventually(() => new Set(arrived()).size === 40)
   expect([...new Set(arrived())]).toEqual(Array.from({ length: 40 }, (_, revision) => revision))
 })

@@ -7,7 +7,7 @@ const events = numberOf('ALTERED_EXPORT_EVENTS', size.events)
 const times = numberOf('ALTERED_EXPORT_TIMES', size.times)
 
 it(
-  `given an export of ${events} events (CHAOS_SEED=${seed}), when it is altered in ${times} ways, then each is caught and its place is named`,
+  `detects and locates each of ${times} alterations to an export of ${events} events (CHAOS_SEED=${seed})`,
   async () => {
     const { violations, figures, peakMb } = await alteredExport({ seed, events, times })
     console.log(`altered export, CHAOS_SEED=${seed}:`, figures)

@@ -9,7 +9,7 @@ const { livesMs, maxMs, ...size } = sized({
 const kills = numberOf('CRASH_KILLS', size.kills)
 
 it(
-  `given load, lost and doubled callbacks and a vendor that hangs (CHAOS_SEED=${seed}), when the service is killed ${kills} times, then nothing acknowledged is lost or doubled, and the rooms are the vendor's`,
+  `keeps each acknowledged event once and matches the vendor after ${kills} crashes under load, with unreliable callbacks and a hanging vendor (CHAOS_SEED=${seed})`,
   async () => {
     const { violations, figures } = await crash({ seed, kills, livesMs })
     console.log(`crash, CHAOS_SEED=${seed}:`, JSON.stringify(figures))

@@ -7,7 +7,7 @@ import { eventually } from '../../support/eventually.js'
 import { callWith, settingsFor, writeKey } from '../../support/settings-for.js'
 import { serve, urlOf, type Program } from '../../support/program.js'
 
-describe('the program on damaged files', () => {
+describe('starting the service with damaged files', () => {
   let folder: string
   let secret: string
   const programs: Program[] = []
@@ -31,7 +31,7 @@ describe('the program on damaged files', () => {
     programs.push(program)
     return program
   }
-  /** @returns a room of the ledger that was made */
+  /** @returns the ID of one room in the generated ledger */
   const fill = async (): Promise<string> => {
     const program = start()
     const vendor = openVendor(await urlOf(program), 4)
@@ -43,7 +43,7 @@ describe('the program on damaged files', () => {
     expect(await program.ended).toMatchObject({ code: 0 })
     return callbackOf(4, 0, 1_700_000_000_000).roomId
   }
-  /** In the middle of what was written last. */
+  /** Flips one bit in the middle of the most recently written data. */
   const flipIn = async (name: string): Promise<void> => {
     const file = join(folder, name)
     const bytes = await readFile(file)
@@ -52,7 +52,7 @@ describe('the program on damaged files', () => {
     await writeFile(file, bytes)
   }
 
-  it('given a store with one flipped bit, when it starts, then it ends with one message that names setting, file and remedy', async () => {
+  it('exits with one message that names the setting, the file, and the fix when the store has a flipped bit', async () => {
     await fill()
     await flipIn('room-ledger.db')
     const program = start()
@@ -61,7 +61,7 @@ describe('the program on damaged files', () => {
     expect(program.stdout()).toBe('')
   })
 
-  it('given a derived file with one flipped bit, when it starts, then it says so, and answers as before', async () => {
+  it('reports a flipped bit in a derived file and still returns the same responses', async () => {
     const roomId = await fill()
     for (const name of ['derived/directory.db', 'derived/audit.db']) {
       await flipIn(name)

@@ -60,7 +60,7 @@ describe.each(scarcities())('on $name', ({ make }: Scarcity) => {
   }
   const roomId = callbackOf(rooms, 0, startedAt).roomId
 
-  it('callbacks and commands get 503 and when to come again, reads go on, and all is well by itself once there is space', async () => {
+  it('rejects callbacks and commands with 503 and Retry-After, keeps serving reads, and recovers once space is freed', async () => {
     const acknowledged: number[] = []
     const refused: number[] = []
     let n = 0
@@ -76,7 +76,7 @@ describe.each(scarcities())('on $name', ({ make }: Scarcity) => {
 
     expect(await ready()).toBe(200)
     disk.fill(program.pid)
-    // What the write-ahead log still has room for is on disk as ever.
+    // Writes that still fit in the write-ahead log are durable as usual.
     const answer = await eventually(sendNext, ({ status }) => status !== 200)
     expect(answer).toMatchObject({ status: 503, retryAfter: expect.stringMatching(/^\d+$/), body: { type: '/problems/store-unavailable' } })
     const command = await call('POST', '/v1/rooms', { roomId: 'wanted', seatTemplate: 'Karaoke', owner: 'anna' })
@@ -92,7 +92,7 @@ describe.each(scarcities())('on $name', ({ make }: Scarcity) => {
     await eventually(ready, (status) => status === 200)
     await eventually(sendNext, ({ status }) => status === 200)
     expect(await call('POST', '/v1/rooms', { roomId: 'wanted', seatTemplate: 'Karaoke', owner: 'anna' })).toMatchObject({ status: 202 })
-    // The search index and the projections were on the same disk.
+    // The search index and the projections were also on the full disk.
     await eventually(
       () => call('GET', '/v1/rooms?q=wanted'),
       ({ body }) => body.items?.length === 1,
@@ -119,4 +119,4 @@ describe.each(scarcities())('on $name', ({ make }: Scarcity) => {
   })
 })
 
-it('a disk can be made scarce here', () => expect(scarcities().length).toBeGreaterThan(0))
+it('has at least one way to simulate a full disk on this machine', () => expect(scarcities().length).toBeGreaterThan(0))

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { feedFanOut } from '../../support/chaos/feed-fan-out.js'
 
-it('given 100 subscribers, when callbacks come, then each subscriber is given all of them, in the order of the ledger', async () => {
+it('delivers every callback to 100 subscribers in ledger order', async () => {
   try {
     const { violations, figures } = await feedFanOut({ subscribers: 100, rate: 50, seconds: 2, rounds: 1, warmSeconds: 1 })
     console.log('feed, fan-out:', JSON.stringify(figures))

@@ -5,7 +5,7 @@ import { isFull, numberOf } from '../../support/chaos/size.js'
 if (isFull) {
   const minutes = numberOf('FLOOD_MINUTES', 5)
   it(
-    `given twice the callbacks that the service bears, for ${minutes} minutes, then each is accepted or refused, memory stays, and the ledger has what was accepted`,
+    `keeps memory stable and stores exactly the accepted callbacks under twice the maximum load for ${minutes} minutes`,
     async () => {
       const { violations, figures, p99, slope } = await flood({ seconds: minutes * 60, measureSeconds: 10, times: 2 })
       console.log(`flood, ${minutes} minutes:`, figures)
@@ -17,7 +17,7 @@ if (isFull) {
     minutes * 60_000 + 300_000,
   )
 } else {
-  it('given more callbacks than the service bears, then each is accepted or refused, and the ledger has exactly what was accepted', async () => {
+  it('accepts or rejects every callback under overload, and stores exactly the accepted ones', async () => {
     const { violations, figures, p99, memory } = await flood({ seconds: 5, measureSeconds: 1, times: 3 })
     console.log('flood:', figures)
     expect(violations).toEqual([])

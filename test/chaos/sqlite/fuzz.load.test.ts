@@ -9,7 +9,7 @@ const { quietMs, maxMs, ...size } = sized({
 const requests = numberOf('FUZZ_REQUESTS', size.requests)
 
 it(
-  `given ${requests} generated callbacks and requests (CHAOS_SEED=${seed}), then each is answered, none with an internal error, and only what was acknowledged is stored`,
+  `answers ${requests} generated requests without an internal error and stores only acknowledged ones (CHAOS_SEED=${seed})`,
   async () => {
     const { violations, figures, grownMb } = await fuzz({ seed, requests, warmUp: requests / 2, quietMs })
     console.log(`fuzz, CHAOS_SEED=${seed}:`, JSON.stringify(figures))

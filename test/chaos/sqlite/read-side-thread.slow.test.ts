@@ -9,7 +9,7 @@ import { eventually } from '../../support/eventually.js'
 import { serve, urlOf, type Program } from '../../support/program.js'
 import { callWith, settingsFor, writeKey } from '../../support/settings-for.js'
 
-/** Loaded by each thread: the one that follows the log ends with an uncaught error whenever the file `crash` is there. */
+/** Preloaded in every thread. It crashes the read-side thread with an uncaught error whenever a file named `crash` exists. */
 const planted = `
   import { existsSync, rmSync } from 'node:fs'
   import { workerData } from 'node:worker_threads'
@@ -36,7 +36,7 @@ afterEach(async () => {
   await rm(folder, { recursive: true })
 })
 
-it('given callbacks, when the thread that follows the log crashes again and again, then it is started again and misses nothing', async () => {
+it('restarts the read-side thread after repeated crashes without missing an event', async () => {
   const call = callWith((await writeKey(folder)).secret)
   await writeFile(join(folder, 'planted.mjs'), planted)
   program = serve(folder, { ...settingsFor(folder), NODE_OPTIONS: `--import ${pathToFileURL(join(folder, 'planted.mjs')).href}` })
@@ -52,7 +52,7 @@ it('given callbacks, when the thread that follows the log crashes again and agai
     await send()
     const crash = join(folder, 'crash')
     await writeFile(crash, '')
-    // Only a thread that runs removes it.
+    // The file disappears only when a running thread has picked it up.
     await eventually(() => !existsSync(crash))
     await eventually(() => program.output().split(/"message":"planted".*The read-side thread stopped unexpectedly/).length > round + 1)
     expect((await call(`${url}/health/ready`, 'GET')).status).toBe(200)
@@ -62,7 +62,7 @@ it('given callbacks, when the thread that follows the log crashes again and agai
   await vendor.close()
 
   const rounds = sent / rooms
-  // The last crash may show only after it was caught up.
+  // The last crash may be logged after the thread has already caught up.
   await eventually(
     () => call(`${url}/v1/rooms?owner=owner-${rounds - 1}`, 'GET'),
     ({ body }) => body.items?.length === rooms,

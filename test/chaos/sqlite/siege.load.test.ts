@@ -9,7 +9,7 @@ const { maxMb, spareMs, ...size } = sized({
 })
 
 it(
-  `given ${size.connections} connections that abuse it in every way for ${seconds} seconds, then callbacks and health are answered, and nothing acknowledged is lost`,
+  `serves callbacks and health checks and loses nothing while ${size.connections} abusive connections run for ${seconds} seconds`,
   async () => {
     const { violations, figures, peakMb } = await siege({ seconds, ...size })
     console.log(`siege, ${seconds} seconds:`, JSON.stringify(figures))

@@ -9,7 +9,7 @@ const { wholeServiceEvery, maxMs, ...size } = sized({
 const places = numberOf('TORN_FILE_PLACES', size.places)
 
 it(
-  `given a ledger of acknowledged callbacks (CHAOS_SEED=${seed}), when its file is cut or altered at ${places} places, then it is refused with a message, or whole`,
+  `either rejects a ledger file or opens it intact after it is truncated or altered at ${places} offsets (CHAOS_SEED=${seed})`,
   async () => {
     const { figures, violations, tellings } = await tornFile({ seed, places, wholeServiceEvery })
     console.log(`torn file, ${places} places, CHAOS_SEED=${seed}:`, figures, `\n${tellings.join('\n')}`)

@@ -11,7 +11,7 @@ export interface Mount {
   readonly readOnly: boolean
 }
 
-/** What compose makes of one service, as far as anything is asserted of it. */
+/** The parts of a resolved Compose service that the tests check. */
 export interface ComposeService {
   readonly image: string
   readonly built: boolean
@@ -24,14 +24,14 @@ export interface ComposeService {
   readonly securityOpt: readonly string[]
   readonly networkMode: string | undefined
   readonly restart: string | undefined
-  /** In memory and in processes. */
+  /** Whether the service has both a memory limit and a process limit. */
   readonly limited: boolean
   readonly entrypoint: readonly string[] | undefined
   readonly healthcheck: readonly string[] | undefined
-  /** Name → condition. */
+  /** Maps each dependency's name to its start condition. */
   readonly dependsOn: Readonly<Record<string, string>>
   readonly mounts: readonly Mount[]
-  /** `address:port on the host:port in the container` */
+  /** Each entry has the form `address:hostPort:containerPort`. */
   readonly ports: readonly string[]
 }
 
@@ -63,7 +63,7 @@ interface RawService {
   ports?: (string | { host_ip?: string; published: string; target: number })[]
 }
 
-/** A compose file's content with its variables filled in: as compose prints it, or as it stands in the file. */
+/** The contents of a Compose file after variable substitution, either from Compose's output or parsed directly. */
 export interface RawCompose {
   services: Record<string, RawService & { profiles?: string[] }>
   volumes?: Record<string, unknown>

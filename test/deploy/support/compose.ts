@@ -4,14 +4,14 @@ import { dirname, join, resolve as resolvePath } from 'node:path'
 import { parse } from 'yaml'
 import { root, toModel, type ComposeModel, type RawCompose } from './compose-model.js'
 
-/** Nothing of the tester's own environment, and no `.env`, decides what the file means; but it must be found, and find its plug-ins. */
+/** A minimal environment, so that the developer's variables and `.env` have no effect. It is just enough to find Compose and its plugins. */
 const env = { PATH: process.env['PATH'], HOME: process.env['HOME'], DOCKER_CONFIG: process.env['DOCKER_CONFIG'] }
 const commands: readonly (readonly [string, ...string[]])[] = [['docker', 'compose'], ['docker-compose']]
 
 const run = ([program, ...first]: readonly [string, ...string[]], args: readonly string[], given = {}): string =>
   execFileSync(program, [...first, ...args], { cwd: root, env: { ...env, ...given }, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] })
 
-/** Docker Compose 2 or newer, as people have it; the first line would be of no use here. */
+/** Finds Docker Compose 2 or later under either command name. Version 1 cannot be used here. */
 const found = commands.find((command) => {
   try {
     return /^v?([2-9]|\d\d)/.test(run(command, ['version', '--short']))
@@ -20,24 +20,24 @@ const found = commands.find((command) => {
   }
 })
 
-/** `docker compose`, `docker-compose`, or undefined where there is none. */
+/** `docker compose`, `docker-compose`, or undefined if Compose is not installed. */
 export const composeCommand = found?.join(' ')
 
-/** Values of variables that a compose file takes from `.env`. */
+/** The variables that a Compose file would read from `.env`. */
 type Given = Readonly<Record<string, string>>
 
-/** What docker compose itself makes of the file. @throws Error with its message when it refuses the file. */
+/** Resolves the file with Docker Compose. @throws Error with Compose's message if the file is invalid. */
 export const resolveByCompose = (profiles: readonly string[], file = 'docker-compose.yml', given: Given = {}): ComposeModel => {
   if (!found) {
     throw new Error('docker compose is not here')
   }
-  // By its name, so that an override file of the developer's own stays out of it.
+  // Passing the file name keeps Compose from loading a developer's override file.
   const args = ['-f', file, '--env-file', '/dev/null', ...profiles.flatMap((profile) => ['--profile', profile]), 'config']
   run(found, [...args, '--quiet'], given)
   return toModel(JSON.parse(run(found, [...args, '--format', 'json'], given)) as RawCompose)
 }
 
-/** The same by reading the file, for a machine without docker: anchors, variables with their defaults, included files, profiles. */
+/** Resolves the file without Docker. Supports YAML anchors, variables with defaults, included files, and profiles. */
 export const resolveByReading = (profiles: readonly string[], file = 'docker-compose.yml', given: Given = {}): ComposeModel => {
   const raw = read(file, given)
   const isChosen = ({ profiles: own = [] }: { profiles?: string[] }): boolean =>
@@ -68,7 +68,7 @@ const read = (file: string, given: Given): RawCompose => {
 const mapFiles = (files: RawCompose['configs'] = {}, locate: (path: string) => string): RawCompose['configs'] =>
   Object.fromEntries(Object.entries(files).map(([name, { file }]) => [name, { file: locate(file) }]))
 
-/** Compose's own answer where it is there. Which of the two it was is printed: a run without docker proves less. */
+/** Uses Docker Compose if it is installed, and the parser otherwise. Prints which one it used, because the parser proves less. */
 export const resolve = composeCommand ? resolveByCompose : resolveByReading
 
 export const sayWhoJudged = (): void =>
