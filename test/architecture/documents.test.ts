@@ -46,14 +46,11 @@ it('links only to pages and headings that exist', async () => {
   expect(broken.flat()).toEqual([])
 })
 
-it.each(['docs/explanation/architecture.md', 'CONTRIBUTING.md'])(
-  '%s mentions only files and directories that exist',
-  async (page) => {
-    const paths = [...(await readFile(page, 'utf8')).matchAll(/`((?:apps|deploy|libs|test)\/[\w./-]+)`/g)].map(([, path]) => path!)
-    expect(paths.length).toBeGreaterThan(10)
-    expect(paths.filter((path) => !existsSync(path))).toEqual([])
-  },
-)
+it.each(['docs/explanation/architecture.md', 'CONTRIBUTING.md'])('%s mentions only files and directories that exist', async (page) => {
+  const paths = [...(await readFile(page, 'utf8')).matchAll(/`((?:apps|deploy|libs|test)\/[\w./-]+)`/g)].map(([, path]) => path!)
+  expect(paths.length).toBeGreaterThan(10)
+  expect(paths.filter((path) => !existsSync(path))).toEqual([])
+})
 
 it('describes every library on the architecture page', async () => {
   const [, table] = (await readFile('docs/explanation/architecture.md', 'utf8')).split('## Libraries')

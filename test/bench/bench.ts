@@ -1,11 +1,11 @@
 import { mkdtemp } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
-import { startChild, type Child } from './child.js'
+import { startChild, type BenchProcess } from './child.js'
 import { startGenerator, type Generator } from './generator/index.js'
-import { createLedgers, keeperOf, type Keep, type Ledger } from './ledger.js'
+import { createLedgers, createDirectoryCache, type DirectoryCache, type Ledger } from './ledger.js'
 import { startService, type Service } from './service.js'
 
-export interface Options {
+export interface BenchOptions {
   /** The directory for all files of this run. */
   readonly folder: string
   /** The directory for generated ledgers. An existing ledger is reused. */
@@ -19,38 +19,38 @@ export interface Options {
 }
 
 /** The context that each benchmark receives. Processes that a benchmark starts are stopped when it ends. */
-export interface Bench extends Pick<Options, 'isQuick' | 'rounds' | 'events'> {
+export interface Bench extends Pick<BenchOptions, 'isQuick' | 'rounds' | 'events'> {
   /** The duration of one measurement. */
   readonly seconds: number
   /** Creates an empty directory. */
   folder(name: string): Promise<string>
   ledger(size: Size): Promise<Ledger>
   /** Provides a ledger with a custom workload. */
-  readonly keep: Keep
+  readonly keep: DirectoryCache
   service(folder: string, env?: Readonly<Record<string, string>>): Promise<Service>
   /** Starts a bare Fastify server that acknowledges callbacks and, if a store is given, appends them first. */
-  floor(store?: string): Promise<Floor>
+  baseline(store?: string): Promise<BaselineServer>
   /** @param program a path relative to test/bench */
-  child(program: string, args?: readonly string[]): Child
+  child(program: string, args?: readonly string[]): BenchProcess
   /** Sends requests from a separate process. Supports one caller at a time. */
   generator(): Generator
 }
 
-export interface Floor {
+export interface BaselineServer {
   readonly url: string
   readonly pid: number
 }
 
 type Size = 'small' | 'middle' | 'large'
 
-export const createBench = ({ folder, ledgers, isQuick, rounds, events, profile }: Options) => {
+export const createBench = ({ folder, ledgers, isQuick, rounds, events, profile }: BenchOptions) => {
   const sizes: Readonly<Record<Size, number>> = {
     small: isQuick ? 1_000 : 10_000,
     middle: isQuick ? 5_000 : 200_000,
     large: events,
   }
   const newFolder = (name: string): Promise<string> => mkdtemp(join(folder, `${name}-`))
-  const keep = keeperOf(ledgers)
+  const keep = createDirectoryCache(ledgers)
   const ledgerOf = createLedgers(keep)
   return (running: AsyncDisposableStack): Bench => {
     const child: Bench['child'] = (program, args) => {
@@ -73,8 +73,8 @@ export const createBench = ({ folder, ledgers, isQuick, rounds, events, profile 
         running.defer(service.stop)
         return service
       },
-      floor: async (store) => {
-        const program = child('floors/main.ts', store === undefined ? [] : [store])
+      baseline: async (store) => {
+        const program = child('baselines/main.ts', store === undefined ? [] : [store])
         return { pid: program.pid, ...(await program.ask<{ url: string }>({})) }
       },
       generator: () => startGenerator(child('generator/main.ts')),

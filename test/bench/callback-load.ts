@@ -1,10 +1,10 @@
 import { cpuMsOf } from '../support/process-figures.js'
 import type { Bench } from './bench.js'
-import type { Figure, Target } from './figure.js'
-import type { Load, Series } from './generator/index.js'
-import { untilIdle } from './idle.js'
+import type { Measurement, Target } from './measurement.js'
+import type { LoadResult, CallbackSeries } from './generator/index.js'
+import { waitUntilIdle } from './idle.js'
 
-export interface CallbackLoad extends Load {
+export interface CallbackLoad extends LoadResult {
   /** CPU time per callback in milliseconds, including the updates to derived data. */
   readonly cpuMs: number
 }
@@ -18,7 +18,7 @@ export interface Receiver {
 const headStartMs = 30_000
 
 /** Sends a callback series to one receiver in segments. Each segment continues the previous one, with timestamps close to the clock. */
-export const callbackSender = (bench: Bench, { url, pid }: Receiver, series: Series, from = 0) => {
+export const createCallbackSender = (bench: Bench, { url, pid }: Receiver, series: CallbackSeries, from = 0) => {
   const generator = bench.generator()
   let sent = from
   let happenedBy = 0
@@ -30,7 +30,7 @@ export const callbackSender = (bench: Bench, { url, pid }: Receiver, series: Ser
     sent += load.count
     happenedBy = first + load.count
     // Let the derived data catch up, so that it does not slow down the next measurement.
-    await untilIdle(pid)
+    await waitUntilIdle(pid)
     return { ...load, cpuMs: (cpuMsOf(pid) - cpu) / load.count }
   }
 }
@@ -45,20 +45,20 @@ export interface Targets {
 export const compareCallbacks = (
   what: string,
   service: readonly CallbackLoad[],
-  floor: { readonly name: string; readonly loads: readonly CallbackLoad[] },
+  baseline: { readonly name: string; readonly loads: readonly CallbackLoad[] },
   targets: Targets = {},
-): readonly Figure[] => {
-  const figure = (name: string, unit: Figure['unit'], valueOf: (load: CallbackLoad) => number, target?: Target): Figure => ({
+): readonly Measurement[] => {
+  const figure = (name: string, unit: Measurement['unit'], valueOf: (load: CallbackLoad) => number, target?: Target): Measurement => ({
     what: `${what}: ${name}`,
     unit,
     values: service.map(valueOf),
-    floor: { name: floor.name, values: floor.loads.map(valueOf) },
+    baseline: { name: baseline.name, values: baseline.loads.map(valueOf) },
     ...(target && { target }),
   })
   return [
-    figure('callbacks a second', '/s', ({ rate }) => rate, targets.rate),
+    figure('callbacks per second', '/s', ({ rate }) => rate, targets.rate),
     figure('p50', 'ms', ({ p50 }) => p50, targets.p50),
     figure('p99', 'ms', ({ p99 }) => p99, targets.p99),
-    figure('processor time each', 'ms', ({ cpuMs }) => cpuMs),
+    figure('CPU time per callback', 'ms', ({ cpuMs }) => cpuMs),
   ]
 }

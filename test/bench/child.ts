@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
 
 /** A benchmark helper that runs as a child process and exits with its parent. */
-export interface Child {
+export interface BenchProcess {
   readonly pid: number
   /** Sends one request at a time. @throws Error if the child fails or exits */
   ask<Answer>(question: object): Promise<Answer>
@@ -11,7 +11,7 @@ export interface Child {
 }
 
 /** @param program a path relative to test/bench */
-export const startChild = (program: string, args: readonly string[] = []): Child => {
+export const startChild = (program: string, args: readonly string[] = []): BenchProcess => {
   const child = fork(fileURLToPath(new URL(program, import.meta.url)), args, { serialization: 'advanced' })
   const ended = once(child, 'exit')
   child.setMaxListeners(0)
@@ -36,7 +36,7 @@ export const startChild = (program: string, args: readonly string[] = []): Child
 }
 
 /** Runs in the child process and handles each request from the parent. */
-export const answerParent = <Question, Answer>(answer: (question: Question) => Promise<Answer>): void => {
+export const serveParentRequests = <Question, Answer>(answer: (question: Question) => Promise<Answer>): void => {
   process.on('message', (question: Question) => {
     answer(question).then(
       (value) => process.send!(value),

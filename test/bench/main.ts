@@ -4,9 +4,9 @@ import { cpus, release, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { createBench } from './bench.js'
-import type { Figure } from './figure.js'
-import { onlyWhenNamed, parts } from './parts/index.js'
-import { tableOf } from './table.js'
+import type { Measurement } from './measurement.js'
+import { optInBenchmarks, benchmarks } from './parts/index.js'
+import { formatTable } from './table.js'
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
@@ -23,15 +23,15 @@ const { values: options, positionals } = parseArgs({
     json: { type: 'string' },
   },
 })
-const unknown = positionals.filter((name) => !(name in parts))
+const unknown = positionals.filter((name) => !(name in benchmarks))
 if (unknown.length > 0) {
-  console.error(`Not a part: ${unknown.join(', ')}. There are: ${Object.keys(parts).join(', ')}.`)
+  console.error(`Unknown benchmark: ${unknown.join(', ')}. Choose from: ${Object.keys(benchmarks).join(', ')}.`)
   process.exit(64)
 }
-const names = positionals.length > 0 ? positionals : Object.keys(parts).filter((name) => !onlyWhenNamed.includes(name))
+const names = positionals.length > 0 ? positionals : Object.keys(benchmarks).filter((name) => !optInBenchmarks.includes(name))
 
 const folder = await mkdtemp(join(tmpdir(), 'room-ledger-bench-'))
-const figures: Figure[] = []
+const figures: Measurement[] = []
 let running = new AsyncDisposableStack()
 
 /** Stops the running benchmark and prints the results so far. */
@@ -45,7 +45,7 @@ const end = async (exitCode: number): Promise<never> => {
   if (options.json) {
     await writeFile(options.json, JSON.stringify({ at, machine, figures }, undefined, 2))
   }
-  console.log(`${tableOf(figures)}\n\n${at.slice(0, 10)}, ${machine}`)
+  console.log(`${formatTable(figures)}\n\n${at.slice(0, 10)}, ${machine}`)
   process.exit(exitCode)
 }
 let ending: Promise<never> | undefined
@@ -61,7 +61,7 @@ try {
   for (const name of names) {
     console.error(`${new Date().toLocaleTimeString('en-GB')} ${name}`)
     running = new AsyncDisposableStack()
-    figures.push(...(await parts[name]!(benchFor(running))))
+    figures.push(...(await benchmarks[name]!(benchFor(running))))
     await running.disposeAsync()
   }
   await finish(0)

@@ -2,7 +2,7 @@
  * Runs the measurements in sequence in each round and reverses the order every other round, so that slow periods affect all equally.
  * An extra warm-up round runs first and is not counted.
  */
-export const alternate = async <Name extends string, Measured>(
+export const measureInRounds = async <Name extends string, Measured>(
   rounds: number,
   measures: Readonly<Record<Name, () => Promise<Measured>>>,
 ): Promise<Record<Name, readonly Measured[]>> => {

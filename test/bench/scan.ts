@@ -1,10 +1,10 @@
 // Baseline: `scan.ts FILE` reads every event through the store interface, as the feed does, and discards it.
 import { openSqliteEventStore } from '#store/sqlite'
-import { answerParent } from './child.js'
+import { serveParentRequests } from './child.js'
 
 const store = await openSqliteEventStore(process.argv[2]!)
 
-answerParent(async () => {
+serveParentRequests(async () => {
   const begun = performance.now()
   let events = 0
   for await (const _ of store.readAll({ prefixes: ['room-'] })) {

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url'
 import { residentMb } from '../support/process-figures.js'
 import { runProgram, urlOf } from '../support/program.js'
 import { settingsFor, writeKey } from '../support/settings-for.js'
-import { untilIdle } from './idle.js'
+import { waitUntilIdle } from './idle.js'
 
 /** The directory that contains the `dist` that users run. Tests use a bundle instead, which starts faster and uses less memory. */
 export const checkout = fileURLToPath(new URL('../..', import.meta.url))
@@ -52,7 +52,7 @@ export const startService = async (folder: string, env: Readonly<Record<string, 
     paused: async (measure) => {
       program.kill('SIGSTOP')
       const measured = await measure().finally(() => program.kill('SIGCONT'))
-      await untilIdle(program.pid)
+      await waitUntilIdle(program.pid)
       return measured
     },
     stop: () => end('SIGTERM'),

@@ -1,10 +1,10 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { relative } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { composeCommand, resolve, resolveByCompose, resolveByReading, sayWhoJudged } from './support/compose.js'
+import { composeCommand, resolve, resolveWithCompose, resolveWithoutDocker, logComposeResolver } from './support/compose.js'
 import { root, type Mount } from './support/compose-model.js'
 
-sayWhoJudged()
+logComposeResolver()
 const { version } = JSON.parse(readFileSync(`${root}package.json`, 'utf8')) as { version: string }
 
 describe.each([
@@ -18,9 +18,9 @@ describe.each([
 
   if (composeCommand) {
     it('parses the file the same way as Docker Compose, so the other tests also hold without Docker', () => {
-      const read = resolveByReading(profiles)
+      const read = resolveWithoutDocker(profiles)
       // Our parser lists all volumes in the file, while Compose lists only those of the active profiles.
-      expect({ ...resolveByCompose(profiles), volumes: read.volumes }).toEqual(read)
+      expect({ ...resolveWithCompose(profiles), volumes: read.volumes }).toEqual(read)
     })
   }
 

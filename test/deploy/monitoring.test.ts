@@ -78,13 +78,13 @@ describe('metrics, alert rules, and the dashboard', () => {
   })
 
   needing(['promtool'], 'promtool on metrics and alert rules', () => {
-    it('passes promtool\'s metrics check', () => {
+    it("passes promtool's metrics check", () => {
       // These prom-client gauges are named like counters. Their names are released and cannot change.
       const ours = text.replaceAll(/^.*nodejs_active_(handles|requests|resources)_total.*\n/gm, '')
       expect(promtool(['check', 'metrics'], ours)).toBe('')
     })
 
-    it('passes promtool\'s rule check and the alert tests', () => {
+    it("passes promtool's rule check and the alert tests", () => {
       expect(promtool(['check', 'config', 'prometheus.yml'])).toContain('SUCCESS')
       expect(promtool(['test', 'rules', 'alerts.test.yml'])).toContain('SUCCESS')
     })

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { loadSettings } from '#platform'
-import { composeCommand, resolve, resolveByCompose, resolveByReading } from './support/compose.js'
+import { composeCommand, resolve, resolveWithCompose, resolveWithoutDocker } from './support/compose.js'
 
 const file = 'docker-compose.production.yml'
 /** The .env file from the production guide. */
@@ -43,12 +43,12 @@ describe('the production Compose file', () => {
 
   if (composeCommand) {
     it('fails without vendor credentials, because the service would otherwise start a sandbox', () => {
-      expect(() => resolveByCompose([], file)).toThrow(/LIVE_BASE_URL/)
+      expect(() => resolveWithCompose([], file)).toThrow(/LIVE_BASE_URL/)
     })
 
     it('is parsed the same way by Docker Compose and by the tests', () => {
-      const read = resolveByReading(['monitoring'], file, given)
-      expect({ ...resolveByCompose(['monitoring'], file, given), volumes: read.volumes }).toEqual(read)
+      const read = resolveWithoutDocker(['monitoring'], file, given)
+      expect({ ...resolveWithCompose(['monitoring'], file, given), volumes: read.volumes }).toEqual(read)
     })
   }
 })

@@ -94,17 +94,14 @@ it('shares only the signing key and the API keys between the two instances', () 
   expect(2 * loadSettings(a.environment).live.rateLimit).toBe(200)
 })
 
-it.each(sandboxes)(
-  '%s uses only known variables and stores its rooms on a volume',
-  (_, { environment, mounts }) => {
-    const asked = new Set<string>()
-    const env = new Proxy(environment, { get: (target, name) => (asked.add(String(name)), Reflect.get(target, name)) })
-    expect(readSandboxSettings(env)).not.toHaveProperty('problems')
-    expect(Object.keys(environment).filter((name) => !asked.has(name))).toEqual([])
-    expect(mounts).toEqual([expect.objectContaining({ type: 'volume', target: '/data', readOnly: false })])
-    expect(environment['SANDBOX_STATE_FILE']).toMatch(/^\/data\//)
-  },
-)
+it.each(sandboxes)('%s uses only known variables and stores its rooms on a volume', (_, { environment, mounts }) => {
+  const asked = new Set<string>()
+  const env = new Proxy(environment, { get: (target, name) => (asked.add(String(name)), Reflect.get(target, name)) })
+  expect(readSandboxSettings(env)).not.toHaveProperty('problems')
+  expect(Object.keys(environment).filter((name) => !asked.has(name))).toEqual([])
+  expect(mounts).toEqual([expect.objectContaining({ type: 'volume', target: '/data', readOnly: false })])
+  expect(environment['SANDBOX_STATE_FILE']).toMatch(/^\/data\//)
+})
 
 it('gives the demo API key every scope and labels it as a demo key in the guide', () => {
   const howTo = readFileSync(join(root, 'docs/how-to/run-on-eventstoredb.md'), 'utf8')

@@ -10,10 +10,13 @@ import {
   observedFact,
 } from '../../libs/store/test/projections/history.js'
 import type { ProjectionInputEvent } from '../../libs/store/test/projections/projection-runner.js'
-import { oddRooms, type OddRoom } from './odd-rooms.js'
+import { edgeCaseRooms, type EdgeCaseRoom } from './edge-case-rooms.js'
 
-/** The events of one room's stream, and any special handling of that stream. */
-export interface Room extends Omit<OddRoom, 'events'> {
+/**
+ * The events of one room's stream, and any special handling of that stream.
+ * @schemaName Room
+ */
+export interface CorpusRoom extends Omit<EdgeCaseRoom, 'events'> {
   readonly id: string
   readonly events: readonly EventToAppend[]
 }
@@ -99,9 +102,9 @@ const event = fc.oneof(
 const namespace = '5a0f6c0e-6a53-5f0c-8f0e-2b7f3d1c9e44'
 
 /** Generates the corpus. A seed always yields the same events and the same IDs, because IDs break ties between equal timestamps. */
-export const corpus = (seed = 20_260_326): Room[] => {
+export const generateCorpus = (seed = 20_260_326): CorpusRoom[] => {
   const random = fc.sample(fc.array(event, { minLength: 20, maxLength: 40, size: 'max' }), { seed, numRuns: rooms })
-  const all: OddRoom[] = [...random.map((events, n) => ({ what: `random events ${n}`, events })), ...oddRooms]
+  const all: EdgeCaseRoom[] = [...random.map((events, n) => ({ what: `random events ${n}`, events })), ...edgeCaseRooms]
   return all.map((room, n) => {
     const id = room.id ?? `r${n}`
     const events = room.events.map(({ type, data, metadata }, place) => ({

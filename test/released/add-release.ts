@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { eventually } from '../support/eventually.js'
-import { liveThroughADay } from './a-day.js'
+import { runReleaseScenario } from './scenario.js'
 import { eraseAccountAndAddExpiredRoom, waitForRetention } from './erased-data.js'
-import { metricsIn } from './metrics-in.js'
+import { parseMetrics } from './parse-metrics.js'
 
 /**
  * Adds a release fixture for `released.test.ts`: the release's public interface, and a data directory that the release wrote.
@@ -82,8 +82,8 @@ try {
   const openApi = JSON.parse(await text('/openapi.json')) as { paths: Record<string, object> }
   const readToken = (): string =>
     (JSON.parse(readFileSync(join(home, 'kept/sandbox.json'), 'utf8')) as { callbacks: { token: string } }).callbacks.token
-  const day = await liveThroughADay({ url, sandbox, key, readToken, paths: openApi.paths })
-  const metrics = metricsIn(await text('/metrics'))
+  const day = await runReleaseScenario({ url, sandbox, key, readToken, paths: openApi.paths })
+  const metrics = parseMetrics(await text('/metrics'))
   await stopRelease()
 
   const schemas: unknown = JSON.parse(readFileSync(join(checkout, 'libs/feed/src/event-schemas.json'), 'utf8'))

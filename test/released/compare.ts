@@ -7,34 +7,34 @@ type Named = Readonly<Record<string, Schema>>
 type Way = 'answer' | 'request'
 
 const list = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : value === undefined ? [] : [value])
-export const missing = (before: readonly unknown[], after: readonly unknown[]): readonly unknown[] =>
+export const findMissing = (before: readonly unknown[], after: readonly unknown[]): readonly unknown[] =>
   before.filter((one) => !after.includes(one))
 const named = (value: unknown): Named => (value ?? {}) as Named
 
 /** Inlines every `$ref` in a document. A recursive reference is expanded only once. */
-export const inline = (document: unknown, part = document, within: readonly string[] = []): unknown => {
+export const inlineRefs = (document: unknown, part = document, within: readonly string[] = []): unknown => {
   if (Array.isArray(part)) {
-    return part.map((item) => inline(document, item, within))
+    return part.map((item) => inlineRefs(document, item, within))
   }
   if (typeof part !== 'object' || part === null) {
     return part
   }
   const { $ref } = part as { $ref?: unknown }
   if (typeof $ref !== 'string') {
-    return Object.fromEntries(Object.entries(part).map(([name, value]) => [name, inline(document, value, within)]))
+    return Object.fromEntries(Object.entries(part).map(([name, value]) => [name, inlineRefs(document, value, within)]))
   }
   if (within.includes($ref)) {
     return {}
   }
   const steps = $ref.split('/').slice(1)
   const found = steps.reduce<unknown>((at, step) => named(at)[step.replaceAll('~1', '/').replaceAll('~0', '~')], document)
-  return inline(document, found, [...within, $ref])
+  return inlineRefs(document, found, [...within, $ref])
 }
 
 const typesOf = ({ type, nullable }: Schema): readonly unknown[] => [...list(type), ...(nullable === true ? ['null'] : [])]
 
 /** Compares JSON Schemas without references. */
-export const schemaBreaks = (before: Schema, after: Schema | undefined, way: Way, path: string): readonly string[] => {
+export const findSchemaBreaks = (before: Schema, after: Schema | undefined, way: Way, path: string): readonly string[] => {
   if (!after) {
     return [`${path} is gone`]
   }
@@ -43,14 +43,14 @@ export const schemaBreaks = (before: Schema, after: Schema | undefined, way: Way
   const [required, requiredNow] = [list(before['required']), list(after['required'])]
   const [variants, variantsNow] = [list(before['anyOf']), list(after['anyOf'])] as [readonly Schema[], readonly Schema[]]
   const hasOtherType =
-    types.length > 0 && typesNow.length > 0 && (way === 'answer' ? missing(typesNow, types) : missing(types, typesNow)).length > 0
+    types.length > 0 && typesNow.length > 0 && (way === 'answer' ? findMissing(typesNow, types) : findMissing(types, typesNow)).length > 0
   const isTighter = (word: string, sign: 1 | -1): boolean => sign * Number(after[word]) < sign * Number(before[word])
   return [
     ...(hasOtherType ? [`${path} was ${types.join('|')} and is ${typesNow.join('|')}`] : []),
-    ...(enumeratedNow.length > 0 ? missing(enumerated, enumeratedNow).map((value) => `${path} is never ${String(value)}`) : []),
+    ...(enumeratedNow.length > 0 ? findMissing(enumerated, enumeratedNow).map((value) => `${path} is never ${String(value)}`) : []),
     ...(way === 'answer'
-      ? missing(required, requiredNow).map((name) => `${path}.${String(name)} may be absent`)
-      : missing(requiredNow, required).map((name) => `${path}.${String(name)} is required`)),
+      ? findMissing(required, requiredNow).map((name) => `${path}.${String(name)} may be absent`)
+      : findMissing(requiredNow, required).map((name) => `${path}.${String(name)} is required`)),
     ...['const', 'format'].filter((word) => word in before && before[word] !== after[word]).map((word) => `${path} has another ${word}`),
     ...(way === 'request'
       ? [
@@ -59,14 +59,16 @@ export const schemaBreaks = (before: Schema, after: Schema | undefined, way: Way
         ].map((word) => `${path} has a tighter ${word}`)
       : []),
     ...Object.entries(named(before['properties'])).flatMap(([name, schema]) =>
-      schemaBreaks(schema, named(after['properties'])[name], way, `${path}.${name}`),
+      findSchemaBreaks(schema, named(after['properties'])[name], way, `${path}.${name}`),
     ),
-    ...(before['items'] ? schemaBreaks(before['items'] as Schema, after['items'] as Schema | undefined, way, `${path}[]`) : []),
+    ...(before['items'] ? findSchemaBreaks(before['items'] as Schema, after['items'] as Schema | undefined, way, `${path}[]`) : []),
     ...(typeof before['additionalProperties'] === 'object'
-      ? schemaBreaks(named(before['additionalProperties']), after['additionalProperties'] as Schema | undefined, way, `${path}{}`)
+      ? findSchemaBreaks(named(before['additionalProperties']), after['additionalProperties'] as Schema | undefined, way, `${path}{}`)
       : []),
     ...variants.flatMap((variant, i) =>
-      [after, ...variantsNow].some((one) => schemaBreaks(variant, one, way, '').length === 0) ? [] : [`${path} has lost variant ${i + 1}`],
+      [after, ...variantsNow].some((one) => findSchemaBreaks(variant, one, way, '').length === 0)
+        ? []
+        : [`${path} has lost variant ${i + 1}`],
     ),
   ]
 }
@@ -74,14 +76,14 @@ export const schemaBreaks = (before: Schema, after: Schema | undefined, way: Way
 const contentBreaks = (before: unknown, after: unknown, way: Way, path: string): readonly string[] =>
   Object.entries(named(named(before)['content'])).flatMap(([type, { schema }]) => {
     const now = named(named(after)['content'])[type]
-    return now ? schemaBreaks(named(schema), named(now['schema']), way, path) : [`${path} is no ${type}`]
+    return now ? findSchemaBreaks(named(schema), named(now['schema']), way, path) : [`${path} is no ${type}`]
   })
 
 /** Compares the operations, parameters, request bodies, and non-error responses of two OpenAPI descriptions. */
-export const apiBreaks = (before: Schema, after: Schema): readonly string[] => {
+export const findApiBreaks = (before: Schema, after: Schema): readonly string[] => {
   const operations = (document: Schema): Map<string, Schema> =>
     new Map(
-      Object.entries(named((inline(document) as Schema)['paths'])).flatMap(([path, methods]) =>
+      Object.entries(named((inlineRefs(document) as Schema)['paths'])).flatMap(([path, methods]) =>
         Object.entries(methods).map(([method, operation]) => [`${method} ${path.replaceAll(/\{\w+\}/g, '{}')}`, operation as Schema]),
       ),
     )
@@ -101,7 +103,7 @@ export const apiBreaks = (before: Schema, after: Schema): readonly string[] => {
     return [
       ...[...parameters].flatMap(([key, { schema }]) => {
         const found = parametersNow.get(key)
-        return schemaBreaks(named(schema), found && named(found['schema']), 'request', `${name} ${key}`)
+        return findSchemaBreaks(named(schema), found && named(found['schema']), 'request', `${name} ${key}`)
       }),
       ...[...parametersNow]
         .filter(([key, one]) => one['required'] && !parameters.get(key)?.['required'])
@@ -128,7 +130,10 @@ export interface Command {
 }
 
 /** Compares two CLI definitions. The placeholder names of values may change. */
-export const commandBreaks = (before: Readonly<Record<string, Command>>, after: Readonly<Record<string, Command>>): readonly string[] => {
+export const findCommandBreaks = (
+  before: Readonly<Record<string, Command>>,
+  after: Readonly<Record<string, Command>>,
+): readonly string[] => {
   const form = (usage: string): string => usage.replaceAll(/\w+(?=[\]>])/g, '')
   return Object.entries(before).flatMap(([name, command]) => {
     const now = after[name]
@@ -138,8 +143,8 @@ export const commandBreaks = (before: Readonly<Record<string, Command>>, after: 
     const names = command.options.map((option) => option.split(' ')[0])
     return [
       ...(form(now.arguments).startsWith(form(command.arguments)) ? [] : [`${name} takes ${now.arguments}`]),
-      ...missing(command.options.map(form), now.options.map(form)).map((option) => `${name} ${String(option)} is gone`),
-      ...missing(now.mandatory ?? [], names).map((option) => `${name} ${String(option)} is required`),
+      ...findMissing(command.options.map(form), now.options.map(form)).map((option) => `${name} ${String(option)} is gone`),
+      ...findMissing(now.mandatory ?? [], names).map((option) => `${name} ${String(option)} is required`),
     ]
   })
 }
@@ -150,23 +155,23 @@ export interface Metric {
 }
 
 /** Compares two sets of metrics. Labels are only known for metrics that have samples. */
-export const metricBreaks = (before: Readonly<Record<string, Metric>>, after: Readonly<Record<string, Metric>>): readonly string[] =>
+export const findMetricBreaks = (before: Readonly<Record<string, Metric>>, after: Readonly<Record<string, Metric>>): readonly string[] =>
   Object.entries(before).flatMap(([name, { type, labels }]) => {
     const now = after[name]
     if (now?.type !== type) {
       return [`${name} is ${now ? `a ${now.type}` : 'gone'}`]
     }
-    return now.labels.length === 0 ? [] : missing(labels, now.labels).map((label) => `${name} has no ${String(label)}`)
+    return now.labels.length === 0 ? [] : findMissing(labels, now.labels).map((label) => `${name} has no ${String(label)}`)
   })
 
 /** Compares two JSON responses and reports missing fields, changed values, and missing items. New items may appear anywhere. */
-export const answerBreaks = (before: unknown, after: unknown, path = ''): readonly string[] => {
+export const findResponseBreaks = (before: unknown, after: unknown, path = ''): readonly string[] => {
   if (Array.isArray(before) && Array.isArray(after)) {
     let next = 0
     return before.flatMap((item, i) => {
-      const found = after.findIndex((one, place) => place >= next && answerBreaks(item, one).length === 0)
+      const found = after.findIndex((one, place) => place >= next && findResponseBreaks(item, one).length === 0)
       if (found < 0) {
-        return i < after.length ? answerBreaks(item, after[i], `${path}[${i}]`) : [`${path}[${i}] is gone`]
+        return i < after.length ? findResponseBreaks(item, after[i], `${path}[${i}]`) : [`${path}[${i}] is gone`]
       }
       next = found + 1
       return []
@@ -174,20 +179,20 @@ export const answerBreaks = (before: unknown, after: unknown, path = ''): readon
   }
   if (typeof before === 'object' && before !== null && typeof after === 'object' && after !== null) {
     return Object.entries(before).flatMap(([name, value]) =>
-      name in after ? answerBreaks(value, named(after)[name], `${path}.${name}`) : [`${path}.${name} is gone`],
+      name in after ? findResponseBreaks(value, named(after)[name], `${path}.${name}`) : [`${path}.${name} is gone`],
     )
   }
   return before === after ? [] : [`${path} was ${JSON.stringify(before)} and is ${JSON.stringify(after)}`]
 }
 
 /** Reduces a response whose values vary to its shape: its fields, their types, and the shape of each array's first item. */
-export const formOf = (value: unknown): unknown => {
+export const getShape = (value: unknown): unknown => {
   if (Array.isArray(value)) {
-    return value.slice(0, 1).map(formOf)
+    return value.slice(0, 1).map(getShape)
   }
   if (typeof value !== 'object') {
     return typeof value
   }
   // A null value does not reveal the field's type.
-  return value && Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, formOf(inner)]))
+  return value && Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, getShape(inner)]))
 }

@@ -11,11 +11,20 @@ import { readExportLines, createTrustedKeyLookup, verifyExport } from '#audit/ex
 import { readSettings, SettingsError } from '#platform/settings'
 import { eventually } from '../support/eventually.js'
 import { filesWith } from '../support/files-with.js'
-import type { Answer } from './a-day.js'
-import { answerBreaks, apiBreaks, commandBreaks, formOf, inline, metricBreaks, missing, schemaBreaks } from './compare.js'
+import type { RecordedResponse } from './scenario.js'
+import {
+  findResponseBreaks,
+  findApiBreaks,
+  findCommandBreaks,
+  getShape,
+  inlineRefs,
+  findMetricBreaks,
+  findMissing,
+  findSchemaBreaks,
+} from './compare.js'
 import type { Command, Metric, Schema } from './compare.js'
 import { erasedAccount, expiredRoomId } from './erased-data.js'
-import { metricsIn } from './metrics-in.js'
+import { parseMetrics } from './parse-metrics.js'
 
 interface Offered {
   readonly settings: readonly string[]
@@ -54,7 +63,9 @@ const apiToday = JSON.parse(readFileSync('docs/openapi.json', 'utf8')) as Schema
 const schemasToday = JSON.parse(readFileSync('libs/feed/src/event-schemas.json', 'utf8')) as Offered['schemas']
 
 const eventBreaks = (before: Offered['schemas'], after: Offered['schemas']): readonly string[] =>
-  Object.entries(before).flatMap(([name, schema]) => schemaBreaks(inline(schema) as Schema, inline(after[name]) as Schema, 'answer', name))
+  Object.entries(before).flatMap(([name, schema]) =>
+    findSchemaBreaks(inlineRefs(schema) as Schema, inlineRefs(after[name]) as Schema, 'answer', name),
+  )
 
 /** The current CLI definition, read from the program itself. */
 const commandsToday = ((): Offered['commands'] => {
@@ -78,7 +89,7 @@ const settingsToday = (): readonly string[] => {
 
 describe.each(releases)('the interface of release $release', ({ read, offered }) => {
   it('keeps every route, parameter, and response field', () => {
-    expect(uncorrected(apiBreaks(read('openapi.json'), apiToday))).toEqual([])
+    expect(uncorrected(findApiBreaks(read('openapi.json'), apiToday))).toEqual([])
   })
 
   it('keeps the event schemas compatible', () => {
@@ -86,11 +97,11 @@ describe.each(releases)('the interface of release $release', ({ read, offered })
   })
 
   it('keeps every CLI command and option', () => {
-    expect(commandBreaks(offered.commands, commandsToday)).toEqual([])
+    expect(findCommandBreaks(offered.commands, commandsToday)).toEqual([])
   })
 
   it('keeps every setting', () => {
-    expect(missing(offered.settings, settingsToday())).toEqual([])
+    expect(findMissing(offered.settings, settingsToday())).toEqual([])
   })
 })
 
@@ -102,7 +113,7 @@ describe('the compatibility check', () => {
     expect(text).toMatch(from)
     return JSON.parse(text.replace(from, to)) as Value
   }
-  const api = (from: string | RegExp, to: string) => apiBreaks(apiToday, changed(apiToday, from, to))
+  const api = (from: string | RegExp, to: string) => findApiBreaks(apiToday, changed(apiToday, from, to))
 
   it.each<[string, () => readonly unknown[]]>([
     ['a response field is removed', () => api('"destroyCause":{"type"', '"cause":{"type"')],
@@ -113,11 +124,11 @@ describe('the compatibility check', () => {
     ['a parameter is removed', () => api('"name":"updatedSince"', '"name":"changedSince"')],
     ['a route is removed', () => api('"/v1/rooms/{roomId}/owners"', '"/v1/rooms/{roomId}/owner-trail"')],
     ['an event field is removed', () => eventBreaks(schemasToday, changed(schemasToday, '"from":{"type"', '"before":{"type"'))],
-    ['a flag is removed', () => commandBreaks(offered.commands, changed(offered.commands, '"--bom",', ''))],
-    ['a flag starts to require a value', () => commandBreaks(offered.commands, changed(offered.commands, '--bom', '--bom <mark>'))],
-    ['a setting is removed', () => missing(offered.settings, changed(offered.settings, '"REQUIRE_REASON",', ''))],
-    ['a metric is removed', () => metricBreaks(offered.metrics, changed(offered.metrics, 'live_callbacks_total', 'callbacks_total'))],
-    ['a field of stored data is missing', () => answerBreaks(read('answers.json'), changed(read('answers.json'), /"life":1,/, ''))],
+    ['a flag is removed', () => findCommandBreaks(offered.commands, changed(offered.commands, '"--bom",', ''))],
+    ['a flag starts to require a value', () => findCommandBreaks(offered.commands, changed(offered.commands, '--bom', '--bom <mark>'))],
+    ['a setting is removed', () => findMissing(offered.settings, changed(offered.settings, '"REQUIRE_REASON",', ''))],
+    ['a metric is removed', () => findMetricBreaks(offered.metrics, changed(offered.metrics, 'live_callbacks_total', 'callbacks_total'))],
+    ['a field of stored data is missing', () => findResponseBreaks(read('answers.json'), changed(read('answers.json'), /"life":1,/, ''))],
   ])('reports a breaking change when %s', (_, compare) => {
     expect(compare().length).toBeGreaterThan(0)
   })
@@ -125,7 +136,7 @@ describe('the compatibility check', () => {
   it('accepts additions', () => {
     expect(api('"properties":{', '"properties":{"new":{"type":"string"},')).toEqual([])
     expect(api('"enum":["active","destroyed"]', '"enum":["active","destroyed","paused"]')).toEqual([])
-    expect(commandBreaks(offered.commands, changed(offered.commands, '"--bom",', '"--bom","--new",'))).toEqual([])
+    expect(findCommandBreaks(offered.commands, changed(offered.commands, '"--bom",', '"--bom","--new",'))).toEqual([])
   })
 })
 
@@ -171,7 +182,7 @@ describe.each(releases)('the data directory of release $release', ({ home, read,
     await sandbox.close()
   })
 
-  const ask = async ({ method, path, headers, body }: Pick<Answer, 'method' | 'path' | 'headers' | 'body'>) => {
+  const ask = async ({ method, path, headers, body }: Pick<RecordedResponse, 'method' | 'path' | 'headers' | 'body'>) => {
     const key = readFileSync(join(kept, 'sandbox-api-key'), 'utf8').trim()
     const type = body && { 'Content-Type': 'application/json' }
     const response = await fetch(service.url + path, {
@@ -194,7 +205,7 @@ describe.each(releases)('the data directory of release $release', ({ home, read,
           .replaceAll('"new-operator"', '"operator-new-to-room"'),
       )
     // The release sorted anomalies by room and time.
-    const inOrder = ({ status, answer }: Pick<Answer, 'status' | 'answer'>, path: string): unknown => {
+    const inOrder = ({ status, answer }: Pick<RecordedResponse, 'status' | 'answer'>, path: string): unknown => {
       if (path.split('?')[0] !== '/v1/audit/anomalies') {
         return { status, answer }
       }
@@ -202,9 +213,10 @@ describe.each(releases)('the data directory of release $release', ({ home, read,
       return { status, answer: { ...page, items: items.toSorted((a, b) => (a.roomId + a.occurredAt < b.roomId + b.occurredAt ? -1 : 1)) } }
     }
     const breaks: string[] = []
-    for (const { status, answer, isPassing, ...question } of read<Answer[]>('answers.json')) {
-      const form = (given: Pick<Answer, 'status' | 'answer'>) => (isPassing ? formOf : comparable)(inOrder(given, question.path))
-      const found = answerBreaks(form({ status, answer }), form(await ask(question)), question.path)
+    for (const { status, answer, isPassing, ...question } of read<RecordedResponse[]>('answers.json')) {
+      const form = (given: Pick<RecordedResponse, 'status' | 'answer'>) =>
+        (isPassing ? getShape : comparable)(inOrder(given, question.path))
+      const found = findResponseBreaks(form({ status, answer }), form(await ask(question)), question.path)
       breaks.push(...found.filter((one) => !isPassing || !/ (was|is) null/.test(one)))
     }
     expect(uncorrected(breaks)).toEqual([])
@@ -229,15 +241,15 @@ describe.each(releases)('the data directory of release $release', ({ home, read,
     })
   })
 
-  it('replays the release\'s idempotent commands, but only for the same user', async () => {
-    for (const { answer, ...command } of read<Answer[]>('commands.json')) {
+  it("replays the release's idempotent commands, but only for the same user", async () => {
+    for (const { answer, ...command } of read<RecordedResponse[]>('commands.json')) {
       const { operationId } = answer as { operationId: string }
       expect(await ask(command)).toMatchObject({ status: 200, answer: { operationId } })
       expect((await ask({ ...command, headers: { ...command.headers, 'On-Behalf-Of': 'somebody else' } })).status).toBe(422)
     }
   })
 
-  it('verifies the release\'s exports and extends the log from its last checkpoint', async () => {
+  it("verifies the release's exports and extends the log from its last checkpoint", async () => {
     const text = (name: string): string => readFileSync(join(home, name), 'utf8')
     const key = createTrustedKeyLookup(text('key.pem'), [], undefined)
     const old = text('checkpoint.txt')
@@ -250,7 +262,7 @@ describe.each(releases)('the data directory of release $release', ({ home, read,
   })
 
   it('accepts every sandbox request that the release accepted', async () => {
-    for (const { method, path, body } of read<Answer[]>('controls.json')) {
+    for (const { method, path, body } of read<RecordedResponse[]>('controls.json')) {
       const headers = { 'Content-Type': 'application/json' }
       const { status } = await fetch(sandbox.url + path, { method, headers, body: JSON.stringify(body) })
       // A 409 is fine: the request is valid, but the room's current state does not allow it.
@@ -260,7 +272,7 @@ describe.each(releases)('the data directory of release $release', ({ home, read,
 
   it('keeps every metric', async () => {
     const { answer } = await ask({ method: 'GET', path: '/metrics' })
-    expect(uncorrected(metricBreaks(offered.metrics, metricsIn(answer as string)))).toEqual([])
+    expect(uncorrected(findMetricBreaks(offered.metrics, parseMetrics(answer as string)))).toEqual([])
   })
 
   it('does not create a second ledger in the directory when the settings specify no store', async () => {

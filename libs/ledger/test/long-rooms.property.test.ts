@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { callbackAt, type Series } from '../../../test/bench/generator/series.js'
+import { callbackAt, type CallbackSeries } from '../../../test/bench/generator/series.js'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import type { EventStore } from '#store'
 import { foldRoom, isFact, toRoomEvent, toRoomView } from '#room'
@@ -8,7 +8,7 @@ import { createTestReceiver } from './callbacks/receiver.js'
 
 const callbacks = 400
 /** The events occur ten per second, hours before their callbacks are received. */
-const series: Series = { run: 'long', shape: 'reused', rooms: 1, startedAt: Date.UTC(2026, 2, 27) }
+const series: CallbackSeries = { run: 'long', shape: 'reused', rooms: 1, startedAt: Date.UTC(2026, 2, 27) }
 const bodyOf = (n: number): string => {
   const callback = callbackAt(series, n)
   return JSON.stringify({ ...callback, EventTime: series.startedAt + n * 100 })

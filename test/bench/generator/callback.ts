@@ -4,9 +4,9 @@ export interface Callback {
   readonly [field: string]: unknown
 }
 
-export type Happening = 'create' | 'rename' | 'give' | 'destroy'
+export type RoomAction = 'create' | 'rename' | 'give' | 'destroy'
 
-export interface About {
+export interface CallbackOptions {
   readonly RoomId: string
   /** Unix milliseconds. */
   readonly EventTime: number
@@ -17,7 +17,7 @@ export interface About {
 }
 
 /** Keeps owners consistent: each owner change names the owner that the earlier callbacks set. */
-export const callback = (happening: Happening, { RoomId, EventTime, slot, given }: About): Callback => {
+export const createCallback = (happening: RoomAction, { RoomId, EventTime, slot, given }: CallbackOptions): Callback => {
   const about = { Operator_Account: 'anna', EventTime }
   const RoomInfo = { RoomId, RoomName: `Room ${EventTime}`, RoomType: 'Live', MaxMemberCount: 50, Category: [1, 2], ActivityStatus: 1 }
   const owner = `host-${slot + given}`

@@ -1,6 +1,6 @@
 import { connect } from 'node:net'
 
-export interface Conversation {
+export interface ConnectionHandlers {
   /** Returns the next request, or undefined to close the connection. */
   readonly next: () => Promise<string | undefined> | string | undefined
   readonly answered: (answer: string, ms: number) => void
@@ -10,7 +10,7 @@ export interface Conversation {
  * Sends requests one after another over a keep-alive connection. It uses a raw socket because an HTTP client library would take CPU
  * time away from the program being measured.
  */
-export const converse = (url: string, { next, answered }: Conversation): Promise<void> =>
+export const sendRequests = (url: string, { next, answered }: ConnectionHandlers): Promise<void> =>
   new Promise((resolve, reject) => {
     const { hostname, port } = new URL(url)
     const socket = connect({ host: hostname, port: Number(port), noDelay: true })

@@ -1,13 +1,13 @@
-import type { Child } from '../child.js'
-import type { Load } from './load.js'
-import type { Order } from './main.js'
+import type { BenchProcess } from '../child.js'
+import type { LoadResult } from './load.js'
+import type { LoadJob } from './main.js'
 
-export type { Load } from './load.js'
-export type { Series } from './series.js'
+export type { LoadResult } from './load.js'
+export type { CallbackSeries } from './series.js'
 
 export interface Generator {
   /** Runs one job at a time. @throws Error describing the first rejected request */
-  run(order: Order): Promise<Load>
+  run(order: LoadJob): Promise<LoadResult>
 }
 
-export const startGenerator = (child: Child): Generator => ({ run: (order) => child.ask<Load>(order) })
+export const startGenerator = (child: BenchProcess): Generator => ({ run: (order) => child.ask<LoadResult>(order) })

@@ -1,11 +1,11 @@
 // The load generator. It runs in its own process, sends requests, and reports throughput and latency.
 import { setTimeout as delay } from 'node:timers/promises'
-import { answerParent } from '../child.js'
-import { converse } from './connection.js'
-import { loadOf, type Load } from './load.js'
-import { requestsFor, type Asked } from './requests.js'
+import { serveParentRequests } from '../child.js'
+import { sendRequests } from './connection.js'
+import { summarizeLoad, type LoadResult } from './load.js'
+import { createRequestSource, type Workload } from './requests.js'
 
-export type Order = Asked & {
+export type LoadJob = Workload & {
   readonly url: string
   readonly connections: number
   /** The maximum duration of the run. */
@@ -17,9 +17,9 @@ export type Order = Asked & {
 }
 
 /** @throws Error describing the first rejected request */
-const load = async (order: Order): Promise<Load> => {
+const load = async (order: LoadJob): Promise<LoadResult> => {
   const { url, connections, seconds, count = Infinity, perSecond } = order
-  const nextRequest = requestsFor(order)
+  const nextRequest = createRequestSource(order)
   const took: number[] = []
   const refusals: string[] = []
   const begun = performance.now()
@@ -38,11 +38,11 @@ const load = async (order: Order): Promise<Load> => {
       refusals.push(answer.slice(0, 1000))
     }
   }
-  await Promise.all(Array.from({ length: connections }, () => converse(url, { next, answered })))
+  await Promise.all(Array.from({ length: connections }, () => sendRequests(url, { next, answered })))
   if (refusals.length > 0) {
-    throw new Error(`${refusals.length} of ${took.length} requests were refused, the first with: ${refusals[0]}`)
+    throw new Error(`${refusals.length} of ${took.length} requests were rejected. First response: ${refusals[0]}`)
   }
-  return loadOf(took, begun)
+  return summarizeLoad(took, begun)
 }
 
-answerParent(load)
+serveParentRequests(load)

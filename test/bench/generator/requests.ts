@@ -1,17 +1,17 @@
 import { signCallback } from '#live-engine/wire'
 import { sdkAppId, token } from '../../support/settings-for.js'
-import { callbackAt, type Series } from './series.js'
+import { callbackAt, type CallbackSeries } from './series.js'
 
-export type Asked =
+export type Workload =
   /** The callbacks of a series, starting at a given index. */
-  | { readonly series: Series; readonly from: number }
+  | { readonly series: CallbackSeries; readonly from: number }
   /** GET requests that cycle through a list of paths. */
   | { readonly paths: readonly string[]; readonly secret: string }
   /** Commands that create rooms with the given ID prefix. */
   | { readonly creates: string; readonly secret: string }
 
 /** @returns a function that returns the next raw HTTP request on each call */
-export const requestsFor = (asked: Asked): (() => string) => {
+export const createRequestSource = (asked: Workload): (() => string) => {
   let next = 'from' in asked ? asked.from : 0
   if ('series' in asked) {
     return () => callbackRequest(callbackAt(asked.series, next++))

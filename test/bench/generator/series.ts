@@ -1,9 +1,9 @@
-import { callback, type Callback, type Happening } from './callback.js'
+import { createCallback, type Callback, type RoomAction } from './callback.js'
 
-export interface Series {
+export interface CallbackSeries {
   /** The room ID prefix. Each run uses its own, because the store may contain rooms from earlier runs. */
   readonly run: string
-  readonly shape: Shape
+  readonly shape: WorkloadShape
   /** The number of rooms that are open at once. */
   readonly rooms: number
   /** The time of the first callback in Unix milliseconds. Each further callback is one millisecond later. */
@@ -14,50 +14,50 @@ export interface Series {
 const lifeLength = 10
 const padding = 'x'.repeat(10_000)
 
-const happeningAt = (age: number): Happening => (age === 0 ? 'create' : age % 2 === 1 ? 'give' : 'rename')
+const happeningAt = (age: number): RoomAction => (age === 0 ? 'create' : age % 2 === 1 ? 'give' : 'rename')
 const givenAt = (age: number): number => Math.ceil(age / 2)
 
 /** Rooms are created and destroyed continuously, so that the mix of callbacks is steady. The first round creates every room. */
-const lives = ({ run, rooms, startedAt }: Series, n: number): Callback => {
+const lives = ({ run, rooms, startedAt }: CallbackSeries, n: number): Callback => {
   const slot = n % rooms
   const turn = Math.floor(n / rooms) + (slot % lifeLength)
   const age = turn % lifeLength
   const happening = n < rooms ? 'create' : age === lifeLength - 1 ? 'destroy' : happeningAt(age)
   const RoomId = `${run}-${slot}-${Math.floor(turn / lifeLength)}`
-  return callback(happening, { RoomId, EventTime: startedAt + n, slot, given: givenAt(age) })
+  return createCallback(happening, { RoomId, EventTime: startedAt + n, slot, given: givenAt(age) })
 }
 
 /** Rooms that are never destroyed. */
-const endless = ({ run, rooms, startedAt }: Series, n: number): Callback => {
+const endless = ({ run, rooms, startedAt }: CallbackSeries, n: number): Callback => {
   const slot = n % rooms
   const age = Math.floor(n / rooms)
-  return callback(happeningAt(age), { RoomId: `${run}-${slot}`, EventTime: startedAt + n, slot, given: givenAt(age) })
+  return createCallback(happeningAt(age), { RoomId: `${run}-${slot}`, EventTime: startedAt + n, slot, given: givenAt(age) })
 }
 
 /** Rooms that reuse their ID for every broadcast, as TUILiveKit does. */
-const reused = ({ run, rooms, startedAt }: Series, n: number): Callback => {
+const reused = ({ run, rooms, startedAt }: CallbackSeries, n: number): Callback => {
   const slot = n % rooms
   const age = Math.floor(n / rooms) % lifeLength
   const happening = age === lifeLength - 1 ? 'destroy' : happeningAt(age)
-  return callback(happening, { RoomId: `${run}-${slot}`, EventTime: startedAt + n, slot, given: givenAt(age) })
+  return createCallback(happening, { RoomId: `${run}-${slot}`, EventTime: startedAt + n, slot, given: givenAt(age) })
 }
 
 /** Rooms that were created before the ledger existed, so that it sees only their owner changes. */
-const handedOn = ({ run, rooms, startedAt }: Series, n: number): Callback => {
+const handedOn = ({ run, rooms, startedAt }: CallbackSeries, n: number): Callback => {
   const slot = n % rooms
-  return callback('give', { RoomId: `${run}-${slot}`, EventTime: startedAt + n, slot, given: Math.floor(n / rooms) + 1 })
+  return createCallback('give', { RoomId: `${run}-${slot}`, EventTime: startedAt + n, slot, given: Math.floor(n / rooms) + 1 })
 }
 
 const minute = 60_000
 
 /** Complete broadcasts that all differ and last between five minutes and an hour. Twenty start per minute. */
-const broadcasts = ({ run, rooms, startedAt }: Series, n: number): Callback => {
+const broadcasts = ({ run, rooms, startedAt }: CallbackSeries, n: number): Callback => {
   const index = Math.floor(n / 2)
   const slot = index % rooms
   const begun = startedAt + (index * minute) / 20
   const about = { RoomId: `${run}-${slot}`, slot, given: 0 }
   if (n % 2 === 0) {
-    return callback('create', { ...about, EventTime: begun })
+    return createCallback('create', { ...about, EventTime: begun })
   }
   const viewers = (index * 7919) % 5003
   const Statistic = {
@@ -67,7 +67,7 @@ const broadcasts = ({ run, rooms, startedAt }: Series, n: number): Callback => {
     TotalUniqueGiftSenders: viewers % 40,
     TotalLikesReceived: viewers * 7,
   }
-  return { ...callback('destroy', { ...about, EventTime: begun + (5 + ((index * 37) % 56)) * minute }), Statistic }
+  return { ...createCallback('destroy', { ...about, EventTime: begun + (5 + ((index * 37) % 56)) * minute }), Statistic }
 }
 
 const shapes = {
@@ -77,10 +77,10 @@ const shapes = {
   reused,
   endless,
   /** Shuffles each block of 1,000 callbacks. Every index occurs once because 617 and 1,000 are coprime. */
-  shuffled: (series: Series, n: number) => endless(series, n - (n % 1000) + (((n % 1000) * 617) % 1000)),
-  padded: (series: Series, n: number) => ({ ...lives(series, n), CustomInfo: padding }),
+  shuffled: (series: CallbackSeries, n: number) => endless(series, n - (n % 1000) + (((n % 1000) * 617) % 1000)),
+  padded: (series: CallbackSeries, n: number) => ({ ...lives(series, n), CustomInfo: padding }),
 }
-export type Shape = keyof typeof shapes
+export type WorkloadShape = keyof typeof shapes
 
 /** Returns the nth callback of a series. */
-export const callbackAt = (series: Series, n: number): Callback => shapes[series.shape](series, n)
+export const callbackAt = (series: CallbackSeries, n: number): Callback => shapes[series.shape](series, n)

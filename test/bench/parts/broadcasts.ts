@@ -1,24 +1,24 @@
 import type { Bench } from '../bench.js'
-import type { Figure } from '../figure.js'
-import type { Load, Series } from '../generator/index.js'
-import { untilIdle } from '../idle.js'
+import type { Measurement } from '../measurement.js'
+import type { LoadResult, CallbackSeries } from '../generator/index.js'
+import { waitUntilIdle } from '../idle.js'
 import { importCallbacks } from '../ledger.js'
 
 const day = 86_400_000
 
 /** Measures broadcast lists and summaries on a very large ledger while callbacks arrive. Each room has ten broadcasts. */
-export const manyBroadcasts = async (bench: Bench): Promise<readonly Figure[]> => {
+export const measureBroadcasts = async (bench: Bench): Promise<readonly Measurement[]> => {
   const count = bench.events
   const rooms = count / 10
   const end = Date.now()
   const ledger = await bench.keep(`broadcasts-${count}`, async (folder) => {
-    const series: Series = { run: 'show', shape: 'broadcasts', rooms, startedAt: end - count * 3000 - day / 24 }
+    const series: CallbackSeries = { run: 'show', shape: 'broadcasts', rooms, startedAt: end - count * 3000 - day / 24 }
     await importCallbacks(folder, series, 2 * count)
     return { startedAt: series.startedAt, end }
   })
   const service = await bench.service(ledger.folder)
   await service.caughtUp()
-  await untilIdle(service.pid)
+  await waitUntilIdle(service.pid)
   const begun = performance.now()
   await (await service.get('/v1/broadcasts?limit=1')).text()
   const first = (performance.now() - begun) / 1000
@@ -29,19 +29,19 @@ export const manyBroadcasts = async (bench: Bench): Promise<readonly Figure[]> =
     'broadcasts of an owner': '?owner=host-77&limit=50',
     'most viewers of a week': `?from=${daysAgo(7)}&sort=-viewers&limit=50`,
     'longest of a day': `?from=${daysAgo(2)}&to=${daysAgo(1)}&sort=-seconds&limit=50`,
-    'live ones, most viewers': '?status=live&sort=-viewers&limit=50',
-    'sums of a day by owner': `/summary?by=owner&from=${daysAgo(2)}&to=${daysAgo(1)}&limit=100`,
-    'sums of an owner by day': '/summary?by=day&owner=host-77',
-    'sums of a room by day': '/summary?by=day&roomId=show-77',
-    'sums of a month by owner': `/summary?by=owner&from=${daysAgo(30)}&limit=100`,
-    'sums of a month by day': `/summary?by=day&from=${daysAgo(30)}`,
+    'live broadcasts by viewers': '?status=live&sort=-viewers&limit=50',
+    'summary of a day by owner': `/summary?by=owner&from=${daysAgo(2)}&to=${daysAgo(1)}&limit=100`,
+    'summary of an owner by day': '/summary?by=day&owner=host-77',
+    'summary of a room by day': '/summary?by=day&roomId=show-77',
+    'summary of a month by owner': `/summary?by=owner&from=${daysAgo(30)}&limit=100`,
+    'summary of a month by day': `/summary?by=day&from=${daysAgo(30)}`,
   }
   const [vendor, reader] = [bench.generator(), bench.generator()]
-  const series: Series = { run: 'live', shape: 'lives', rooms: 1000, startedAt: Date.now() - 60_000 }
+  const series: CallbackSeries = { run: 'live', shape: 'lives', rooms: 1000, startedAt: Date.now() - 60_000 }
   let from = 0
-  const figures: Figure[] = [{ what: `first list after a start, of ${count.toLocaleString('en')}`, unit: 's', values: [first] }]
+  const figures: Measurement[] = [{ what: `first list after a start, of ${count.toLocaleString('en')}`, unit: 's', values: [first] }]
   for (const [what, query] of Object.entries(asked)) {
-    const loads: Load[] = []
+    const loads: LoadResult[] = []
     for (let round = 0; round < bench.rounds; round += 1) {
       const { seconds } = bench
       const [callbacks, reads] = await Promise.all([

@@ -3,13 +3,13 @@ import { connect } from 'node:net'
 import { join } from 'node:path'
 import { countEvents } from '../../support/chaos/feed-count.js'
 import type { Bench } from '../bench.js'
-import type { Figure } from '../figure.js'
-import { untilIdle } from '../idle.js'
-import { alternate } from '../rounds.js'
+import type { Measurement } from '../measurement.js'
+import { waitUntilIdle } from '../idle.js'
+import { measureInRounds } from '../rounds.js'
 import type { Service } from '../service.js'
 
 /** Measures one consumer that reads a whole ledger. The baseline reads the same events directly from the store. */
-export const catchUp = async (bench: Bench): Promise<readonly Figure[]> => {
+export const measureCatchUp = async (bench: Bench): Promise<readonly Measurement[]> => {
   const { folder, events } = await bench.ledger('middle')
   // The baseline needs a copy because the service locks its database file.
   const copy = join(await bench.folder('scan'), 'room-ledger.db')
@@ -17,14 +17,20 @@ export const catchUp = async (bench: Bench): Promise<readonly Figure[]> => {
   const scan = bench.child('scan.ts', [copy])
   const service = await bench.service(folder)
   await service.caughtUp()
-  await Promise.all([scan, service].map(({ pid }) => untilIdle(pid)))
-  const rates = await alternate(bench.rounds, {
+  await Promise.all([scan, service].map(({ pid }) => waitUntilIdle(pid)))
+  const rates = await measureInRounds(bench.rounds, {
     service: () => consume(service, events),
     scan: async () => (await scan.ask<{ rate: number }>({})).rate,
   })
-  const floor = { name: "the store's own scan", values: rates.scan }
+  const baseline = { name: 'direct store scan', values: rates.scan }
   return [
-    { what: `feed: catch-up of ${events.toLocaleString('en')} events`, unit: '/s', values: rates.service, floor, target: { atLeast: 0.5 } },
+    {
+      what: `feed: catch-up of ${events.toLocaleString('en')} events`,
+      unit: '/s',
+      values: rates.service,
+      baseline,
+      target: { atLeast: 0.5 },
+    },
   ]
 }
 
@@ -34,7 +40,7 @@ const consume = ({ url, secret }: Service, count: number): Promise<number> =>
     const { hostname, port } = new URL(url)
     const begun = performance.now()
     const socket = connect(Number(port), hostname)
-    const scan = countEvents({ onHead: (status) => status !== 200 && reject(new Error(`the stream answered ${status}`)) })
+    const scan = countEvents({ onHead: (status) => status !== 200 && reject(new Error(`the stream responded with ${status}`)) })
     let events = 0
     socket.on('data', (chunk) => {
       events += scan(chunk)

@@ -3,15 +3,15 @@ import { startBrowser } from '../../browser/browser.js'
 import { openConsole } from '../../browser/console.js'
 import { pathOf } from '../../support/needing.js'
 import type { Bench } from '../bench.js'
-import type { Figure } from '../figure.js'
-import { untilIdle } from '../idle.js'
+import type { Measurement } from '../measurement.js'
+import { waitUntilIdle } from '../idle.js'
 import { importCallbacks } from '../ledger.js'
 
 /** Measures the console in a real browser, with many rooms and with one room that has a long history. */
-export const consoleInBrowser = async (bench: Bench): Promise<readonly Figure[]> => {
+export const measureConsole = async (bench: Bench): Promise<readonly Measurement[]> => {
   const chromium = pathOf('chromium')
   if (!chromium) {
-    console.error('There is no chromium on this machine: the console is not measured.')
+    console.error('Skipping the console benchmark because Chromium is not installed.')
     return []
   }
   const [rooms, entries] = bench.isQuick ? [2_000, 1_000] : [100_000, 10_000]
@@ -23,7 +23,7 @@ export const consoleInBrowser = async (bench: Bench): Promise<readonly Figure[]>
   })
   const service = await bench.service(folder)
   await service.caughtUp()
-  await untilIdle(service.pid)
+  await waitUntilIdle(service.pid)
 
   const browser = await startBrowser(chromium)
   await using afterwards = new AsyncDisposableStack()
@@ -49,7 +49,12 @@ export const consoleInBrowser = async (bench: Bench): Promise<readonly Figure[]>
   return [
     { what: `console: first list of ${ofRooms} rooms, nothing cached`, unit: 's', values: first, target: { atMost: 1 } },
     { what: `console: list of ${ofRooms} rooms scrolled to its end: longest task`, unit: 'ms', values: [list], target: { atMost: 100 } },
-    { what: `console: history of ${ofEntries} entries, the same`, unit: 'ms', values: [history], target: { atMost: 100 } },
+    {
+      what: `console: history of ${ofEntries} entries scrolled to its end: longest task`,
+      unit: 'ms',
+      values: [history],
+      target: { atMost: 100 },
+    },
   ]
 }
 

@@ -1,30 +1,30 @@
 import { cp } from 'node:fs/promises'
 import type { Bench } from '../bench.js'
-import type { Figure } from '../figure.js'
-import type { ReceiverOrder } from '../floors/receiver.js'
-import type { SenderOrder } from '../floors/sender.js'
-import { untilIdle } from '../idle.js'
-import { alternate } from '../rounds.js'
+import type { Measurement } from '../measurement.js'
+import type { ReceiverJob } from '../baselines/receiver.js'
+import type { SenderJob } from '../baselines/sender.js'
+import { waitUntilIdle } from '../idle.js'
+import { measureInRounds } from '../rounds.js'
 
 const batch = 500
 
 /** Measures delivering a whole ledger to a webhook. The baseline sends the same requests with bare undici. */
-export const deliveries = async (bench: Bench): Promise<readonly Figure[]> => {
+export const measureDeliveries = async (bench: Bench): Promise<readonly Measurement[]> => {
   // Use a copy, because webhook positions are written to the ledger.
   const folder = await bench.folder('deliveries')
   await cp((await bench.ledger('middle')).folder, folder, { recursive: true })
   const service = await bench.service(folder, { DELIVERY_ALLOW: '127.0.0.1' })
   await service.caughtUp()
-  await untilIdle(service.pid)
-  const receiver = bench.child('floors/receiver.ts')
-  const sender = bench.child('floors/sender.ts')
-  const count = (order: ReceiverOrder) => receiver.ask<{ url: string; rate: number }>(order)
+  await waitUntilIdle(service.pid)
+  const receiver = bench.child('baselines/receiver.ts')
+  const sender = bench.child('baselines/sender.ts')
+  const count = (order: ReceiverJob) => receiver.ask<{ url: string; rate: number }>(order)
   const { url } = await count({})
   const { seconds } = bench
   const { events } = (await (await service.get(`/v1/events?limit=${batch}`)).json()) as { events: readonly object[] }
 
   const bySender = (body: string, callers: number) => async (): Promise<number> => {
-    const [{ rate }] = await Promise.all([count({ seconds }), sender.ask({ url, body, callers, seconds } satisfies SenderOrder)])
+    const [{ rate }] = await Promise.all([count({ seconds }), sender.ask({ url, body, callers, seconds } satisfies SenderJob)])
     return rate
   }
   const byWebhook = (more: object) => async (): Promise<number> => {
@@ -39,20 +39,20 @@ export const deliveries = async (bench: Bench): Promise<readonly Figure[]> => {
     await call('PUT', { url, from: 'start', ...more })
     const { rate } = await counting
     await call('DELETE')
-    await untilIdle(service.pid)
+    await waitUntilIdle(service.pid)
     return rate
   }
-  const one = await alternate(bench.rounds, { webhook: byWebhook({}), undici: bySender(JSON.stringify(events[0]), 32) })
-  const many = await alternate(bench.rounds, { webhook: byWebhook({ batch }), undici: bySender(JSON.stringify(events), 1) })
-  const floor = (values: readonly number[]) => ({ name: 'bare undici', values })
+  const one = await measureInRounds(bench.rounds, { webhook: byWebhook({}), undici: bySender(JSON.stringify(events[0]), 32) })
+  const many = await measureInRounds(bench.rounds, { webhook: byWebhook({ batch }), undici: bySender(JSON.stringify(events), 1) })
+  const baseline = (values: readonly number[]) => ({ name: 'bare undici', values })
   return [
     {
-      what: 'webhook: events a second, one at a time',
+      what: 'webhook: events per second, one at a time',
       unit: '/s',
       values: one.webhook,
-      floor: floor(one.undici),
+      baseline: baseline(one.undici),
       target: { atLeast: 0.1 },
     },
-    { what: `webhook: events a second, in batches of ${batch}`, unit: '/s', values: many.webhook, floor: floor(many.undici) },
+    { what: `webhook: events per second, in batches of ${batch}`, unit: '/s', values: many.webhook, baseline: baseline(many.undici) },
   ]
 }

@@ -2,13 +2,13 @@ import { glob, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Bench } from '../bench.js'
-import type { Figure } from '../figure.js'
-import type { Load, Series } from '../generator/index.js'
-import { untilIdle } from '../idle.js'
+import type { Measurement } from '../measurement.js'
+import type { LoadResult, CallbackSeries } from '../generator/index.js'
+import { waitUntilIdle } from '../idle.js'
 import { importCallbacks } from '../ledger.js'
 
 /** Erases accounts that each appear in 1 of 40 events while callbacks arrive, then searches the files for their IDs. */
-export const erasure = async (bench: Bench): Promise<readonly Figure[]> => {
+export const measureErasure = async (bench: Bench): Promise<readonly Measurement[]> => {
   const count = bench.isQuick ? 20_000 : 200_000
   const people = 40
   const { folder } = await bench.keep(`erasure-${count}-${Date.now()}`, async (at) => {
@@ -17,18 +17,18 @@ export const erasure = async (bench: Bench): Promise<readonly Figure[]> => {
   })
   const service = await bench.service(folder)
   await service.caughtUp()
-  await untilIdle(service.pid)
+  await waitUntilIdle(service.pid)
 
   const vendor = bench.generator()
   // These callbacks mention only accounts that are not being erased.
-  const series: Series = { run: 'live', shape: 'lives', rooms: 1_000_000, startedAt: Date.now() - 3_600_000 }
+  const series: CallbackSeries = { run: 'live', shape: 'lives', rooms: 1_000_000, startedAt: Date.now() - 3_600_000 }
   let from = 100_000
-  const load = async (): Promise<Load> => {
+  const load = async (): Promise<LoadResult> => {
     const sent = await vendor.run({ url: service.url, series, from, connections: 32, seconds: bench.seconds })
     from += sent.count
     return sent
   }
-  const rounds: { calm: Load; busy: Load; answered: number; done: number; filesLeft: number }[] = []
+  const rounds: { calm: LoadResult; busy: LoadResult; answered: number; done: number; filesLeft: number }[] = []
   for (let round = 0; round < bench.rounds; round += 1) {
     const account = `host-${round + 10}`
     const calm = await load()
@@ -38,11 +38,11 @@ export const erasure = async (bench: Bench): Promise<readonly Figure[]> => {
   }
   const of = `of ${(count / people).toLocaleString('en')} events in ${count.toLocaleString('en')}`
   return [
-    { what: `erasing a person ${of}: until the answer`, unit: 's', values: rounds.map(({ answered }) => answered) },
-    { what: 'until nothing is left on the disk', unit: 's', values: rounds.map(({ done }) => done) },
+    { what: `erasing a person ${of}: time to respond`, unit: 's', values: rounds.map(({ answered }) => answered) },
+    { what: 'time until the data is gone from disk', unit: 's', values: rounds.map(({ done }) => done) },
     { what: 'files that still hold the account', unit: '', values: rounds.map(({ filesLeft }) => filesLeft), target: { atMost: 0 } },
     {
-      what: "callbacks' p99 meanwhile, against none",
+      what: 'callback p99 during the erasure, relative to no erasure',
       unit: '',
       values: rounds.map(({ calm, busy }) => busy.p99 / calm.p99),
       target: { atMost: 2 },

@@ -1,16 +1,16 @@
 import { feedFanOut } from '../../support/chaos/feed-fan-out.js'
 import type { Bench } from '../bench.js'
-import type { Figure } from '../figure.js'
+import type { Measurement } from '../measurement.js'
 
 /** Measures delivering every event to 1,000 subscribers, and the effect on callbacks. */
-export const fanOut = async ({ rounds, isQuick }: Bench): Promise<readonly Figure[]> => {
+export const measureFanOut = async ({ rounds, isQuick }: Bench): Promise<readonly Measurement[]> => {
   const seconds = isQuick ? 2 : 5
   const { figures, violations } = await feedFanOut({ subscribers: 1000, rate: 200, seconds, rounds, warmSeconds: 2 * seconds })
   if (violations.length > 0) {
     throw new Error(violations.join('\n'))
   }
   const [alone, beside] = figures['callbacks p99 ms']
-  const floor = { name: 'without subscribers', values: alone! }
+  const baseline = { name: 'without subscribers', values: alone! }
   return [
     { what: 'feed: 1,000 subscribers, 200 events/s: delivery p50', unit: 'ms', values: figures['delivery p50 ms'] },
     {
@@ -19,6 +19,6 @@ export const fanOut = async ({ rounds, isQuick }: Bench): Promise<readonly Figur
       values: figures['delivery p99 ms'],
       target: { atMost: 300 },
     },
-    { what: "feed: 1,000 subscribers, callbacks' p99", unit: 'ms', values: beside!, floor, target: { atMost: 1.2 } },
+    { what: "feed: 1,000 subscribers, callbacks' p99", unit: 'ms', values: beside!, baseline, target: { atMost: 1.2 } },
   ]
 }

@@ -1,43 +1,43 @@
 import type { Bench } from '../bench.js'
-import type { Figure } from '../figure.js'
-import { manyBroadcasts } from './broadcasts.js'
-import { callbacks } from './callbacks.js'
-import { catchUp } from './catch-up.js'
-import { consoleInBrowser } from './console.js'
-import { deliveries } from './deliveries.js'
-import { erasure } from './erasure.js'
-import { eventStore } from './eventstore.js'
-import { fanOut } from './fan-out.js'
-import { forwards } from './forwards.js'
-import { longPasts } from './past.js'
-import { reads } from './reads.js'
-import { rebuild } from './rebuild.js'
-import { scale } from './scale.js'
-import { callbackShapes } from './shapes.js'
-import { soak, soakOfRooms } from './soak.js'
-import { start } from './start.js'
+import type { Measurement } from '../measurement.js'
+import { measureBroadcasts } from './broadcasts.js'
+import { measureCallbacks } from './callbacks.js'
+import { measureCatchUp } from './catch-up.js'
+import { measureConsole } from './console.js'
+import { measureDeliveries } from './deliveries.js'
+import { measureErasure } from './erasure.js'
+import { measureEventStore } from './eventstore.js'
+import { measureFanOut } from './fan-out.js'
+import { measureForwarding } from './forwards.js'
+import { measureLongHistories } from './past.js'
+import { measureReads } from './reads.js'
+import { measureRebuild } from './rebuild.js'
+import { measureScale } from './scale.js'
+import { measureWorkloadShapes } from './shapes.js'
+import { runFullSoak, runRoomSoak } from './soak.js'
+import { measureStartup } from './start.js'
 
-export type Part = (bench: Bench) => Promise<readonly Figure[]>
+export type Benchmark = (bench: Bench) => Promise<readonly Measurement[]>
 
 /** The benchmarks, in the order in which they run. */
-export const parts: Readonly<Record<string, Part>> = {
-  callbacks,
-  shapes: callbackShapes,
-  past: longPasts,
-  eventstore: eventStore,
-  rebuild,
-  start,
-  reads,
-  scale,
-  broadcasts: manyBroadcasts,
-  erasure,
-  'catch-up': catchUp,
-  'fan-out': fanOut,
-  console: consoleInBrowser,
-  forwards,
-  deliveries,
-  'soak-of-rooms': soakOfRooms,
-  soak,
+export const benchmarks: Readonly<Record<string, Benchmark>> = {
+  callbacks: measureCallbacks,
+  shapes: measureWorkloadShapes,
+  past: measureLongHistories,
+  eventstore: measureEventStore,
+  rebuild: measureRebuild,
+  start: measureStartup,
+  reads: measureReads,
+  scale: measureScale,
+  broadcasts: measureBroadcasts,
+  erasure: measureErasure,
+  'catch-up': measureCatchUp,
+  'fan-out': measureFanOut,
+  console: measureConsole,
+  forwards: measureForwarding,
+  deliveries: measureDeliveries,
+  'soak-of-rooms': runRoomSoak,
+  soak: runFullSoak,
 }
 
-export const onlyWhenNamed: readonly string[] = ['soak-of-rooms', 'soak']
+export const optInBenchmarks: readonly string[] = ['soak-of-rooms', 'soak']

@@ -1,10 +1,10 @@
 import type { Bench } from '../bench.js'
-import { callbackSender, type CallbackLoad } from '../callback-load.js'
-import type { Figure } from '../figure.js'
-import type { Load, Series } from '../generator/index.js'
-import { untilIdle } from '../idle.js'
+import { createCallbackSender, type CallbackLoad } from '../callback-load.js'
+import type { Measurement } from '../measurement.js'
+import type { LoadResult, CallbackSeries } from '../generator/index.js'
+import { waitUntilIdle } from '../idle.js'
 import { importCallbacks } from '../ledger.js'
-import { alternate } from '../rounds.js'
+import { measureInRounds } from '../rounds.js'
 
 const connections = 32
 const startedAt = Date.now() - 6 * 3_600_000
@@ -31,23 +31,23 @@ const pages: Readonly<Record<string, { readonly path: (room: string) => string; 
 }
 
 /** Measures how the cost of a callback and of an uncached page changes as a room grows. */
-const growth = async (bench: Bench): Promise<readonly Figure[]> => {
+const growth = async (bench: Bench): Promise<readonly Measurement[]> => {
   const folder = await bench.folder('growth')
   const lengths = bench.isQuick ? [10, 100, 1_000] : [10, 100, 1_000, 10_000, 100_000]
   // Use many short rooms, because the measurement's own callbacks would otherwise make them long.
-  const seriesOf = (facts: number): Series => ({ run: `of-${facts}`, shape: 'reused', rooms: Math.ceil(10_000 / facts), startedAt })
+  const seriesOf = (facts: number): CallbackSeries => ({ run: `of-${facts}`, shape: 'reused', rooms: Math.ceil(10_000 / facts), startedAt })
   for (const facts of lengths) {
     await importCallbacks(folder, seriesOf(facts), facts * seriesOf(facts).rooms)
   }
   const service = await bench.service(folder)
   await service.caughtUp()
-  await untilIdle(service.pid)
+  await waitUntilIdle(service.pid)
   const generator = bench.generator()
   let asked = 0
   const readers = lengths.slice(1).map((facts) => {
     // Each request has a distinct filter that matches everything, so that none is served from the cache.
     const path = () => `/v1/rooms/of-${facts}-0/history?limit=50&order=desc&from=${new Date((asked += 1)).toISOString()}`
-    const read = (): Promise<Load> =>
+    const read = (): Promise<LoadResult> =>
       generator.run({
         url: service.url,
         secret: service.secret,
@@ -58,77 +58,83 @@ const growth = async (bench: Bench): Promise<readonly Figure[]> => {
       })
     return [`${facts}`, read] as const
   })
-  const reads = await alternate(bench.rounds, Object.fromEntries(readers))
+  const reads = await measureInRounds(bench.rounds, Object.fromEntries(readers))
   const senders = lengths.map((facts) => {
-    const send = callbackSender(bench, service, seriesOf(facts), facts * seriesOf(facts).rooms)
+    const send = createCallbackSender(bench, service, seriesOf(facts), facts * seriesOf(facts).rooms)
     return [`${facts}`, (): Promise<CallbackLoad> => send({ connections: 1, count: 500 })] as const
   })
-  const loads = await alternate(bench.rounds, Object.fromEntries(senders))
+  const loads = await measureInRounds(bench.rounds, Object.fromEntries(senders))
   await service.stop()
-  const curve = <Measured>(what: string, byFacts: Record<string, readonly Measured[]>, valueOf: (one: Measured) => number): Figure[] => {
-    const [shortest, floor] = Object.entries(byFacts)[0]!
+  const curve = <Measured>(
+    what: string,
+    byFacts: Record<string, readonly Measured[]>,
+    valueOf: (one: Measured) => number,
+  ): Measurement[] => {
+    const [shortest, baseline] = Object.entries(byFacts)[0]!
     return Object.entries(byFacts).map(([facts, measured]) => ({
       what: `a room of ${Number(facts).toLocaleString('en')} facts: ${what}`,
       unit: 'ms',
       values: measured.map(valueOf),
-      floor: { name: `of ${shortest} facts`, values: floor.map(valueOf) },
+      baseline: { name: `of ${shortest} facts`, values: baseline.map(valueOf) },
       target: { atMost: 1.5 },
     }))
   }
-  return [
-    ...curve('processor time of a callback', loads, ({ cpuMs }) => cpuMs),
-    ...curve('first reading of a page', reads, ({ p50 }) => p50),
-  ]
+  return [...curve('CPU time per callback', loads, ({ cpuMs }) => cpuMs), ...curve('uncached page', reads, ({ p50 }) => p50)]
 }
 
 /** Compares rooms that have a long history with the same number of new rooms in the same service. */
-export const longPasts = async (bench: Bench): Promise<readonly Figure[]> => {
+export const measureLongHistories = async (bench: Bench): Promise<readonly Measurement[]> => {
   const figures = [...(await growth(bench))]
-  const { url: bareUrl } = await bench.floor()
+  const { url: bareUrl } = await bench.baseline()
   for (const [rooms, facts, shape] of pasts(bench.isQuick)) {
     const folder = await bench.folder('past')
-    const old: Series = { run: 'old', shape, rooms, startedAt }
+    const old: CallbackSeries = { run: 'old', shape, rooms, startedAt }
     await importCallbacks(folder, old, rooms * facts)
     const service = await bench.service(folder)
     await service.caughtUp()
-    await untilIdle(service.pid)
+    await waitUntilIdle(service.pid)
 
-    const sender = (series: Series, from = 0) => {
-      const send = callbackSender(bench, service, series, from)
+    const sender = (series: CallbackSeries, from = 0) => {
+      const send = createCallbackSender(bench, service, series, from)
       return (): Promise<CallbackLoad> => send({ connections, seconds: bench.seconds / 2 })
     }
-    const loads = await alternate(bench.rounds, {
+    const loads = await measureInRounds(bench.rounds, {
       old: sender(old, rooms * facts),
       fresh: sender({ run: 'fresh', shape: 'lives', rooms, startedAt }),
     })
     const of = rooms === 1 ? 'one hot room' : `${rooms} rooms of ${facts.toLocaleString('en')} facts`
-    const compare = (what: string, unit: Figure['unit'], valueOf: (load: CallbackLoad) => number, target?: Figure['target']): Figure => ({
+    const compare = (
+      what: string,
+      unit: Measurement['unit'],
+      valueOf: (load: CallbackLoad) => number,
+      target?: Measurement['target'],
+    ): Measurement => ({
       what: `${of}: ${what}`,
       unit,
       values: loads.old.map(valueOf),
-      floor: { name: 'rooms without a past', values: loads.fresh.map(valueOf) },
+      baseline: { name: 'new rooms', values: loads.fresh.map(valueOf) },
       ...(target && { target }),
     })
     figures.push(
-      compare('callbacks a second', '/s', ({ rate }) => rate, { atLeast: 0.7 }),
+      compare('callbacks per second', '/s', ({ rate }) => rate, { atLeast: 0.7 }),
       compare('p99', 'ms', ({ p99 }) => p99, { atMost: 2 }),
-      compare('processor time each', 'ms', ({ cpuMs }) => cpuMs),
+      compare('CPU time per callback', 'ms', ({ cpuMs }) => cpuMs),
     )
 
     const generator = bench.generator()
     const seconds = bench.seconds / 2
     for (const [what, { path, atLeast }] of Object.entries(pages)) {
       const paths = Array.from({ length: rooms }, (_, slot) => path(`old-${slot}`))
-      const reads = await alternate(bench.rounds, {
-        service: (): Promise<Load> => generator.run({ url: service.url, secret: service.secret, paths, connections, seconds }),
-        bare: (): Promise<Load> => generator.run({ url: bareUrl, secret: '', paths: ['/v1/rooms/a-room'], connections, seconds }),
+      const reads = await measureInRounds(bench.rounds, {
+        service: (): Promise<LoadResult> => generator.run({ url: service.url, secret: service.secret, paths, connections, seconds }),
+        bare: (): Promise<LoadResult> => generator.run({ url: bareUrl, secret: '', paths: ['/v1/rooms/a-room'], connections, seconds }),
       })
-      const [values, floor] = [reads.service, reads.bare].map((each) => each.map(({ rate }) => rate))
+      const [values, baseline] = [reads.service, reads.bare].map((each) => each.map(({ rate }) => rate))
       figures.push({
         what: `${of}: ${what}`,
         unit: '/s',
         values: values!,
-        floor: { name: 'bare Fastify', values: floor! },
+        baseline: { name: 'bare Fastify', values: baseline! },
         target: { atLeast },
       })
     }

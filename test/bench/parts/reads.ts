@@ -1,10 +1,10 @@
 import type { Bench } from '../bench.js'
-import type { Figure } from '../figure.js'
-import type { Load } from '../generator/index.js'
+import type { Measurement } from '../measurement.js'
+import type { LoadResult } from '../generator/index.js'
 import { callbackAt } from '../generator/series.js'
-import { untilIdle } from '../idle.js'
+import { waitUntilIdle } from '../idle.js'
 import type { Ledger } from '../ledger.js'
-import { alternate } from '../rounds.js'
+import { measureInRounds } from '../rounds.js'
 
 /** The endpoints that describe one room or one of its owners. */
 const pages: Readonly<Record<string, (room: string, account: string) => string>> = {
@@ -24,45 +24,45 @@ interface Creation {
 }
 
 /** Returns the URLs of an endpoint for 1,000 rooms spread evenly across the ledger. */
-export const pathsOf = ({ series }: Ledger, page: string): readonly string[] =>
+export const listEndpointPaths = ({ series }: Ledger, page: string): readonly string[] =>
   Array.from({ length: 1000 }, (_, index) => {
     const { RoomInfo } = callbackAt(series, (index * 7919) % series.rooms) as unknown as Creation
     return pages[page]!(RoomInfo.RoomId, RoomInfo.Owner_Account)
   })
 
 /** Checks that the cost of a read barely depends on the size of the ledger. */
-export const reads = async (bench: Bench): Promise<readonly Figure[]> => {
+export const measureReads = async (bench: Bench): Promise<readonly Measurement[]> => {
   const generator = bench.generator()
   const seconds = bench.seconds / 2
   const readerOf = async (ledger: Ledger) => {
     const { url, secret, pid, caughtUp } = await bench.service(ledger.folder)
     await caughtUp()
-    await untilIdle(pid)
-    return (page: string, connections: number) => (): Promise<Load> =>
-      generator.run({ url, secret, paths: pathsOf(ledger, page), connections, seconds })
+    await waitUntilIdle(pid)
+    return (page: string, connections: number) => (): Promise<LoadResult> =>
+      generator.run({ url, secret, paths: listEndpointPaths(ledger, page), connections, seconds })
   }
   const [small, large] = [await bench.ledger('small'), await bench.ledger('large')]
   const fromSmall = await readerOf(small)
   const fromLarge = await readerOf(large)
-  const { url } = await bench.floor()
+  const { url } = await bench.baseline()
   const bare = () => generator.run({ url, secret: '', paths: ['/v1/rooms/a-room'], connections: 32, seconds })
 
-  const figures: Figure[] = []
+  const figures: Measurement[] = []
   for (const [page, atLeast] of Object.entries(shareOfBare)) {
     const contenders = { service: fromLarge(page, 32), bare }
     // Warm-up round: the rooms are read for the first time, and the JIT is still compiling.
-    await alternate(3, contenders)
-    const loads = await alternate(bench.rounds, contenders)
-    const [values, floor] = [loads.service, loads.bare].map((each) => each.map(({ rate }) => rate))
+    await measureInRounds(3, contenders)
+    const loads = await measureInRounds(bench.rounds, contenders)
+    const [values, baseline] = [loads.service, loads.bare].map((each) => each.map(({ rate }) => rate))
     const what = `${page}, 32 connections`
-    figures.push({ what, unit: '/s', values: values!, floor: { name: 'bare Fastify', values: floor! }, target: { atLeast } })
+    figures.push({ what, unit: '/s', values: values!, baseline: { name: 'bare Fastify', values: baseline! }, target: { atLeast } })
   }
   for (const page of Object.keys(pages)) {
-    const loads = await alternate(bench.rounds, { large: fromLarge(page, 4), small: fromSmall(page, 4) })
-    const [values, floor] = [loads.large, loads.small].map((each) => each.map(({ p99 }) => p99))
+    const loads = await measureInRounds(bench.rounds, { large: fromLarge(page, 4), small: fromSmall(page, 4) })
+    const [values, baseline] = [loads.large, loads.small].map((each) => each.map(({ p99 }) => p99))
     const name = `${small.events.toLocaleString('en')} events`
     const what = `${page} of ${large.events.toLocaleString('en')} events: p99`
-    figures.push({ what, unit: 'ms', values: values!, floor: { name, values: floor! }, target: { atMost: 1.5 } })
+    figures.push({ what, unit: 'ms', values: values!, baseline: { name, values: baseline! }, target: { atMost: 1.5 } })
   }
   return figures
 }

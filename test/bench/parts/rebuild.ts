@@ -2,12 +2,12 @@ import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Bench } from '../bench.js'
-import { percentile, type Figure } from '../figure.js'
-import { converse } from '../generator/connection.js'
+import { percentile, type Measurement } from '../measurement.js'
+import { sendRequests } from '../generator/connection.js'
 import type { Ledger } from '../ledger.js'
 
 /** Deletes all derived data and measures the rebuild while polling the liveness endpoint. */
-export const rebuild = async (bench: Bench): Promise<readonly Figure[]> => {
+export const measureRebuild = async (bench: Bench): Promise<readonly Measurement[]> => {
   const middle = await bench.ledger('middle')
   const large = await bench.ledger('large')
   return [
@@ -17,7 +17,12 @@ export const rebuild = async (bench: Bench): Promise<readonly Figure[]> => {
   ]
 }
 
-const rebuildOf = async (bench: Bench, { folder, events }: Ledger, rounds: number, targetSeconds: number): Promise<readonly Figure[]> => {
+const rebuildOf = async (
+  bench: Bench,
+  { folder, events }: Ledger,
+  rounds: number,
+  targetSeconds: number,
+): Promise<readonly Measurement[]> => {
   const seconds: number[] = []
   const liveP99: number[] = []
   const memoryMb: number[] = []
@@ -36,7 +41,7 @@ const rebuildOf = async (bench: Bench, { folder, events }: Ledger, rounds: numbe
   return [
     { what: size, unit: 's', values: seconds, target: { atMost: targetSeconds } },
     { what: `${size}: \`/health/live\` meanwhile, p99`, unit: 'ms', values: liveP99, target: { atMost: 50 } },
-    { what: `${size}: resident memory after it`, unit: 'MB', values: memoryMb, target: { atMost: 400 } },
+    { what: `${size}: resident memory afterward`, unit: 'MB', values: memoryMb, target: { atMost: 400 } },
   ]
 }
 
@@ -46,7 +51,7 @@ const everyMs = 20
 const probeLiveness = (url: string) => {
   const took: number[] = []
   let isOver = false
-  const conversation = converse(url, {
+  const conversation = sendRequests(url, {
     next: () => (isOver ? undefined : delay(everyMs, 'GET /health/live HTTP/1.1\r\nHost: bench\r\n\r\n')),
     answered: (_, ms) => {
       for (let left = ms; left > 0; left -= everyMs) {

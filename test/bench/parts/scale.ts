@@ -1,29 +1,29 @@
 import { cp } from 'node:fs/promises'
 import type { Bench } from '../bench.js'
-import { callbackSender } from '../callback-load.js'
-import type { Figure } from '../figure.js'
-import type { Load } from '../generator/index.js'
-import { untilIdle } from '../idle.js'
+import { createCallbackSender } from '../callback-load.js'
+import type { Measurement } from '../measurement.js'
+import type { LoadResult } from '../generator/index.js'
+import { waitUntilIdle } from '../idle.js'
 import type { Ledger } from '../ledger.js'
-import { alternate } from '../rounds.js'
-import { pathsOf } from './reads.js'
+import { measureInRounds } from '../rounds.js'
+import { listEndpointPaths } from './reads.js'
 
 /** Compares a large ledger with a medium one. Callbacks and reads should barely depend on the size. */
-export const scale = async (bench: Bench): Promise<readonly Figure[]> => {
+export const measureScale = async (bench: Bench): Promise<readonly Measurement[]> => {
   const generator = bench.generator()
-  const loadsOn = async (ledger: Ledger): Promise<Readonly<Record<string, () => Promise<Load>>>> => {
+  const loadsOn = async (ledger: Ledger): Promise<Readonly<Record<string, () => Promise<LoadResult>>>> => {
     const folder = await bench.folder('scale')
     // Preserve timestamps, because the service treats a file with a different modification time as altered.
     await cp(ledger.folder, folder, { recursive: true, preserveTimestamps: true })
     const service = await bench.service(folder)
     await service.caughtUp()
-    await untilIdle(service.pid)
+    await waitUntilIdle(service.pid)
     const { url, secret } = service
     const rooms = bench.isQuick ? 2_000 : 20_000
-    const send = callbackSender(bench, service, { run: 'more', shape: 'lives', rooms, startedAt: Date.now() })
+    const send = createCallbackSender(bench, service, { run: 'more', shape: 'lives', rooms, startedAt: Date.now() })
     await send({ connections: 32, count: rooms, seconds: 60 })
     const read = (page: string) => () =>
-      generator.run({ url, secret, paths: pathsOf(ledger, page), connections: 32, seconds: bench.seconds / 2 })
+      generator.run({ url, secret, paths: listEndpointPaths(ledger, page), connections: 32, seconds: bench.seconds / 2 })
     const reads = ['room', 'page of the history', 'list of rooms', 'rooms of an owner'].map((page) => [page, read(page)])
     return { ...Object.fromEntries(reads), callbacks: () => send({ connections: 32 }) }
   }
@@ -31,15 +31,15 @@ export const scale = async (bench: Bench): Promise<readonly Figure[]> => {
   const [onMiddle, onLarge] = [await loadsOn(middle), await loadsOn(large)]
   const [fewer, many] = [middle, large].map(({ events }) => `${events.toLocaleString('en')} events`)
 
-  const figures: Figure[] = []
+  const figures: Measurement[] = []
   for (const what of Object.keys(onLarge)) {
-    const loads = await alternate(bench.rounds, { large: onLarge[what]!, middle: onMiddle[what]! })
-    const [values, floor] = [loads.large, loads.middle].map((each) => each.map(({ rate }) => rate))
+    const loads = await measureInRounds(bench.rounds, { large: onLarge[what]!, middle: onMiddle[what]! })
+    const [values, baseline] = [loads.large, loads.middle].map((each) => each.map(({ rate }) => rate))
     figures.push({
       what: `${what}, ${many}`,
       unit: '/s',
       values: values!,
-      floor: { name: fewer!, values: floor! },
+      baseline: { name: fewer!, values: baseline! },
       target: { atLeast: 0.83 },
     })
   }

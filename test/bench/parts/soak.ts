@@ -2,8 +2,8 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { createSandbox } from '../../support/sandbox.js'
 import { adminAccount, sdkAppId, secretKey, token } from '../../support/settings-for.js'
 import type { Bench } from '../bench.js'
-import type { Figure } from '../figure.js'
-import type { Load, Series } from '../generator/index.js'
+import type { Measurement } from '../measurement.js'
+import type { LoadResult, CallbackSeries } from '../generator/index.js'
 import { importCallbacks } from '../ledger.js'
 import type { Service } from '../service.js'
 
@@ -18,22 +18,22 @@ const pagesOfRooms = Array.from({ length: rooms }, (_, slot) =>
 ).flat()
 
 /** @param memory one sample per minute */
-const flatness = (what: string, memory: readonly number[]): readonly Figure[] => [
+const flatness = (what: string, memory: readonly number[]): readonly Measurement[] => [
   {
     what: `${what}: resident memory, second half`,
     unit: 'MB',
     values: memory.slice(memory.length / 2),
-    floor: { name: 'first half', values: memory.slice(0, memory.length / 2) },
+    baseline: { name: 'first half', values: memory.slice(0, memory.length / 2) },
     target: { atMost: 1.1 },
   },
-  { what: `${what}: resident memory, at the most`, unit: 'MB', values: [Math.max(...memory)], target: { atMost: 400 } },
+  { what: `${what}: resident memory, maximum`, unit: 'MB', values: [Math.max(...memory)], target: { atMost: 400 } },
 ]
 
 /** Runs ten minutes of callbacks and reads, and nothing else, against rooms with a long history. */
-export const soakOfRooms = async (bench: Bench): Promise<readonly Figure[]> => {
+export const runRoomSoak = async (bench: Bench): Promise<readonly Measurement[]> => {
   const { minutes, seconds, facts } = sizeOf(bench)
   const folder = await bench.folder('soak')
-  const series: Series = { run: 'soak', shape: 'reused', rooms, startedAt: Date.now() - 3_600_000 }
+  const series: CallbackSeries = { run: 'soak', shape: 'reused', rooms, startedAt: Date.now() - 3_600_000 }
   let from = rooms * facts
   await importCallbacks(folder, series, from)
   const { url, secret, memoryMb } = await bench.service(folder)
@@ -51,14 +51,14 @@ export const soakOfRooms = async (bench: Bench): Promise<readonly Figure[]> => {
 }
 
 /** Adds commands, 200 subscribers, and a full export every minute to the same load. This reveals memory that grows over time. */
-export const soak = async (bench: Bench): Promise<readonly Figure[]> => {
+export const runFullSoak = async (bench: Bench): Promise<readonly Measurement[]> => {
   const { minutes, seconds, facts } = sizeOf(bench)
   const sandbox = createSandbox({ sdkAppId, secretKey, adminAccounts: [adminAccount], createIntervalMs: 0 })
   await using afterwards = new AsyncDisposableStack()
   afterwards.defer(sandbox.close)
   await sandbox.listen(0)
   const folder = await bench.folder('soak')
-  const series: Series = { run: 'soak', shape: 'reused', rooms, startedAt: Date.now() - 3_600_000 }
+  const series: CallbackSeries = { run: 'soak', shape: 'reused', rooms, startedAt: Date.now() - 3_600_000 }
   let from = rooms * facts
   await importCallbacks(folder, series, from)
   const service = await bench.service(folder, { LIVE_BASE_URL: sandbox.url })
@@ -86,7 +86,7 @@ export const soak = async (bench: Bench): Promise<readonly Figure[]> => {
     measured.push(await minute(index))
   }
 
-  const loads = (what: string, loadOf: (one: (typeof measured)[number]) => Load): readonly Figure[] => [
+  const loads = (what: string, loadOf: (one: (typeof measured)[number]) => LoadResult): readonly Measurement[] => [
     { what: `soak: ${what}`, unit: '/s', values: measured.map((one) => loadOf(one).rate) },
     { what: `soak: ${what}, p99`, unit: 'ms', values: measured.map((one) => loadOf(one).p99) },
   ]
@@ -95,7 +95,7 @@ export const soak = async (bench: Bench): Promise<readonly Figure[]> => {
     ...loads('commands', ({ commands }) => commands),
     ...loads('reads', ({ reads }) => reads),
     {
-      what: 'soak: events that projections were behind, at the most',
+      what: 'soak: projection lag in events, maximum',
       unit: '',
       values: measured.map(({ lag }) => lag),
       target: { atMost: 1000 },

@@ -1,9 +1,9 @@
 import type { Bench } from '../bench.js'
-import type { Figure } from '../figure.js'
-import { alternate } from '../rounds.js'
+import type { Measurement } from '../measurement.js'
+import { measureInRounds } from '../rounds.js'
 
 /** Measures the time from launch to readiness for ledgers that need no rebuild. */
-export const start = async (bench: Bench): Promise<readonly Figure[]> => {
+export const measureStartup = async (bench: Bench): Promise<readonly Measurement[]> => {
   const middle = await bench.ledger('middle')
   const large = await bench.ledger('large')
   const startOf = async (folder: string): Promise<number> => {
@@ -14,7 +14,7 @@ export const start = async (bench: Bench): Promise<readonly Figure[]> => {
     await service.stop()
     return seconds
   }
-  const seconds = await alternate(bench.rounds, { middle: () => startOf(middle.folder), large: () => startOf(large.folder) })
+  const seconds = await measureInRounds(bench.rounds, { middle: () => startOf(middle.folder), large: () => startOf(large.folder) })
   const [fewer, many] = [middle, large].map(({ events }) => `${events.toLocaleString('en')} events`)
   return [
     { what: `start with ${fewer}`, unit: 's', values: seconds.middle, target: { atMost: 3 } },
@@ -22,7 +22,7 @@ export const start = async (bench: Bench): Promise<readonly Figure[]> => {
       what: `start with ${many}`,
       unit: 's',
       values: seconds.large,
-      floor: { name: fewer!, values: seconds.middle },
+      baseline: { name: fewer!, values: seconds.middle },
       target: { atMost: 1.2 },
     },
   ]

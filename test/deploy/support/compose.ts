@@ -27,7 +27,7 @@ export const composeCommand = found?.join(' ')
 type Given = Readonly<Record<string, string>>
 
 /** Resolves the file with Docker Compose. @throws Error with Compose's message if the file is invalid. */
-export const resolveByCompose = (profiles: readonly string[], file = 'docker-compose.yml', given: Given = {}): ComposeModel => {
+export const resolveWithCompose = (profiles: readonly string[], file = 'docker-compose.yml', given: Given = {}): ComposeModel => {
   if (!found) {
     throw new Error('docker compose is not here')
   }
@@ -38,7 +38,7 @@ export const resolveByCompose = (profiles: readonly string[], file = 'docker-com
 }
 
 /** Resolves the file without Docker. Supports YAML anchors, variables with defaults, included files, and profiles. */
-export const resolveByReading = (profiles: readonly string[], file = 'docker-compose.yml', given: Given = {}): ComposeModel => {
+export const resolveWithoutDocker = (profiles: readonly string[], file = 'docker-compose.yml', given: Given = {}): ComposeModel => {
   const raw = read(file, given)
   const isChosen = ({ profiles: own = [] }: { profiles?: string[] }): boolean =>
     own.length === 0 || own.some((one) => profiles.includes(one))
@@ -69,9 +69,9 @@ const mapFiles = (files: RawCompose['configs'] = {}, locate: (path: string) => s
   Object.fromEntries(Object.entries(files).map(([name, { file }]) => [name, { file: locate(file) }]))
 
 /** Uses Docker Compose if it is installed, and the parser otherwise. Prints which one it used, because the parser proves less. */
-export const resolve = composeCommand ? resolveByCompose : resolveByReading
+export const resolve = composeCommand ? resolveWithCompose : resolveWithoutDocker
 
-export const sayWhoJudged = (): void =>
+export const logComposeResolver = (): void =>
   console.log(
     composeCommand
       ? `Compose file: checked by ${composeCommand}.`

@@ -7,7 +7,7 @@ import { openRoomIndex } from '#index'
 import { createEmbeddedProjections, projectionDefinitions } from '#store/projections'
 import type { HistoryFact, OwnerTrailEntry } from '#room'
 import { casesOf } from '../../../../test/support/random-cases.js'
-import { callbackAt, type Series } from '../../../../test/bench/generator/series.js'
+import { callbackAt, type CallbackSeries } from '../../../../test/bench/generator/series.js'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { isRefusal, type Refusal } from '../../src/refusal.js'
 import { readOwnerPage } from '../../src/reading/owner-page.js'
@@ -16,7 +16,7 @@ import { openRoomReader, type RoomReaderDeps } from '../../src/reading/room-read
 import { createTestReceiver } from '../callbacks/receiver.js'
 
 const callbacks = 200
-const series: Series = { run: 'long', shape: 'reused', rooms: 1, startedAt: Date.UTC(2026, 2, 27) }
+const series: CallbackSeries = { run: 'long', shape: 'reused', rooms: 1, startedAt: Date.UTC(2026, 2, 27) }
 const roomId = 'long-0'
 const bodyOf = (n: number): string => JSON.stringify({ ...callbackAt(series, n), EventTime: series.startedAt + n * 100 })
 

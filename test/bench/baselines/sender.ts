@@ -1,8 +1,8 @@
 // Baseline: bare undici sending the same request bodies repeatedly, with the same concurrency as the service.
 import { Agent, request } from 'undici'
-import { answerParent } from '../child.js'
+import { serveParentRequests } from '../child.js'
 
-export interface SenderOrder {
+export interface SenderJob {
   readonly url: string
   readonly body: string
   readonly callers: number
@@ -13,7 +13,7 @@ const connections = 32
 const dispatcher = new Agent({ connections })
 const headers = { 'content-type': 'application/cloudevents+json' }
 
-answerParent(async ({ url, body, callers, seconds }: SenderOrder) => {
+serveParentRequests(async ({ url, body, callers, seconds }: SenderJob) => {
   const until = performance.now() + seconds * 1000
   const caller = async (): Promise<void> => {
     while (performance.now() < until) {

@@ -1,5 +1,5 @@
 /** The source of an EventStoreDB projection, and the events to run it on. */
-export interface Text {
+export interface LanguageCase {
   readonly what: string
   /** `CATEGORY` is a placeholder for the input category, and `OUT` for the output stream. */
   readonly source: string
@@ -16,7 +16,7 @@ const together = (handlers: string): string => `fromCategory('CATEGORY').when(${
 const by = (partition: string, handlers: string): string => `fromCategory('CATEGORY').partitionBy(${partition}).when(${handlers})`
 
 /** Stores a value in the state, processes an event of another room, and then emits the reloaded value. */
-const kept = (what: string, value: string): Text => ({
+const kept = (what: string, value: string): LanguageCase => ({
   what: `a state that holds ${what}`,
   source: each(`{
     Put: (s) => { s.v = ${value}; emit('OUT', 'Put', { v: [${value}] }, { v: ${value} }) },
@@ -24,7 +24,7 @@ const kept = (what: string, value: string): Text => ({
   }`),
   events: [['a', 'Put'], '-', ['b', 'Look'], '-', ['a', 'Look']],
 })
-const faulty = (what: string, body: string): Text => ({
+const faulty = (what: string, body: string): LanguageCase => ({
   what,
   source: each(`{ A: (s, e) => { ${body} } }`),
   events: [['a', 'A']],
@@ -51,14 +51,14 @@ const keys = [
   'Zoë 管理员 😀',
 ]
 const nets = ['1E+21', '1E+17', '-1.5E+17', '1.2345678901234568E+20', '1E-05', '1E-07']
-const ab: Text['events'] = [
+const ab: LanguageCase['events'] = [
   ['a', 'A', { n: 1 }],
   ['b', 'A', { n: 2 }],
   ['a', 'A', { n: 3 }],
   ['b', 'A', { n: 0 }],
 ]
 
-export const texts: readonly Text[] = [
+export const languageCases: readonly LanguageCase[] = [
   {
     what: 'partitionBy with strings, numbers, and other values that skip the event',
     source: by(

@@ -1,12 +1,12 @@
 // Baseline: concurrent appends through the bare EventStoreDB client, without HTTP.
-import { answerParent } from '../child.js'
-import { callbackAt, type Series } from '../generator/series.js'
-import { loadOf, type Load } from '../generator/load.js'
-import { streamOf } from './stream-of.js'
+import { serveParentRequests } from '../child.js'
+import { callbackAt, type CallbackSeries } from '../generator/series.js'
+import { summarizeLoad, type LoadResult } from '../generator/load.js'
+import { getStreamName } from './stream-of.js'
 import { appendToServer } from './server.js'
 
-export interface ClientOrder {
-  readonly series: Series
+export interface ClientJob {
+  readonly series: CallbackSeries
   readonly from: number
   readonly callers: number
   readonly seconds: number
@@ -14,7 +14,7 @@ export interface ClientOrder {
 
 const append = await appendToServer(process.argv[2]!)
 
-answerParent(async ({ series, from, callers, seconds }: ClientOrder): Promise<Load> => {
+serveParentRequests(async ({ series, from, callers, seconds }: ClientJob): Promise<LoadResult> => {
   const took: number[] = []
   const begun = performance.now()
   let next = from
@@ -22,10 +22,10 @@ answerParent(async ({ series, from, callers, seconds }: ClientOrder): Promise<Lo
     while (performance.now() - begun < seconds * 1000) {
       const callback = callbackAt(series, next++)
       const at = performance.now()
-      await append(streamOf(callback), callback)
+      await append(getStreamName(callback), callback)
       took.push(performance.now() - at)
     }
   }
   await Promise.all(Array.from({ length: callers }, caller))
-  return loadOf(took, begun)
+  return summarizeLoad(took, begun)
 })

@@ -1,16 +1,16 @@
 import type { EventStore, EventToAppend } from '#store'
 import type { ProjectionDefinition } from '#store/projections'
 import { isolateProjection } from '../../libs/store/test/eventstoredb/projections/isolate-projection.js'
-import type { Question, Remove } from './answer.js'
-import type { Room } from './corpus.js'
+import type { ProjectionScenario, RemoveStream } from './scenario.js'
+import type { CorpusRoom } from './corpus.js'
 
 /** Builds a scenario that runs one of the ledger's projections over the given rooms. */
-export const aboutRooms = (ledgers: ProjectionDefinition, rooms: readonly Room[]) => {
+export const createRoomScenario = (ledgers: ProjectionDefinition, rooms: readonly CorpusRoom[]) => {
   const { definition, streamOf, outputOf } = isolateProjection(ledgers)
-  const seenLater = (room: Room): boolean => room.removed?.seen === false
-  const untilRemoved = ({ events, removed }: Room): readonly EventToAppend[] => events.slice(0, removed?.after)
+  const seenLater = (room: CorpusRoom): boolean => room.removed?.seen === false
+  const untilRemoved = ({ events, removed }: CorpusRoom): readonly EventToAppend[] => events.slice(0, removed?.after)
 
-  const write = (store: EventStore, some: readonly Room[]): Promise<unknown> =>
+  const write = (store: EventStore, some: readonly CorpusRoom[]): Promise<unknown> =>
     Promise.all(
       some.map(async (room) => {
         const times = room.appendedTwice ? 2 : 1
@@ -24,7 +24,7 @@ export const aboutRooms = (ledgers: ProjectionDefinition, rooms: readonly Room[]
         }
       }),
     )
-  const remove = async (some: readonly Room[], removed: Remove): Promise<void> => {
+  const remove = async (some: readonly CorpusRoom[], removed: RemoveStream): Promise<void> => {
     for (const room of some) {
       if (room.removed) {
         await removed(streamOf(room.id), room.removed.how)
@@ -41,7 +41,7 @@ export const aboutRooms = (ledgers: ProjectionDefinition, rooms: readonly Room[]
 
   const early = rooms.filter(seenLater)
   const others = rooms.filter((room) => !seenLater(room))
-  const question: Question = {
+  const question: ProjectionScenario = {
     definition,
     before: async (store, removed) => {
       await write(store, early)

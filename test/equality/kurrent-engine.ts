@@ -3,12 +3,12 @@ import { text } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
 import type { EventToAppend } from '#store'
 
-const program = fileURLToPath(new URL('./vendors-engine-child.mjs', import.meta.url))
+const program = fileURLToPath(new URL('./kurrent-engine-child.mjs', import.meta.url))
 const vendorsPackage = '@kurrent/projections-testing'
 /** The child process uses this to signal that the engine is unavailable. */
 const unavailableExitCode = 3
 
-export interface VendorsAnswer {
+export interface KurrentEngineOutput {
   readonly emitted: Readonly<Record<string, readonly { readonly type: string; readonly data: unknown }[]>>
   readonly states: Readonly<Record<string, unknown>>
   /** The event types for which the engine found no handler. */
@@ -24,10 +24,10 @@ export interface VendorsAnswer {
  * @returns an object with `why` if the engine cannot be loaded
  * @throws Error if the engine loads but then fails or rejects the source, which means that it disagrees with ours
  */
-export const askVendorsEngine = async (
+export const runOnKurrentEngine = async (
   question: { readonly source: string; readonly streams: readonly { readonly name: string; readonly events: readonly EventToAppend[] }[] },
   from = vendorsPackage,
-): Promise<{ readonly why: string } | VendorsAnswer> => {
+): Promise<{ readonly why: string } | KurrentEngineOutput> => {
   const child = spawn(process.execPath, [program, from], { stdio: ['pipe', 'pipe', 'pipe'] })
   child.stdin.on('error', () => undefined).end(JSON.stringify(question))
   const ended = new Promise<string | number | null>((resolve, reject) => {
@@ -40,5 +40,5 @@ export const askVendorsEngine = async (
   if (code !== 0) {
     throw new Error(`the vendor's published engine ended with ${code}: ${trouble.trim() || 'it said nothing'}`)
   }
-  return JSON.parse(answer) as VendorsAnswer
+  return JSON.parse(answer) as KurrentEngineOutput
 }

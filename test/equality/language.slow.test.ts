@@ -3,15 +3,15 @@ import { afterAll, describe, expect, it } from 'vitest'
 import type { JsonObject } from '#store'
 import { esdbTestServers } from '../../libs/store/test/eventstoredb/test-servers.js'
 import { useProjectionWorkbench } from '../../libs/store/test/eventstoredb/projections/workbench.js'
-import type { Question, Step } from './answer.js'
-import { atServer } from './at-server.js'
-import { onWholeEngine } from './on-whole-engine.js'
-import { type Text, texts } from './texts.js'
+import type { ProjectionScenario, ScenarioStep } from './scenario.js'
+import { runOnServer } from './run-on-server.js'
+import { runOnFullEngine } from './run-on-full-engine.js'
+import { type LanguageCase, languageCases } from './language-cases.js'
 
-const aboutText = ({ source, events, partitions }: Text): Question => {
+const aboutText = ({ source, events, partitions }: LanguageCase): ProjectionScenario => {
   const tag = `t${randomUUID().replaceAll('-', '')}`
   const name = `text-${tag}`
-  const steps: Step[] = []
+  const steps: ScenarioStep[] = []
   let rest = events
   while (rest.length > 0) {
     const end = rest.indexOf('-')
@@ -21,7 +21,7 @@ const aboutText = ({ source, events, partitions }: Text): Question => {
       steps.push((store) => append(store, some))
     }
   }
-  const append = async (store: Parameters<Step>[0], some: Text['events']): Promise<void> => {
+  const append = async (store: Parameters<ScenarioStep>[0], some: LanguageCase['events']): Promise<void> => {
     for (const each of some) {
       const [room, type, data = {}, metadata = {}] = each as Exclude<typeof each, '-'>
       const event = { id: randomUUID(), type, data: data as JsonObject, metadata: metadata as JsonObject }
@@ -45,15 +45,15 @@ describe.each(esdbTestServers)('projection language features on $name and on the
   afterAll(() =>
     console.log(
       engine.name.includes('double')
-        ? `texts: ${texts.length} on the protocol double, which runs them on that engine too: only feeding and writing are its own`
-        : `texts: ${texts.length} on ${engine.name}, by its own engine`,
+        ? `texts: ${languageCases.length} on the protocol double, which runs them on that engine too: only feeding and writing are its own`
+        : `texts: ${languageCases.length} on ${engine.name}, by its own engine`,
     ),
   )
 
-  it.each(texts)('behaves the same for: $what', async (text) => {
+  it.each(languageCases)('behaves the same for: $what', async (text) => {
     const question = aboutText(text)
-    const expected = await onWholeEngine(question)
-    const answer = await atServer(bench, question)
+    const expected = await runOnFullEngine(question)
+    const answer = await runOnServer(bench, question)
     expect([expected.faulted, answer.faulted]).toEqual([text.faults ?? false, text.faults ?? false])
     // Engines may differ in how much output they keep from before the fault.
     expect(text.faults ? {} : withoutIds(answer)).toEqual(text.faults ? {} : withoutIds(expected))

@@ -4,14 +4,14 @@ import { ProjectionFault } from '../double/projections/engine/fault.js'
 import { inheritedFrom } from '../double/projections/engine/inherited.js'
 import { createInterpreter, type BatchOutcome, type PartitionState } from '../double/projections/engine/interpreter.js'
 import { createProcessor } from '../double/projections/engine/processor.js'
-import type { Answer, Entry, Question } from './answer.js'
+import type { ProjectionOutput, EmittedEntry, ProjectionScenario } from './scenario.js'
 
 /** Runs the projection with the engine that implements the full projection language, without a server. */
-export const onWholeEngine = async ({ definition, steps, outputs, partitions }: Question): Promise<Answer> => {
+export const runOnFullEngine = async ({ definition, steps, outputs, partitions }: ProjectionScenario): Promise<ProjectionOutput> => {
   const store = createMemoryStore()
   const states = new Map<string, PartitionState>()
-  const streams = new Map<string, Entry[]>()
-  const entriesOf = (stream: string): Entry[] => streams.get(stream) ?? streams.set(stream, []).get(stream)!
+  const streams = new Map<string, EmittedEntry[]>()
+  const entriesOf = (stream: string): EmittedEntry[] => streams.get(stream) ?? streams.set(stream, []).get(stream)!
 
   const keep = (_: unknown, { emitted, partitions }: BatchOutcome): void => {
     for (const [partition, state] of partitions) {

@@ -12,7 +12,7 @@ interface Release {
 }
 
 /** A request and the release's response to it. */
-export interface Answer {
+export interface RecordedResponse {
   readonly method: string
   readonly path: string
   readonly headers?: Readonly<Record<string, string>>
@@ -35,8 +35,8 @@ const passing = /^\/(health|v1\/(consumers\/.*\/events|status|keys|projections|a
  * @returns the files to save next to the release's data: the sandbox requests, the commands with their keys, the recorded responses,
  * and the exports with the material to verify them
  */
-export const liveThroughADay = async ({ url, sandbox, key, readToken, paths }: Release): Promise<Record<string, string>> => {
-  const ask = async (method: string, path: string, body?: object, headers: Record<string, string> = {}): Promise<Answer> => {
+export const runReleaseScenario = async ({ url, sandbox, key, readToken, paths }: Release): Promise<Record<string, string>> => {
+  const ask = async (method: string, path: string, body?: object, headers: Record<string, string> = {}): Promise<RecordedResponse> => {
     const type = body && { 'Content-Type': 'application/json' }
     const response = await fetch(url + path, {
       method,
@@ -47,7 +47,7 @@ export const liveThroughADay = async ({ url, sandbox, key, readToken, paths }: R
     const isJson = /[/+]json/.test(response.headers.get('Content-Type') ?? '')
     return { method, path, headers, ...(body && { body }), status: response.status, answer: isJson ? JSON.parse(text) : text }
   }
-  const commands: Answer[] = []
+  const commands: RecordedResponse[] = []
   const command = async (method: string, path: string, body?: object, onBehalfOf?: string): Promise<void> => {
     const headers = { 'Idempotency-Key': `key-${commands.length}`, ...(onBehalfOf !== undefined && { 'On-Behalf-Of': onBehalfOf }) }
     const answer = await ask(method, path, body, { ...headers, Prefer: 'wait=5' })
@@ -56,7 +56,7 @@ export const liveThroughADay = async ({ url, sandbox, key, readToken, paths }: R
     }
     commands.push({ ...answer, headers })
   }
-  const controls: Pick<Answer, 'method' | 'path' | 'body'>[] = []
+  const controls: Pick<RecordedResponse, 'method' | 'path' | 'body'>[] = []
   const control = async (method: string, name: string, body: object): Promise<number> => {
     const path = `/_sandbox/${name}`
     const headers = { 'Content-Type': 'application/json' }
@@ -135,8 +135,8 @@ export const liveThroughADay = async ({ url, sandbox, key, readToken, paths }: R
     version: '1',
     slug: 'room-destroyed',
   }
-  const answers: Answer[] = []
-  const question = async (path: string): Promise<Answer> => {
+  const answers: RecordedResponse[] = []
+  const question = async (path: string): Promise<RecordedResponse> => {
     const answer = await ask('GET', path)
     if (answer.status === 200) {
       answers.push({ ...answer, isPassing: passing.test(path) })

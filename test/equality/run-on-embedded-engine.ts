@@ -1,15 +1,22 @@
 import { createMemoryStore } from '../../libs/store/test/memory-store.js'
 import { compileProjection, ProjectionFault, type CompiledProjection } from '../../libs/store/src/projections/compile.js'
-import type { Answer, Entry, Question } from './answer.js'
+import type { ProjectionOutput, EmittedEntry, ProjectionScenario } from './scenario.js'
 
 /** Runs the projection over the whole log with the service's embedded engine, which does not persist state. */
-export const onEmbedded = async ({ definition, before, steps, unseen, outputs, partitions }: Question): Promise<Answer> => {
+export const runOnEmbeddedEngine = async ({
+  definition,
+  before,
+  steps,
+  unseen,
+  outputs,
+  partitions,
+}: ProjectionScenario): Promise<ProjectionOutput> => {
   const store = createMemoryStore()
   for (const step of [...(before ? [before] : []), ...steps]) {
     await step(store, async () => undefined)
   }
-  const emitted: Record<string, Entry[]> = Object.fromEntries(outputs.map((stream) => [stream, []]))
-  const answer = (faulted: boolean): Answer => ({
+  const emitted: Record<string, EmittedEntry[]> = Object.fromEntries(outputs.map((stream) => [stream, []]))
+  const answer = (faulted: boolean): ProjectionOutput => ({
     faulted,
     emitted,
     states: Object.fromEntries(partitions.map((partition) => [partition, {}])),
@@ -23,7 +30,7 @@ export const onEmbedded = async ({ definition, before, steps, unseen, outputs, p
       for (const { cause, stream, type, data } of compiled.run([event])) {
         const { $correlationId } = cause.metadata
         const metadata = { $causedBy: cause.id, ...($correlationId !== undefined && { $correlationId }) }
-        emitted[stream]?.push({ type, data: JSON.parse(data) as Entry['data'], metadata })
+        emitted[stream]?.push({ type, data: JSON.parse(data) as EmittedEntry['data'], metadata })
       }
     }
     return answer(false)

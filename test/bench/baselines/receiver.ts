@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
-import { answerParent } from '../child.js'
+import { serveParentRequests } from '../child.js'
 
 const mark = Buffer.from('"specversion"')
 let events = 0
@@ -25,12 +25,12 @@ const server = createServer((request, response) => {
 await once(server.listen(0, '127.0.0.1'), 'listening')
 const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`
 
-export interface ReceiverOrder {
+export interface ReceiverJob {
   /** How long to count, starting at the first event. If omitted, the request only returns the receiver's URL. */
   readonly seconds?: number
 }
 
-answerParent(async ({ seconds }: ReceiverOrder) => {
+serveParentRequests(async ({ seconds }: ReceiverJob) => {
   if (seconds === undefined) {
     return { url, rate: 0 }
   }

@@ -1,11 +1,11 @@
 /** One row of the results table. */
-export interface Figure {
+export interface Measurement {
   readonly what: string
   readonly unit: '/s' | 'ms' | 's' | 'MB' | ''
   /** One value per round. */
   readonly values: readonly number[]
   /** The baseline: what the same machine achieves without the service, measured in the same rounds. */
-  readonly floor?: { readonly name: string; readonly values: readonly number[] }
+  readonly baseline?: { readonly name: string; readonly values: readonly number[] }
   readonly target?: Target
 }
 
@@ -20,14 +20,14 @@ export const percentile = (values: readonly number[], share: number): number => 
 export const median = (values: readonly number[]): number => percentile(values, 0.5)
 
 /** The median of the per-round ratios. A slow round affects both sides equally, so it cancels out. */
-export const ratioOf = ({ values, floor }: Figure): number | undefined =>
-  floor && median(values.map((value, round) => value / (floor.values[round] ?? median(floor.values))))
+export const getBaselineRatio = ({ values, baseline }: Measurement): number | undefined =>
+  baseline && median(values.map((value, round) => value / (baseline.values[round] ?? median(baseline.values))))
 
-export const isMet = (figure: Figure): boolean | undefined => {
+export const meetsTarget = (figure: Measurement): boolean | undefined => {
   const { target } = figure
   if (!target) {
     return undefined
   }
-  const reached = ratioOf(figure) ?? median(figure.values)
+  const reached = getBaselineRatio(figure) ?? median(figure.values)
   return 'atLeast' in target ? reached >= target.atLeast : reached <= target.atMost
 }

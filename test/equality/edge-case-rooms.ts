@@ -10,7 +10,7 @@ import {
 import type { ProjectionInputEvent } from '../../libs/store/test/projections/projection-runner.js'
 
 /** An edge case that the random generator is unlikely to produce. */
-export interface OddRoom {
+export interface EdgeCaseRoom {
   readonly what: string
   /** Defaults to a generated ID. */
   readonly id?: string
@@ -77,7 +77,7 @@ const callback = (bodySha256: string): JsonObject => ({
 const repeated = renamedFact(200, 'same')
 const carried = createHistoryFact(300, 'RoomUpdated', { info: { notice: 'said twice' } }, callback('ab'))
 
-export const oddRooms: readonly OddRoom[] = [
+export const edgeCaseRooms: readonly EdgeCaseRoom[] = [
   {
     what: 'more lives than the state retains, each with a late fact',
     events: Array.from({ length: 12 }, (_, n) => [

@@ -3,14 +3,17 @@ import { ErrorType, isCommandError } from '@eventstore/db-client'
 import { expect } from 'vitest'
 import type { Json, JsonObject } from '#store'
 import type { useProjectionWorkbench } from '../../libs/store/test/eventstoredb/projections/workbench.js'
-import type { Answer, Entry, Question, Remove } from './answer.js'
+import type { ProjectionOutput, EmittedEntry, ProjectionScenario, RemoveStream } from './scenario.js'
 
 /** Runs the projection on a server, which is either the test double or a real EventStoreDB. */
-export const atServer = async (bench: ReturnType<typeof useProjectionWorkbench>, question: Question): Promise<Answer> => {
+export const runOnServer = async (
+  bench: ReturnType<typeof useProjectionWorkbench>,
+  question: ProjectionScenario,
+): Promise<ProjectionOutput> => {
   const { definition, before, steps, outputs, partitions } = question
   const { store, projections } = await bench.openInstance(definition)
   const client = bench.openRawClient()
-  const remove: Remove = async (stream, how) => {
+  const remove: RemoveStream = async (stream, how) => {
     await (how === 'deleted' ? client.deleteStream(stream) : client.tombstoneStream(stream))
   }
   await before?.(store, remove)
@@ -28,7 +31,7 @@ export const atServer = async (bench: ReturnType<typeof useProjectionWorkbench>,
       break
     }
   }
-  const emitted: Record<string, Entry[]> = {}
+  const emitted: Record<string, EmittedEntry[]> = {}
   for (const stream of outputs) {
     emitted[stream] = await entriesIn(client, stream)
   }
@@ -41,8 +44,8 @@ export const atServer = async (bench: ReturnType<typeof useProjectionWorkbench>,
 }
 
 /** Reads with the raw client, because the adapter hides a projection's own streams and the contents of link events. */
-const entriesIn = async (client: EventStoreDBClient, stream: string): Promise<Entry[]> => {
-  const entries: Entry[] = []
+const entriesIn = async (client: EventStoreDBClient, stream: string): Promise<EmittedEntry[]> => {
+  const entries: EmittedEntry[] = []
   try {
     for await (const { event } of client.readStream(stream) as AsyncIterable<ResolvedEvent>) {
       entries.push(toEntry(event!))
@@ -56,7 +59,7 @@ const entriesIn = async (client: EventStoreDBClient, stream: string): Promise<En
 }
 
 /** Removes the metadata that the server adds for its own use. The body of a link event is plain text. */
-const toEntry = ({ type, data, metadata }: NonNullable<ResolvedEvent['event']>): Entry => {
+const toEntry = ({ type, data, metadata }: NonNullable<ResolvedEvent['event']>): EmittedEntry => {
   const { $v: _mark, $s: _sources, ...rest } = (metadata ?? {}) as JsonObject
   return { type, data: data instanceof Uint8Array ? Buffer.from(data).toString('utf8') : (data as Json), metadata: rest }
 }
