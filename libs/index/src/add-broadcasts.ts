@@ -16,7 +16,7 @@ export const totalsOffsets = {
   /** The number of the broadcast that was counted last, plus 1. */
   last: 9,
   /** 1 if any broadcast has contributed to the row. */
-  isNamed: 10,
+  isUsed: 10,
 } as const
 export const totalsRowWidth = 11
 const vendorStatistics = ['viewers', 'giftsSent', 'giftCoins', 'giftSenders', 'likes'] as const
@@ -73,7 +73,7 @@ const addSimpleBroadcasts = (
       continue
     }
     const rowStart = totalsRowWidth * (by === 'day' ? bucket : by === 'room' ? room[broadcast]! : leader[broadcast]!)
-    totals[rowStart + totalsOffsets.isNamed] = 1
+    totals[rowStart + totalsOffsets.isUsed] = 1
     totals[rowStart + totalsOffsets.ms]! += to[broadcast]! - from[broadcast]!
     totals[rowStart + totalsOffsets.broadcasts]! += 1
     totals[rowStart + totalsOffsets.uncertain]! += isUncertain[broadcast]!
@@ -94,7 +94,7 @@ const addSplitBroadcast = ({ columns, ownersOf }: BroadcastColumns, query: Total
   const [rangeStart, rangeEnd] = [starts[0]!, ends.at(-1)!]
   const useRow = (bucket: number, account: number): number => {
     const rowStart = totalsRowWidth * (by === 'day' ? bucket : by === 'room' ? room[broadcast]! : account)
-    totals[rowStart + totalsOffsets.isNamed] = 1
+    totals[rowStart + totalsOffsets.isUsed] = 1
     return rowStart
   }
   const wholeBroadcast = { account: leader[broadcast]!, from: from[broadcast]!, to: to[broadcast]! }

@@ -93,7 +93,7 @@ export const createTotalsCalculator = (broadcasts: BroadcastColumns) => {
       let minDuration = -1
       const length = countKeys()
       for (let key = 0; key < length; key += 1) {
-        if (totals[totalsRowWidth * key + totalsOffsets.isNamed] === 0 || totals[totalsRowWidth * key + totalsOffsets.ms]! < minDuration) {
+        if (totals[totalsRowWidth * key + totalsOffsets.isUsed] === 0 || totals[totalsRowWidth * key + totalsOffsets.ms]! < minDuration) {
           continue
         }
         const cutoffKey = topKeys.add(key)

@@ -36,7 +36,9 @@ export const createBroadcastReader = (db: DatabaseSync) => {
   const startTotals = createTotalsCalculator(figures)
   const selectView = db.prepare('SELECT view FROM broadcasts WHERE id = ?')
   const loadChanges = (): void => {
-    while (figures.loadNextBatch()) {}
+    while (figures.loadNextBatch()) {
+      // Each call loads one batch.
+    }
   }
 
   /** @param now Unix milliseconds; a live broadcast counts up to this time */

@@ -25,7 +25,7 @@ export interface RoomStateBuilderOptions {
   /** The total number of facts and operations in the LRU cache of rooms. Each takes a few hundred bytes. Default: 100,000. */
   readonly cacheSize?: number
   /** Returns true if a vendor response means that the room does not exist, which calls for a reconciliation check. Default: never. */
-  readonly deniesRoom?: (answer: VendorAnswer) => boolean
+  readonly isRoomNotFound?: (answer: VendorAnswer) => boolean
   /** Controls how many facts of each room stay in memory. */
   readonly compactionLimits?: CompactionLimits
 }
@@ -39,7 +39,7 @@ const foldChunkSize = 2_000
  */
 export const createRoomStateBuilder = (
   store: EventLog,
-  { cacheSize = 100_000, deniesRoom = () => false, compactionLimits }: RoomStateBuilderOptions,
+  { cacheSize = 100_000, isRoomNotFound = () => false, compactionLimits }: RoomStateBuilderOptions,
   loadSnapshot: (roomId: string) => VersionedState<RoomState> | undefined,
 ) => {
   const cachedRooms = new LRUCache<string, Pick<FoldedRoom, 'state' | 'revision'>>({
@@ -48,7 +48,7 @@ export const createRoomStateBuilder = (
   })
 
   const applyEvents = (stream: string, events: readonly RecordedEvent[], previous?: RoomState): FoldedRoom => {
-    const state = evolveRoom(previous ?? initialRoom, readRoomEvents(events, deniesRoom))
+    const state = evolveRoom(previous ?? initialRoom, readRoomEvents(events, isRoomNotFound))
     const recordedAt = events.map(recordedAtOf).reduce(maxTimestamp)
     const { revision, position } = events.at(-1)!
     return { stream, roomId: parseRoomStreamName(stream), state, previous, revision, position, recordedAt }

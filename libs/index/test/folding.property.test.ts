@@ -44,7 +44,7 @@ type RoomEventInput =
   | ReturnType<typeof fixtures.created>
   | ReturnType<typeof fixtures.accepted>
   | ReturnType<typeof fixtures.updateRequested>
-const told = fc.oneof<fc.Arbitrary<[string, RoomEventInput]>[]>(
+const input = fc.oneof<fc.Arbitrary<[string, RoomEventInput]>[]>(
   fc.tuple(roomId, maybeAccount, info).map(([id, owner, fields]) => [id, fixtures.created(id, owner, fields)]),
   fc.tuple(roomId, info).map(([id, fields]) => [id, fixtures.updated(id, fields)]),
   fc.tuple(roomId, maybeAccount, account).map(([id, from, to]) => [id, fixtures.ownerChanged(id, from, to)]),
@@ -63,8 +63,8 @@ const step = fc.oneof(
   {
     weight: 8,
     arbitrary: fc.record({
-      kind: fc.constant('tell' as const),
-      told,
+      kind: fc.constant('append' as const),
+      input,
       second: fc.nat(12),
       loose: fc.boolean(),
       mine: fc.boolean(),
@@ -76,12 +76,12 @@ const step = fc.oneof(
 )
 
 interface AppendStep {
-  readonly told: [string, RoomEventInput]
+  readonly input: [string, RoomEventInput]
   readonly second: number
   readonly loose: boolean
   readonly found: boolean
 }
-const eventOf = ({ told: [, event], second, loose, found }: AppendStep, n: number, operationId: string | undefined): EventToAppend =>
+const eventOf = ({ input: [, event], second, loose, found }: AppendStep, n: number, operationId: string | undefined): EventToAppend =>
   fixtures.roomEvent(event, second, {
     id: fixtures.idOf(String(n)),
     // This makes some callbacks more than a minute late.
@@ -198,7 +198,7 @@ const newestFirst = (a: Operation, b: Operation): number =>
   `${b.requestedAt}${b.operationId}` < `${a.requestedAt}${a.operationId}` ? -1 : 1
 
 const appendStep = (event: RoomEventInput, second: number, found = false) =>
-  ({ kind: 'tell', told: ['r1', event] as [string, RoomEventInput], second, loose: false, mine: false, found }) as const
+  ({ kind: 'append', input: ['r1', event] as [string, RoomEventInput], second, loose: false, mine: false, found }) as const
 /**
  * A callback in the same millisecond as a check names the previous owner. Only then does the owner that the check found count as a
  * change.
@@ -235,10 +235,10 @@ describe('the room index', () => {
           let roomIndex = await open()
           try {
             const requestedIds = new Set<string>()
-            const told = new Map<number, string>()
+            const roomByStep = new Map<number, string>()
             for (const [n, next] of steps.entries()) {
-              if (next.kind === 'tell' && 'told' in next) {
-                const [id, event] = next.told
+              if (next.kind === 'append' && 'input' in next) {
+                const [id, event] = next.input
                 const operationId = 'operationId' in event.data ? event.data.operationId : undefined
                 if (event.type === 'RoomUpdateRequested' && requestedIds.has(operationId!)) {
                   continue
@@ -248,9 +248,9 @@ describe('the room index', () => {
                 }
                 const confirms = operationId === undefined && next.mine ? `${id}-op-${rooms.indexOf(id) + 1}` : undefined
                 await fixtures.record(store, id, eventOf(next, n, confirms))
-                told.set(n, id)
+                roomByStep.set(n, id)
               } else if (next.kind === 'review' && 'of' in next) {
-                const [of, id] = [...told][next.of % told.size] ?? []
+                const [of, id] = [...roomByStep][next.of % roomByStep.size] ?? []
                 if (id !== undefined) {
                   await fixtures.record(store, id, reviewOf(fixtures.idOf(String(of)), n))
                 }

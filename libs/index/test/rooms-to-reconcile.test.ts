@@ -39,7 +39,7 @@ describe('rooms that need a reconciliation check', () => {
 
   it('lists a room that the vendor reported as not found, until a check explains it', async () => {
     const store = await openTempStore()
-    const roomIndex = await startTestIndex(store, { deniesRoom: ({ errorCode }) => errorCode === 100004 })
+    const roomIndex = await startTestIndex(store, { isRoomNotFound: ({ errorCode }) => errorCode === 100004 })
     const refused = { type: 'RequestRejected', data: { operationId: 'op', vendor: { errorCode: 100004 } } } as const
     await record(store, 'a', roomEvent(created('a', 'anna'), 0))
     await record(store, 'a', roomEvent(ownerChangeRequested('a', 'op', { newOwner: 'ben' }), 5), roomEvent(refused, 6))

@@ -21,9 +21,9 @@ const allOf = (roomIndex: RoomIndex, filter: RoomFilter = {}): readonly IndexedR
   itemsOf(roomIndex.listRooms({ limit: 500, ...filter }))
 const idsOf = (rooms: readonly IndexedRoom[]): string[] => rooms.map(({ roomId }) => roomId)
 
-const setUp = async (tell: (store: EventStore) => Promise<void>): Promise<RoomIndex & { store: EventStore }> => {
+const setUp = async (seed: (store: EventStore) => Promise<void>): Promise<RoomIndex & { store: EventStore }> => {
   const store = await openTempStore()
-  await tell(store)
+  await seed(store)
   const roomIndex = await startTestIndex(store)
   await waitUntilCaughtUp(roomIndex)
   return { ...roomIndex, store }
@@ -206,7 +206,7 @@ describe('filtering and searching rooms', () => {
 
   it('misses no room with recordedSince, despite late callbacks and clock skew', async () => {
     const recorded = (second: number) => ({ recordedAt: at(second) })
-    const tell = [
+    const seed = [
       ['a', roomEvent(created('a', 'anna'), 1, recorded(100))],
       ['late', roomEvent(created('late', 'anna'), 0, recorded(101))],
       ['behind', roomEvent(created('behind', 'anna'), 2, recorded(99))],
@@ -215,7 +215,7 @@ describe('filtering and searching rooms', () => {
     ] as const
     const roomIndex = await setUp(async () => undefined)
     const seen: (readonly [since: string, rooms: string[]])[] = []
-    for (const [roomId, event] of tell) {
+    for (const [roomId, event] of seed) {
       const since = roomIndex.recordedUntil() ?? at(0)
       await record(roomIndex.store, roomId, event)
       await waitUntilCaughtUp(roomIndex)

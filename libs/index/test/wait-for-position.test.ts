@@ -25,8 +25,8 @@ const overMessagePort = async (store: EventLog) => {
   const { port1, port2 } = new MessageChannel()
   serveProjectors(port2, async (_log, changed) => ({ store, projectors: { index: await inThisThread(store, () => changed('index')) } }))
   const thread = { port: port1, ended: new Promise<undefined>(() => undefined), end: async () => port1.close() }
-  const { follower, stop } = await startProjectorThread(() => thread, silentLogger)
-  return { ...follower('index'), stop }
+  const { getProjector, stop } = await startProjectorThread(() => thread, silentLogger)
+  return { ...getProjector('index'), stop }
 }
 
 it.each([
@@ -34,11 +34,11 @@ it.each([
   ['in another thread', overMessagePort],
 ])('wakes a projector %s when a caller waits for a position', async (_, open) => {
   const store = await openTempStore()
-  const follower = await open(withManualWakeUp(store))
-  onTestFinished(() => follower.stop())
-  await follower.start()
+  const projector = await open(withManualWakeUp(store))
+  onTestFinished(() => projector.stop())
+  await projector.start()
   for (const roomId of ['a', 'b']) {
     await record(store, roomId, roomEvent(created(roomId, 'anna'), 0))
-    expect(await follower.waitFor(await store.head(), 10_000)).toBe(true)
+    expect(await projector.waitFor(await store.head(), 10_000)).toBe(true)
   }
 })

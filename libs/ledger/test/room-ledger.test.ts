@@ -72,7 +72,7 @@ describe('recorded events', () => {
   it('stamps each fact with its life, and a request with none', async () => {
     const log = createMemoryStore()
     const ledger = createRoomLedger(log, { sdkAppId: 1, now: () => new Date().toISOString() })
-    const look = (exists: boolean) => ({
+    const observe = (exists: boolean) => ({
       roomId: 'lives',
       exists,
       observedAt: new Date(Date.now() + 10_000 * count++).toISOString(),
@@ -81,7 +81,7 @@ describe('recorded events', () => {
     let count = 1
 
     for (const exists of [true, false, true]) {
-      await ledger.record('lives', (state) => decideObservation(state, look(exists)))
+      await ledger.record('lives', (state) => decideObservation(state, observe(exists)))
     }
     await ledger.record('lives', request)
 

@@ -23,10 +23,10 @@ const destroy: Request = {
 /** Sets up a runner with a store that can be made unavailable, and a vendor that accepts every command. */
 const setUp = () => {
   const log = createMemoryStore()
-  let away = false
+  let isUnavailable = false
   let failurePoint: 'before the outcome' | 'after the outcome' | 'never' = 'never'
   const fail = () => {
-    if (away) {
+    if (isUnavailable) {
       throw new StoreUnavailable('away')
     }
   }
@@ -35,7 +35,7 @@ const setUp = () => {
     append: async (stream, events, expected) => {
       fail()
       const appended = await log.append(stream, events, expected)
-      away = failurePoint === 'after the outcome' && events.some(({ type }) => type === 'RequestAccepted')
+      isUnavailable = failurePoint === 'after the outcome' && events.some(({ type }) => type === 'RequestAccepted')
       return appended
     },
     readStream: async function* (...args) {
@@ -50,7 +50,7 @@ const setUp = () => {
   const live = { admit: async () => admission } as unknown as LiveEngine
   const callVendor: OperationRequest['callVendor'] = async () => {
     calls.push('destroy-room')
-    away = failurePoint === 'before the outcome'
+    isUnavailable = failurePoint === 'before the outcome'
     return { outcome: 'ok', vendor: { errorCode: 0 } }
   }
   const runner = createOperationRunner({
@@ -70,7 +70,7 @@ const setUp = () => {
     unrecorded,
     store,
     refuse: (refused: 'busy' | 'away'): void => void (admission = { refused, retryAfterMs: 2500 }),
-    setAway: (is: boolean): void => void (away = is),
+    setUnavailable: (is: boolean): void => void (isUnavailable = is),
     loseStore: (when: typeof failurePoint): void => void (failurePoint = when),
   }
 }
@@ -102,15 +102,15 @@ describe('running a command while the store is unavailable', () => {
   })
 
   it('returns the current state if the store recovers while waiting for completion', async () => {
-    const { run, setAway, loseStore } = setUp()
+    const { run, setUnavailable, loseStore } = setUp()
     loseStore('after the outcome')
-    setTimeout(() => setAway(false), 300)
+    setTimeout(() => setUnavailable(false), 300)
     expect(await run({ ...destroy, waitMs: 1500 })).toMatchObject({ status: 'accepted' })
   })
 
   it('throws StoreUnavailable without calling the vendor if the request cannot be recorded', async () => {
-    const { run, calls, setAway } = setUp()
-    setAway(true)
+    const { run, calls, setUnavailable } = setUp()
+    setUnavailable(true)
     await expect(run(destroy)).rejects.toThrow(StoreUnavailable)
     expect(calls).toEqual([])
   })

@@ -35,7 +35,7 @@ export class ReadConsistencyService {
 
   /** Like `waitForLedger`, but for the room index. Without `minPosition`, it waits briefly for this instance's own writes. */
   waitForIndex(minPosition: string | undefined): Promise<Refusal | undefined> {
-    return this.waitForPosition('directory', minPosition)
+    return this.waitForPosition('roomIndex', minPosition)
   }
 
   /** Returns the `indexLag` field of a list response. It queries the store only if the index is known to be behind. */

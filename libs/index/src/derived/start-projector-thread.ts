@@ -131,7 +131,7 @@ export const startProjectorThread = async (spawn: () => ProjectorThread, logger:
   await open()
   return {
     /** Returns a proxy for one of the thread's projectors. */
-    follower: (name: string): Projector => {
+    getProjector: (name: string): Projector => {
       const { progress } = projectors.get(name)!
       return {
         start: async () => {

@@ -36,7 +36,7 @@ export const buildOwnerPage = (
   entries: readonly OwnerTrailEntry[],
   { limit = Infinity, cursor, ...asOf }: OwnersQuery,
 ): OwnersPage | Refusal => {
-  const trail = buildTrail({ room, entries, standing: undefined }, asOf)
+  const trail = buildTrail({ room, entries, lifecycle: undefined }, asOf)
   const start = cursor === undefined ? 0 : findStartIndex(trail.items, room, cursor)
   return start === undefined ? { refused: 'bad-cursor' } : toPage(roomId, [trail], trail.items.slice(start), limit)
 }
@@ -102,8 +102,8 @@ const endOf = ({ to }: RoomSegment): number => to?.revision ?? Infinity
 const covers = ({ from, to }: RoomSegment, { by, first }: Pick<SegmentRequest, 'by' | 'first'>): boolean =>
   (from?.[by] ?? 0) <= first && first < (to?.[by] ?? Infinity)
 
-const buildTrail = ({ from, to, room, entries, standing }: LoadedSegment<OwnerTrailEntry>, { at, knownAt }: AsOf) => {
-  const { items, gaps } = readOwnerTrail(entries, { at, knownAt }, standing)
+const buildTrail = ({ from, to, room, entries, lifecycle }: LoadedSegment<OwnerTrailEntry>, { at, knownAt }: AsOf) => {
+  const { items, gaps } = readOwnerTrail(entries, { at, knownAt }, lifecycle)
   const findRequest = createRequestLookup(room)
   const notes = describeOwnerGaps(items).map(({ text }) => text)
   return { from, to, items: items.map((item): AttributedItem => ({ ...item, ...findRequest(item.operationId) })), gaps, notes }

@@ -12,8 +12,8 @@ export interface PositionWaiterDeps {
   readonly roomIndex: Pick<RoomIndex, 'status' | 'waitFor'>
 }
 
-/** The source of a response: the room streams (`ledger`), which are never behind, or the room index (`directory`). */
-type ReadModel = 'ledger' | 'directory'
+/** The source of a response: the room streams (`ledger`), which are never behind, or the room index. */
+type ReadModel = 'ledger' | 'roomIndex'
 
 /** How long a read waits for data that it requires. */
 export const maxCatchUpWaitMs = 5000

@@ -50,12 +50,12 @@ export const readHistoryPage = async (reader: RoomReader<HistoryFact>, roomId: s
 }
 
 const buildEntries = (
-  { room, entries, standing }: LoadedSegment<HistoryFact>,
+  { room, entries, lifecycle }: LoadedSegment<HistoryFact>,
   query: HistoryQuery,
 ): readonly (Entry & RequestAttribution)[] => {
   const calls = query.includeOperations ? room.calls.filter((call) => isVisibleAsOf(call, query)).map(toCallEntry) : []
   const findRequest = createRequestLookup(room)
-  return [...readHistory(entries, query, standing), ...calls]
+  return [...readHistory(entries, query, lifecycle), ...calls]
     .filter((entry) => matches(entry, query))
     .toSorted((a, b) => a.revision - b.revision)
     .map((entry) => ({ ...entry, ...findRequest(entry.operationId) }))

@@ -25,7 +25,7 @@ export interface LoadedSegment<Entry> extends RoomSegment {
   readonly room: RoomState
   readonly entries: readonly Entry[]
   /** The room's lifecycle state before these lives. */
-  readonly standing: LifecycleState | undefined
+  readonly lifecycle: LifecycleState | undefined
 }
 
 type SegmentRange = Omit<SegmentRequest, 'before'>
@@ -72,9 +72,9 @@ export const openRoomReader = async <Entry extends ProjectedEntry>(
       return { refused: 'room-not-known-at', roomId, standpoint: { at, knownAt } }
     }
     const entries = await readProjectedEntries<Entry>(projections, target, room)
-    return isRefusal(entries) ? entries : { room, entries, standing: undefined }
+    return isRefusal(entries) ? entries : { room, entries, lifecycle: undefined }
   }
-  const readAll = () => (snapshot ? fullReadMutex.runExclusive('whole', loadFullRoom) : loadFullRoom())
+  const readAll = () => (snapshot ? fullReadMutex.runExclusive('fullRead', loadFullRoom) : loadFullRoom())
   if (!snapshot || indexedRevision < 0 || at !== undefined || knownAt !== undefined) {
     return { lastFactRevision: factRevision, read: readAll, readAll, uncertainRanges: () => [] }
   }
@@ -96,7 +96,7 @@ export const openRoomReader = async <Entry extends ProjectedEntry>(
         return readAll()
       }
       const entries = await readProjectedEntries<Entry>(projections, target, room, events)
-      return isRefusal(entries) ? entries : { from, to, room, entries, standing: from && getLifecycleAtSplit(from) }
+      return isRefusal(entries) ? entries : { from, to, room, entries, lifecycle: from && getLifecycleAtSplit(from) }
     },
     uncertainRanges: () => [
       ...roomIndex.uncertainLives(roomId).map((life) => ({ by: 'life', first: life - 1, last: life - 1 }) as const),

@@ -13,10 +13,10 @@ import { getDerivedFileOptions, createProjectorFactory, type ReadSideSettings } 
  * @throws Error if another process has a derived file open, or if the directory is not writable.
  */
 export const startReadSide = async (settings: ReadSideSettings, store: EventStore, logger: Logger) => {
-  const { follower, stop } = await startProjectorThread(() => spawn(settings), logger)
+  const { getProjector, stop } = await startProjectorThread(() => spawn(settings), logger)
   return {
-    roomIndex: openIndexReader(follower('directory'), getDerivedFileOptions('directory', settings, store, logger)),
-    auditLog: openAuditLogReader(follower('audit'), {
+    roomIndex: openIndexReader(getProjector('directory'), getDerivedFileOptions('directory', settings, store, logger)),
+    auditLog: openAuditLogReader(getProjector('audit'), {
       ...getDerivedFileOptions('audit', settings, store, logger),
       streams: evidenceStreams,
     }),

@@ -28,9 +28,7 @@ export const createProjectorFactory =
     await using cleanup = new AsyncDisposableStack()
     const store = cleanup.adopt(await openEventLog(settings.eventStore, logger), (resource) => resource.close())
     const getOptions = (name: string) => ({ ...getDerivedFileOptions(name, settings, store, logger), onStatusChange: () => onChange(name) })
-    const roomIndex = cleanup.adopt(await openIndexWriter({ ...getOptions('directory'), deniesRoom: isRoomNotFound }), (resource) =>
-      resource.stop(),
-    )
+    const roomIndex = cleanup.adopt(await openIndexWriter({ ...getOptions('directory'), isRoomNotFound }), (resource) => resource.stop())
     const auditLog = await openAuditLogWriter({ ...getOptions('audit'), streams: evidenceStreams })
     cleanup.move()
     return { projectors: { directory: roomIndex, audit: auditLog }, store }
