@@ -67,7 +67,7 @@ describe('room-ledger webhooks', () => {
 
   it('prints the error and exits with code 1 if the service rejects a request', async () => {
     const hostile = await webhooks('set', 'hostile', '--url', 'https://169.254.169.254/')
-    expect(hostile).toMatchObject({ code: 1, stdout: '', stderr: expect.stringMatching(/must not lead to a private/) })
+    expect(hostile).toMatchObject({ code: 1, stdout: '', stderr: expect.stringMatching(/must not point to a private/) })
     expect(await webhooks('show', 'nobody')).toMatchObject({ code: 1, stderr: expect.stringMatching(/nobody/) })
   })
 })

@@ -1,12 +1,12 @@
-# What docs/asyncapi.yaml says beside the types of events.
+# The static part of docs/asyncapi.yaml. async-api.ts adds the event types.
 asyncapi: 3.0.0
 id: urn:room-ledger:feed
 info:
-  title: 'Room Ledger: the feed'
+  title: Room Ledger event feed
   version: filled in
   description: >-
-    What happened to the rooms, in the order in which it was recorded, as CloudEvents 1.0: read page by page, streamed, or delivered
-    to a webhook. At least once; a client that keeps the last cursor misses nothing.
+    Room events in recording order, as CloudEvents 1.0. You can read them in pages, stream them, or receive them at a webhook.
+    Delivery is at least once, and a client that saves its last cursor does not miss any events.
   license: { name: Apache-2.0, url: 'https://www.apache.org/licenses/LICENSE-2.0' }
   tags: [{ name: feed }]
 defaultContentType: application/cloudevents+json
@@ -14,52 +14,53 @@ servers:
   local:
     host: 127.0.0.1:3000
     protocol: http
-    description: The service, as `PUBLIC_URL` has it where the service itself gives this out.
+    description: The Room Ledger service. When the service itself serves this document, the host comes from `PUBLIC_URL`.
     security: [{ $ref: '#/components/securitySchemes/bearer' }]
   receiver:
     host: example.com
     protocol: https
-    description: Your receiver, as the `url` of the webhook names it.
+    description: Your receiver, at the webhook's `url`.
 channels:
   page:
     address: /v1/events
     servers: &service [{ $ref: '#/servers/local' }]
     title: Pages of events
-    description: 'Ask again with the `cursor` of the answer. An empty page is no end: more may come.'
+    description: Pass the response's `cursor` as `after` in the next request. An empty page does not mean that the feed has ended.
     messages: &pages { Page: { $ref: '#/components/messages/Page' } }
   stream:
     address: /v1/events/stream
     servers: *service
-    title: Events as they are recorded
+    title: Live event stream
     description: >-
-      Server-sent events: `id:` is the cursor, `event:` the `type` of the CloudEvent, `data:` the CloudEvent in one line. A comment
-      comes at least every 15 s. A client that takes nothing for 30 s is dropped, and resumes with `Last-Event-ID`.
+      Server-sent events. `id:` is the cursor, `event:` is the CloudEvent's `type`, and `data:` is the CloudEvent on a single line.
+      An idle stream receives a heartbeat comment every 15 s. A client that reads nothing for 30 s is disconnected, and can resume
+      with `Last-Event-ID`.
     messages: {}
   consumer:
     address: /v1/consumers/{name}/events
     servers: *service
-    title: What a named consumer has not acknowledged yet
+    title: Unacknowledged events of a named consumer
     description: >-
-      The service keeps the cursor: `PUT /v1/consumers/{name}` begins one, `POST /v1/consumers/{name}/ack` moves it on. What is not
-      acknowledged comes again.
-    parameters: { name: { description: Name of the consumer. } }
+      The service stores the cursor for you. `PUT /v1/consumers/{name}` creates a consumer, and `POST /v1/consumers/{name}/ack`
+      advances its cursor. Unacknowledged events are returned again.
+    parameters: { name: { description: The name of the consumer. } }
     messages: *pages
   webhook:
     address: null
     servers: [{ $ref: '#/servers/receiver' }]
-    title: Deliveries to a webhook
+    title: Webhook deliveries
     description: >-
-      `PUT /v1/webhooks/{name}` sets the address. Each room's events come in their order. What is not answered with 2xx within 10 s
-      comes again.
+      `PUT /v1/webhooks/{name}` sets the target URL. Each room's events are delivered in order. A delivery is retried unless the
+      receiver responds with a 2xx status within 10 s.
     messages:
       Delivery: { $ref: '#/components/messages/Delivery' }
       BatchDelivery: { $ref: '#/components/messages/BatchDelivery' }
 operations:
-  # `send` is said from the service's side.
+  # `send` describes the action from the service's point of view.
   readPage:
     action: send
     title: Read a page
-    summary: Some events in the order of recording.
+    summary: Returns a page of events in recording order.
     channel: { $ref: '#/channels/page' }
     bindings:
       http:
@@ -70,20 +71,21 @@ operations:
             after: &after
               type: string
               default: start
-              description: 'Events behind this one: a cursor, `start`, or `now`.'
+              description: 'Return events after this point: a cursor, `start`, or `now`.'
             types: &types
               type: string
-              description: 'Types of event (`OwnerChanged`), separated by commas. Left out: all.'
-            roomId: &roomId { type: string, description: Events of this room alone. }
-            limit: &limit { type: integer, minimum: 1, maximum: 500, default: 50, description: Events in the answer. }
-            wait: &wait { type: integer, minimum: 0, maximum: 30, default: 0, description: Seconds to wait where there is none yet. }
+              description: A comma-separated list of event types, such as `OwnerChanged`. Defaults to all types.
+            roomId: &roomId { type: string, description: Return only events for this room. }
+            limit: &limit { type: integer, minimum: 1, maximum: 500, default: 50, description: The maximum number of events to return. }
+            wait:
+              &wait { type: integer, minimum: 0, maximum: 30, default: 0, description: How many seconds to wait if there are no events. }
           additionalProperties: false
         bindingVersion: 0.3.0
   follow:
     action: send
-    title: Follow
-    summary: All events from a cursor on, and then each as it is recorded.
-    description: The header `Last-Event-ID` goes before `lastEventId`, and that before `after`.
+    title: Stream events
+    summary: Streams all events after a cursor, then each new event as it is recorded.
+    description: The `Last-Event-ID` header takes precedence over `lastEventId`, which takes precedence over `after`.
     channel: { $ref: '#/channels/stream' }
     bindings:
       http:
@@ -96,17 +98,17 @@ operations:
             roomId: *roomId
             lastEventId:
               type: string
-              description: As the header `Last-Event-ID`, for clients that cannot send one.
+              description: An alternative to the `Last-Event-ID` header, for clients that cannot set headers.
             access_token:
               type: string
               description: >-
-                The credential, where the setting EVENTS_KEY_IN_QUERY allows it: for browsers, whose EventSource sends no headers.
+                The API key or token, for browsers, whose EventSource cannot set headers. Accepted only if EVENTS_KEY_IN_QUERY is enabled.
           additionalProperties: false
         bindingVersion: 0.3.0
   readAsConsumer:
     action: send
     title: Read as a named consumer
-    summary: Some events behind what the consumer has acknowledged.
+    summary: Returns a page of events that the consumer has not acknowledged.
     channel: { $ref: '#/channels/consumer' }
     bindings:
       http:
@@ -119,7 +121,7 @@ operations:
   deliver:
     action: send
     title: Deliver to a webhook
-    summary: One event, or a batch where the webhook has a `batch`.
+    summary: Sends one event, or a batch of events if the webhook's `batch` is set.
     channel: { $ref: '#/channels/webhook' }
     bindings: { http: { method: POST, bindingVersion: 0.3.0 } }
 components:
@@ -129,20 +131,20 @@ components:
     Page:
       name: page
       title: A page of events
-      summary: Events in the order of recording, and where to read on.
+      summary: Events in recording order, and the cursor for the next page.
       contentType: application/json
       payload: { $ref: '#/components/schemas/Page' }
     Delivery:
       name: delivery
       title: A delivery
-      summary: One event, signed as Standard Webhooks describes.
+      summary: One event, signed according to the Standard Webhooks specification.
       contentType: application/cloudevents+json
       headers: { $ref: '#/components/schemas/DeliveryHeaders' }
       payload: { $ref: '#/components/schemas/DeliveredEvent' }
     BatchDelivery:
       name: batch-delivery
-      title: A delivery of a batch
-      summary: Up to as many events as the `batch` of the webhook says, signed together.
+      title: A batch delivery
+      summary: Up to `batch` events, signed as one payload.
       contentType: application/cloudevents-batch+json
       headers: { $ref: '#/components/schemas/DeliveryHeaders' }
       payload: { type: array, minItems: 1, maxItems: 500, items: { $ref: '#/components/schemas/DeliveredEvent' } }
@@ -153,33 +155,33 @@ components:
       properties:
         webhook-id:
           type: string
-          description: The `id` of the event; of a batch, an id of its own. The same when the delivery is repeated.
+          description: The event's `id`, or a batch ID for a batch. It stays the same when the delivery is retried.
         webhook-timestamp:
           type: string
           pattern: ^\d+$
-          description: Seconds since 1970 at which this attempt was made.
+          description: The time of this attempt, as Unix time in seconds.
         webhook-signature:
           type: string
           pattern: ^v1,[A-Za-z0-9+/]+=*( v1,[A-Za-z0-9+/]+=*)*$
           description: >-
-            `v1,` and the HMAC-SHA256 in base64 of `{webhook-id}.{webhook-timestamp}.{body}`; one for each valid secret, separated by
-            spaces.
+            `v1,` followed by the base64 HMAC-SHA256 of `{webhook-id}.{webhook-timestamp}.{body}`. The header contains one signature
+            for each active secret, separated by spaces.
       required: [webhook-id, webhook-timestamp, webhook-signature]
     TestEvent:
       title: TestEvent
       type: object
-      description: What `POST /v1/webhooks/{name}/test` sends. It is not in the ledger.
+      description: The event that `POST /v1/webhooks/{name}/test` sends. It is not recorded in the ledger.
       properties:
         specversion: { const: '1.0' }
         id: { type: string }
         source: { type: string }
         type: { const: room-ledger.Test }
-        subject: { type: string, description: Name of the webhook. }
+        subject: { type: string, description: The name of the webhook. }
         time: { type: string, format: date-time }
         datacontenttype: { const: application/json }
         data:
           type: object
-          properties: { webhook: { type: string, description: Name of the webhook. } }
+          properties: { webhook: { type: string, description: The name of the webhook. } }
           required: [webhook]
           additionalProperties: false
       required: [specversion, id, source, type, subject, time, datacontenttype, data]

@@ -8,7 +8,7 @@ import {
   type SchemasByName,
 } from './types-to-schema.js'
 
-/** Every type of event, in the order of the definition. */
+/** Reads every event type from its TypeScript definition, in declaration order. */
 export const readEventTypes = () =>
   (['Fact', 'Request', 'Outcome', 'Notice'] as const).flatMap((group) => {
     const union = generateSchema(group)
@@ -16,7 +16,7 @@ export const readEventTypes = () =>
     return (union.anyOf ?? [union]).map((member) => {
       const { type, data } = pickObjectSchemas((member as Schema).properties)
       if (!type || !data) {
-        throw new Error(`${group} holds something that is no event`)
+        throw new Error(`${group} has a member without \`type\` or \`data\`, so it is not an event`)
       }
       const shape = resolveRef(data, shared)
       const definitions = collectUsedDefinitions(shape, shared)
@@ -30,10 +30,10 @@ export const readEventTypes = () =>
       }
     })
   })
-/** A type of event as its definition says: what it means, and the shape of its `data`. */
+/** An event type with its description and the schema of its `data`. */
 export type EventTypeDefinition = ReturnType<typeof readEventTypes>[number]
 
-/** `OwnerChanged/1` → the schema of its `data`, as it is published. */
+/** Builds the published schema for each event type's `data`, keyed by type and version, such as `OwnerChanged/1`. */
 export const buildPublishedSchemas = (types: readonly EventTypeDefinition[]): SchemasByName =>
   Object.fromEntries(
     types.map(({ type, version, description, data, definitions }) => [

@@ -3,40 +3,42 @@ import type { EventTypeDefinition } from './event-types.js'
 import { pickObjectSchemas, generateSchema, inlineScalarRefs, type Schema, type SchemasByName } from './types-to-schema.js'
 
 const groups = {
-  Fact: 'What the vendor said happened: in a callback, or when it was asked. Only facts change a room.',
-  Request: 'What a client asked for through this service, written down before the vendor is called.',
-  Outcome: 'What became of the call.',
-  Notice: 'What concerns the record, not the room.',
+  Fact: 'A fact records what the vendor reported, either in a callback or during a reconciliation check. Only facts change a room.',
+  Request: 'A request records a command that a client sent through this service. It is recorded before the vendor is called.',
+  Outcome: 'An outcome records the result of a call to the vendor.',
+  Notice: 'A notice describes a change to the record itself, not to the room.',
 } as const
 
-const beginning = `# Events
+const introText = `# Events
 
-All that the ledger knows of a room is in events of the stream \`room-{roomId}\`. The feed shows them as CloudEvents
-([how to consume it](../how-to/consume-the-feed.md)); EventStoreDB can be [read directly](../how-to/subscribe-to-eventstoredb.md).
+Everything that the ledger knows about a room is stored as events in the stream \`room-{roomId}\`. The feed publishes these events as
+CloudEvents. You can [consume the feed](../how-to/consume-the-feed.md) or
+[subscribe to EventStoreDB directly](../how-to/subscribe-to-eventstoredb.md).
 
-\`GET /schemas/{type}/{version}\` has the JSON Schema of the \`data\` of a type, \`GET /schemas\` all of them, and
-[asyncapi.yaml](../asyncapi.yaml) (AsyncAPI 3.0) describes the feed as a whole. \`npm run schemas\` generates this page from the code.`
+\`GET /schemas/{type}/{version}\` returns the JSON Schema for an event type's \`data\`, and \`GET /schemas\` lists all schemas.
+[asyncapi.yaml](../asyncapi.yaml) (AsyncAPI 3.0) describes the whole feed. \`npm run schemas\` generates this page from the code.`
 
-const envelopeText = `## As the feed shows it
+const envelopeText = `## Feed format
 
-Structured mode, \`application/cloudevents+json\`. \`dataschema\` is an address below \`PUBLIC_URL\`; \`source\` is relative.`
+Events use the CloudEvents structured mode (\`application/cloudevents+json\`). \`dataschema\` is an absolute URL under \`PUBLIC_URL\`, and
+\`source\` is a relative URI.`
 
 const evolutionText = `## How schemas evolve
 
-The number at the end of \`dataschema\` is the version of the \`data\` of that type.
+The number at the end of \`dataschema\` is the schema version of that event type's \`data\`.
 
-- **Within a version** optional fields and values of an enumeration are added, and nothing else changes. Ignore what you do not know. To
-  validate, take the schema from the address in \`dataschema\`: an older copy refuses new fields.
-- **Anything else is a new version**. It comes with a new major version of the service, and is in the changelog.
-- **All versions of a schema are served for good**. Events are always given out in the newest version, old ones too. What is stored, and
-  the proofs of it, stay as they are.`
+- **Within a version**, the only changes are new optional fields and new enum values. Ignore fields and values that you do not recognize. If
+  you validate events, fetch the schema from the \`dataschema\` URL, because an older copy rejects new fields.
+- **Any other change creates a new version.** It ships with a new major version of the service and is listed in the changelog.
+- **Every schema version remains available permanently.** The feed always returns events in the newest version, including old events.
+  Stored events and their proofs do not change.`
 
-const metadataText = `## As it is stored
+const metadataText = `## Stored format
 
-\`type\`, \`data\` and a \`metadata\` of these fields. Readers of EventStoreDB also meet \`AnomalyReviewed\`,
-[what somebody wrote about an anomaly](audit-http.md#reviews), which the feed leaves out.`
+A stored event has a \`type\`, \`data\`, and \`metadata\`. The table lists the metadata fields. If you read EventStoreDB directly, you also
+see \`AnomalyReviewed\` events, which record [reviews of anomalies](audit-http.md#reviews). The feed omits them.`
 
-/** The text of docs/reference/events.md. */
+/** Renders docs/reference/events.md. */
 export const renderEventsPage = (types: readonly EventTypeDefinition[]): string => {
   const metadata = generateSchema('RoomEventMetadata')
   const shared = {
@@ -44,72 +46,77 @@ export const renderEventsPage = (types: readonly EventTypeDefinition[]): string 
     ...(Object.assign({}, ...types.map(({ definitions }) => definitions)) as SchemasByName),
   }
   return [
-    beginning,
+    introText,
     envelopeText,
-    table(readEnvelopeSchema()),
+    renderTable(readEnvelopeSchema()),
     evolutionText,
     metadataText,
-    table(inlineScalarRefs(metadata), shared),
+    renderTable(inlineScalarRefs(metadata), shared),
     ...Object.entries(groups).flatMap(([group, text]) => [
       `## ${group}s`,
       text,
-      ...grouped(types.filter((one) => one.group === group)).flatMap(({ names, lines, data }) => [names, lines, table(data, shared)]),
+      ...groupBySchema(types.filter((definition) => definition.group === group)).flatMap(({ names, lines, data }) => [
+        names,
+        lines,
+        renderTable(data, shared),
+      ]),
     ]),
-    '## Shapes that several share',
+    '## Shared types',
     ...Object.entries(shared)
       .filter(([, { properties }]) => properties)
       .flatMap(([name, schema]) => [
         `### ${name}`,
         ...(schema.description ? [schema.description] : []),
-        table(schema, name === 'RoomInfo' ? {} : shared),
+        renderTable(schema, name === 'RoomInfo' ? {} : shared),
       ]),
     '',
   ].join('\n\n')
 }
 
-/** Types whose data is the same stand together. */
-const grouped = (types: readonly EventTypeDefinition[]) => {
-  const alike = Map.groupBy(types, ({ data }) => JSON.stringify(data))
-  return [...alike.values()].map((same) => ({
-    names: `### ${same.map(({ type }) => type).join(', ')}`,
-    lines: same.length === 1 ? same[0]!.description : same.map(({ type, description }) => `- \`${type}\`: ${description}`).join('\n'),
-    data: same[0]!.data,
+/** Event types with the same `data` schema share one section. */
+const groupBySchema = (types: readonly EventTypeDefinition[]) => {
+  const typesBySchema = Map.groupBy(types, ({ data }) => JSON.stringify(data))
+  return [...typesBySchema.values()].map((members) => ({
+    names: `### ${members.map(({ type }) => type).join(', ')}`,
+    lines:
+      members.length === 1 ? members[0]!.description : members.map(({ type, description }) => `- \`${type}\`: ${description}`).join('\n'),
+    data: members[0]!.data,
   }))
 }
 
-const table = (schema: Schema, shared: SchemasByName = {}): string =>
-  ['| field | holds | |', '|---|---|---|', ...rowsOf(schema, shared, '')].join('\n')
+const renderTable = (schema: Schema, shared: SchemasByName = {}): string =>
+  ['| Field | Type | Description |', '|---|---|---|', ...renderRows(schema, shared, '')].join('\n')
 
-const rowsOf = ({ properties, required = [] }: Schema, shared: SchemasByName, path: string): string[] => {
+const renderRows = ({ properties, required = [] }: Schema, shared: SchemasByName, path: string): string[] => {
   const all = pickObjectSchemas(properties)
-  const known = Object.keys(pickObjectSchemas(shared['RoomInfo']?.properties))
-  const extendsInfo = known.length > 0 && known.every((name) => name in all)
-  const own = Object.entries(all).filter(([name]) => !extendsInfo || !known.includes(name))
+  const roomInfoFields = Object.keys(pickObjectSchemas(shared['RoomInfo']?.properties))
+  const extendsInfo = roomInfoFields.length > 0 && roomInfoFields.every((name) => name in all)
+  const own = Object.entries(all).filter(([name]) => !extendsInfo || !roomInfoFields.includes(name))
   return [
     ...own.flatMap(([name, property]) => [
-      `| \`${path}${name}\`${required.includes(name) ? '' : ' (optional)'} | ${kindOf(property)} | ${(property.description ?? '').replaceAll('\n', ' ')} |`,
-      ...(property.properties ? rowsOf(property, shared, `${path}${name}.`) : []),
+      `| \`${path}${name}\`${required.includes(name) ? '' : ' (optional)'} | ${describeType(property)} | ${(property.description ?? '').replaceAll('\n', ' ')} |`,
+      ...(property.properties ? renderRows(property, shared, `${path}${name}.`) : []),
     ]),
     ...(extendsInfo ? [`| \`${path}…\` (optional) | | The fields of [RoomInfo](#roominfo). |`] : []),
   ]
 }
 
-const kindOf = ({ $ref, const: one, enum: some, type, items, format, additionalProperties }: Schema): string => {
+const describeType = ({ $ref, const: constant, enum: enumValues, type, items, format, additionalProperties }: Schema): string => {
   if ($ref !== undefined) {
     const name = $ref.replace('#/definitions/', '')
     return `[${name}](#${name.toLowerCase()})`
   }
-  if (one !== undefined) {
-    return `\`${JSON.stringify(one)}\``
+  if (constant !== undefined) {
+    return `\`${JSON.stringify(constant)}\``
   }
-  if (some) {
-    return some.map((value) => `\`${String(value)}\``).join(', ')
+  if (enumValues) {
+    return enumValues.map((value) => `\`${String(value)}\``).join(', ')
   }
   if (type === 'array' && typeof items === 'object' && !Array.isArray(items)) {
-    return `list of ${kindOf(items)}`
+    return `array of ${describeType(items)}`
   }
   if (type === 'object' && typeof additionalProperties === 'object') {
-    return `any keys, each ${kindOf(additionalProperties)}`
+    return `map of ${describeType(additionalProperties)}`
   }
   return [type].flat().join(' or ') + (format === undefined ? '' : `, ${format}`)
 }

@@ -4,7 +4,7 @@ import { renderAsyncApi } from './async-api.js'
 import { buildPublishedSchemas, readEventTypes } from './event-types.js'
 import { renderEventsPage } from './events-page.js'
 
-/** Path → text of each file that is generated from the definitions in the code. */
+/** Generates the schema files from the TypeScript definitions. Returns each file's content by its path. */
 export const generateSchemaFiles = async (): Promise<Readonly<Record<string, string>>> => {
   const { version } = JSON.parse(await readFile('package.json', 'utf8')) as { version: string }
   const types = readEventTypes()
@@ -18,11 +18,11 @@ export const generateSchemaFiles = async (): Promise<Readonly<Record<string, str
   }
 }
 
-const style = JSON.parse(await readFile('.oxfmtrc.json', 'utf8')) as FormatOptions
+const formatOptions = JSON.parse(await readFile('.oxfmtrc.json', 'utf8')) as FormatOptions
 
-/** A text as the formatter would have it in that file. */
+/** Formats the text with the project's formatter. The path determines the language. */
 export const formatGeneratedFile = async (filepath: string, text: string): Promise<string> => {
-  const { code, errors } = await format(filepath, text, style)
+  const { code, errors } = await format(filepath, text, formatOptions)
   if (errors.length > 0) {
     throw new Error(`${filepath}: ${JSON.stringify(errors)}`)
   }

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises'
 import { generateSchemaFiles } from './files.js'
 
-// `npm run schemas`: writes the published schemas again after a type of event has changed.
+// The entry point of `npm run schemas`. Run it after changing an event type, to regenerate the published schemas.
 for (const [path, text] of Object.entries(await generateSchemaFiles())) {
   await writeFile(path, text)
 }

@@ -3,7 +3,7 @@ import { createGenerator, type Schema } from 'ts-json-schema-generator'
 export type { Schema }
 export type SchemasByName = Readonly<Record<string, Schema>>
 
-/** One program for all types; `npm run types` checks them. */
+/** All types share one generator. It skips type checking, which `npm run types` already does. */
 const generator = createGenerator({
   path: 'libs/{room/src/events,feed/src/cloud-event}.ts',
   tsconfig: 'tsconfig.json',
@@ -13,10 +13,10 @@ const generator = createGenerator({
   skipTypeCheck: true,
 })
 
-/** Reads a type of the events or their envelope as JSON Schema (draft-07); what is exported beside it becomes a definition. */
+/** Generates the JSON Schema (draft-07) for an event or envelope type. Exported types that it references become definitions. */
 export const generateSchema = (type: string): Schema => generator.createSchema(type)
 
-/** Everything that a schema refers to, with what that refers to in turn. */
+/** Collects the definitions that a schema references, directly or indirectly. */
 export const collectUsedDefinitions = (
   schema: Schema,
   definitions: SchemasByName,
@@ -28,7 +28,7 @@ export const collectUsedDefinitions = (
     }
     const definition = definitions[name]
     if (!definition) {
-      throw new Error(`no definition of ${name}`)
+      throw new Error(`The schema references ${name}, which is not defined`)
     }
     found.set(name, definition)
     collectUsedDefinitions(definition, definitions, found)
@@ -36,19 +36,19 @@ export const collectUsedDefinitions = (
   return Object.fromEntries(found)
 }
 
-/** The same schema with its references led to where the definitions stand instead. */
-export const rebaseRefs = <T>(schema: T, place: string): T =>
-  JSON.parse(JSON.stringify(schema).replaceAll('"#/definitions/', `"${place}`)) as T
+/** Returns a copy of the schema whose references use the given prefix instead of `#/definitions/`. */
+export const rebaseRefs = <T>(schema: T, prefix: string): T =>
+  JSON.parse(JSON.stringify(schema).replaceAll('"#/definitions/', `"${prefix}`)) as T
 
-/** The object schemas among a definition's own. */
+/** Drops the boolean schemas (`true` and `false`) from a map of schemas. */
 export const pickObjectSchemas = (definitions: Schema['definitions']): SchemasByName =>
   Object.fromEntries(Object.entries(definitions ?? {}).filter((entry): entry is [string, Schema] => typeof entry[1] === 'object'))
 
-/** What a schema refers to; the schema itself where it refers to nothing. */
+/** Returns the definition that a schema references, or the schema itself if it is not a reference. */
 export const resolveRef = (schema: Schema, definitions: SchemasByName): Schema =>
   definitions[schema.$ref?.replace('#/definitions/', '') ?? ''] ?? schema
 
-/** Plain texts that have a name in the code (`Source`) are shown where they are used. */
+/** Inlines the references to named types that are not objects, such as the string union `Source`. */
 export const inlineScalarRefs = ({ definitions, ...schema }: Schema): Schema => {
   const properties = Object.entries(pickObjectSchemas(schema.properties)).map(([name, property]) => {
     const target = resolveRef(property, pickObjectSchemas(definitions))

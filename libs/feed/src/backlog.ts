@@ -1,146 +1,148 @@
-import { setImmediate as nextRound } from 'node:timers/promises'
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import type { EventStore, RecordedEvent } from '#store'
 import { roomEventTypes, roomStreamPrefix } from '#room'
 import type { FeedLocation } from './cursor.js'
 import { readUnfilteredEventsAfter, type FeedFilter } from './filter.js'
-import type { RingBuffer } from './ring-buffer.js'
 import type { LogTail } from './log-tail.js'
+import type { RingBuffer } from './ring-buffer.js'
 
-/** Counted so far; beyond that there are "at least" so many. */
+/** Counting stops here. A larger backlog is reported as "at least" this many events. */
 const maxCounted = 10_000
-/** Events that are looked at for each, however little is left. */
-const minLooked = 100
+/** The number of events that may be scanned for each reader, even after the budget is used up. */
+const minScanned = 100
 
-/** Limits the cost of counting for all readers together. A count that it cuts short is marked `isAtLeast`. */
+/** Limits the total cost of counting for all readers. A count that the budget cuts short is marked `isAtLeast`. */
 export interface BacklogBudget {
-  /** To look at. */
+  /** The maximum number of events to scan. */
   readonly events: number
-  /** Milliseconds; a store that is slow at the moment is not made slower. */
+  /** The time limit in milliseconds. It avoids adding load to a store that is already slow. */
   readonly ms: number
 }
 
-/** A reader's place, and what it wants. */
-interface Behind extends FeedFilter {
+/** A reader's location and filter. */
+interface FeedReader extends FeedFilter {
   readonly from: FeedLocation
 }
 
 export interface ConsumerBacklog {
-  /** Events that wait, at most 10,000. */
+  /** The number of pending events, up to 10,000. */
   readonly count: number
-  /** There may be more. */
+  /** True if there may be more pending events than `count`. */
   readonly isAtLeast: boolean
-  /** When the first of them was recorded; undefined where none waits, or none was found. */
+  /** When the oldest pending event was recorded. Undefined if no pending event was found. */
   readonly oldest: string | undefined
 }
 
-/** Of one type: how many, and the first. */
+/** The count and the earliest event for one event type. */
 interface Tally {
   readonly count: number
   readonly first: RecordedEvent
 }
 
 /**
- * Counts what waits for readers of the feed, for all of them in one go: the nearest to the end comes first, and what lies
- * between two of them is looked at once. Out of the memory of live readers where that reaches, else out of the store.
+ * Returns a function that counts the pending events of many feed readers in one pass. It starts with the reader nearest to the end of
+ * the log, so the events between two readers are scanned only once. It uses the ring buffer where possible, and the store otherwise.
  */
 export const createBacklogCounter = (store: EventStore, tail: LogTail) => {
-  async function* eventsAfter(ring: RingBuffer, from: bigint, upTo: bigint, limit: number): AsyncGenerator<RecordedEvent> {
+  async function* readEventsAfter(buffer: RingBuffer, from: bigint, upTo: bigint, limit: number): AsyncGenerator<RecordedEvent> {
     let after = from
-    if (ring.covers(from)) {
-      for (const { event } of ring.after(from)) {
+    if (buffer.covers(from)) {
+      for (const { event } of buffer.after(from)) {
         yield event
         after = event.position
       }
     }
-    // The newest events may not be in memory yet.
+    // The newest events may not be in the buffer yet.
     if (after < upTo) {
       yield* store.readAll({ after, prefixes: [roomStreamPrefix], limit })
     }
   }
 
-  /** Counts by the room's own stream, so events of other rooms are not read. */
-  const countInRoom = async (reader: Behind, max: number) => {
+  /** Counts from the room's own stream, to avoid reading the events of other rooms. */
+  const countInRoom = async (reader: FeedReader, maxScanned: number) => {
     const { from, types = roomEventTypes } = reader
-    const limit = Math.min(max, maxCounted + 1)
-    let looked = 0
+    const limit = Math.min(maxScanned, maxCounted + 1)
+    let scanned = 0
     let count = 0
     let oldest: string | undefined
     for await (const event of await readUnfilteredEventsAfter(store, from, reader, limit)) {
-      looked += 1
+      scanned += 1
       if (!types.includes(event.type)) {
         continue
       }
       count += 1
-      oldest ??= timeOf(event)
+      oldest ??= getRecordedAt(event)
     }
-    return { looked, waiting: { count: Math.min(count, maxCounted), isAtLeast: looked >= limit, oldest } }
+    return { scanned, backlog: { count: Math.min(count, maxCounted), isAtLeast: scanned >= limit, oldest } }
   }
 
   /** @throws StoreUnavailable */
-  return async (readers: readonly Behind[], { events, ms }: BacklogBudget): Promise<readonly ConsumerBacklog[]> => {
+  return async (readers: readonly FeedReader[], { events, ms }: BacklogBudget): Promise<readonly ConsumerBacklog[]> => {
     if (readers.length === 0) {
       return []
     }
-    const answers: ConsumerBacklog[] = []
+    const backlogs: ConsumerBacklog[] = []
     const deadline = performance.now() + ms
-    let left = events
+    let remainingBudget = events
     for (const [index, reader] of readers.entries()) {
       if (reader.roomId === undefined) {
         continue
       }
-      const { looked, waiting } = await countInRoom(reader, Math.max(performance.now() < deadline ? left : 0, minLooked))
-      answers[index] = waiting
-      left -= looked
+      const maxScanned = Math.max(performance.now() < deadline ? remainingBudget : 0, minScanned)
+      const { scanned, backlog } = await countInRoom(reader, maxScanned)
+      backlogs[index] = backlog
+      remainingBudget -= scanned
     }
-    const ofAllRooms = [...readers.entries()].filter(([, { roomId }]) => roomId === undefined)
-    const nearestFirst = ofAllRooms.toSorted(([, a], [, b]) => Number(b.from.position - a.from.position))
-    const ring = await tail.getBuffer()
+
+    const readersOfAllRooms = [...readers.entries()].filter(([, { roomId }]) => roomId === undefined)
+    const nearestFirst = readersOfAllRooms.toSorted(([, a], [, b]) => Number(b.from.position - a.from.position))
+    const buffer = await tail.getBuffer()
     const tallies = new Map<string, Tally>()
-    let upTo = beyondAll
-    let whole = true
+    let upTo = maxPosition
+    let isExact = true
     for (const [index, { from, types = roomEventTypes }] of nearestFirst) {
       if (from.position < upTo) {
-        const wanted = new Set(types)
-        let { count } = sum(tallies, types)
-        let looked = 0
-        for await (const event of eventsAfter(ring, from.position, upTo, Math.max(left, minLooked))) {
+        const matchingTypes = new Set(types)
+        let { count } = sumTallies(tallies, types)
+        let scanned = 0
+        for await (const event of readEventsAfter(buffer, from.position, upTo, Math.max(remainingBudget, minScanned))) {
           if (event.position > upTo) {
             break
           }
-          tally(tallies, event)
-          if (wanted.has(event.type)) {
+          addToTallies(tallies, event)
+          if (matchingTypes.has(event.type)) {
             count += 1
           }
-          looked += 1
-          left -= 1
-          const isSpent = looked >= minLooked && (left <= 0 || performance.now() >= deadline)
-          whole &&= count <= maxCounted && !isSpent
-          if (count > maxCounted || isSpent) {
+          scanned += 1
+          remainingBudget -= 1
+          const isOverBudget = scanned >= minScanned && (remainingBudget <= 0 || performance.now() >= deadline)
+          if (count > maxCounted || isOverBudget) {
+            isExact = false
             break
           }
         }
         upTo = from.position
-        await nextRound()
+        await yieldToEventLoop()
       }
-      const { count, oldest } = sum(tallies, types)
-      answers[index] = { count: Math.min(count, maxCounted), isAtLeast: !whole || count > maxCounted, oldest }
+      const { count, oldest } = sumTallies(tallies, types)
+      backlogs[index] = { count: Math.min(count, maxCounted), isAtLeast: !isExact || count > maxCounted, oldest }
     }
-    return answers
+    return backlogs
   }
 }
 
-/** Greater than any position. */
-const beyondAll = 2n ** 64n
+/** An upper bound for every log position. */
+const maxPosition = 2n ** 64n
 
-const tally = (tallies: Map<string, Tally>, event: RecordedEvent): void => {
+const addToTallies = (tallies: Map<string, Tally>, event: RecordedEvent): void => {
   const { count, first } = tallies.get(event.type) ?? { count: 0, first: event }
   tallies.set(event.type, { count: count + 1, first: first.position < event.position ? first : event })
 }
 
-const sum = (tallies: ReadonlyMap<string, Tally>, types: readonly string[]): Pick<ConsumerBacklog, 'count' | 'oldest'> => {
-  const some = types.flatMap((type) => tallies.get(type) ?? [])
-  const [first] = some.map((one) => one.first).toSorted((a, b) => Number(a.position - b.position))
-  return { count: some.reduce((all, { count }) => all + count, 0), oldest: first && timeOf(first) }
+const sumTallies = (tallies: ReadonlyMap<string, Tally>, types: readonly string[]): Pick<ConsumerBacklog, 'count' | 'oldest'> => {
+  const matching = types.flatMap((type) => tallies.get(type) ?? [])
+  const [first] = matching.map((tally) => tally.first).toSorted((a, b) => Number(a.position - b.position))
+  return { count: matching.reduce((total, { count }) => total + count, 0), oldest: first && getRecordedAt(first) }
 }
 
-const timeOf = (event: RecordedEvent): string => String(event.metadata['recordedAt'])
+const getRecordedAt = (event: RecordedEvent): string => String(event.metadata['recordedAt'])

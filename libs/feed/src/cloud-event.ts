@@ -13,93 +13,108 @@ import {
 const authTypes = { account: 'app_user', apiClient: 'api_key', system: 'system' } as const
 
 /**
- * By CloudEvents' extension "Auth Context". An actor whom the vendor does not name is kept as `unknown` of the system. Events that other
- * programs write straight into EventStoreDB may have none, and must not end the feed for all.
+ * Maps an actor to the `authtype` of the CloudEvents "Auth Context" extension. If the vendor does not name the actor, the ledger stores
+ * a system actor with the ID `unknown`. Events that other programs write directly to EventStoreDB may have no actor at all, and such an
+ * event must not break the feed.
  */
-const authTypeOf = (actor: Actor | undefined): CloudEvent['authtype'] =>
-  actor && !(actor.kind === 'system' && actor.id === 'unknown') ? (authTypes[actor.kind] ?? 'unknown') : 'unknown'
+const toAuthType = (actor: Actor | undefined): CloudEvent['authtype'] => {
+  if (!actor || (actor.kind === 'system' && actor.id === 'unknown')) {
+    return 'unknown'
+  }
+  return authTypes[actor.kind] ?? 'unknown'
+}
 
 /**
- * An event as the feed shows it: CloudEvents 1.0 in structured mode, with extensions of the ledger's own. The published
- * schemas are generated from this definition (`npm run schemas`).
+ * A feed event: a CloudEvent 1.0 in structured mode, with extension attributes defined by the ledger. `npm run schemas` generates the
+ * published schemas from this definition.
  */
 export interface CloudEvent {
   readonly specversion: '1.0'
-  /** Id of the event in the ledger; it comes again with the same one. */
+  /** The event's ID in the ledger. A redelivered event has the same ID. */
   readonly id: string
   /**
-   * The vendor's application: `/sdk-apps/{sdkAppId}`.
+   * The vendor application, as `/sdk-apps/{sdkAppId}`.
    * @format uri-reference
    */
   readonly source: string
-  /** `room-ledger.` and the type of the event. */
+  /** The event type, prefixed with `room-ledger.`. */
   readonly type: string
-  /** The room id. */
+  /** The room ID. */
   readonly subject: string
   /**
-   * When it happened (`occurredAt`): of a request or an outcome, when it was recorded. Events come in the order of
-   * recording, so `time` may fall.
+   * When the event happened (`occurredAt`). For requests and outcomes, this is when the event was recorded. The feed is in recording
+   * order, so an event can have an earlier `time` than the event before it.
    * @format date-time
    */
   readonly time: string
   /**
-   * Of what a look at the vendor found: it happened between this moment, the last at which it was known to be otherwise, and
-   * `time`, that of the look. Absent where `time` is when it happened.
+   * For a change found by a reconciliation check: the last time at which the previous state was known. The change happened between this
+   * time and `time`, which is the time of the check. Omitted if `time` is when the change happened.
    * @format date-time
    */
   readonly notbefore?: string
   readonly datacontenttype: 'application/json'
   /**
-   * Where the service publishes the schema of `data`.
+   * The URL of the JSON Schema for `data`.
    * @format uri
    */
   readonly dataschema: string
-  /** The place of this very event in the feed: reading on `after` it gives the next one. Opaque. */
+  /** An opaque cursor for this event. Pass it as `after` to continue with the next event. */
   readonly cursor: string
   /**
-   * When the ledger wrote it down.
+   * When the ledger recorded the event.
    * @format date-time
    */
   readonly recordedtime: string
   /**
-   * Place in the stream of its room: 0, 1, 2, …
+   * The event's position in its room's stream, starting at 0.
    * @asType integer
    */
   readonly revision: number
   /**
-   * Of a fact: the life of the room id that it belongs to, as known when it was recorded; 0 = a look at a room that never
-   * was there. Absent where it was not written down yet.
+   * For a fact: the life of the room that the fact belongs to, as known when it was recorded. 0 marks a reconciliation check on a room
+   * that never existed. Omitted if the stored event has no life number.
    * @asType integer
    */
   readonly life?: number
-  /** Where the ledger has it from. `reconciliation`: a look at the vendor found it, and no callback had reported it by then. */
+  /** How the ledger learned of the event. `reconciliation` means that a reconciliation check found it before any callback reported it. */
   readonly origin: Source
-  /** Where `time` is from: the vendor's clock, its time of creation in whole seconds, the receipt, or a look at the vendor. */
+  /**
+   * The source of `time`: the vendor's event time, the vendor's room creation time (in whole seconds), the receipt of the callback, or a
+   * reconciliation check.
+   */
   readonly timesource: TimeSource
-  /** The kind of `authid`: an account of the vendor's, a credential of this service or of the vendor's REST API, the platform itself, or not known. */
+  /**
+   * What `authid` identifies: a vendor account, a credential for this service or the vendor's REST API, the vendor's own system, or an
+   * unknown actor.
+   */
   readonly authtype: 'app_user' | 'api_key' | 'system' | 'unknown'
-  /** The actor. */
+  /** The actor's ID. */
   readonly authid: string
-  /** The room id: all that is of one room keeps its order where this is the key of a partition. */
+  /** The room ID. Use it as the partition key to keep each room's events in order. */
   readonly partitionkey: string
-  /** The same for a request, its outcomes and the fact that confirms it: the operation's id. Of other facts their own id. */
+  /** The operation ID, shared by a request, its outcomes, and the fact that confirms it. Any other fact has its own event ID here. */
   readonly correlationid?: string
-  /** Id of the event that led to this one. */
+  /** The ID of the event that caused this event. */
   readonly causationid?: string
-  /** The operation that this is a part of. */
+  /** The ID of the operation that this event belongs to. */
   readonly operationid?: string
-  /** Of a fact with an `operationid`: whether another operation could have caused it as well. */
+  /** For a fact with an `operationid`: `ambiguous` if another operation could also have caused the fact. */
   readonly attribution?: 'unique' | 'ambiguous'
-  /** Of an event that named an account which was erased: the newest such erasure. */
+  /** If the event named an account that has since been erased: the ID of the most recent such erasure. */
   readonly erasureid?: string
   readonly data: RoomEvent['data']
 }
 
-/** `OwnerChanged` → `room-ledger.OwnerChanged`. */
+/** Converts a type such as `OwnerChanged` to `room-ledger.OwnerChanged`. */
 export const toCloudEventType = (type: string): string => `room-ledger.${type}`
 
-/** @param recorded an event of a room stream @param cursor of this very event @param address of the service */
-export const toCloudEvent = (recorded: RecordedEvent, cursor: string, address: string): CloudEvent => {
+/**
+ * @param recorded An event from a room stream.
+ * @param cursor The feed cursor of that event.
+ * @param baseUrl The service's public URL.
+ */
+export const toCloudEvent = (recorded: RecordedEvent, cursor: string, baseUrl: string): CloudEvent => {
   const event = toRoomEvent(recorded)
   const metadata: RoomEventMetadata = withPlausibleTime(event.metadata)
   const operationId = 'operationId' in event.data ? event.data.operationId : metadata.operationId
@@ -113,14 +128,14 @@ export const toCloudEvent = (recorded: RecordedEvent, cursor: string, address: s
     time: metadata.occurredAt,
     ...(metadata.occurredAfter !== undefined && { notbefore: metadata.occurredAfter }),
     datacontenttype: 'application/json',
-    dataschema: `${address}/schemas/${event.type}/${metadata.schema}`,
+    dataschema: `${baseUrl}/schemas/${event.type}/${metadata.schema}`,
     cursor,
     recordedtime: metadata.recordedAt,
     revision: event.revision,
     ...(metadata.life !== undefined && { life: metadata.life }),
     origin: metadata.source,
     timesource: metadata.timeSource,
-    authtype: authTypeOf(metadata.actor),
+    authtype: toAuthType(metadata.actor),
     authid: metadata.actor?.id ?? 'unknown',
     partitionkey: subject,
     ...(metadata.$correlationId !== undefined && { correlationid: metadata.$correlationId }),

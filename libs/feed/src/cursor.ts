@@ -11,116 +11,130 @@ import {
 import { parseRoomStreamName, roomStreamPrefix, toRoomStreamName } from '#room'
 
 /**
- * A cursor names an event by what stays wherever the ledger is kept, and when the event is erased: its revision, and when it was
- * recorded. No address in a store is in it, so it outlives a rebuild, and a migration to another store. The room leads to it at once.
- * The time and a random number come first, always 24 characters: by them a client finds its copy of an event whose room has another
- * name since.
+ * A cursor identifies an event by its revision and recording time, which stay the same in every store and after an erasure. It contains
+ * no store position, so it remains valid after a rebuild or a migration. The room ID allows a direct lookup.
+ *
+ * The encoded form starts with the time and a random number, which always take 24 characters. Clients use this prefix to find their copy
+ * of an event after its room has been renamed.
  */
 interface Cursor {
   readonly roomId: string
   readonly revision: number
-  /** Milliseconds since 1970. */
+  /** Unix time in milliseconds. */
   readonly recordedAt?: number | undefined
-  /** Earlier releases gave the beginnings of two ids instead: of the first event of all rooms, and of the event. */
+  /** Legacy cursors have two ID prefixes instead of a time: one from the ledger's first room event, and one from the event itself. */
   readonly ids?: readonly [first: string, event: string] | undefined
 }
 
-/** Before the first event; also what `cursor` says while there is none. */
-const start = 'start'
-/** After the last event that there is when it is asked for. */
+/** The cursor before the first event. It is also the only cursor of an empty ledger. */
+const startCursor = 'start'
+/** Resolves to the end of the feed at the time of the request. */
 export const nowCursor = 'now'
 
-/** Milliseconds by which the clocks of several instances may differ. */
-const clockDifference = 60_000
+/** The maximum expected clock difference between instances. */
+const maxClockSkewMs = 60_000
 
-/** Milliseconds since 1970. */
-const timeOf = ({ metadata }: RecordedEvent): number => Date.parse(String(metadata['recordedAt']))
+const getRecordedAtMs = ({ metadata }: RecordedEvent): number => Date.parse(String(metadata['recordedAt']))
 
-const textOf = (event: RecordedEvent): string => {
+const formatCursor = (event: RecordedEvent): string => {
   const random = Buffer.from(getSaltPrefix(event), 'base64').readUInt32BE()
-  return `${timeOf(event)}.${String(random).padStart(10, '0')}.${event.revision}@${parseRoomStreamName(event.stream)}`
+  return `${getRecordedAtMs(event)}.${String(random).padStart(10, '0')}.${event.revision}@${parseRoomStreamName(event.stream)}`
 }
 
-const parse = (text: string): Cursor | undefined => {
-  const [, time, first, event, revision, roomId] =
+const parseCursor = (text: string): Cursor | undefined => {
+  const [, time, firstIdPrefix, eventIdPrefix, revision, roomId] =
     /^(?:(\d{1,15})\.(?:\d{10}\.)?|([\da-f]{8}|-{8})([\da-f]{8}|-{8}))(0|[1-9]\d{0,14})@(.+)$/s.exec(text) ?? []
   if (roomId === undefined) {
     return undefined
   }
-  const named = { roomId, revision: Number(revision) }
-  return time === undefined ? { ...named, ids: [first!, event!] } : { ...named, recordedAt: Number(time) }
+  const common = { roomId, revision: Number(revision) }
+  return time === undefined ? { ...common, ids: [firstIdPrefix!, eventIdPrefix!] } : { ...common, recordedAt: Number(time) }
 }
 
-/** Reads a cursor of any ledger that this process has open. @returns undefined for anything else */
-export const decodeFeedCursor = (text: string): Cursor | undefined => parse(decryptCursor(text) ?? '')
+/** Decodes a cursor from any ledger that this process has open. Returns undefined for any other string. */
+export const decodeFeedCursor = (text: string): Cursor | undefined => parseCursor(decryptCursor(text) ?? '')
 
-/** A place in the log, behind the event that the cursor names. */
+/** A point in the log, directly after the event that the cursor identifies. */
 export interface FeedLocation {
   readonly position: bigint
   readonly cursor: string
 }
 
-export const feedStart: FeedLocation = { position: -1n, cursor: start }
+export const feedStart: FeedLocation = { position: -1n, cursor: startCursor }
 
 export type LocateCursorResult =
   | { readonly ok: true; readonly place: FeedLocation }
   /**
-   * `unreadable`: no cursor at all. `another-ledger`: sealed for, or named after the first event of another one. `not-in-ledger`:
-   * this ledger does not hold the event, or holds another in its place, as after a backup was restored.
+   * - `unreadable`: the string is not a cursor.
+   * - `another-ledger`: the cursor was encrypted by another ledger, or refers to another ledger's first event.
+   * - `not-in-ledger`: the event is missing, or a different event has its revision. This can happen after a backup is restored.
    */
   | { readonly ok: false; readonly problem: 'unreadable' | 'another-ledger' | 'not-in-ledger' }
 
 const isErased = ({ metadata }: RecordedEvent): boolean => metadata['erasure'] !== undefined
-/** A part of an id, which an erasure replaces, or takes out of the cursors that the ledger keeps. */
-const fits = (part: string, event: RecordedEvent): boolean =>
-  part.startsWith('-') || isErased(event) || event.id.toLowerCase().startsWith(part)
 
-/** The events of rooms that are not kept any longer: the place of each is. */
+/** An erasure gives events new IDs and replaces the ID prefixes in stored cursors with dashes. Both cases count as a match. */
+const matchesIdPrefix = (prefix: string, event: RecordedEvent): boolean =>
+  prefix.startsWith('-') || isErased(event) || event.id.toLowerCase().startsWith(prefix)
+
+/** Retention moves the events of expired rooms to streams with this prefix. The events keep their positions in the log. */
 const emptiedPrefix = 'emptied-'
 
 /**
- * Makes cursors for events of one ledger, and finds what they name.
- * @param marks the store cannot look events up by time, so this stream, which is written to regularly, serves as an index. Without it each
- *   search reads the log from its beginning
+ * Creates cursors for a ledger's events, and resolves cursors to log positions.
+ * @param timeIndexStream A stream that is written to regularly. The store cannot look up events by time, so this stream's events serve
+ *   as time markers. Without it, every search by time reads the log from the beginning.
  */
-export const createCursorResolver = (store: EventStore, marks: string | undefined) => {
-  const eventAt = async (stream: string, from: number) => (await Array.fromAsync(store.readStream(stream, { from, limit: 1 })))[0]
-  /** @returns revision of the last mark before everything that was recorded then or later; -1 where there is none */
-  const markBefore = async (time: number): Promise<number> =>
-    marks === undefined ? -1 : (await bisectStream(store, marks, (mark) => timeOf(mark) < time - clockDifference)) - 1
-  const positionOf = async (mark: number): Promise<bigint> =>
-    marks === undefined || mark < 0 ? -1n : ((await eventAt(marks, mark))?.position ?? -1n)
-
-  let seal: CursorCipher | undefined
-  const writer = async (): Promise<(event: RecordedEvent) => string> => {
-    const { encrypt: close } = (seal ??= await loadCursorCipher(store))
-    return (event) => close(textOf(event))
+export const createCursorResolver = (store: EventStore, timeIndexStream: string | undefined) => {
+  const readEvent = async (stream: string, from: number) => (await Array.fromAsync(store.readStream(stream, { from, limit: 1 })))[0]
+  /** Returns the revision of the last marker that precedes all events recorded at or after the time, or -1 if there is no such marker. */
+  const findMarkerBefore = async (time: number): Promise<number> => {
+    if (timeIndexStream === undefined) {
+      return -1
+    }
+    return (await bisectStream(store, timeIndexStream, (marker) => getRecordedAtMs(marker) < time - maxClockSkewMs)) - 1
   }
-  const placeOf = async (event: RecordedEvent): Promise<FeedLocation> => ({ position: event.position, cursor: (await writer())(event) })
+  const getMarkerPosition = async (marker: number): Promise<bigint> => {
+    if (timeIndexStream === undefined || marker < 0) {
+      return -1n
+    }
+    return (await readEvent(timeIndexStream, marker))?.position ?? -1n
+  }
 
-  const isOfAnother = async ({ ids }: Cursor): Promise<boolean> => {
+  let cipher: CursorCipher | undefined
+  const getEncoder = async (): Promise<(event: RecordedEvent) => string> => {
+    cipher ??= await loadCursorCipher(store)
+    const { encrypt } = cipher
+    return (event) => encrypt(formatCursor(event))
+  }
+  const toLocation = async (event: RecordedEvent): Promise<FeedLocation> => ({
+    position: event.position,
+    cursor: (await getEncoder())(event),
+  })
+
+  const isLegacyCursorOfAnotherLedger = async ({ ids }: Cursor): Promise<boolean> => {
     if (!ids) {
       return false
     }
     const [first] = await Array.fromAsync(store.readAll({ prefixes: [roomStreamPrefix, emptiedPrefix], limit: 1 }))
-    return first !== undefined && !fits(ids[0], first)
+    return first !== undefined && !matchesIdPrefix(ids[0], first)
   }
-  const isNamedBy = ({ revision, recordedAt, ids }: Cursor, event: RecordedEvent): boolean =>
-    event.revision === revision && (ids ? fits(ids[1], event) : timeOf(event) === recordedAt)
+  const matchesEvent = ({ revision, recordedAt, ids }: Cursor, event: RecordedEvent): boolean =>
+    event.revision === revision && (ids ? matchesIdPrefix(ids[1], event) : getRecordedAtMs(event) === recordedAt)
 
-  /** An event whose room has another name since it was erased. */
-  const findErased = async (cursor: Cursor): Promise<FeedLocation | undefined> => {
+  /** Searches for an event whose room was renamed by an erasure. */
+  const locateErasedEvent = async (cursor: Cursor): Promise<FeedLocation | undefined> => {
     const { recordedAt } = cursor
-    // Nothing leads from the former name to the event: at least once, all is given again.
+    // A legacy cursor has no time to search by. If there has been an erasure, replay the whole feed to guarantee at-least-once delivery.
     if (recordedAt === undefined) {
-      return (await eventAt('erasures', 0)) && feedStart
+      return (await readEvent('erasures', 0)) && feedStart
     }
-    const after = await positionOf(await markBefore(recordedAt))
+    const after = await getMarkerPosition(await findMarkerBefore(recordedAt))
     for await (const event of store.readAll({ after, prefixes: [roomStreamPrefix, emptiedPrefix] })) {
-      if (isErased(event) && isNamedBy(cursor, event)) {
-        return placeOf(event)
+      if (isErased(event) && matchesEvent(cursor, event)) {
+        return toLocation(event)
       }
-      if (timeOf(event) > recordedAt + clockDifference) {
+      if (getRecordedAtMs(event) > recordedAt + maxClockSkewMs) {
         return undefined
       }
     }
@@ -128,52 +142,55 @@ export const createCursorResolver = (store: EventStore, marks: string | undefine
   }
 
   return {
-    /** @returns what names any event of this ledger. @throws StoreUnavailable */
-    getEncoder: writer,
+    /**
+     * Returns a function that creates the cursor for any event in this ledger.
+     * @throws StoreUnavailable
+     */
+    getEncoder,
     /** @throws StoreUnavailable */
     locate: async (text: string): Promise<LocateCursorResult> => {
-      if (text === start) {
+      if (text === startCursor) {
         return { ok: true, place: feedStart }
       }
-      seal ??= await loadCursorCipher(store)
+      cipher ??= await loadCursorCipher(store)
       if (text === nowCursor) {
         const last = await store.last([roomStreamPrefix])
-        return { ok: true, place: last ? await placeOf(last) : feedStart }
+        return { ok: true, place: last ? await toLocation(last) : feedStart }
       }
       const cursor = decodeFeedCursor(text)
-      // Another ledger may be open in this process too.
-      if (isEncryptedStreamCursor(text) && seal.decrypt(text) === undefined) {
+      // `decodeFeedCursor` also accepts cursors from other ledgers that are open in this process, so check with this ledger's cipher.
+      if (isEncryptedStreamCursor(text) && cipher.decrypt(text) === undefined) {
         return { ok: false, problem: 'another-ledger' }
       }
       if (!cursor) {
         return { ok: false, problem: 'unreadable' }
       }
-      if (await isOfAnother(cursor)) {
+      if (await isLegacyCursorOfAnotherLedger(cursor)) {
         return { ok: false, problem: 'another-ledger' }
       }
-      const event = await eventAt(toRoomStreamName(cursor.roomId), cursor.revision)
-      const place = event && isNamedBy(cursor, event) ? await placeOf(event) : await findErased(cursor)
+      const event = await readEvent(toRoomStreamName(cursor.roomId), cursor.revision)
+      const place = event && matchesEvent(cursor, event) ? await toLocation(event) : await locateErasedEvent(cursor)
       return place ? { ok: true, place } : { ok: false, problem: 'not-in-ledger' }
     },
     /**
-     * @param time RFC 3339
-     * @returns the place directly before the first event that was recorded then or later; the end where there is none
+     * Returns the location just before the first event recorded at or after the time, or the end of the feed if there is no such event.
+     * @param time An RFC 3339 timestamp.
      * @throws StoreUnavailable
      */
     locateTime: async (time: string): Promise<FeedLocation> => {
-      const wanted = Date.parse(time)
-      // The place is named by the event before it: further back each time until there is one.
-      for (let mark = await markBefore(wanted), step = 1; ; mark -= step, step *= 2) {
-        const after = await positionOf(mark)
+      const timeMs = Date.parse(time)
+      // A location is identified by the event before it. Double the distance searched until such an event is found.
+      for (let marker = await findMarkerBefore(timeMs), step = 1; ; marker -= step, step *= 2) {
+        const after = await getMarkerPosition(marker)
         let last: RecordedEvent | undefined
         for await (const event of store.readAll({ after, prefixes: [roomStreamPrefix] })) {
-          if (timeOf(event) >= wanted) {
+          if (getRecordedAtMs(event) >= timeMs) {
             break
           }
           last = event
         }
         if (last) {
-          return placeOf(last)
+          return toLocation(last)
         }
         if (after < 0n) {
           return feedStart

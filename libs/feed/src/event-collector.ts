@@ -1,4 +1,4 @@
-import { setImmediate as nextRound } from 'node:timers/promises'
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import { KeyedMutex } from '#async'
 import { type EventStore, type RecordedEvent } from '#store'
 import { toCloudEvent, type CloudEvent } from './cloud-event.js'
@@ -6,78 +6,78 @@ import type { CursorResolver, FeedLocation } from './cursor.js'
 import { readUnfilteredEventsAfter, createEventMatcher, type FeedFilter } from './filter.js'
 import type { RingBuffer } from './ring-buffer.js'
 
-interface Limits {
-  /** The most events to look at in one reading. */
-  readonly scan: number
-  /** The most events to take. */
-  readonly limit: number
-  /** About as many characters are enough. */
-  readonly size: number
+interface CollectorLimits {
+  /** The maximum number of events that one read scans. */
+  readonly maxScanned: number
+  /** The maximum number of events to collect. */
+  readonly maxEvents: number
+  /** Collecting stops once the serialized events reach this many characters. */
+  readonly maxChars: number
 }
 
 export interface ScanResult {
-  /** Everything up to here has been looked at. */
+  /** Every event up to this location has been scanned. */
   readonly place: FeedLocation
-  /** Nothing more stood behind it. */
-  readonly end: boolean
+  /** True if the scan reached the end of the available events. */
+  readonly isAtEnd: boolean
 }
 
-/** @returns makes a collector, which reads stretches of the feed and keeps the wanted events as text until there is enough */
-export const createCollectorFactory = (store: EventStore, cursors: CursorResolver, address: () => string) => {
+/** Returns a factory for collectors. A collector scans the feed and serializes the matching events until it reaches a limit. */
+export const createCollectorFactory = (store: EventStore, cursors: CursorResolver, baseUrl: () => string) => {
   const mutex = new KeyedMutex()
-  return (filter: FeedFilter, { scan, limit, size }: Limits, toText: (event: CloudEvent) => string) => {
-    const texts: string[] = []
-    let taken = 0
-    const isWanted = createEventMatcher(filter)
-    const isFull = (): boolean => texts.length >= limit || taken >= size
-    const take = (event: RecordedEvent, cursor: string): void => {
-      const text = toText(toCloudEvent(event, cursor, address()))
-      taken += text.length
-      texts.push(text)
+  return (filter: FeedFilter, { maxScanned, maxEvents, maxChars }: CollectorLimits, serialize: (event: CloudEvent) => string) => {
+    const serializedEvents: string[] = []
+    let totalChars = 0
+    const isMatch = createEventMatcher(filter)
+    const isFull = (): boolean => serializedEvents.length >= maxEvents || totalChars >= maxChars
+    const collect = (event: RecordedEvent, cursor: string): void => {
+      const serialized = serialize(toCloudEvent(event, cursor, baseUrl()))
+      totalChars += serialized.length
+      serializedEvents.push(serialized)
     }
     return {
-      texts,
+      serializedEvents,
       isFull,
-      /** Reads out of the memory that live readers share. */
-      readRing: (ring: RingBuffer, from: FeedLocation): ScanResult => {
+      /** Scans the in-memory buffer that live readers share. */
+      readBuffer: (buffer: RingBuffer, from: FeedLocation): ScanResult => {
         let place = from
-        let looked = 0
-        for (const entry of ring.after(from.position)) {
-          if (looked === scan || isFull()) {
-            return { place, end: false }
+        let scanned = 0
+        for (const entry of buffer.after(from.position)) {
+          if (scanned === maxScanned || isFull()) {
+            return { place, isAtEnd: false }
           }
-          looked += 1
+          scanned += 1
           place = entry
-          if (isWanted(entry.event)) {
-            take(entry.event, entry.cursor)
+          if (isMatch(entry.event)) {
+            collect(entry.event, entry.cursor)
           }
         }
-        return { place, end: true }
+        return { place, isAtEnd: true }
       },
       /** @throws StoreUnavailable */
-      readStore: async (ring: RingBuffer, from: FeedLocation): Promise<ScanResult> => {
-        // One stretch a round of the event loop, however many readers there are: in between, the process gets to its other work.
-        await mutex.runExclusive('read', nextRound)
-        // Taken before the read begins: a reader that then reaches the end is past everything that the ring had seen.
-        const seen = ring.last()
-        let cursorOf: ((event: RecordedEvent) => string) | undefined
-        let last: RecordedEvent | undefined
-        let looked = 0
-        for await (const event of await readUnfilteredEventsAfter(store, from, filter, scan)) {
-          // Not before: the ledger's first event may have been written a moment ago.
-          cursorOf ??= await cursors.getEncoder()
-          last = event
-          looked += 1
-          if (isWanted(event)) {
-            take(event, cursorOf(event))
+      readStore: async (buffer: RingBuffer, from: FeedLocation): Promise<ScanResult> => {
+        // Start only one scan per event loop iteration, however many readers there are, so that other work can run in between.
+        await mutex.runExclusive('read', yieldToEventLoop)
+        // Capture this before reading. If the read then reaches the end, it has passed every event that was buffered at this point.
+        const bufferEnd = buffer.last()
+        let encodeCursor: ((event: RecordedEvent) => string) | undefined
+        let lastEvent: RecordedEvent | undefined
+        let scanned = 0
+        for await (const event of await readUnfilteredEventsAfter(store, from, filter, maxScanned)) {
+          // Load the encoder only after an event has been read, because the ledger's first event may have been written a moment ago.
+          encodeCursor ??= await cursors.getEncoder()
+          lastEvent = event
+          scanned += 1
+          if (isMatch(event)) {
+            collect(event, encodeCursor(event))
           }
           if (isFull()) {
             break
           }
         }
-        const place = last && cursorOf ? { position: last.position, cursor: cursorOf(last) } : from
-        const end = looked < scan && !isFull()
-        return { place: end && seen.position > place.position ? seen : place, end }
+        const place = lastEvent && encodeCursor ? { position: lastEvent.position, cursor: encodeCursor(lastEvent) } : from
+        const isAtEnd = scanned < maxScanned && !isFull()
+        return { place: isAtEnd && bufferEnd.position > place.position ? bufferEnd : place, isAtEnd }
       },
     }
   }

@@ -1,53 +1,66 @@
 import type { Logger } from 'pino'
 import type { EventStore, RecordedEvent } from '#store'
-import { createCollectorFactory } from './event-collector.js'
-import { createCursorResolver, type FeedLocation } from './cursor.js'
-import { readMatchingEventsAfter, type FeedFilter } from './filter.js'
-import { createSseStreamer, type SseStreamOptions } from './sse-stream.js'
-import { readFeedPage, type FeedPage, type FeedPageOptions } from './page.js'
-import { createLogTail } from './log-tail.js'
 import { createBacklogCounter } from './backlog.js'
+import { createCursorResolver, type FeedLocation } from './cursor.js'
+import { createCollectorFactory } from './event-collector.js'
+import { readMatchingEventsAfter, type FeedFilter } from './filter.js'
+import { createLogTail } from './log-tail.js'
+import { readFeedPage, type FeedPage, type FeedPageOptions } from './page.js'
+import { createSseStreamer, type SseStreamOptions } from './sse-stream.js'
 
 interface FeedOptions {
   readonly store: EventStore
-  /** Of the service, without a slash at the end: where events say that their schema is. */
+  /** Returns the service's public URL, without a trailing slash. It is the base of each event's `dataschema` URL. */
   readonly baseUrl?: () => string
   readonly logger?: Logger
-  /** A stream that is written to regularly, by which places are found by time. */
+  /** A stream that is written to regularly. It serves as an index for finding events by time. */
   readonly timeIndexStream?: string
-  /** Milliseconds between signs of life on a silent stream; default 15,000. */
+  /** The interval between heartbeats on an idle event stream. Defaults to 15 s. */
   readonly heartbeatMs?: number
-  /** Events that are held for live readers; default 10,000. */
+  /** The number of recent events to buffer for live readers. Defaults to 10,000. */
   readonly maxEntries?: number
 }
 
-/** The events of all rooms in recorded order, out of a store; nothing is read before the first call. */
+/** Creates the feed, which serves the events of all rooms in recording order. It does not read the store until it is first used. */
 export const createFeed = (options: FeedOptions) => {
-  const { store, baseUrl: address = () => '', logger, heartbeatMs = 15_000, maxEntries = 10_000 } = options
-  const stopping = new AbortController()
+  const { store, baseUrl = () => '', logger, heartbeatMs = 15_000, maxEntries = 10_000 } = options
+  const shutdown = new AbortController()
   const cursors = createCursorResolver(store, options.timeIndexStream)
-  const tail = createLogTail(store, cursors, maxEntries, logger, stopping.signal)
-  const collect = createCollectorFactory(store, cursors, address)
-  const follow = createSseStreamer(tail, collect, heartbeatMs)
-  const until = (signal: AbortSignal): AbortSignal => AbortSignal.any([signal, stopping.signal])
+  const tail = createLogTail(store, cursors, maxEntries, logger, shutdown.signal)
+  const createCollector = createCollectorFactory(store, cursors, baseUrl)
+  const streamEvents = createSseStreamer(tail, createCollector, heartbeatMs)
+  const withShutdown = (signal: AbortSignal): AbortSignal => AbortSignal.any([signal, shutdown.signal])
   return {
-    /** Finds what a cursor, `start` or `now` names. @throws StoreUnavailable */
+    /**
+     * Resolves a cursor, `start`, or `now` to a location in the log.
+     * @throws StoreUnavailable
+     */
     locate: cursors.locate,
     locateTime: cursors.locateTime,
     /** @throws StoreUnavailable */
-    readPage: (asked: FeedPageOptions): Promise<FeedPage> => readFeedPage(tail, collect, { ...asked, signal: until(asked.signal) }),
-    /** The text of an event stream, without end until the signal is given or the feed is stopped. @throws StoreUnavailable */
-    follow: (asked: SseStreamOptions): AsyncIterable<Buffer> => follow({ ...asked, signal: until(asked.signal) }),
-    /** Events after a place that pass the filter, as stored. @throws StoreUnavailable */
+    readPage: (request: FeedPageOptions): Promise<FeedPage> =>
+      readFeedPage(tail, createCollector, { ...request, signal: withShutdown(request.signal) }),
+    /**
+     * Streams events in server-sent events format until the signal aborts or the feed stops.
+     * @throws StoreUnavailable
+     */
+    follow: (request: SseStreamOptions): AsyncIterable<Buffer> => streamEvents({ ...request, signal: withShutdown(request.signal) }),
+    /**
+     * Reads the matching events after a location, in their stored form.
+     * @throws StoreUnavailable
+     */
     readEventsAfter: (place: Pick<FeedLocation, 'position'>, filter: FeedFilter): AsyncIterable<RecordedEvent> =>
       readMatchingEventsAfter(store, place, filter),
-    /** @returns gives the cursor of any event of a room. @throws StoreUnavailable */
+    /**
+     * Returns a function that creates the cursor for any room event.
+     * @throws StoreUnavailable
+     */
     getCursorEncoder: cursors.getEncoder,
-    /** Forgets the events that are held in memory, because they are others in the store now. */
+    /** Discards the buffered events. Call this after events have been rewritten in the store. */
     clearCache: tail.reset,
     countBacklog: createBacklogCounter(store, tail),
-    /** Ends all following and all waiting. */
-    stop: (): void => stopping.abort(),
+    /** Ends all event streams and long polls. */
+    stop: (): void => shutdown.abort(),
   }
 }
 export type Feed = ReturnType<typeof createFeed>

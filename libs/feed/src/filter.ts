@@ -3,25 +3,28 @@ import { bisectStream, type RecordedEvent, type EventStore } from '#store'
 import { decodeFeedCursor, type FeedLocation } from './cursor.js'
 
 export interface FeedFilter {
-  /** Short names (`OwnerChanged`); left out: all. */
+  /** Short event type names, such as `OwnerChanged`. Defaults to all types. */
   readonly types?: readonly string[] | undefined
   readonly roomId?: string | undefined
 }
 
-/** Tests events against the filter. Other programs may write events of their own into a room's stream: the feed leaves them out. */
+/** Returns a predicate for the filter. It rejects unknown event types, which other programs may have written to a room's stream. */
 export const createEventMatcher = ({ types, roomId }: FeedFilter): ((event: RecordedEvent) => boolean) => {
-  const wanted = new Set<string>(types ?? roomEventTypes)
+  const matchingTypes = new Set<string>(types ?? roomEventTypes)
   const stream = roomId === undefined ? undefined : toRoomStreamName(roomId)
-  return (event) => wanted.has(event.type) && (stream === undefined || event.stream === stream)
+  return (event) => matchingTypes.has(event.type) && (stream === undefined || event.stream === stream)
 }
 
-/** Without its cursor, a place in a room must be searched for. */
-type After = Pick<FeedLocation, 'position'> & Partial<FeedLocation>
+/** The cursor is optional. Without it, reading a single room needs a binary search to find the starting revision. */
+type StartLocation = Pick<FeedLocation, 'position'> & Partial<FeedLocation>
 
-/** Events after a place in recorded order, those of one room from its own stream. @param limit events, whatever their type */
+/**
+ * Reads the events after a location in recording order, without filtering by type. If `roomId` is set, reads only that room's stream.
+ * @param limit The maximum number of events to read, of any type.
+ */
 export const readUnfilteredEventsAfter = async (
   store: EventStore,
-  { position, cursor }: After,
+  { position, cursor }: StartLocation,
   { roomId }: Pick<FeedFilter, 'roomId'>,
   limit?: number,
 ): Promise<AsyncIterable<RecordedEvent>> => {
@@ -29,16 +32,16 @@ export const readUnfilteredEventsAfter = async (
     return store.readAll({ after: position, prefixes: [roomStreamPrefix], limit })
   }
   const stream = toRoomStreamName(roomId)
-  const known = cursor === undefined ? undefined : decodeFeedCursor(cursor)
-  const from = known?.roomId === roomId ? known.revision + 1 : await bisectStream(store, stream, (event) => event.position <= position)
+  const decoded = cursor === undefined ? undefined : decodeFeedCursor(cursor)
+  const from = decoded?.roomId === roomId ? decoded.revision + 1 : await bisectStream(store, stream, (event) => event.position <= position)
   return store.readStream(stream, { from, limit })
 }
 
-/** Events after a place that pass the filter, as stored, in recorded order. */
-export async function* readMatchingEventsAfter(store: EventStore, place: After, filter: FeedFilter): AsyncGenerator<RecordedEvent> {
-  const isWanted = createEventMatcher(filter)
+/** Reads the matching events after a location, in their stored form and in recording order. */
+export async function* readMatchingEventsAfter(store: EventStore, place: StartLocation, filter: FeedFilter): AsyncGenerator<RecordedEvent> {
+  const isMatch = createEventMatcher(filter)
   for await (const event of await readUnfilteredEventsAfter(store, place, filter)) {
-    if (isWanted(event)) {
+    if (isMatch(event)) {
       yield event
     }
   }

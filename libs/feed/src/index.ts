@@ -1,3 +1,5 @@
+// Publishes room events as a feed of CloudEvents: in pages, as server-sent events, and to named consumers whose progress the ledger stores.
+// Start reading at `feed.ts`. `deliveries/` pushes events to webhooks, and `../generate/` builds the published schemas.
 export type { CloudEvent } from './cloud-event.js'
 export { feedStart, decodeFeedCursor, nowCursor, type LocateCursorResult, type FeedLocation } from './cursor.js'
 export { findEventSchema, eventSchemas } from './event-schemas.js'

@@ -1,123 +1,126 @@
-import { setImmediate as nextRound } from 'node:timers/promises'
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import type { Logger } from 'pino'
 import { pauseFor, type EventStore } from '#store'
 import { roomStreamPrefix } from '#room'
 import { feedStart, type CursorResolver } from './cursor.js'
 import { createRingBuffer, type RingBuffer } from './ring-buffer.js'
 
-/** Followers that are woken in one go, before the process gets to its other work. */
-const wokenAtOnce = 20
-const maxRestMs = 250
-/** Bytes, roughly: it is much the same for each event. */
-const weightOfMetadata = 1_000
+/** How many readers to wake before yielding to the event loop. */
+const wakeBatchSize = 20
+const maxCooldownMs = 250
+/** An estimate. Metadata is about the same size for every event. */
+const metadataBytes = 1_000
 
 /**
- * The one reading of the log that all live followers share, begun by the first of them. Followers are woken, and take what
- * they want out of the ring; nothing is kept for any of them.
+ * Maintains the single log subscription that all live readers share. The first reader starts it. New events go into a ring buffer, and
+ * the waiting readers are woken to read from that buffer. There is no queue per reader.
  */
 export const createLogTail = (
   store: EventStore,
   cursors: CursorResolver,
   maxEntries: number,
   logger: Logger | undefined,
-  stopping: AbortSignal,
+  shutdownSignal: AbortSignal,
 ) => {
-  /** Ends the reading that fills the ring. */
-  let following = new AbortController()
-  let ring: Promise<RingBuffer> | undefined
-  const waiting = new Set<() => void>()
+  /** Aborts the subscription that fills the buffer. */
+  let subscription = new AbortController()
+  let buffer: Promise<RingBuffer> | undefined
+  const waiters = new Set<() => void>()
 
-  /** Wakes all followers, then rests for as long as that took: they share what has come meanwhile. */
+  /** Wakes all readers, then pauses for as long as that took. Events that arrive during the pause share the next wake-up. */
   const wakeAll = async (): Promise<void> => {
-    const began = performance.now()
-    for (const [index, wake] of [...waiting].entries()) {
+    const startedAt = performance.now()
+    for (const [index, wake] of [...waiters].entries()) {
       wake()
-      if (index % wokenAtOnce === wokenAtOnce - 1) {
-        await nextRound()
+      if (index % wakeBatchSize === wakeBatchSize - 1) {
+        await yieldToEventLoop()
       }
     }
-    await nextRound()
-    await pauseFor(Math.min(maxRestMs, performance.now() - began), stopping)
+    await yieldToEventLoop()
+    await pauseFor(Math.min(maxCooldownMs, performance.now() - startedAt), shutdownSignal)
   }
-  let grown = false
-  let round: Promise<void> | undefined
-  const hasGrown = (): void => {
-    grown = true
-    round ??= (async () => {
-      while (grown) {
-        grown = false
-        // Everything that this round of the event loop brings goes out together.
-        await nextRound()
+  let isWakePending = false
+  let wakeLoop: Promise<void> | undefined
+  const scheduleWake = (): void => {
+    isWakePending = true
+    wakeLoop ??= (async () => {
+      while (isWakePending) {
+        isWakePending = false
+        // Yield first, so that all events from the current event loop iteration are sent together.
+        await yieldToEventLoop()
         await wakeAll()
       }
-      round = undefined
+      wakeLoop = undefined
     })()
   }
 
-  const begin = async (): Promise<RingBuffer> => {
-    const last = await cursors.locate('now')
-    return createRingBuffer(last.ok ? last.place : feedStart, maxEntries)
+  const createBufferAtEnd = async (): Promise<RingBuffer> => {
+    const end = await cursors.locate('now')
+    return createRingBuffer(end.ok ? end.place : feedStart, maxEntries)
   }
-  const follow = async (growing: RingBuffer, signal: AbortSignal): Promise<void> => {
-    for await (const { events } of store.follow({ after: growing.last().position, prefixes: [roomStreamPrefix], signal })) {
+  const fillBuffer = async (target: RingBuffer, signal: AbortSignal): Promise<void> => {
+    for await (const { events } of store.follow({ after: target.last().position, prefixes: [roomStreamPrefix], signal })) {
       if (events.length === 0) {
         continue
       }
-      const cursorOf = await cursors.getEncoder()
+      const encodeCursor = await cursors.getEncoder()
       for (const event of events) {
-        // The callback is evidence for auditors and most of the memory; the feed does not show it.
+        // Drop the raw callback. It is audit evidence that the feed does not expose, and it would take up most of the memory.
         const { callback: _, ...metadata } = event.metadata
-        const weight = weightOfMetadata + JSON.stringify(event.data).length
-        growing.add({ event: { ...event, metadata }, position: event.position, cursor: cursorOf(event), weight })
+        const weight = metadataBytes + JSON.stringify(event.data).length
+        target.add({ event: { ...event, metadata }, position: event.position, cursor: encodeCursor(event), weight })
       }
-      hasGrown()
+      scheduleWake()
     }
   }
 
   return {
-    /** @throws StoreUnavailable when the end of the log cannot be read. */
+    /**
+     * Returns the shared buffer, and starts the subscription if it is not running.
+     * @throws StoreUnavailable if the end of the log cannot be read.
+     */
     getBuffer: (): Promise<RingBuffer> => {
-      if (ring) {
-        return ring
+      if (buffer) {
+        return buffer
       }
-      ring = begin()
-      // Taken now, so that `forget` also ends a subscription whose ring is still being created.
-      const signal = AbortSignal.any([stopping, following.signal])
-      ring
-        .then((created) => follow(created, signal))
+      buffer = createBufferAtEnd()
+      // Capture the signal now, so that `reset` also ends a subscription whose buffer is still being created.
+      const signal = AbortSignal.any([shutdownSignal, subscription.signal])
+      buffer
+        .then((created) => fillBuffer(created, signal))
         .catch((error: unknown) => {
           if (signal.aborted) {
             return
           }
-          // The next follower starts over; those that are woken read the store themselves, and get its error.
-          ring = undefined
+          // The next reader starts a new subscription. The woken readers access the store themselves, so they see its error.
+          buffer = undefined
           logger?.error({ err: error }, 'The feed lost its subscription to the event log')
-          hasGrown()
+          scheduleWake()
         })
-      return ring
+      return buffer
     },
-    /** Resolves after the log has grown, when the signal is given, or after so many milliseconds, whatever comes first. */
+    /** Resolves when the log grows, the signal aborts, or the timeout expires, whichever happens first. */
     waitForChange: (signal: AbortSignal, timeoutMs: number): Promise<void> =>
       new Promise((resolve) => {
         const wake = (): void => {
           clearTimeout(timer)
           signal.removeEventListener('abort', wake)
-          waiting.delete(wake)
+          waiters.delete(wake)
           resolve()
         }
         const timer = setTimeout(wake, timeoutMs)
         signal.addEventListener('abort', wake)
-        waiting.add(wake)
+        waiters.add(wake)
         if (signal.aborted) {
           wake()
         }
       }),
-    /** Forgets what is held: the events are others in the store now. */
+    /** Discards the buffer. Call this after events have been rewritten in the store. */
     reset: (): void => {
-      following.abort()
-      following = new AbortController()
-      ring = undefined
-      hasGrown()
+      subscription.abort()
+      subscription = new AbortController()
+      buffer = undefined
+      scheduleWake()
     },
   }
 }

@@ -1,63 +1,64 @@
-import type { CollectorFactory } from './event-collector.js'
 import type { FeedLocation } from './cursor.js'
+import type { CollectorFactory } from './event-collector.js'
 import type { FeedFilter } from './filter.js'
 import type { LogTail } from './log-tail.js'
 
-/** One page looks at no more events than this: a filter that few events pass must not delay the answer forever. */
-const maxScanned = 50_000
-const scannedAtOnce = 1_000
-const maxPageSize = 4 * 1024 * 1024
+/** Limits the events scanned for one page, so that a filter with few matches cannot delay the response indefinitely. */
+const maxScannedPerPage = 50_000
+const maxScannedPerRead = 1_000
+const maxPageChars = 4 * 1024 * 1024
 
 export interface FeedPageOptions {
   readonly from: FeedLocation
   readonly filter: FeedFilter
   readonly limit: number
-  /** How long to wait, in milliseconds, where there is nothing yet. */
+  /** How long to wait if there are no matching events yet. */
   readonly waitMs: number
-  /** Ends the waiting: the answer is then what there is. */
+  /** Ends the wait early. The page then contains the events found so far. */
   readonly signal: AbortSignal
 }
 
 export interface FeedPage {
-  /** CloudEvents as JSON texts. */
+  /** CloudEvents, serialized as JSON. */
   readonly events: readonly string[]
-  /** The place to read on from: after the last event, or further if the events looked at after it were filtered out. */
+  /** Where the next page starts: after the last event, or further ahead if later events were scanned and filtered out. */
   readonly place: FeedLocation
 }
 
 /** @throws StoreUnavailable */
 export const readFeedPage = async (
   tail: LogTail,
-  collect: CollectorFactory,
+  createCollector: CollectorFactory,
   { from, filter, limit, waitMs, signal }: FeedPageOptions,
 ): Promise<FeedPage> => {
   const deadline = performance.now() + waitMs
-  const { texts: events, isFull, readRing, readStore } = collect(filter, { scan: scannedAtOnce, limit, size: maxPageSize }, JSON.stringify)
+  const limits = { maxScanned: maxScannedPerRead, maxEvents: limit, maxChars: maxPageChars }
+  const { serializedEvents: events, isFull, readBuffer, readStore } = createCollector(filter, limits, JSON.stringify)
   let place = from
-  // The ring is a moment behind the store: a client that has just written, and asks, shall find it.
-  let confirmed = false
-  for (let looked = 0; looked < maxScanned;) {
-    const ring = await tail.getBuffer()
-    const live = ring.covers(place.position) && (confirmed || ring.last().position > place.position)
-    const reached = live ? readRing(ring, place) : await readStore(ring, place)
-    place = reached.place
+  // The buffer lags slightly behind the store. Confirm the end of the log against the store once, so that clients see their own writes.
+  let isEndConfirmed = false
+  for (let scanned = 0; scanned < maxScannedPerPage;) {
+    const buffer = await tail.getBuffer()
+    const canUseBuffer = buffer.covers(place.position) && (isEndConfirmed || buffer.last().position > place.position)
+    const result = canUseBuffer ? readBuffer(buffer, place) : await readStore(buffer, place)
+    place = result.place
     if (isFull()) {
       break
     }
-    if (!reached.end) {
-      looked += scannedAtOnce
+    if (!result.isAtEnd) {
+      scanned += maxScannedPerRead
       continue
     }
-    if (live && !confirmed) {
+    if (canUseBuffer && !isEndConfirmed) {
       continue
     }
-    confirmed = true
-    const leftMs = deadline - performance.now()
-    if (events.length > 0 || leftMs <= 0 || signal.aborted) {
+    isEndConfirmed = true
+    const remainingMs = deadline - performance.now()
+    if (events.length > 0 || remainingMs <= 0 || signal.aborted) {
       break
     }
-    if (ring.last().position <= place.position) {
-      await tail.waitForChange(signal, leftMs)
+    if (buffer.last().position <= place.position) {
+      await tail.waitForChange(signal, remainingMs)
     }
   }
   return { events, place }

@@ -3,29 +3,29 @@ import type { FeedLocation } from './cursor.js'
 
 export interface BufferedEvent extends FeedLocation {
   readonly event: RecordedEvent
-  /** Bytes that it takes, roughly. */
+  /** The approximate size in bytes. */
   readonly weight: number
 }
 
-/** Bytes, roughly. */
+/** The approximate memory limit in bytes. */
 const maxWeight = 16 * 1024 * 1024
 
-/** The newest events of the log, as many as may be held; the oldest make room. */
+/** Buffers the newest events in the log. When the buffer exceeds its count or size limit, it evicts the oldest events. */
 export const createRingBuffer = (from: FeedLocation, maxEntries: number) => {
   const entries: BufferedEvent[] = []
   let weight = 0
-  /** Everything newer than this is held. */
-  let floor = from.position
+  /** The buffer contains every event after this position. */
+  let startPosition = from.position
   let last = from
 
-  const makeRoom = (): void => {
-    let gone = 0
-    while (entries.length - gone > maxEntries || (weight > maxWeight && gone < entries.length)) {
-      floor = entries[gone]!.position
-      weight -= entries[gone]!.weight
-      gone += 1
+  const evictOldest = (): void => {
+    let evicted = 0
+    while (entries.length - evicted > maxEntries || (weight > maxWeight && evicted < entries.length)) {
+      startPosition = entries[evicted]!.position
+      weight -= entries[evicted]!.weight
+      evicted += 1
     }
-    entries.splice(0, gone)
+    entries.splice(0, evicted)
   }
 
   return {
@@ -33,17 +33,17 @@ export const createRingBuffer = (from: FeedLocation, maxEntries: number) => {
       entries.push(entry)
       weight += entry.weight
       last = entry
-      // To let them go one by one would move all the others each time.
+      // Evict in batches. Removing entries one at a time would shift the whole array on every call.
       if (entries.length > maxEntries * 1.25 || weight > maxWeight * 1.25) {
-        makeRoom()
+        evictOldest()
       }
     },
-    /** The newest place that was looked at. */
+    /** Returns the location of the newest event added, or the initial location if none has been added. */
     last: (): FeedLocation => last,
-    /** True if every event after the position is held, or has yet to come. */
-    covers: (position: bigint): boolean => position >= floor,
+    /** Returns true if every event after the position is in the buffer or has yet to arrive. */
+    covers: (position: bigint): boolean => position >= startPosition,
     *after(position: bigint): Generator<BufferedEvent> {
-      // Most readers are near the end.
+      // Search from the end, because most readers are nearly caught up.
       const first = entries.findLastIndex((entry) => entry.position <= position) + 1
       for (let index = first; index < entries.length; index += 1) {
         yield entries[index]!

@@ -1,34 +1,35 @@
 import type { CloudEvent } from './cloud-event.js'
-import type { CollectorFactory, ScanResult } from './event-collector.js'
 import type { FeedLocation } from './cursor.js'
+import type { CollectorFactory, ScanResult } from './event-collector.js'
 import type { FeedFilter } from './filter.js'
-import type { RingBuffer } from './ring-buffer.js'
 import type { LogTail } from './log-tail.js'
+import type { RingBuffer } from './ring-buffer.js'
 
-/** Milliseconds that a client waits before it reconnects. */
+/** How long a client should wait before it reconnects. */
 const retryMs = 2_000
 
-/** JSON leaves them as they are, and readers that split text into lines by Unicode's rules would cut an event in two. */
-const separators = /[\u0085\u2028\u2029]/g
-const escape = (char: string): string => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`
+/** `JSON.stringify` does not escape these characters, and a client that splits lines by Unicode rules would cut an event in two. */
+const unicodeLineSeparators = /[\u0085\u2028\u2029]/g
+const escapeChar = (char: string): string => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`
 
-/** One event as `text/event-stream` has it (WHATWG HTML, 9.2). Cursors hold no line breaks. */
-const sseEvent = (event: CloudEvent): string =>
-  `id: ${event.cursor}\nevent: ${event.type}\ndata: ${JSON.stringify(event).replace(separators, escape)}\n\n`
+/** Formats an event for `text/event-stream` (WHATWG HTML, section 9.2). Cursors never contain line breaks. */
+const formatSseEvent = (event: CloudEvent): string =>
+  `id: ${event.cursor}\nevent: ${event.type}\ndata: ${JSON.stringify(event).replace(unicodeLineSeparators, escapeChar)}\n\n`
 
 /**
- * Keeps a connection from looking dead.
- * @param cursor how far the log has been looked at. Clients keep an id that comes without data, so one that wants little is
- *   resumed where it was, not at the last event it wanted.
+ * Formats a heartbeat, which keeps an idle connection open.
+ * @param cursor How far the log has been scanned. Clients remember an `id` even if it has no data, so a client with a narrow filter
+ *   resumes from this cursor instead of from its last matching event.
  */
-const sseHeartbeat = (cursor: string | undefined): string => (cursor === undefined ? ': still here\n\n' : `: still here\nid: ${cursor}\n\n`)
+const formatHeartbeat = (cursor: string | undefined): string =>
+  cursor === undefined ? ': still here\n\n' : `: still here\nid: ${cursor}\n\n`
 
-/** Limits of one stretch. A follower that does not read costs no more than this, beside the buffers of its connection. */
-const stretch = { scan: 256, limit: 256, size: 256 * 1024 }
+/** A subscriber that stops reading uses memory for at most one batch, plus the buffers of its connection. */
+const batchLimits = { maxScanned: 256, maxEvents: 256, maxChars: 256 * 1024 }
 
-interface Stretch extends ScanResult {
-  /** None where no event was wanted. */
-  readonly parts: readonly Buffer[]
+interface Batch extends ScanResult {
+  /** Empty if no event matched the filter. */
+  readonly chunks: readonly Buffer[]
 }
 
 export interface SseStreamOptions {
@@ -38,68 +39,70 @@ export interface SseStreamOptions {
 }
 
 /**
- * Follows the feed for one subscriber, as the text of an event stream, without end. Reads at the pace it is asked at: it
- * holds a place in the log and one stretch of text, nothing else. Followers near the end of the log share one memory, and one
- * text where they want the same; one that is behind reads the store by itself.
- * @param heartbeatMs milliseconds between signs of life on a silent stream
+ * Returns a function that streams the feed to one subscriber as server-sent events. The stream reads only as fast as the subscriber
+ * does, and keeps only its location and the current batch in memory.
+ *
+ * Subscribers near the end of the log share the ring buffer. If they have the same filter, they also share the serialized batches. A
+ * subscriber that has fallen behind reads from the store.
+ * @param heartbeatMs The interval between heartbeats on an idle stream.
  */
-export const createSseStreamer = (tail: LogTail, collect: CollectorFactory, heartbeatMs: number) => {
-  /** Texts of what the ring holds after a place: as long as it has not grown. */
-  let shared = { ring: undefined as RingBuffer | undefined, upTo: -1n, texts: new Map<string, Stretch>() }
-  const fromRing = (ring: RingBuffer, place: FeedLocation, filter: FeedFilter, wanted: string): Stretch => {
-    const upTo = ring.last().position
-    if (shared.ring !== ring || shared.upTo !== upTo) {
-      shared = { ring, upTo, texts: new Map() }
+export const createSseStreamer = (tail: LogTail, createCollector: CollectorFactory, heartbeatMs: number) => {
+  /** Batches read from the ring buffer, by start position and filter. They are valid until the buffer grows. */
+  let cache = { buffer: undefined as RingBuffer | undefined, upTo: -1n, batches: new Map<string, Batch>() }
+  const readFromBuffer = (buffer: RingBuffer, place: FeedLocation, filter: FeedFilter, filterKey: string): Batch => {
+    const upTo = buffer.last().position
+    if (cache.buffer !== buffer || cache.upTo !== upTo) {
+      cache = { buffer, upTo, batches: new Map() }
     }
-    const key = `${place.position} ${wanted}`
-    const known = shared.texts.get(key)
-    if (known) {
-      return known
+    const key = `${place.position} ${filterKey}`
+    const cached = cache.batches.get(key)
+    if (cached) {
+      return cached
     }
-    const { readRing, texts } = collect(filter, stretch, sseEvent)
-    const read = { ...readRing(ring, place), parts: partsOf(texts) }
-    shared.texts.set(key, read)
-    return read
+    const { readBuffer, serializedEvents } = createCollector(filter, batchLimits, formatSseEvent)
+    const batch = { ...readBuffer(buffer, place), chunks: toChunks(serializedEvents) }
+    cache.batches.set(key, batch)
+    return batch
   }
-  const fromStore = async (ring: RingBuffer, place: FeedLocation, filter: FeedFilter): Promise<Stretch> => {
-    const { readStore, texts } = collect(filter, stretch, sseEvent)
-    return { ...(await readStore(ring, place)), parts: partsOf(texts) }
+  const readFromStore = async (buffer: RingBuffer, place: FeedLocation, filter: FeedFilter): Promise<Batch> => {
+    const { readStore, serializedEvents } = createCollector(filter, batchLimits, formatSseEvent)
+    return { ...(await readStore(buffer, place)), chunks: toChunks(serializedEvents) }
   }
 
-  return async function* follow({ from, filter, signal }: SseStreamOptions): AsyncGenerator<Buffer> {
-    // The same for filters that want the same.
-    const wanted = JSON.stringify([filter.types?.toSorted() ?? null, filter.roomId ?? null])
+  return async function* streamEvents({ from, filter, signal }: SseStreamOptions): AsyncGenerator<Buffer> {
+    // Equivalent filters have the same key.
+    const filterKey = JSON.stringify([filter.types?.toSorted() ?? null, filter.roomId ?? null])
     let place = from
-    let reported = from
-    let sentAt = performance.now()
-    // With the id, a client that asked for `now` and is cut before the first event comes back to this place, not to what is then `now`.
+    let lastSentPlace = from
+    let lastSentAt = performance.now()
+    // Send an ID right away. If a client starts at `now` and is disconnected before its first event, it resumes here without a gap.
     yield Buffer.from(`retry: ${retryMs}\nid: ${from.cursor}\n\n`)
     while (!signal.aborted) {
-      const ring = await tail.getBuffer()
-      const live = ring.covers(place.position)
-      const { parts, place: reached, end } = live ? fromRing(ring, place, filter, wanted) : await fromStore(ring, place, filter)
-      place = reached
-      const silentMs = performance.now() - sentAt
-      if (parts.length > 0) {
-        yield* parts
-      } else if (silentMs >= heartbeatMs) {
-        yield Buffer.from(sseHeartbeat(reported.cursor === place.cursor ? undefined : place.cursor))
+      const buffer = await tail.getBuffer()
+      const isLive = buffer.covers(place.position)
+      const batch = isLive ? readFromBuffer(buffer, place, filter, filterKey) : await readFromStore(buffer, place, filter)
+      place = batch.place
+      const idleMs = performance.now() - lastSentAt
+      if (batch.chunks.length > 0) {
+        yield* batch.chunks
+      } else if (idleMs >= heartbeatMs) {
+        yield Buffer.from(formatHeartbeat(lastSentPlace.cursor === place.cursor ? undefined : place.cursor))
       } else {
-        if (end && live) {
-          await tail.waitForChange(signal, heartbeatMs - silentMs)
+        if (batch.isAtEnd && isLive) {
+          await tail.waitForChange(signal, heartbeatMs - idleMs)
         }
         continue
       }
-      reported = place
-      sentAt = performance.now()
+      lastSentPlace = place
+      lastSentAt = performance.now()
     }
   }
 }
 
-const textsAPart = 64
+const eventsPerChunk = 64
 
-/** In parts: V8 keeps a text of more than 128 KiB apart from others, and making one takes it ten times as long. */
-const partsOf = (texts: readonly string[]): readonly Buffer[] =>
-  Array.from({ length: Math.ceil(texts.length / textsAPart) }, (_, part) =>
-    Buffer.from(texts.slice(part * textsAPart, (part + 1) * textsAPart).join('')),
+/** Joins events into small chunks. V8 stores strings over 128 KiB in its large object space, where creating them is ten times slower. */
+const toChunks = (events: readonly string[]): readonly Buffer[] =>
+  Array.from({ length: Math.ceil(events.length / eventsPerChunk) }, (_, index) =>
+    Buffer.from(events.slice(index * eventsPerChunk, (index + 1) * eventsPerChunk).join('')),
   )

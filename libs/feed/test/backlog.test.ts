@@ -12,8 +12,8 @@ const written = (type: string, n: number) => {
   return { ...event, metadata: { ...event.metadata, recordedAt: timeOf(n) } }
 }
 
-describe('what waits for readers', () => {
-  it('given readers anywhere, of any types, of one room or of all, then the count of each is exact, whatever the memory holds', async () => {
+describe('the backlog count', () => {
+  it('is exact for any cursor and filter, regardless of what is buffered', async () => {
     const where = fc.record({
       types: fc.option(fc.subarray(types, { minLength: 1 }), { nil: undefined }),
       at: fc.nat({ max: 40 }),
@@ -34,7 +34,7 @@ describe('what waits for readers', () => {
             }
           }
           await append(0, before)
-          // From here on the memory holds what comes, or some of it.
+          // The first count starts the buffer, so some or all of the later events are buffered.
           await feed.countBacklog([{ from: await locateOrThrow(feed, 'start'), types: undefined }], { events: 1_000, ms: 60_000 })
           await append(before, log.length)
           const positions = [-1n, ...(await Array.fromAsync(store.readAll())).map(({ position }) => position)]
@@ -57,7 +57,7 @@ describe('what waits for readers', () => {
     )
   })
 
-  it('given more than are counted, then at least so many, for it and for all that are further behind; the others are exact', async () => {
+  it('is capped at 10,000 for readers that are far behind, and exact for the others', async () => {
     const store = createMemoryStore()
     const feed = createFeed({ store })
     await store.append(
@@ -86,7 +86,7 @@ describe('what waits for readers', () => {
     ])
   })
 
-  it('given an event that was recorded and has not come to the memory yet, then it counts', async () => {
+  it('includes an event that is recorded but not yet buffered', async () => {
     const store = createMemoryStore()
     const feed = createFeed({
       store: { ...store, follow: ({ signal } = {}) => store.follow({ prefixes: ['nothing'], ...(signal && { signal }) }) },
@@ -102,7 +102,7 @@ describe('what waits for readers', () => {
     feed.stop()
   })
 
-  it('given little to look at, then what was not looked at is not taken for nothing', async () => {
+  it('is marked as a lower bound when the budget runs out', async () => {
     const store = createMemoryStore()
     const feed = createFeed({ store })
     await store.append(

@@ -9,7 +9,7 @@ import { casesOf } from '../../../test/support/random-cases.js'
 const name = 'reader-of-all'
 const types = ['OwnerChanged', 'RoomUpdated']
 
-/** The store of another process: each of its answers takes a while of its own. */
+/** Simulates another process's connection to the store, where each call has its own delay. */
 const slow = (store: EventStore, pauses: readonly number[]): EventStore => {
   let turn = 0
   const pause = async (): Promise<void> => {
@@ -47,7 +47,7 @@ interface Answer {
   readonly cursor: string
 }
 
-/** What one request for events comes to. */
+/** Simulates one request for the consumer's events. */
 const read = async ({ feed, consumers }: Instance, limit: number): Promise<Answer> => {
   const found = (await consumers.find(name))!
   const from = await locateOrThrow(feed, found.progress.acked)
@@ -61,16 +61,16 @@ const reader = fc.nat({ max: 1 })
 const action = fc.oneof(
   { weight: 3, arbitrary: fc.record({ do: fc.constant('write' as const), type: fc.constantFrom(...types, 'RoomCreated') }) },
   { weight: 4, arbitrary: fc.record({ do: fc.constant('read' as const), reader, instance, limit: fc.integer({ min: 1, max: 5 }) }) },
-  // The service wrote down that it gives the page out, and was killed before it did.
+  // The service marked the page as delivered, but was killed before sending it.
   { weight: 1, arbitrary: fc.record({ do: fc.constant('read in vain' as const), instance, limit: fc.integer({ min: 1, max: 5 }) }) },
   { weight: 4, arbitrary: fc.record({ do: fc.constant('ack' as const), reader, instance, which: fc.nat({ max: 5 }) }) },
   { weight: 1, arbitrary: fc.record({ do: fc.constant('restart' as const), instance }) },
 )
-/** What stands together happens at the same time. */
+/** The actions in each inner array run concurrently. */
 const story = fc.array(fc.array(action, { minLength: 1, maxLength: 4 }), { maxLength: 25 })
 
 describe('a named consumer', () => {
-  it('given two readers, two instances, conflicts and restarts, then each event comes at least once, in order, and nothing goes back', async () => {
+  it('receives every event in order and never moves backward, despite concurrent readers, conflicts, and restarts', async () => {
     await fc.assert(
       fc.asyncProperty(story, fc.array(fc.nat({ max: 3 }), { minLength: 1, maxLength: 7 }), async (what, pauses) => {
         const store = createMemoryStore()
@@ -85,7 +85,7 @@ describe('a named consumer', () => {
         const take = ({ events }: Answer): void => {
           const first = events.length > 0 ? wanted.indexOf(events[0]!.id) : 0
           expect(events.map(({ id }) => id)).toEqual(wanted.slice(first, first + events.length))
-          // Whatever lies before it was acknowledged, so a reader has received it.
+          // Every event before this page was acknowledged, so some reader must have received it.
           for (const id of wanted.slice(0, first)) {
             expect(received).toContain(id)
           }
@@ -134,7 +134,7 @@ describe('a named consumer', () => {
           }
         }
         expect(wanted.filter((id) => !received.has(id))).toEqual([])
-        // What a reader was given was delivered, so all that can be wrong is that another went further.
+        // Readers acknowledge only delivered events, so an acknowledgment can fail only because the other reader got further.
         expect(verdicts.filter((verdict) => verdict !== 'done' && verdict !== 'backwards')).toEqual([])
 
         let [acked, delivered] = [-1n, -1n]

@@ -5,26 +5,26 @@ import { createConsumerStore, createFeed, maxConsumers, maxConsumersPerOwner, ty
 import { locateOrThrow, buildEvent, appendEvents } from './fixtures.js'
 
 const name = 'one'
-const wanted = { name, from: 'start', cursor: 'start', types: undefined, createdBy: { kind: 'apiKey', id: 'me' } }
+const request = { name, from: 'start', cursor: 'start', types: undefined, createdBy: { kind: 'apiKey', id: 'me' } }
 
 let store: EventStore
 let feed: Feed
 let consumers: ConsumerStore
-const over = (other: EventStore): ConsumerStore =>
+const openConsumers = (other: EventStore): ConsumerStore =>
   createConsumerStore({ store: other, locate: feed.locate, now: () => '2026-03-26T17:29:16.000Z' })
 beforeEach(async () => {
   store = createMemoryStore()
   feed = createFeed({ store })
-  consumers = over(store)
+  consumers = openConsumers(store)
   await appendEvents(store, 'room-a', buildEvent(), buildEvent(), buildEvent())
 })
-/** The cursor of the n-th event, from 1. */
+/** Returns the cursor of the nth event, counting from 1. */
 const cursorOf = async (n: number): Promise<string> => {
   const from = await locateOrThrow(feed, 'start')
   return (await feed.readPage({ from, filter: {}, limit: n, waitMs: 0, signal: new AbortController().signal })).place.cursor
 }
 const place = async (n: number) => locateOrThrow(feed, await cursorOf(n))
-/** Does something once, directly before an append to a consumer's own stream. */
+/** Returns a store that runs a callback just before each of the first `times` appends to a progress stream. */
 const interrupted = (by: () => Promise<unknown>, times = 1): EventStore => ({
   ...store,
   append: async (stream, ...rest) => {
@@ -35,60 +35,62 @@ const interrupted = (by: () => Promise<unknown>, times = 1): EventStore => ({
   },
 })
 
-describe('the registry of consumers', () => {
-  it('given a name for the first time, then it is registered; given it again, then only the same settings are taken as done', async () => {
+describe('the consumer registry', () => {
+  it('registers a new name, and accepts a repeated registration only with the same settings', async () => {
     const types = ['OwnerChanged', 'RoomCreated']
-    expect(await consumers.register({ ...wanted, types })).toBe('new')
-    expect(await consumers.register({ ...wanted, types: [...types, ...types].toReversed(), cursor: 'another by now' })).toBe('same')
-    expect(await consumers.register({ ...wanted, types: ['OwnerChanged'] })).toBe('exists')
-    expect(await consumers.register(wanted)).toBe('exists')
-    expect(await consumers.register({ ...wanted, types, from: 'now' })).toBe('exists')
-    expect((await over(store).find(name))?.registration).toMatchObject({
+    expect(await consumers.register({ ...request, types })).toBe('new')
+    expect(await consumers.register({ ...request, types: [...types, ...types].toReversed(), cursor: 'another by now' })).toBe('same')
+    expect(await consumers.register({ ...request, types: ['OwnerChanged'] })).toBe('exists')
+    expect(await consumers.register(request)).toBe('exists')
+    expect(await consumers.register({ ...request, types, from: 'now' })).toBe('exists')
+    expect((await openConsumers(store).find(name))?.registration).toMatchObject({
       from: 'start',
       cursor: 'start',
       types,
-      createdBy: wanted.createdBy,
+      createdBy: request.createdBy,
     })
   })
 
-  it('given as many as there may be, then one more is refused until one goes', async () => {
+  it('rejects a new consumer at the total limit until one is removed', async () => {
     const by = (n: number) => ({ kind: 'apiKey', id: String(n % 10) })
     for (let n = 0; n < maxConsumers; n += 1) {
-      expect(await consumers.register({ ...wanted, name: `n${n}`, createdBy: by(n) })).toBe('new')
+      expect(await consumers.register({ ...request, name: `n${n}`, createdBy: by(n) })).toBe('new')
     }
-    expect(await consumers.register(wanted)).toBe('too-many')
-    expect(await consumers.register({ ...wanted, name: 'n7' })).toBe('same')
+    expect(await consumers.register(request)).toBe('too-many')
+    expect(await consumers.register({ ...request, name: 'n7' })).toBe('same')
     expect(await consumers.remove('n7', null)).toBe(true)
     expect(await consumers.remove('n7', null)).toBe(false)
-    expect(await consumers.register(wanted)).toBe('new')
+    expect(await consumers.register(request)).toBe('new')
   })
 
-  it('given as many of one credential as it may have, then others go on, and it goes on when one of its own goes', async () => {
+  it('applies the per-credential limit without affecting other credentials', async () => {
     for (let n = 0; n < maxConsumersPerOwner; n += 1) {
-      await consumers.register({ ...wanted, name: `n${n}` })
+      await consumers.register({ ...request, name: `n${n}` })
     }
-    const forOther = { ...wanted.createdBy, onBehalfOf: 'ann' }
-    expect(await consumers.register({ ...wanted, createdBy: forOther })).toBe('too-many-of-one')
-    expect(await consumers.register({ ...wanted, createdBy: { kind: 'oidc', id: 'me' } })).toBe('new')
+    const forOther = { ...request.createdBy, onBehalfOf: 'ann' }
+    expect(await consumers.register({ ...request, createdBy: forOther })).toBe('too-many-of-one')
+    expect(await consumers.register({ ...request, createdBy: { kind: 'oidc', id: 'me' } })).toBe('new')
     await consumers.remove('n7', null)
-    expect(await consumers.register({ ...wanted, name: 'next' })).toBe('new')
+    expect(await consumers.register({ ...request, name: 'next' })).toBe('new')
   })
 
-  it('given one name at two instances at the same time, then one of them registers it', async () => {
-    const both = await Promise.all([consumers, over(store)].map((one, at) => one.register({ ...wanted, from: ['start', 'now'][at]! })))
+  it('lets only one of two instances register the same name concurrently', async () => {
+    const both = await Promise.all(
+      [consumers, openConsumers(store)].map((one, at) => one.register({ ...request, from: ['start', 'now'][at]! })),
+    )
     expect(both.toSorted()).toEqual(['exists', 'new'])
   })
 })
 
-describe('how far a consumer is', () => {
-  beforeEach(() => consumers.register(wanted))
+describe("a consumer's progress", () => {
+  beforeEach(() => consumers.register(request))
 
-  it('given nothing delivered, then nothing can be acknowledged but where it began', async () => {
+  it('allows acknowledging only the starting cursor before anything is delivered', async () => {
     expect(await consumers.acknowledge(name, await place(1))).toEqual({ ok: false, problem: 'beyond-delivery' })
     expect(await consumers.acknowledge(name, await locateOrThrow(feed, 'start'))).toEqual({ ok: true, acked: 'start', delivered: 'start' })
   })
 
-  it('given a delivery, then all in it can be acknowledged, forwards only', async () => {
+  it('allows acknowledging any delivered event, but not moving backward', async () => {
     const [first, second] = [await cursorOf(1), await cursorOf(2)]
     await consumers.markDelivered(name, await place(2))
     await consumers.markDelivered(name, await place(1))
@@ -96,10 +98,10 @@ describe('how far a consumer is', () => {
     expect(await consumers.acknowledge(name, await place(1))).toEqual({ ok: true, acked: first, delivered: second })
     expect(await consumers.acknowledge(name, await place(2))).toEqual({ ok: true, acked: second, delivered: second })
     expect(await consumers.acknowledge(name, await place(1))).toEqual({ ok: false, problem: 'backwards' })
-    expect((await over(store).find(name))?.progress).toEqual({ acked: second, delivered: second })
+    expect((await openConsumers(store).find(name))?.progress).toEqual({ acked: second, delivered: second })
   })
 
-  it('given what changes nothing, then nothing is written', async () => {
+  it('is not written when nothing changes', async () => {
     await consumers.markDelivered(name, await place(2))
     await consumers.acknowledge(name, await place(1))
     const head = await store.head()
@@ -108,31 +110,31 @@ describe('how far a consumer is', () => {
     expect(await store.head()).toBe(head)
   })
 
-  it('given another instance that is faster, then nothing of what it wrote is lost', async () => {
+  it('keeps a concurrent update from another instance', async () => {
     await consumers.markDelivered(name, await place(2))
-    const slower = over(interrupted(async () => consumers.markDelivered(name, await place(3))))
+    const slower = openConsumers(interrupted(async () => consumers.markDelivered(name, await place(3))))
     expect(await slower.acknowledge(name, await place(1))).toEqual({ ok: true, acked: await cursorOf(1), delivered: await cursorOf(3) })
   })
 
-  it('given others that are always faster, then it gives up as if the store were unavailable', async () => {
+  it('throws ConcurrencyExhausted when every attempt conflicts', async () => {
     await appendEvents(store, 'room-a', ...Array.from({ length: 30 }, () => buildEvent()))
     await consumers.markDelivered(name, await place(1))
     let at = 1
-    const slower = over(interrupted(async () => consumers.markDelivered(name, await place((at += 1))), 30))
+    const slower = openConsumers(interrupted(async () => consumers.markDelivered(name, await place((at += 1))), 30))
     await expect(slower.acknowledge(name, await place(1))).rejects.toThrow(ConcurrencyExhausted)
   })
 
-  it('given one that is removed and registered again meanwhile, then what the former did is not the new one’s', async () => {
+  it('does not carry over when the consumer is removed and registered again during an update', async () => {
     const registerAgain = async () => {
       await consumers.remove(name, null)
-      await consumers.register(wanted)
+      await consumers.register(request)
     }
     await consumers.markDelivered(name, await place(2))
-    await over(interrupted(registerAgain)).acknowledge(name, await place(1))
+    await openConsumers(interrupted(registerAgain)).acknowledge(name, await place(1))
     expect((await consumers.find(name))?.progress).toEqual({ acked: 'start', delivered: 'start' })
-    // And the other way round: what the new one has written is not overwritten for the former.
+    // Conversely, an update that began for the old consumer must not overwrite the new consumer's progress.
     await consumers.markDelivered(name, await place(1))
-    const slower = over(
+    const slower = openConsumers(
       interrupted(async () => {
         await registerAgain()
         await consumers.markDelivered(name, await place(1))
@@ -142,27 +144,27 @@ describe('how far a consumer is', () => {
     expect((await consumers.find(name))?.progress).toEqual({ acked: 'start', delivered: await cursorOf(3) })
   })
 
-  it('given that this happens between two looks of one that moves it, then the new one’s place is kept all the same', async () => {
+  it('is preserved when the consumer is registered again between the two reads of an update', async () => {
     await consumers.markDelivered(name, await place(1))
-    let looks = 0
+    let reads = 0
     const between: EventStore = {
       ...store,
       async *readStream(stream, options) {
         yield* store.readStream(stream, options)
-        if (!stream.startsWith('feedConsumer') || (looks += 1) !== 1) {
+        if (!stream.startsWith('feedConsumer') || (reads += 1) !== 1) {
           return
         }
         await consumers.remove(name, null)
-        await consumers.register(wanted)
+        await consumers.register(request)
         await consumers.markDelivered(name, await place(3))
         await consumers.acknowledge(name, await place(2))
       },
     }
-    await over(between).markDelivered(name, await place(2))
+    await openConsumers(between).markDelivered(name, await place(2))
     expect((await consumers.find(name))?.progress).toEqual({ acked: await cursorOf(2), delivered: await cursorOf(3) })
   })
 
-  it('given it is set back, then all is given out again, and what was given out before cannot be acknowledged', async () => {
+  it('restarts delivery after a seek backward, and rejects acknowledgments of earlier deliveries', async () => {
     await consumers.markDelivered(name, await place(3))
     await consumers.acknowledge(name, await place(2))
     const first = await cursorOf(1)
@@ -178,15 +180,15 @@ describe('how far a consumer is', () => {
     expect(await consumers.acknowledge(name, await place(2))).toMatchObject({ ok: true })
   })
 
-  it('given a page that was asked for before it was set back, then that page does not carry it forward again', async () => {
+  it('is not advanced by a page that was requested before a seek backward', async () => {
     await consumers.markDelivered(name, await place(2))
     await consumers.acknowledge(name, await place(2))
-    const slower = over(interrupted(async () => consumers.seek(name, await locateOrThrow(feed, 'start'))))
+    const slower = openConsumers(interrupted(async () => consumers.seek(name, await locateOrThrow(feed, 'start'))))
     await slower.markDelivered(name, await place(3), await place(2))
     expect((await consumers.find(name))?.progress).toEqual({ acked: 'start', delivered: 'start' })
   })
 
-  it('given none of that name, then it is not known', async () => {
+  it('is reported as unknown after the consumer is removed', async () => {
     await consumers.remove(name, null)
     expect(await consumers.find(name)).toBeUndefined()
     for (const moved of [await consumers.markDelivered(name, await place(1)), await consumers.acknowledge(name, await place(1))]) {
@@ -194,28 +196,28 @@ describe('how far a consumer is', () => {
     }
   })
 
-  it('given a stream of many steps, then only its last event is read', async () => {
+  it('is loaded by reading only the last event of its stream', async () => {
     for (let n = 1; n <= 3; n += 1) {
       await consumers.markDelivered(name, await place(n))
       await consumers.acknowledge(name, await place(n))
     }
-    let given = 0
+    let readCount = 0
     const counting: EventStore = {
       ...store,
       async *readStream(stream, options) {
         for await (const event of store.readStream(stream, options)) {
           if (stream === `feedConsumer-${name}`) {
-            given += 1
+            readCount += 1
           }
           yield event
         }
       },
     }
-    await over(counting).find(name)
-    expect(given).toBe(1)
+    await openConsumers(counting).find(name)
+    expect(readCount).toBe(1)
   })
 
-  it('given a log that lacks the event it stands at, then it is not moved', async () => {
+  it('can be changed only by a seek if its cursor is no longer in the ledger', async () => {
     await consumers.markDelivered(name, await place(3))
     await consumers.acknowledge(name, await place(3))
     const lost = createMemoryStore()
@@ -228,7 +230,7 @@ describe('how far a consumer is', () => {
     const other = createFeed({ store: lost })
     const astray = createConsumerStore({ store: lost, locate: other.locate, now: () => '' })
     expect(await astray.acknowledge(name, await locateOrThrow(other, 'start'))).toEqual({ ok: false, problem: 'not-in-ledger' })
-    // An administrator who knows what was lost can set it right.
+    // An administrator who knows which events were lost can repair the consumer with a seek.
     expect(await astray.seek(name, await locateOrThrow(other, 'start'))).toEqual({ ok: true, acked: 'start', delivered: 'start' })
   })
 })

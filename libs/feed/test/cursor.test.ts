@@ -7,7 +7,7 @@ import { createFeed, decodeFeedCursor } from '../src/index.js'
 import { locateOrThrow, buildEvent, appendEvents } from './fixtures.js'
 
 const minute = (count: number): string => new Date(Date.UTC(2026, 2, 26) + count * 60_000).toISOString()
-/** @param rooms the room of each event, and the minute in which it is recorded */
+/** @param rooms For each event, its room ID and the minute at which it is recorded. */
 const ledgerOf = async (...rooms: readonly (readonly [roomId: string, time: number])[]) => {
   const store = createMemoryStore()
   await appendEvents(store, ledgerStream, createNonRoomEvent('LedgerBegun', {}, minute(0)))
@@ -17,7 +17,7 @@ const ledgerOf = async (...rooms: readonly (readonly [roomId: string, time: numb
   }
   return { store, feed: createFeed({ store }) }
 }
-/** The same log, with each event as it is changed. */
+/** Copies the log to a new store, passing each event through `change`. An event is dropped if `change` returns undefined. */
 const copyOf = async (store: EventStore, change: (event: RecordedEvent) => RecordedEvent | undefined) => {
   const copy = createMemoryStore()
   for await (const event of store.readAll()) {
@@ -30,12 +30,12 @@ const copyOf = async (store: EventStore, change: (event: RecordedEvent) => Recor
 }
 const eventsOf = (store: EventStore): Promise<RecordedEvent[]> => Array.fromAsync(store.readAll({ prefixes: ['room-'] }))
 
-/** As releases 9db1f1e and 965de60 made them. */
+/** Builds a cursor in the legacy format of releases 9db1f1e and 965de60. */
 const earlierCursor = (first: RecordedEvent, { id, revision, stream }: RecordedEvent): string =>
   Buffer.from(`${first.id.slice(0, 8)}${id.slice(0, 8)}${revision}@${stream.slice('room-'.length)}`).toString('base64url')
 
-describe('a cursor', () => {
-  it('given any other text, then it is not a cursor', async () => {
+describe('a feed cursor', () => {
+  it('cannot be decoded from an arbitrary or altered string', async () => {
     const { feed } = await ledgerOf(['a', 1])
     const { cursor } = await locateOrThrow(feed, 'now')
     expect(decodeFeedCursor(cursor)).toMatchObject({ roomId: 'a', revision: 0 })
@@ -45,10 +45,10 @@ describe('a cursor', () => {
     }
   })
 
-  it('given an event, then its cursor leads behind it, also on another store that holds the same events', async () => {
+  it('resumes after its event, even in another store with the same events', async () => {
     const events = [buildEvent(), buildEvent(), buildEvent()]
     const stores = [createMemoryStore(), createMemoryStore()] as const
-    // Positions differ where something else stands between.
+    // This extra event makes the log positions differ between the two stores.
     await appendEvents(stores[1], 'callbackQuarantine-x', buildEvent('CallbackQuarantined'))
     for (const store of stores) {
       for (const [n, event] of events.entries()) {
@@ -63,14 +63,14 @@ describe('a cursor', () => {
     expect(rest.place.cursor).toBe((await a.locate('now').then((found) => found.ok && found.place.cursor)) as string)
   })
 
-  it('given an empty ledger, then both ends are its start', async () => {
+  it('resolves both `start` and `now` to the start in an empty ledger', async () => {
     const { feed } = await ledgerOf()
     for (const text of ['start', 'now']) {
       expect(await feed.locate(text)).toEqual({ ok: true, place: { position: -1n, cursor: 'start' } })
     }
   })
 
-  it('given the first event of all, written at any moment while it is asked for, then its cursor leads behind it', async () => {
+  it("is valid even if the ledger's first event is written during the request", async () => {
     const signal = new AbortController().signal
     for (let moment = 0; moment < 8; moment += 1) {
       const store = createMemoryStore()
@@ -78,7 +78,7 @@ describe('a cursor', () => {
       const meanwhile: typeof store = {
         ...store,
         readAll: async function* (options) {
-          // What is read was there when the reading began.
+          // A read returns only the events that existed when it started.
           const events = await Array.fromAsync(store.readAll(options))
           if (read++ === moment) {
             await appendEvents(store, 'room-a', buildEvent())
@@ -98,7 +98,7 @@ describe('a cursor', () => {
     }
   })
 
-  it('given a cursor that leads nowhere, then the problem says why', async () => {
+  it('reports why it cannot be resolved', async () => {
     const { store, feed } = await ledgerOf(['a', 1], ['b', 2])
     const other = await ledgerOf(['a', 1], ['b', 2])
     const problemOf = async (text: string, { locate } = feed) => (await locate(text)) as { problem?: string }
@@ -108,7 +108,7 @@ describe('a cursor', () => {
     const cursors = [(await locateOrThrow(feed, 'now')).cursor, earlierCursor(events[0]!, events[1]!)]
     for (const cursor of cursors) {
       expect(await problemOf(cursor, other.feed)).toMatchObject({ problem: 'another-ledger' })
-      // A backup was restored, and perhaps the ledger has gone on since.
+      // Simulate a restored backup, first without and then with a new event at the same revision.
       const restored = await copyOf(store, (event) => (event.stream === 'room-b' ? undefined : event))
       expect(await problemOf(cursor, restored.feed)).toMatchObject({ problem: 'not-in-ledger' })
       const event = buildEvent()
@@ -118,11 +118,11 @@ describe('a cursor', () => {
   })
 })
 
-describe('a cursor from before an erasure', () => {
+describe('a cursor created before an erasure', () => {
   const roomIds = ['live_ann', 'ann', 'live_bob', 'old']
   const log = fc.array(fc.tuple(fc.constantFrom(...roomIds), fc.nat({ max: 3 })), { minLength: 1, maxLength: 20 })
 
-  it('given any log, when events were erased and rooms have other names, then it goes on at its event, or before it', async () => {
+  it('resumes at or before its event after events are erased and rooms are renamed', async () => {
     await fc.assert(
       fc.asyncProperty(log, async (steps) => {
         let time = 0
@@ -142,7 +142,7 @@ describe('a cursor from before an erasure', () => {
         for (const [index, event] of events.entries()) {
           const isAlone = events.every((other) => other === event || timeOf(other) !== timeOf(event))
           const { position, cursor } = await locateOrThrow(erased.feed, cursors[index]!)
-          // Of those of one moment, the first that fits may be another.
+          // If several events have the same recording time, the search may stop at an earlier one.
           expect(position === event.position || (!isAlone && position < event.position)).toBe(true)
           expect(await locateOrThrow(erased.feed, cursor)).toEqual({ position, cursor })
           expect((await locateOrThrow(erased.feed, earlierCursor(events[0]!, event))).position).toBeLessThanOrEqual(event.position)
@@ -153,6 +153,6 @@ describe('a cursor from before an erasure', () => {
 })
 
 const timeOf = ({ metadata }: RecordedEvent) => metadata['recordedAt']
-/** Up to an event of the feed. */
+/** Reads a page that ends with the event at this index. */
 const pageOf = async (feed: ReturnType<typeof createFeed>, index: number) =>
   feed.readPage({ from: await locateOrThrow(feed, 'start'), filter: {}, limit: index + 1, waitMs: 0, signal: new AbortController().signal })

@@ -10,7 +10,7 @@ const filters = fc.record(
   { requiredKeys: [] },
 ) as fc.Arbitrary<FeedFilter>
 
-/** What happens, in order: an event of some room, something that is no room's, or a rest for the readers. */
+/** A sequence of actions: write a room event, write an event to another stream, or pause so that the readers can catch up. */
 const actions = fc.array(
   fc.oneof(
     { weight: 6, arbitrary: fc.record({ room: fc.constantFrom('0', '1', '2'), type: fc.constantFrom(...types, 'Foreign') }) },
@@ -19,7 +19,7 @@ const actions = fc.array(
   ),
   { maxLength: 60 },
 )
-/** After how many pieces a reader goes away and comes again, and how long it dawdles over each, in rounds. */
+/** `cuts` lists how many chunks a reader receives before each reconnect. `dawdles` is its delay per chunk, in event loop iterations. */
 const readers = fc.array(fc.record({ filter: filters, cuts: fc.array(fc.integer({ min: 1, max: 4 })), dawdles: fc.nat({ max: 5 }) }), {
   minLength: 1,
   maxLength: 4,
@@ -32,7 +32,7 @@ const rounds = async (count: number): Promise<void> => {
 }
 
 describe('the feed', () => {
-  it('given writers, and readers that are slow, cut off and behind, then each gets what it wants, in order, and each once', async () => {
+  it('gives slow, reconnecting, and lagging readers each matching event once and in order', async () => {
     await fc.assert(
       fc.asyncProperty(actions, readers, fc.integer({ min: 1, max: 8 }), async (what, who, maxEntries) => {
         const store = createMemoryStore()
@@ -79,7 +79,7 @@ describe('the feed', () => {
         for (const deadline = Date.now() + 60_000; !isComplete() && Date.now() < deadline;) {
           await rounds(10)
         }
-        // An event too many would come now.
+        // Allow time for any unexpected extra event to arrive.
         await rounds(50)
         over.abort()
         await Promise.all(reading)

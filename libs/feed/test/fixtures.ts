@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto'
 import type { EventStore, EventToAppend } from '#store'
 import type { Feed, FeedFilter, FeedLocation } from '../src/index.js'
 
-/** An event as the service writes it, with as little in it as the feed needs. */
+/** Builds a stored event with only the fields that the feed needs. */
 export const buildEvent = (type = 'OwnerChanged', more: { id?: string; data?: EventToAppend['data'] } = {}): EventToAppend => ({
   id: more.id ?? randomUUID(),
   type,
@@ -39,7 +39,7 @@ export interface ReceivedSseEvent {
   readonly data: { readonly id: string; readonly cursor: string; readonly subject: string; readonly [name: string]: unknown }
 }
 
-/** Takes the text of an event stream apart, as a browser would; what has no data is left out. */
+/** Parses server-sent events as a browser would, skipping blocks that have no data. */
 export const parseStream = (text: string): ReceivedSseEvent[] =>
   text
     .split('\n\n')
@@ -47,7 +47,7 @@ export const parseStream = (text: string): ReceivedSseEvent[] =>
     .filter(({ data }) => data !== undefined)
     .map(({ id, event, data }) => ({ id: id!, event: event!, data: JSON.parse(data!) as ReceivedSseEvent['data'] }))
 
-/** Follows until so many events have come. */
+/** Streams the feed until `count` events have arrived. */
 export const takeStreamedEvents = async (
   feed: Feed,
   from: FeedLocation,
@@ -69,7 +69,7 @@ export const takeStreamedEvents = async (
   return parseStream(text)
 }
 
-/** Reads pages until one is empty. */
+/** Reads pages until it receives an empty page. */
 export const readPages = async (feed: Feed, from: FeedLocation, filter: FeedFilter, limit: number): Promise<ReceivedSseEvent['data'][]> => {
   const events: ReceivedSseEvent['data'][] = []
   for (let place = from; ;) {

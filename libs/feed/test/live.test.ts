@@ -4,7 +4,7 @@ import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createFeed } from '../src/index.js'
 import { parseStream, locateOrThrow, buildEvent, takeStreamedEvents, appendEvents } from './fixtures.js'
 
-const given = async (...types: readonly string[]) => {
+const createFixture = async (...types: readonly string[]) => {
   const store = createMemoryStore()
   const feed = createFeed({ store })
   onTestFinished(() => feed.stop())
@@ -15,16 +15,16 @@ const whole = { filter: {}, limit: 10 }
 const never = new AbortController().signal
 
 describe('live readers', () => {
-  it('given a page that waits at the end, when an event is written, then it has that event', async () => {
-    const { store, feed } = await given('RoomCreated')
+  it('receive a new event in a pending long poll', async () => {
+    const { store, feed } = await createFixture('RoomCreated')
     const waiting = feed.readPage({ ...whole, from: await locateOrThrow(feed, 'now'), waitMs: 10_000, signal: never })
     await delay(20)
     await appendEvents(store, 'room-a', buildEvent('OwnerChanged'))
     expect((await waiting).events.map((text) => JSON.parse(text))).toMatchObject([{ type: 'room-ledger.OwnerChanged' }])
   })
 
-  it('given a page and a stream that wait, when the feed stops, then both end', async () => {
-    const { feed } = await given('RoomCreated')
+  it('are released when the feed stops', async () => {
+    const { feed } = await createFixture('RoomCreated')
     const from = await locateOrThrow(feed, 'now')
     const page = feed.readPage({ ...whole, from, waitMs: 60_000, signal: never })
     const stream = Array.fromAsync(feed.follow({ from, filter: {}, signal: never }))
@@ -34,11 +34,11 @@ describe('live readers', () => {
     expect(parseStream(Buffer.concat(await stream).toString())).toEqual([])
   })
 
-  it('given two streams from one place with one filter, then both send the same bytes, held once', async () => {
-    const { store, feed } = await given('RoomCreated')
+  it('share one buffer of bytes when they have the same cursor and filter', async () => {
+    const { store, feed } = await createFixture('RoomCreated')
     const from = await locateOrThrow(feed, 'now')
     const waiting = feed.readPage({ ...whole, from, waitMs: 10_000, signal: never })
-    // Memory begins where the log ends when the first reader comes.
+    // Give the first reader time to start the buffer, which begins at the end of the log.
     await delay(20)
     await appendEvents(store, 'room-a', buildEvent('OwnerChanged'))
     await waiting
@@ -52,8 +52,8 @@ describe('live readers', () => {
     expect(other).toBe(one)
   })
 
-  it('given a fact that answers an operation, then its CloudEvent says so and how certain that is; others say nothing of it', async () => {
-    const { store, feed } = await given('RoomCreated')
+  it('see operation attributes only on a fact that confirms an operation', async () => {
+    const { store, feed } = await createFixture('RoomCreated')
     const event = buildEvent()
     const more = { operationId: 'o1', attribution: 'ambiguous', $correlationId: 'o1', $causationId: 'r1' }
     await appendEvents(store, 'room-a', { ...event, metadata: { ...event.metadata, ...more } })

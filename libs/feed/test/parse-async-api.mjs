@@ -1,5 +1,5 @@
-// Prints what AsyncAPI's own parser makes of a file. A process of its own: the conditions that tests run under lead the
-// parser's dependencies to modules that they do not mean.
+// Parses a file with the official AsyncAPI parser and prints the result. It runs in a separate process, because the export conditions
+// that the tests use would resolve the parser's dependencies to the wrong modules.
 import { readFile } from 'node:fs/promises'
 import { Parser } from '@asyncapi/parser'
 

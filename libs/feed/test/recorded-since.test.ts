@@ -11,7 +11,7 @@ const write = async (store: EventStore, stream: string, recordedAt: string) => {
   await store.append(stream, [{ ...event, metadata: { ...event.metadata, recordedAt } }], 'any')
 }
 
-it('given any log and any time, then reading on gives all events that were recorded then or later, and no others', async () => {
+it('returns exactly the events recorded at or after a given time', async () => {
   const stream = fc.constantFrom('room-a', 'room-b', 'marks', 'auditAccess')
   const log = fc.array(fc.record({ stream, after: fc.nat({ max: 5 }) }), { maxLength: 40 })
   await fc.assert(
@@ -33,26 +33,26 @@ it('given any log and any time, then reading on gives all events that were recor
   )
 })
 
-it('given a mark a minute, then a search reads some minutes of the log, not all of it', async () => {
+it('uses the time index to avoid scanning the whole log', async () => {
   const store = createMemoryStore()
   for (let minute = 0; minute < 500; minute += 1) {
     for (const stream of ['room-a', 'marks']) {
       await write(store, stream, minutes(minute))
     }
   }
-  let given = 0
+  let readCount = 0
   const counting: EventStore = {
     ...store,
     async *readAll(options) {
       for await (const event of store.readAll(options)) {
-        given += 1
+        readCount += 1
         yield event
       }
     },
   }
   const feed = createFeed({ store: counting, timeIndexStream: 'marks' })
   expect(await readPages(feed, await feed.locateTime(minutes(250)), {}, 500)).toHaveLength(250)
-  given = 0
+  readCount = 0
   await feed.locateTime(minutes(400))
-  expect(given).toBeLessThan(10)
+  expect(readCount).toBeLessThan(10)
 })

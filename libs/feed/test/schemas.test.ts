@@ -7,7 +7,7 @@ import { roomEventTypes } from '#room'
 import { generateSchemaFiles } from '../generate/files.js'
 import { findEventSchema, eventSchemas } from '../src/index.js'
 
-/** Of a diagnostic of AsyncAPI's parser; what is above only informs. */
+/** The severity of a warning from the AsyncAPI parser. Higher values are only informational. */
 const warning = 1
 interface Parsed {
   readonly version: string
@@ -15,14 +15,14 @@ interface Parsed {
   readonly messages: Readonly<Record<string, readonly string[]>>
 }
 
-describe('what is published of the types of events', () => {
-  it('given the definitions in the code, then the files made of them say the same (else: npm run schemas)', async () => {
+describe('the published event schemas', () => {
+  it('match the TypeScript definitions (run `npm run schemas` to update them)', async () => {
     for (const [path, text] of Object.entries(await generateSchemaFiles())) {
       expect([path, await readFile(path, 'utf8')]).toEqual([path, text])
     }
   })
 
-  it('given each type of event, then it has a schema that stands for itself and takes nothing beside what it names', () => {
+  it('include a self-contained schema for each event type that rejects unknown fields', () => {
     expect(eventSchemas.map(({ type }) => type).toSorted()).toEqual(roomEventTypes.toSorted())
     for (const { type, version, id } of eventSchemas) {
       const schema = findEventSchema(type, version)!
@@ -31,7 +31,7 @@ describe('what is published of the types of events', () => {
     }
   })
 
-  it('given an unknown type, version or name, then there is no schema', () => {
+  it('have no entry for an unknown type or version', () => {
     for (const [type, version] of [
       ['OwnerChanged', '2'],
       ['OwnerChanged', '01'],
@@ -43,7 +43,7 @@ describe('what is published of the types of events', () => {
     }
   })
 
-  it('given the description of the feed, when the parser of AsyncAPI reads it, then it has nothing to object to', async () => {
+  it('form an AsyncAPI document that the official parser accepts without warnings', async () => {
     const { stdout } = await promisify(execFile)(process.execPath, ['libs/feed/test/parse-async-api.mjs', 'docs/asyncapi.yaml'])
     const { version, diagnostics, messages } = JSON.parse(stdout) as Parsed
 

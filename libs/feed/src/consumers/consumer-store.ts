@@ -9,94 +9,99 @@ import {
   type RegistrationRequest,
 } from './registry.js'
 
-/** Streams of consumers of one kind: those of different kinds may have the same names. */
+/** The streams that store one kind of consumer. Consumers of different kinds may have the same name. */
 interface ConsumerStreams {
   readonly registry: string
-  /** With the name of a consumer behind it. Its last event says everything: nothing before it is ever read. */
+  /** The prefix of each consumer's progress stream, followed by its name. The last event contains the complete current progress. */
   readonly progress: string
 }
 const feedStreams: ConsumerStreams = { registry: 'feedConsumers', progress: 'feedConsumer-' }
 
-interface ConsumersOptions {
+interface ConsumerStoreOptions {
   readonly store: EventStore
   readonly locate: (cursor: string) => Promise<LocateCursorResult>
-  /** RFC 3339. */
+  /** Returns the current time in RFC 3339 format. */
   readonly now: () => string
-  /** Default: those of the consumers that fetch their events. */
+  /** Defaults to the streams for consumers that pull their events. */
   readonly streams?: ConsumerStreams
 }
 
-/** How far a consumer is. `acked` never is beyond `delivered`, and goes back only by a `seek`. */
-interface Progress<Where = string> {
-  /** All up to here is done with. */
-  readonly acked: Where
-  /** All up to here was given out, at least once. */
-  readonly delivered: Where
-  /** State of the program that pushes events to the consumer, such as the rooms that are behind. A `seek` removes it. */
+/** A consumer's progress. `acked` is never ahead of `delivered`, and only `seek` can move it backward. */
+interface Progress<Location = string> {
+  /** The consumer has acknowledged every event up to this location. */
+  readonly acked: Location
+  /** Every event up to this location has been delivered at least once. */
+  readonly delivered: Location
+  /** For consumers that events are pushed to: the delivery state, such as the rooms that are behind. `seek` clears it. */
   readonly standing?: JsonObject | undefined
 }
 
-/** `unknown`: no consumer of that name. Problems of a cursor refer to the one that the consumer stands at. */
-type Problem = 'unknown' | 'backwards' | 'beyond-delivery' | Extract<LocateCursorResult, { ok: false }>['problem']
-export type ConsumerMoveResult = ({ readonly ok: true } & Progress) | { readonly ok: false; readonly problem: Problem }
-/** Where a consumer is after a move, or why it cannot move; undefined where nothing changes. */
-type Decision = Progress | Problem | undefined
+/** `unknown` means that no consumer has this name. Cursor problems refer to the consumer's stored cursors. */
+type MoveProblem = 'unknown' | 'backwards' | 'beyond-delivery' | Extract<LocateCursorResult, { ok: false }>['problem']
+export type ConsumerMoveResult = ({ readonly ok: true } & Progress) | { readonly ok: false; readonly problem: MoveProblem }
+/** The consumer's new progress, the reason why it cannot move, or undefined if nothing changes. */
+type MoveDecision = Progress | MoveProblem | undefined
 
 export interface ConsumerRecord {
   readonly registration: ConsumerRegistration
   readonly progress: Progress
-  /** What `keep` needs; -1 where nothing was kept yet. */
+  /** The revision of the progress stream, to pass to `saveProgress`. It is -1 if the stream is empty. */
   readonly revision: number
 }
 
-/** Attempts to append while others write too. */
+/** How many times to try an append that conflicts with other writers. */
 const maxAttempts = 20
 
 /**
- * Consumers whose place the ledger keeps, as events beside its own: it survives restarts, every instance on the store sees it,
- * and it goes along to another store. Nothing of it is held in memory but which consumers there are.
+ * Stores named consumers and their progress as events in the event store. The progress therefore survives restarts, is visible to every
+ * instance, and is included in a migration to another store. Only the registry of consumers is cached in memory.
  */
-export const createConsumerStore = ({ store, locate, now, streams = feedStreams }: ConsumersOptions) => {
+export const createConsumerStore = ({ store, locate, now, streams = feedStreams }: ConsumerStoreOptions) => {
   const registry = new AggregateStore<ConsumerRegistry>({ store, initialState: () => new Map(), evolve: evolveConsumerRegistry })
   const mutex = new KeyedMutex()
-  /** None of the ledger's own events, so nothing is proven over it. */
-  const event = (type: string, data: JsonObject) => createNonRoomEvent(type, data, now())
-  const newest = (name: string, limit: number) =>
+  /** Consumer events are bookkeeping, so audit proofs do not cover them. */
+  const createEvent = (type: string, data: JsonObject) => createNonRoomEvent(type, data, now())
+  const readNewestEvents = (name: string, limit: number) =>
     Array.fromAsync(store.readStream(streams.progress + name, { direction: 'backwards', limit }))
 
-  /** @param last data of the last event of its stream, which may be one of a former consumer of that name */
-  const progressIn = ({ id, cursor }: ConsumerRegistration, last: JsonObject | undefined): Progress =>
+  /** @param last The data of the last event in the progress stream. It may belong to an earlier consumer with the same name. */
+  const toProgress = ({ id, cursor }: ConsumerRegistration, last: JsonObject | undefined): Progress =>
     last?.['registration'] === id
       ? { acked: String(last['acked']), delivered: String(last['delivered']), standing: last['standing'] as JsonObject | undefined }
       : { acked: cursor, delivered: cursor }
 
-  /** A consumer, and how far it is. @throws StoreUnavailable */
+  /**
+   * Returns a consumer with its progress.
+   * @throws StoreUnavailable
+   */
   const find = async (name: string): Promise<ConsumerRecord | undefined> => {
-    // In this order: a consumer that wrote what is read is in the registry by then, and none is mistaken for a former one.
-    const [last] = await newest(name, 1)
+    // Read the progress before the registry. The consumer that wrote the progress is then already in the registry, so it cannot be
+    // mistaken for an earlier consumer with the same name.
+    const [last] = await readNewestEvents(name, 1)
     const registration = (await registry.load(streams.registry)).state.get(name)
-    return registration && { registration, progress: progressIn(registration, last?.data), revision: last?.revision ?? -1 }
+    return registration && { registration, progress: toProgress(registration, last?.data), revision: last?.revision ?? -1 }
   }
 
   /**
-   * Keeps how far a consumer is.
-   * @param revision where it was read, or kept last
-   * @returns the revision to keep the next at; undefined where somebody else has written since. @throws StoreUnavailable
+   * Saves a consumer's progress with optimistic concurrency.
+   * @param revision The revision at which the progress was last read or saved.
+   * @returns The new revision, or undefined if another writer has saved progress in the meantime.
+   * @throws StoreUnavailable
    */
-  const keep = async ({ id, name }: ConsumerRegistration, progress: Progress, revision: number, type = 'ConsumerPushed') => {
-    const kept = event(type, { registration: id, ...(progress as unknown as JsonObject) })
-    const written = await store.append(streams.progress + name, [kept], revision < 0 ? 'noStream' : revision)
-    return written.ok ? written.revision : undefined
+  const saveProgress = async ({ id, name }: ConsumerRegistration, progress: Progress, revision: number, type = 'ConsumerPushed') => {
+    const event = createEvent(type, { registration: id, ...(progress as unknown as JsonObject) })
+    const result = await store.append(streams.progress + name, [event], revision < 0 ? 'noStream' : revision)
+    return result.ok ? result.revision : undefined
   }
 
-  const move = (name: string, type: string, decide: (progress: Progress) => Promise<Decision>): Promise<ConsumerMoveResult> =>
+  const move = (name: string, type: string, decide: (progress: Progress) => Promise<MoveDecision>): Promise<ConsumerMoveResult> =>
     mutex.runExclusive(name, async () => {
-      for (let tries = 0; tries < maxAttempts; tries += 1) {
-        const found = await find(name)
-        if (!found) {
+      for (let attempt = 0; attempt < maxAttempts; attempt += 1) {
+        const consumer = await find(name)
+        if (!consumer) {
           return { ok: false, problem: 'unknown' }
         }
-        const { registration, progress, revision } = found
+        const { registration, progress, revision } = consumer
         const next = await decide(progress)
         if (typeof next === 'string') {
           return { ok: false, problem: next }
@@ -104,15 +109,19 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
         if (!next) {
           return { ok: true, ...progress }
         }
-        if ((await keep(registration, next, revision, type)) !== undefined) {
+        if ((await saveProgress(registration, next, revision, type)) !== undefined) {
           return { ok: true, ...next }
         }
       }
-      throw new ConcurrencyExhausted(`${maxAttempts} attempts to move the consumer ${name} met other writers`)
+      throw new ConcurrencyExhausted(`Could not move consumer ${name}: all ${maxAttempts} attempts conflicted with other writers`)
     })
 
-  /** A move that needs to know where in the log the consumer stands. */
-  const moveInLog = (name: string, type: string, decide: (progress: Progress<FeedLocation>) => Decision): Promise<ConsumerMoveResult> =>
+  /** Like `move`, but first resolves the consumer's cursors to log positions. */
+  const moveByPosition = (
+    name: string,
+    type: string,
+    decide: (progress: Progress<FeedLocation>) => MoveDecision,
+  ): Promise<ConsumerMoveResult> =>
     move(name, type, async ({ acked, delivered }) => {
       const from = await locate(acked)
       const to = delivered === acked ? from : await locate(delivered)
@@ -122,60 +131,88 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
       return to.ok ? decide({ acked: from.place, delivered: to.place }) : to.problem
     })
 
-  /** Records an event about a consumer. @returns whether there is one */
-  const record = async (name: string, type: string, dataOf: (known: ConsumerRegistration) => JsonObject): Promise<boolean> => {
+  /** Appends an event about a consumer to the registry. Returns false, and appends nothing, if the consumer does not exist. */
+  const appendToRegistry = async (
+    name: string,
+    type: string,
+    buildData: (existing: ConsumerRegistration) => JsonObject,
+  ): Promise<boolean> => {
     const { result } = await registry.handle(streams.registry, (state) => {
-      const known = state.get(name)
-      return { events: known ? [event(type, dataOf(known))] : [], result: known !== undefined }
+      const existing = state.get(name)
+      return { events: existing ? [createEvent(type, buildData(existing))] : [], result: existing !== undefined }
     })
     return result
   }
 
   return {
     find,
-    saveProgress: keep,
+    saveProgress,
     /**
-     * Registers a consumer; one that is there already with the same settings stays as it is.
-     * @param wanted `types` in any order; `cursor` what `from` means now
+     * Registers a consumer. An existing consumer with the same name is left unchanged.
+     * @param request Its `types` may be in any order. Its `cursor` is the cursor that `from` currently resolves to.
      * @throws StoreUnavailable
      */
-    register: async (wanted: RegistrationRequest) => {
-      const types = wanted.types && [...new Set(wanted.types)].toSorted()
-      const { name, from, cursor, target, push, createdBy: by } = wanted
+    register: async (request: RegistrationRequest) => {
+      const types = request.types && [...new Set(request.types)].toSorted()
+      const { name, from, cursor, target, push, createdBy: by } = request
       const data = { name, from, cursor, ...(types && { types }), ...(target && { target, push }), by }
       const handled = await registry.handle(streams.registry, (state) => {
-        const result = checkRegistration(state, { ...wanted, types })
-        return { events: result === 'new' ? [event('ConsumerRegistered', data)] : [], result }
+        const result = checkRegistration(state, { ...request, types })
+        return { events: result === 'new' ? [createEvent('ConsumerRegistered', data)] : [], result }
       })
       return handled.result
     },
-    /** @returns whether there was one. @throws StoreUnavailable */
-    remove: (name: string, by: Json) => record(name, 'ConsumerRemoved', ({ id }) => ({ name, registration: id, by })),
-    /** Changes some of how events are pushed to a consumer. @returns whether there is one. @throws StoreUnavailable */
-    updatePushSettings: (name: string, push: JsonObject, by: Json = null) => record(name, 'ConsumerChanged', () => ({ name, push, by })),
-    /** By name. @throws StoreUnavailable */
+    /**
+     * @returns Whether the consumer existed.
+     * @throws StoreUnavailable
+     */
+    remove: (name: string, by: Json) => appendToRegistry(name, 'ConsumerRemoved', ({ id }) => ({ name, registration: id, by })),
+    /**
+     * Merges the given fields into a consumer's push settings.
+     * @returns Whether the consumer exists.
+     * @throws StoreUnavailable
+     */
+    updatePushSettings: (name: string, push: JsonObject, by: Json = null) =>
+      appendToRegistry(name, 'ConsumerChanged', () => ({ name, push, by })),
+    /**
+     * Lists all consumers, sorted by name.
+     * @throws StoreUnavailable
+     */
     list: async (): Promise<readonly ConsumerRegistration[]> =>
       [...(await registry.load(streams.registry)).state.values()].toSorted((a, b) => (a.name < b.name ? -1 : 1)),
-    /** The records that were kept for a consumer, newest first. @throws StoreUnavailable */
-    readHistory: async ({ id, name }: ConsumerRegistration, limit: number): Promise<readonly JsonObject[]> =>
-      (await newest(name, limit)).map(({ data }) => data).filter(({ registration }) => registration === id),
-    /** The progress of a listed consumer. @throws StoreUnavailable */
-    readProgress: async (registration: ConsumerRegistration) => progressIn(registration, (await newest(registration.name, 1))[0]?.data),
     /**
-     * To be called before what reaches up to a place is given out: then it may be acknowledged, whatever happens in between.
-     * @param from where the reading began. If that is beyond `delivered`, it began before the consumer was moved back, and does not count:
-     *   the events in between must still be given out
+     * Returns a consumer's saved progress records, newest first.
+     * @throws StoreUnavailable
+     */
+    readHistory: async ({ id, name }: ConsumerRegistration, limit: number): Promise<readonly JsonObject[]> =>
+      (await readNewestEvents(name, limit)).map(({ data }) => data).filter(({ registration }) => registration === id),
+    /**
+     * Returns the progress of a consumer that `list` returned.
+     * @throws StoreUnavailable
+     */
+    readProgress: async (registration: ConsumerRegistration) => {
+      const [last] = await readNewestEvents(registration.name, 1)
+      return toProgress(registration, last?.data)
+    },
+    /**
+     * Marks the events up to `upTo` as delivered. Call this before sending them, so that the consumer can acknowledge them even if the
+     * service restarts in between.
+     * @param from Where the read started. If this is ahead of `delivered`, the read started before the consumer was moved back. The call
+     *   is then ignored, because the events in between still have to be delivered.
      * @throws StoreUnavailable
      */
     markDelivered: (name: string, upTo: FeedLocation, from: FeedLocation = feedStart): Promise<ConsumerMoveResult> =>
-      moveInLog(name, 'ConsumerDelivered', ({ acked, delivered }) =>
+      moveByPosition(name, 'ConsumerDelivered', ({ acked, delivered }) =>
         upTo.position > delivered.position && from.position <= delivered.position
           ? { acked: acked.cursor, delivered: upTo.cursor }
           : undefined,
       ),
-    /** Everything up to a place is done with. @throws StoreUnavailable */
+    /**
+     * Acknowledges every event up to a location.
+     * @throws StoreUnavailable
+     */
     acknowledge: (name: string, upTo: FeedLocation): Promise<ConsumerMoveResult> =>
-      moveInLog(name, 'ConsumerAcknowledged', ({ acked, delivered }) => {
+      moveByPosition(name, 'ConsumerAcknowledged', ({ acked, delivered }) => {
         if (upTo.position < acked.position) {
           return 'backwards'
         }
@@ -185,8 +222,9 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
         return upTo.position === acked.position ? undefined : { acked: upTo.cursor, delivered: delivered.cursor }
       }),
     /**
-     * Sets it to any place, also one that stands where the ledger holds nothing any more. Events after the place are given out again;
-     * earlier deliveries can no longer be acknowledged. @throws StoreUnavailable
+     * Moves a consumer to any location, even if its current cursor points to an event that is no longer in the ledger. Events after the
+     * location are delivered again, and earlier deliveries can no longer be acknowledged.
+     * @throws StoreUnavailable
      */
     seek: (name: string, { cursor }: FeedLocation): Promise<ConsumerMoveResult> =>
       move(name, 'ConsumerMoved', async ({ acked, delivered }) =>

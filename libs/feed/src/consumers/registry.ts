@@ -2,34 +2,34 @@ import { isDeepStrictEqual } from 'node:util'
 import type { Json, JsonObject, RecordedEvent } from '#store'
 import { decodeFeedCursor } from '../cursor.js'
 
-/** Consumers at a time. */
+/** The maximum number of consumers that can be registered at the same time. */
 export const maxConsumers = 1_000
-/** Of one credential: fewer, so that none can keep the others out. */
+/** The limit per credential is lower, so that one credential cannot use up the total. */
 export const maxConsumersPerOwner = 100
 
-/** A consumer as it was asked for. Earlier consumers of the same name do not count. */
+/** A registered consumer. It is independent of any removed consumer that had the same name. */
 export interface ConsumerRegistration {
-  /** Tells it from others of the same name: the id of the event that it began with. */
+  /** The ID of the registration event. It distinguishes this consumer from earlier consumers with the same name. */
   readonly id: string
   readonly name: string
-  /** As asked: a cursor, `start` or `now`. */
+  /** The requested starting point: a cursor, `start`, or `now`. */
   readonly from: string
-  /** The place that `from` named at registration: a cursor, or `start`. */
+  /** The cursor that `from` resolved to at registration, or `start`. */
   readonly cursor: string
-  /** Short names, each once, in alphabetical order; undefined = all. */
+  /** Short event type names, sorted and without duplicates. Undefined means all types. */
   readonly types: readonly string[] | undefined
   readonly createdAt: string
-  /** The credential that asked. */
+  /** The credential that registered the consumer. */
   readonly createdBy: Json
-  /** Of a consumer that does not fetch its events: where they are pushed to. */
+  /** Where events are pushed to. Undefined for consumers that pull their events. */
   readonly target?: JsonObject | undefined
-  /** The settings of pushing that can change. */
+  /** The push settings that can be changed after registration. */
   readonly push?: JsonObject | undefined
 }
 
 export type ConsumerRegistry = ReadonlyMap<string, ConsumerRegistration>
 
-/** A registration before it is recorded; the event adds the rest. */
+/** A registration that has not been recorded yet. The recorded event supplies `id` and `createdAt`. */
 export type RegistrationRequest = Omit<ConsumerRegistration, 'id' | 'createdAt'>
 
 export const evolveConsumerRegistry = (registry: ConsumerRegistry, events: readonly RecordedEvent[]): ConsumerRegistry => {
@@ -39,9 +39,9 @@ export const evolveConsumerRegistry = (registry: ConsumerRegistry, events: reado
     if (type === 'ConsumerRegistered') {
       next.set(name, { id, name, from, cursor, types, target, push, createdAt: String(metadata['recordedAt']), createdBy: by })
     }
-    const known = next.get(name)
-    if (type === 'ConsumerChanged' && known) {
-      next.set(name, { ...known, push: { ...known.push, ...push } })
+    const existing = next.get(name)
+    if (type === 'ConsumerChanged' && existing) {
+      next.set(name, { ...existing, push: { ...existing.push, ...push } })
     }
     if (type === 'ConsumerRemoved') {
       next.delete(name)
@@ -50,34 +50,35 @@ export const evolveConsumerRegistry = (registry: ConsumerRegistry, events: reado
   return next
 }
 
-/** The owner of a consumer: the credential that registered it, whatever person it acted for. */
+/** Identifies a consumer's owner: the credential that registered it, regardless of the person on whose behalf it acted. */
 export const getConsumerOwner = ({ createdBy }: Pick<ConsumerRegistration, 'createdBy'>): string => {
   const { kind, id } = (createdBy ?? {}) as { readonly kind?: Json; readonly id?: Json }
   return JSON.stringify([kind, id])
 }
 
-/** Checks whether a consumer may be registered, or exists with the same settings. */
+/** Checks whether a consumer can be registered. If the name is taken, returns `same` for identical settings and `exists` otherwise. */
 export const checkRegistration = (
   registry: ConsumerRegistry,
   { name, from, cursor, types, target, createdBy }: RegistrationRequest,
 ): 'new' | 'same' | 'exists' | 'too-many' | 'too-many-of-one' => {
-  const known = registry.get(name)
-  if (known) {
-    // An erasure rewrites the cursors that are kept, and not those that clients have: `cursor` is what theirs means now.
-    const isSame = from === known.from || (decodeFeedCursor(from) !== undefined && placeIn(cursor) === placeIn(known.from))
-    return isSame && known.types?.join() === types?.join() && isDeepStrictEqual(known.target, target) ? 'same' : 'exists'
+  const existing = registry.get(name)
+  if (existing) {
+    // An erasure rewrites stored cursors, but not the copies that clients have. `cursor` is what the client's copy resolves to now.
+    const hasSameStart =
+      from === existing.from || (decodeFeedCursor(from) !== undefined && normalizeCursor(cursor) === normalizeCursor(existing.from))
+    const hasSameSettings = hasSameStart && existing.types?.join() === types?.join() && isDeepStrictEqual(existing.target, target)
+    return hasSameSettings ? 'same' : 'exists'
   }
   if (registry.size >= maxConsumers) {
     return 'too-many'
   }
   const owner = getConsumerOwner({ createdBy })
-  return [...registry.values()].filter((other) => getConsumerOwner(other) === owner).length < maxConsumersPerOwner
-    ? 'new'
-    : 'too-many-of-one'
+  const ownedCount = [...registry.values()].filter((other) => getConsumerOwner(other) === owner).length
+  return ownedCount < maxConsumersPerOwner ? 'new' : 'too-many-of-one'
 }
 
-/** The same for a cursor of an earlier release. */
-const placeIn = (cursor: string): string => {
-  const found = decodeFeedCursor(cursor)
-  return found ? `${found.revision}@${found.roomId}` : cursor
+/** Reduces a cursor to its room and revision, so that current and legacy cursors for the same event compare equal. */
+const normalizeCursor = (cursor: string): string => {
+  const decoded = decodeFeedCursor(cursor)
+  return decoded ? `${decoded.revision}@${decoded.roomId}` : cursor
 }

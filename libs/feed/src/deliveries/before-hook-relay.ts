@@ -6,7 +6,7 @@ import type { ForwardResult } from './best-effort-forwarder.js'
 /** The vendor waits 2 s for our response. The timeout covers connecting, sending, and reading the whole response. */
 const timeoutMs = 1_900
 const maxResponseBytes = 1024 * 1024
-/** Per target. High enough that a hook does not spend its timeout waiting for a free connection. */
+/** The connection limit per target. It is high enough that a hook does not spend its timeout waiting for a free connection. */
 const maxConnections = 2_000
 /** The headers that the vendor needs to read the body. */
 const relayedHeaders = ['content-type', 'content-encoding']
@@ -26,7 +26,7 @@ interface Target {
   readonly agent: Agent
 }
 
-/** Sends each before-hook to every forward target exactly once. It never retries, because the target may already have charged. */
+/** Sends each before-hook to every forward target exactly once. It never retries, because the target may already have charged the user. */
 export class BeforeHookRelay {
   private readonly targets: readonly Target[]
   private readonly inFlight = new Set<Promise<RelayResult>>()
@@ -43,7 +43,7 @@ export class BeforeHookRelay {
     }))
   }
 
-  /** @returns the result of the first target, without waiting for the others; undefined if there are no targets */
+  /** Returns the first target's result without waiting for the other targets, or undefined if there are no targets. */
   async send(hook: ForwardedCallback): Promise<RelayResult | undefined> {
     const results = this.targets.map((target) => {
       const result = this.sendTo(target, hook).finally(() => this.inFlight.delete(result))

@@ -2,71 +2,72 @@ import { pauseFor } from '#store'
 import type { ForwardedCallback } from './callback-source.js'
 import { isSuccessResponse, type PostResult } from './delivery-client.js'
 
-/** Milliseconds after which each of the three attempts begins, and after which the last one ends. */
-const begins = [0, 3_000, 6_500]
-const overMs = 10_000
-/** Bytes that may wait: a target that is down must not fill the memory. */
-const maxWaiting = 16 * 1024 * 1024
-/** Bytes that a callback takes beside its body. */
-const overhead = 4 * 1024
+/** The start time of each attempt, relative to the first. An attempt times out when the next one is due. */
+const attemptOffsetsMs = [0, 3_000, 6_500]
+const totalTimeoutMs = 10_000
+/** Limits the pending callbacks, so that a target that is down cannot exhaust memory. */
+const maxPendingBytes = 16 * 1024 * 1024
+/** The estimated memory that a pending callback uses in addition to its body. */
+const overheadBytes = 4 * 1024
 
-/** `lost`: not recorded, and not taken. */
+/** `taken` means delivered. `lost` means that an unrecorded callback was not delivered and will not be retried. */
 export type ForwardResult = 'taken' | 'failed' | 'lost'
 
 /**
- * Sends callbacks that are not recorded to one target, in three attempts within ten seconds. After that they are lost.
- * @param stopping once aborted, a callback gets one attempt only
+ * Forwards unrecorded callbacks to one target. Each callback gets up to three attempts within ten seconds, and is then dropped.
+ * @param shutdownSignal After this signal aborts, callbacks are no longer retried.
  */
 export const createBestEffortForwarder = (
   send: (callback: ForwardedCallback, timeoutMs: number) => Promise<PostResult>,
   onResult: (result: ForwardResult) => void,
-  stopping: AbortSignal,
+  shutdownSignal: AbortSignal,
 ) => {
-  const underWay = new Set<Promise<void>>()
-  let waiting = 0
+  const inFlight = new Set<Promise<void>>()
+  let pendingBytes = 0
 
-  const attempt = async (callback: ForwardedCallback): Promise<void> => {
-    const begun = performance.now()
-    const passed = (): number => performance.now() - begun
-    /** The target wants no request before. */
-    let notBefore = 0
-    for (const [index, begin] of begins.entries()) {
-      const end = begins[index + 1] ?? overMs
-      if (notBefore >= end) {
+  const sendWithRetries = async (callback: ForwardedCallback): Promise<void> => {
+    const startedAt = performance.now()
+    const elapsedMs = (): number => performance.now() - startedAt
+    /** The earliest offset that the target's `Retry-After` header allows. */
+    let notBeforeMs = 0
+    for (const [index, offsetMs] of attemptOffsetsMs.entries()) {
+      const endMs = attemptOffsetsMs[index + 1] ?? totalTimeoutMs
+      if (notBeforeMs >= endMs) {
         continue
       }
-      const waitMs = Math.max(begin, notBefore) - passed()
+      const startMs = Math.max(offsetMs, notBeforeMs)
+      const waitMs = startMs - elapsedMs()
       if (waitMs > 0) {
-        await pauseFor(waitMs, stopping)
+        await pauseFor(waitMs, shutdownSignal)
       }
-      if (index > 0 && stopping.aborted) {
+      if (index > 0 && shutdownSignal.aborted) {
         break
       }
-      const answer = await send(callback, end - Math.max(begin, notBefore))
-      if (isSuccessResponse(answer)) {
+      const result = await send(callback, endMs - startMs)
+      if (isSuccessResponse(result)) {
         return onResult('taken')
       }
       onResult('failed')
-      if (answer.retryAfter !== undefined) {
-        notBefore = passed() + answer.retryAfter
+      if (result.retryAfter !== undefined) {
+        notBeforeMs = elapsedMs() + result.retryAfter
       }
     }
     onResult('lost')
   }
   return {
     send: (callback: ForwardedCallback): void => {
-      const size = callback.body.length + overhead
-      if (waiting + size > maxWaiting) {
+      const size = callback.body.length + overheadBytes
+      if (pendingBytes + size > maxPendingBytes) {
         return onResult('lost')
       }
-      waiting += size
-      const done = attempt(callback).finally(() => {
-        waiting -= size
-        underWay.delete(done)
+      pendingBytes += size
+      const done = sendWithRetries(callback).finally(() => {
+        pendingBytes -= size
+        inFlight.delete(done)
       })
-      underWay.add(done)
+      inFlight.add(done)
     },
-    /** Resolves when nothing is in progress. */
-    drain: async (): Promise<void> => void (await Promise.all(underWay)),
+    /** Waits for the callbacks that are currently in flight. */
+    drain: async (): Promise<void> => void (await Promise.all(inFlight)),
   }
 }

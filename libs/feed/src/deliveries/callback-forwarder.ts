@@ -1,5 +1,6 @@
 import type { Logger } from 'pino'
 import type { ConsumerStore, ConsumerRegistration } from '#feed'
+import { createBestEffortForwarder, type ForwardResult } from './best-effort-forwarder.js'
 import {
   createCallbackSource,
   toCallbackCursor,
@@ -10,20 +11,19 @@ import {
   type CallbackSourceDeps,
   type ForwardedCallback,
 } from './callback-source.js'
-import { updateDeliveryState, runDeliveryLoop, getDeliveryState } from './delivery-loop.js'
-import { getForwardTargetName, appendQuery } from './forward-target.js'
-import { createBestEffortForwarder, type ForwardResult } from './best-effort-forwarder.js'
-import { SharedPause } from './shared-pause.js'
 import { createDeliveryClient } from './delivery-client.js'
-import { skipDelivery, type SkipFailureReason } from './skip.js'
+import { updateDeliveryState, runDeliveryLoop, getDeliveryState } from './delivery-loop.js'
 import { listFailingLanes } from './delivery-state.js'
+import { getForwardTargetName, appendQuery } from './forward-target.js'
+import { SharedPause } from './shared-pause.js'
+import { skipDelivery, type SkipFailureReason } from './skip.js'
 
-/** Places of the backends in LIVE_CALLBACK_FORWARD_URL. */
+/** The streams that store the progress of the targets in LIVE_CALLBACK_FORWARD_URL. */
 export const forwardStreams = { registry: 'forwards', progress: 'forward-' }
 
-interface ForwardingOptions extends CallbackSourceDeps {
+interface CallbackForwarderOptions extends CallbackSourceDeps {
   readonly urls: readonly string[]
-  /** The consumers of `forwardStreams`. */
+  /** A consumer store that uses `forwardStreams`. */
   readonly consumers: ConsumerStore
   readonly instanceId: string | undefined
   readonly logger: Logger
@@ -32,30 +32,31 @@ interface ForwardingOptions extends CallbackSourceDeps {
 
 const retryDelays = { first: 1_000, max: 60_000 }
 
-/** Forwards callbacks to the backends that received them before the ledger did. */
-export const createCallbackForwarder = ({ urls, consumers, instanceId: me, logger, onAttempt, ...callbacks }: ForwardingOptions) => {
-  const { store, prefixes } = callbacks
-  const stopping = new AbortController()
-  // Each backend has its own connections, so that one that hangs does not delay the others.
+/** Forwards vendor callbacks to other backends, typically those that received the callbacks before the ledger was installed. */
+export const createCallbackForwarder = ({ urls, consumers, instanceId, logger, onAttempt, ...sourceDeps }: CallbackForwarderOptions) => {
+  const { store, prefixes } = sourceDeps
+  const shutdown = new AbortController()
+  // Each target has its own connection pool, so that a hanging target does not delay the others.
   const targets = urls.map((url) => {
     const name = getForwardTargetName(url)
-    const sender = createDeliveryClient(undefined)
+    const client = createDeliveryClient(undefined)
     const send = ({ query, headers, body }: ForwardedCallback, timeoutMs?: number) =>
-      sender.post(appendQuery(url, query), headers, body, { timeoutMs })
-    return { url, name, sender, send, passOn: createBestEffortForwarder(send, (result) => onAttempt?.(name, result), stopping.signal) }
+      client.post(appendQuery(url, query), headers, body, { timeoutMs })
+    const bestEffort = createBestEffortForwarder(send, (result) => onAttempt?.(name, result), shutdown.signal)
+    return { url, name, client, send, bestEffort }
   })
   const registrations = new Map<string, ConsumerRegistration>()
 
-  let pausing = new AbortController()
-  let following: readonly Promise<void>[] = []
+  let loopController = new AbortController()
+  let loops: readonly Promise<void>[] = []
   let isStarted = false
   const startLoops = (): void => {
     if (!isStarted || pause.isActive) {
       return
     }
-    pausing = new AbortController()
-    const signal = AbortSignal.any([stopping.signal, pausing.signal])
-    following = targets.map(async ({ name, send }) => {
+    loopController = new AbortController()
+    const signal = AbortSignal.any([shutdown.signal, loopController.signal])
+    loops = targets.map(async ({ name, send }) => {
       const registration = registrations.get(name)
       if (!registration) {
         return
@@ -63,10 +64,10 @@ export const createCallbackForwarder = ({ urls, consumers, instanceId: me, logge
       await runDeliveryLoop(signal, {
         consumers,
         registration,
-        instanceId: me,
+        instanceId,
         retryDelays,
         maxStoredAttempts: 5,
-        source: createCallbackSource(callbacks),
+        source: createCallbackSource(sourceDeps),
         idOf: ({ cursor }) => cursor,
         send: ([item]) => send(item!.payload),
         onAttempt: (ok) => onAttempt?.(name, ok ? 'taken' : 'failed'),
@@ -76,48 +77,44 @@ export const createCallbackForwarder = ({ urls, consumers, instanceId: me, logge
   }
   const pause = new SharedPause({
     suspend: () => {
-      pausing.abort()
-      return Promise.all(following)
+      loopController.abort()
+      return Promise.all(loops)
     },
     resume: startLoops,
   })
 
-  /** The registered backends, each with how far it is. */
-  async function* standings() {
+  /** Yields each registered target with its delivery state. */
+  async function* readTargetStates() {
     for (const url of urls) {
       const name = getForwardTargetName(url)
-      const found = await consumers.find(name)
-      if (found) {
-        yield { name, url, standing: getDeliveryState(found) }
+      const consumer = await consumers.find(name)
+      if (consumer) {
+        yield { name, url, state: getDeliveryState(consumer) }
       }
     }
   }
-  /** Cursor of the next callback after another one, in one stream or in all. */
-  const nextAfter = async (after: string, lane?: string): Promise<string | null> => {
-    const { items } = await createCallbackSource(callbacks).read({ after, lane, limit: 500, waitMs: 0, signal: stopping.signal })
+  /** Returns the display cursor of the next callback after a cursor, either in one lane or in all lanes. */
+  const findNextCallback = async (after: string, lane?: string): Promise<string | null> => {
+    const { items } = await createCallbackSource(sourceDeps).read({ after, lane, limit: 500, waitMs: 0, signal: shutdown.signal })
     return items[0] ? toDisplayCursor(items[0].cursor) : null
   }
 
   return {
-    /** The names of the backends. */
+    /** The names of the forward targets. */
     targets: urls.map(getForwardTargetName),
     /**
-     * A new backend begins at the present, a known one continues at its place. Call this before callbacks are accepted.
+     * Registers the targets. A new target starts at the end of the log, and a known target resumes from its saved cursor. Call this
+     * before accepting callbacks.
      * @throws StoreUnavailable
      */
     register: async (): Promise<void> => {
       const last = targets.length > 0 ? await store.last(prefixes) : undefined
       for (const { name } of targets) {
-        await consumers.register({
-          name,
-          from: 'now',
-          cursor: last ? toCallbackCursor(last) : callbackStartCursor,
-          types: undefined,
-          createdBy: null,
-        })
-        const found = await consumers.find(name)
-        if (found) {
-          registrations.set(name, found.registration)
+        const cursor = last ? toCallbackCursor(last) : callbackStartCursor
+        await consumers.register({ name, from: 'now', cursor, types: undefined, createdBy: null })
+        const consumer = await consumers.find(name)
+        if (consumer) {
+          registrations.set(name, consumer.registration)
         } else {
           logger.warn(
             { target: name },
@@ -133,20 +130,23 @@ export const createCallbackForwarder = ({ urls, consumers, instanceId: me, logge
       }
     },
     /**
-     * Pauses forwarding during the task, then reloads the progress of each backend, because the task may rename the rooms in it.
+     * Pauses forwarding during the task. Afterward, it reloads each target's progress, because the task may have renamed rooms.
      * Calls may overlap: forwarding resumes after the last task.
      */
     pauseDuring: (task: () => Promise<void>): Promise<void> => pause.run(task),
-    /** Forwards a callback that is not recorded, without waiting for the result. */
+    /** Forwards a callback that the ledger does not record, without waiting for the result. */
     forwardUnrecorded: (callback: ForwardedCallback): void => {
       for (const target of targets) {
-        target.passOn.send(callback)
+        target.bestEffort.send(callback)
       }
     },
-    /** Seconds for which the oldest callback has waited for each backend; 0 = none waits. @throws StoreUnavailable */
+    /**
+     * Returns how many seconds each target's oldest pending callback has waited, or 0 if nothing is pending.
+     * @throws StoreUnavailable
+     */
     measureLag: () =>
-      Array.fromAsync(standings(), async ({ name, standing: { place, lanes } }) => {
-        const next = await nextAfter(place)
+      Array.fromAsync(readTargetStates(), async ({ name, state: { place, lanes } }) => {
+        const next = await findNextCallback(place)
         const times = Object.values(lanes).map(({ since }) => since)
         if (next !== null) {
           times.push(String((await readEventAtCursor(store, next))?.metadata['recordedAt']))
@@ -155,19 +155,22 @@ export const createCallbackForwarder = ({ urls, consumers, instanceId: me, logge
       }),
     /** @throws StoreUnavailable */
     list: () =>
-      Array.fromAsync(standings(), async ({ name, url, standing }) => {
+      Array.fromAsync(readTargetStates(), async ({ name, url, state }) => {
         const waiting = []
-        for (const { lane, after, since, failures, retryAt, why } of listFailingLanes(standing)) {
-          waiting.push({ stream: lane, next: await nextAfter(after, lane), since, failures, retryAt, answer: why })
+        for (const { lane, after, since, failures, retryAt, why } of listFailingLanes(state)) {
+          waiting.push({ stream: lane, next: await findNextCallback(after, lane), since, failures, retryAt, answer: why })
         }
-        const { attempts = [] } = standing
+        const { attempts = [] } = state
         return {
           name,
-          /** Without its query. */
-          url: url.split('?')[0]!, // A query may hold a secret.
-          /** The next callback to pass on, where one is there; those of `waiting` come on their own. */
-          next: await nextAfter(standing.place),
-          /** Rooms, and kept commands, whose next callback is not taken, the one that has waited longest first. Others are not affected. */
+          /** The target's URL. The query string is omitted because it may contain a secret. */
+          url: url.split('?')[0]!,
+          /** The next callback to forward, or null if there is none. The streams in `waiting` are retried separately. */
+          next: await findNextCallback(state.place),
+          /**
+           * The streams (rooms or stored callback commands) whose next callback is failing, longest wait first. Other streams are not
+           * affected.
+           */
           waiting,
           lastAnswers: attempts
             .toReversed()
@@ -175,9 +178,10 @@ export const createCallbackForwarder = ({ urls, consumers, instanceId: me, logge
         }
       }),
     /**
-     * Leaves a callback out, and what lies before it in its stream.
-     * @param cursor as it is listed; `now`: all that waits
-     * @returns what is not known, or why not. @throws StoreUnavailable
+     * Skips a callback and all earlier pending callbacks in its stream.
+     * @param cursor A cursor returned by `list`, or `now` to skip all pending callbacks.
+     * @returns Undefined on success, `target` or `callback` if that was not found, or the reason why the skip failed.
+     * @throws StoreUnavailable
      */
     skip: async (name: string, cursor: string): Promise<'target' | 'callback' | SkipFailureReason | undefined> => {
       if (!targets.some((target) => target.name === name)) {
@@ -189,11 +193,11 @@ export const createCallbackForwarder = ({ urls, consumers, instanceId: me, logge
       }
       const event = { ...skipped, cursor: toCallbackCursor(skipped) }
       if (cursor === 'now') {
-        return updateDeliveryState<never>(consumers, name, (standing) => ({ ...standing, place: event.cursor, lanes: {} }))
+        return updateDeliveryState<never>(consumers, name, (state) => ({ ...state, place: event.cursor, lanes: {} }))
       }
-      return updateDeliveryState(consumers, name, (standing) =>
-        skipDelivery(standing, event, {
-          locate: (to) => locateCallback(callbacks, to),
+      return updateDeliveryState(consumers, name, (state) =>
+        skipDelivery(state, event, {
+          locate: (to) => locateCallback(sourceDeps, to),
           after: (position) => store.readAll({ after: position, prefixes }),
           rest: () => store.readStream(event.stream, { from: event.revision + 1 }),
           now: new Date().toISOString(),
@@ -201,9 +205,9 @@ export const createCallbackForwarder = ({ urls, consumers, instanceId: me, logge
       )
     },
     stop: async (): Promise<void> => {
-      stopping.abort()
-      const ended = Promise.all([...following, ...targets.map(({ passOn }) => passOn.drain())])
-      await Promise.all(targets.map(({ sender }) => sender.closeAfter(ended)))
+      shutdown.abort()
+      const drained = Promise.all([...loops, ...targets.map(({ bestEffort }) => bestEffort.drain())])
+      await Promise.all(targets.map(({ client }) => client.closeAfter(drained)))
     },
   }
 }

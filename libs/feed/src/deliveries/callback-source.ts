@@ -2,43 +2,49 @@ import { bisectStream, type EventStore, type RecordedEvent } from '#store'
 import { isBeforeHook, type CallbackEvidence, type CallbackRequest } from '#room'
 import type { DeliveryItem, DeliverySource } from './delivery-source.js'
 
-/** A callback as it is passed on. */
+/** The parts of a vendor callback that are sent to a forward target. */
 export interface ForwardedCallback extends Pick<CallbackRequest, 'query' | 'headers'> {
-  /** As received, still compressed if it was. */
+  /** The body as received. A compressed body stays compressed. */
   readonly body: string | Uint8Array
 }
 
-/** The time of recording goes with it: a room that was erased, or is not kept any longer, has another stream. */
+/** The cursor includes the recording time as a fallback, because erasure and retention move a room's events to a different stream. */
 export const toCallbackCursor = ({ stream, revision, metadata }: Pick<RecordedEvent, 'stream' | 'revision' | 'metadata'>): string =>
   `${Date.parse(String(metadata['recordedAt']))}.${revision}@${stream}`
-/** A callback as people see it: without the time. */
+
+/** Removes the time from a callback cursor. This shorter form is shown to users. */
 export const toDisplayCursor = (cursor: string): string => cursor.replace(/^\d+\.(?=\d+@)/, '')
 
-/** @returns undefined if it is not a cursor of a callback. Shown cursors, and those of earlier releases, have no time */
-const readCursor = (cursor: string) => {
+/** Returns undefined if the string is not a callback cursor. Display cursors and legacy cursors have no time. */
+const parseCursor = (cursor: string) => {
   const [, time, revision, stream] = /^(?:(\d{1,15})\.)?(\d{1,15})@(.+)$/s.exec(cursor) ?? []
-  return stream === undefined
-    ? undefined
-    : { stream, revision: Number(revision), recordedAt: time === undefined ? undefined : Number(time) }
+  if (stream === undefined) {
+    return undefined
+  }
+  return { stream, revision: Number(revision), recordedAt: time === undefined ? undefined : Number(time) }
 }
+
 /** The cursor before the first callback. */
 export const callbackStartCursor = 'start'
 
 export interface CallbackSourceDeps {
   readonly store: EventStore
-  /** Streams that hold callbacks. */
+  /** The prefixes of the streams that contain callbacks. */
   readonly prefixes: readonly string[]
-  /** Finds the place before everything that was recorded at a time or later (RFC 3339). */
+  /** Finds a log position before all events recorded at or after an RFC 3339 time. */
   readonly since: (time: string) => Promise<{ readonly position: bigint }>
 }
 
-/** The event that a cursor names; undefined if the ledger does not hold it. */
+/** Returns the event that a callback cursor identifies, or undefined if it is not in the ledger. */
 export const readEventAtCursor = async (store: EventStore, cursor: string): Promise<RecordedEvent | undefined> => {
-  const named = readCursor(cursor)
-  return named && (await Array.fromAsync(store.readStream(named.stream, { from: named.revision, limit: 1 })))[0]
+  const parsed = parseCursor(cursor)
+  return parsed && (await Array.fromAsync(store.readStream(parsed.stream, { from: parsed.revision, limit: 1 })))[0]
 }
 
-/** @returns position of what a cursor names, or of something before it; undefined if the ledger does not hold it */
+/**
+ * Resolves a callback cursor to a log position. If the event is no longer in its stream, the cursor's time gives an earlier position.
+ * Returns undefined if the event is missing and the cursor has no time.
+ */
 export const locateCallback = async ({ store, since }: CallbackSourceDeps, cursor: string): Promise<bigint | undefined> => {
   if (cursor === callbackStartCursor) {
     return -1n
@@ -47,49 +53,49 @@ export const locateCallback = async ({ store, since }: CallbackSourceDeps, curso
   if (event) {
     return event.position
   }
-  const recordedAt = readCursor(cursor)?.recordedAt
+  const recordedAt = parseCursor(cursor)?.recordedAt
   return recordedAt === undefined ? undefined : (await since(new Date(recordedAt).toISOString())).position
 }
 
-/** The recorded callbacks, with the query and headers of each. Each stream is a lane. */
-export const createCallbackSource = (callbacks: CallbackSourceDeps): DeliverySource<ForwardedCallback> => {
-  const { store, prefixes } = callbacks
-  let last = { cursor: callbackStartCursor, position: -1n }
+/** Supplies the recorded callbacks with their original query and headers. Each stream is a lane. */
+export const createCallbackSource = (deps: CallbackSourceDeps): DeliverySource<ForwardedCallback> => {
+  const { store, prefixes } = deps
+  let lastRead = { cursor: callbackStartCursor, position: -1n }
   const locate = async (cursor: string): Promise<bigint> => {
-    if (cursor === last.cursor) {
-      return last.position
+    if (cursor === lastRead.cursor) {
+      return lastRead.position
     }
-    const position = await locateCallback(callbacks, cursor)
+    const position = await locateCallback(deps, cursor)
     if (position === undefined) {
-      throw new Error(`the ledger does not hold ${cursor}`)
+      throw new Error(`Callback ${cursor} is not in the ledger`)
     }
     return position
   }
-  /** @returns revision of the first event of a lane after a cursor */
-  const behind = async (lane: string, after: string): Promise<number> => {
-    const { stream, revision } = readCursor(after) ?? {}
+  /** Returns the revision of the lane's first event after the cursor. */
+  const findNextRevision = async (lane: string, after: string): Promise<number> => {
+    const { stream, revision } = parseCursor(after) ?? {}
     if (stream === lane) {
       return revision! + 1
     }
     const position = await locate(after)
     return bisectStream(store, lane, (event) => event.position <= position)
   }
-  /** Skips events that are not forwarded, so that an empty answer means the end of the lane. */
+  /** Reads past events that are not forwarded, so that an empty result always means the end of the lane. */
   const readLane = async (lane: string, after: string, limit: number) => {
-    let from = await behind(lane, after)
+    let from = await findNextRevision(lane, after)
     for (;;) {
       const events = await Array.fromAsync(store.readStream(lane, { from, limit }))
-      const items = events.flatMap(toItem)
+      const items = events.flatMap(toItems)
       if (items.length > 0 || events.length < limit) {
         return { items, cursor: events.length > 0 ? toCallbackCursor(events.at(-1)!) : after }
       }
       from += events.length
     }
   }
-  /** @returns whether there is a new event */
-  const wait = async (after: bigint, ms: number, signal: AbortSignal): Promise<boolean> => {
-    const ended = AbortSignal.any([signal, AbortSignal.timeout(ms)])
-    for await (const { events } of store.follow({ after, prefixes, signal: ended })) {
+  /** Returns true if a new event arrives before the timeout. */
+  const waitForEvent = async (after: bigint, timeoutMs: number, signal: AbortSignal): Promise<boolean> => {
+    const waitSignal = AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)])
+    for await (const { events } of store.follow({ after, prefixes, signal: waitSignal })) {
       if (events.length > 0) {
         return true
       }
@@ -102,21 +108,22 @@ export const createCallbackSource = (callbacks: CallbackSourceDeps): DeliverySou
         return readLane(lane, after, limit)
       }
       const position = await locate(after)
-      const read = () => Array.fromAsync(store.readAll({ after: position, prefixes, limit }))
-      let events = await read()
-      if (events.length === 0 && waitMs > 0 && (await wait(position, waitMs, signal))) {
-        events = await read()
+      const readPage = () => Array.fromAsync(store.readAll({ after: position, prefixes, limit }))
+      let events = await readPage()
+      if (events.length === 0 && waitMs > 0 && (await waitForEvent(position, waitMs, signal))) {
+        events = await readPage()
       }
-      const reached = events.at(-1)
-      if (reached) {
-        last = { cursor: toCallbackCursor(reached), position: reached.position }
+      const lastEvent = events.at(-1)
+      if (lastEvent) {
+        lastRead = { cursor: toCallbackCursor(lastEvent), position: lastEvent.position }
       }
-      return { items: events.flatMap(toItem), cursor: reached ? last.cursor : after }
+      return { items: events.flatMap(toItems), cursor: lastEvent ? lastRead.cursor : after }
     },
   }
 }
 
-const toItem = (event: RecordedEvent): readonly DeliveryItem<ForwardedCallback>[] => {
+/** Returns one item, or an empty array if the event has no callback to forward. */
+const toItems = (event: RecordedEvent): readonly DeliveryItem<ForwardedCallback>[] => {
   const { request, body, command } = (event.metadata['callback'] ?? {}) as Partial<CallbackEvidence>
   if (!request || body === undefined || command === undefined) {
     return []
@@ -125,7 +132,7 @@ const toItem = (event: RecordedEvent): readonly DeliveryItem<ForwardedCallback>[
   if (isBeforeHook(command, body)) {
     return []
   }
-  const { packed, ...came } = request
-  const payload = { ...came, body: packed === undefined ? body : Buffer.from(packed, 'base64') }
+  const { packed, ...queryAndHeaders } = request
+  const payload = { ...queryAndHeaders, body: packed === undefined ? body : Buffer.from(packed, 'base64') }
   return [{ lane: event.stream, revision: event.revision, cursor: toCallbackCursor(event), payload }]
 }

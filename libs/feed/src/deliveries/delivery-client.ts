@@ -3,71 +3,72 @@ import type { IncomingHttpHeaders } from 'node:http'
 import { Agent, buildConnector, request } from 'undici'
 import { type DeliveryAllowlist, assertHostAllowed, createRestrictedLookup } from './target-allowlist.js'
 
-/** Milliseconds. A target that asks for more is tried after an hour. */
+/** A target that asks for a longer delay is still retried after one hour. */
 const maxRetryAfterMs = 3_600_000
 
 /**
- * How long a target wants to be left alone: `Retry-After` with 429 or 503, in seconds or as a date (RFC 9110, section 10.2.3;
+ * Parses the `Retry-After` header of a 429 or 503 response. Its value is a number of seconds or a date (RFC 9110, section 10.2.3, and
  * RFC 6585, section 4).
- * @returns milliseconds; undefined if it does not say
+ * @returns The delay in milliseconds, or undefined if the response does not ask for a delay.
  */
-const readRetryAfter = (status: number, headers: IncomingHttpHeaders): number | undefined => {
+const parseRetryAfter = (status: number, headers: IncomingHttpHeaders): number | undefined => {
   const value = headers['retry-after']?.trim()
   if (value === undefined || (status !== 429 && status !== 503)) {
     return undefined
   }
-  // Compared with the time of the answer, so that the clock there may be wrong.
-  const ms = /^\d+$/.test(value) ? Number(value) * 1000 : readDate(value) - (readDate(headers.date ?? '') || Date.now())
-  return ms > 0 ? Math.min(ms, maxRetryAfterMs) : undefined
+  // Compare a date with the response's own `Date` header, so that it does not matter if the target's clock is wrong.
+  const delayMs = /^\d+$/.test(value) ? Number(value) * 1000 : parseHttpDate(value) - (parseHttpDate(headers.date ?? '') || Date.now())
+  return delayMs > 0 ? Math.min(delayMs, maxRetryAfterMs) : undefined
 }
 
-/** Of the three forms of an HTTP date, one does not name its zone, which is GMT (RFC 9110, section 5.6.7). */
-const readDate = (text: string): number =>
+/** One of the three HTTP date formats omits the time zone, which is always GMT (RFC 9110, section 5.6.7). */
+const parseHttpDate = (text: string): number =>
   /^(Mon|Tue|Wed|Thu|Fri|Sat|Sun)/.test(text) ? Date.parse(text.endsWith('GMT') ? text : `${text} GMT`) : NaN
 
-/** An answer, or why there is none. `retryAfter`: milliseconds for which the target wants no request. */
+/** The response status, or the reason why there was no response. `retryAfter` is the delay that the target asked for, in milliseconds. */
 export type PostResult = ({ readonly status: number } | { readonly failure: string }) & {
   readonly retryAfter?: number | undefined
 }
 
-export const isSuccessResponse = (answer: PostResult): answer is Extract<PostResult, { status: number }> =>
-  'status' in answer && answer.status >= 200 && answer.status < 300
+export const isSuccessResponse = (result: PostResult): result is Extract<PostResult, { status: number }> =>
+  'status' in result && result.status >= 200 && result.status < 300
 
-/** Milliseconds for the whole attempt, from the DNS lookup to the end of the answer. */
+/** Covers the whole attempt, from the DNS lookup to the end of the response. */
 const defaultTimeoutMs = 10_000
-/** Milliseconds that a target that hangs may delay the end of the service. */
-const graceMs = 2_000
-/** Bytes of an answer that are read and dropped, so that the connection can be reused. */
-const maxRead = 64 * 1024
+/** How long a hanging target may delay shutdown. */
+const shutdownGraceMs = 2_000
+/** Up to this much of a response body is read and discarded, so that the connection can be reused. */
+const maxDiscardedBytes = 64 * 1024
 
 interface PostOptions {
-  /** Milliseconds for the whole attempt. Default: 10,000. */
+  /** The timeout for the whole attempt. Defaults to 10 s. */
   readonly timeoutMs?: number | undefined
 }
 
 export interface DeliveryNetworkOptions {
-  /** Default: that of Node. */
+  /** Defaults to Node's `dns.lookup`. */
   readonly lookup?: typeof dnsLookup
-  /** Certificate authorities to trust. Default: those of Node. */
+  /** The certificate authorities to trust. Defaults to Node's built-in list. */
   readonly ca?: Buffer
 }
 
 /**
- * Sends POST requests. Redirects are not followed.
- * @param allowed exceptions to the check of each address that is connected to; undefined: no check, an operator has chosen the address
+ * Creates the HTTP client that posts deliveries. It does not follow redirects.
+ * @param allowlist The client refuses to connect to private addresses that are not in this list. Pass undefined to disable the check
+ *   for URLs that the operator has configured.
  */
-export const createDeliveryClient = (allowed: DeliveryAllowlist | undefined, { lookup = dnsLookup, ca }: DeliveryNetworkOptions = {}) => {
-  // A target needs nothing of HTTP/2, which would give it more ways to use up resources.
-  const usual = { timeout: defaultTimeoutMs, allowH2: false, ca }
-  const connect = buildConnector(allowed ? { ...usual, lookup: createRestrictedLookup(allowed, lookup) } : usual)
+export const createDeliveryClient = (allowlist: DeliveryAllowlist | undefined, { lookup = dnsLookup, ca }: DeliveryNetworkOptions = {}) => {
+  // Deliveries do not need HTTP/2, and it would give a malicious target more ways to exhaust resources.
+  const connectOptions = { timeout: defaultTimeoutMs, allowH2: false, ca }
+  const connect = buildConnector(allowlist ? { ...connectOptions, lookup: createRestrictedLookup(allowlist, lookup) } : connectOptions)
   const agent = new Agent({
     connections: 32,
     headersTimeout: defaultTimeoutMs,
     bodyTimeout: defaultTimeoutMs,
     connect: (options, done) => {
       try {
-        if (allowed) {
-          assertHostAllowed(options.hostname, allowed)
+        if (allowlist) {
+          assertHostAllowed(options.hostname, allowlist)
         }
         connect(options, done)
       } catch (error) {
@@ -76,7 +77,7 @@ export const createDeliveryClient = (allowed: DeliveryAllowlist | undefined, { l
     },
   })
   return {
-    /** Does not throw. */
+    /** Sends one request. It never throws, and reports failures in the result instead. */
     post: async (
       url: string,
       headers: Readonly<Record<string, string>>,
@@ -84,20 +85,21 @@ export const createDeliveryClient = (allowed: DeliveryAllowlist | undefined, { l
       options: PostOptions = {},
     ): Promise<PostResult> => {
       const { timeoutMs = defaultTimeoutMs } = options
-      // undici does not abort a request that waits for a connection: the wait ends here, and the request is not sent later.
-      const overdue = Promise.withResolvers<never>()
-      const stopping = new AbortController()
+      // undici does not reject an aborted request that is still waiting for a connection, so the timeout needs its own promise.
+      // Aborting still ensures that the request is not sent later.
+      const timeout = Promise.withResolvers<never>()
+      const controller = new AbortController()
       const timer = setTimeout(() => {
-        const reason = new Error(`no answer within ${timeoutMs / 1000} s`)
-        overdue.reject(reason)
-        stopping.abort(reason)
+        const reason = new Error(`no response within ${timeoutMs / 1000} s`)
+        timeout.reject(reason)
+        controller.abort(reason)
       }, timeoutMs)
-      const { signal } = stopping
+      const { signal } = controller
       try {
-        const answering = request(url, { dispatcher: agent, method: 'POST', headers, body, signal })
-        const { statusCode: status, headers: given, body: answer } = await Promise.race([answering, overdue.promise])
-        await answer.dump({ limit: maxRead, signal }).catch(() => undefined)
-        return { status, retryAfter: readRetryAfter(status, given) }
+        const pendingResponse = request(url, { dispatcher: agent, method: 'POST', headers, body, signal })
+        const response = await Promise.race([pendingResponse, timeout.promise])
+        await response.body.dump({ limit: maxDiscardedBytes, signal }).catch(() => undefined)
+        return { status: response.statusCode, retryAfter: parseRetryAfter(response.statusCode, response.headers) }
       } catch (error) {
         const { code, message } = error as NodeJS.ErrnoException
         return { failure: code ?? message }
@@ -105,10 +107,10 @@ export const createDeliveryClient = (allowed: DeliveryAllowlist | undefined, { l
         clearTimeout(timer)
       }
     },
-    /** Closes the connections when `ending` resolves, or after two seconds at the latest. */
-    closeAfter: async (ending: Promise<unknown>): Promise<void> => {
-      const timer = setTimeout(() => void agent.destroy(), graceMs)
-      await ending
+    /** Closes the connections when `pendingWork` resolves, or after two seconds if that is sooner. */
+    closeAfter: async (pendingWork: Promise<unknown>): Promise<void> => {
+      const timer = setTimeout(() => void agent.destroy(), shutdownGraceMs)
+      await pendingWork
       clearTimeout(timer)
       await agent.destroy()
     },

@@ -3,197 +3,207 @@ import { Backoff, PeriodicTask } from '#async'
 import type { ConsumerStore, ConsumerRecord, ConsumerRegistration } from '#feed'
 import { ConcurrencyExhausted, pauseFor, type JsonObject } from '#store'
 import { isSuccessResponse, type PostResult } from './delivery-client.js'
-import { hasMaxWaitingLanes, runPusher, type PusherOptions } from './pusher.js'
 import type { DeliveryItem, DeliveryOutcome } from './delivery-source.js'
 import { createDeliveryState, isTargetThrottled, type DeliveryState } from './delivery-state.js'
+import { hasMaxWaitingLanes, runPusher, type PusherOptions } from './pusher.js'
 
-/**
- * An attempt to deliver, as it is stored.
- * @schemaName Attempt
- */
+/** The stored record of one delivery attempt. */
 export interface DeliveryAttempt {
-  /** RFC 3339. */
+  /** When the attempt started, in RFC 3339 format. */
   readonly at: string
-  /** Of the first event. */
+  /** The ID of the first event in the delivery. */
   readonly eventId: string
   readonly events: number
   readonly ok: boolean
-  /** Status of the answer, or why there is none. */
+  /** The HTTP status of the response, or the reason why there was no response. */
   readonly answer: string
   readonly ms: number
 }
 
-/** The attempt that ends now with this answer. @param begun milliseconds since 1970 */
-export const toDeliveryAttempt = (answer: PostResult, begun: number, eventId: string, events: number): DeliveryAttempt => ({
-  at: new Date(begun).toISOString(),
+/**
+ * Builds the record of an attempt that has just finished.
+ * @param startedAt Unix time in milliseconds.
+ */
+export const toDeliveryAttempt = (result: PostResult, startedAt: number, eventId: string, events: number): DeliveryAttempt => ({
+  at: new Date(startedAt).toISOString(),
   eventId,
   events,
-  ok: isSuccessResponse(answer),
-  answer: 'status' in answer ? String(answer.status) : answer.failure,
-  ms: Date.now() - begun,
+  ok: isSuccessResponse(result),
+  answer: 'status' in result ? String(result.status) : result.failure,
+  ms: Date.now() - startedAt,
 })
 
 interface DeliveryOptions<Payload> extends Omit<PusherOptions<Payload>, 'saveState' | 'send'> {
   readonly consumers: ConsumerStore
   readonly registration: ConsumerRegistration
-  /** This instance; undefined where there can be no other. */
+  /** Identifies this instance. Undefined if no other instance can share the store. */
   readonly instanceId: string | undefined
-  /** Sends items in one request. Does not throw. */
+  /** Sends the items in one request. It must not throw. */
   readonly send: (items: readonly DeliveryItem<Payload>[]) => Promise<PostResult>
-  /** Names an item in the stored attempts. */
+  /** Returns the ID that identifies an item in the stored attempts. */
   readonly idOf: (item: DeliveryItem<Payload>) => string
-  /** Attempts that are stored with one write: the last ones. */
+  /** How many of the most recent attempts to store with each write of the state. */
   readonly maxStoredAttempts: number
-  readonly onAttempt: (isTaken: boolean) => void
+  readonly onAttempt: (isSuccess: boolean) => void
   readonly logger: Logger
 }
 
-/** Milliseconds between checks whether the consumer was changed, by this instance or another. */
-const watchEvery = 1_000
-/** Milliseconds without a write, while there is work, after which an instance counts as dead. A live one writes every two seconds. */
-const takeOverMs = 6_000
+/** How often to check whether any instance has changed the consumer. */
+const pollIntervalMs = 1_000
+/** An instance is presumed dead if it has work to do but writes nothing for this long. A healthy instance writes every two seconds. */
+const takeoverTimeoutMs = 6_000
 
-/** A standing as it is stored: with the attempts since the write before. */
-type Kept = DeliveryState & { readonly attempts?: readonly DeliveryAttempt[] }
+/** The stored form of the state also contains the attempts made since the previous write. */
+type StoredDeliveryState = DeliveryState & { readonly attempts?: readonly DeliveryAttempt[] }
 
-export const getDeliveryState = ({ progress: { acked, standing } }: Pick<ConsumerRecord, 'progress'>): Kept => ({
+export const getDeliveryState = ({ progress: { acked, standing } }: Pick<ConsumerRecord, 'progress'>): StoredDeliveryState => ({
   ...createDeliveryState(acked),
-  ...(standing as Partial<Kept> | undefined),
+  ...(standing as Partial<StoredDeliveryState> | undefined),
   place: acked,
 })
 
-const keepStanding = (consumers: ConsumerStore, to: ConsumerRegistration, { place, ...standing }: Kept, revision: number) =>
-  consumers.saveProgress(to, { acked: place, delivered: place, standing: standing as unknown as JsonObject }, revision)
+const saveDeliveryState = (
+  consumers: ConsumerStore,
+  registration: ConsumerRegistration,
+  { place, ...state }: StoredDeliveryState,
+  revision: number,
+) => consumers.saveProgress(registration, { acked: place, delivered: place, standing: state as unknown as JsonObject }, revision)
 
-/** Attempts to write a change while the instance that delivers writes too. */
-const maxTries = 20
+/** How many times to try an update that conflicts with the delivering instance's own writes. */
+const maxUpdateAttempts = 20
 
 /**
- * Changes the standing of a consumer. The instance that delivers notices, and continues from there.
- * @param change returns the same standing where nothing changes, or the reason why it cannot be changed
- * @returns that reason. @throws ConcurrencyExhausted
+ * Updates a consumer's delivery state. The delivering instance detects the update and continues from the new state.
+ * @param update Returns the new state, the same object if nothing changes, or the reason why the update is not possible.
+ * @returns The reason that `update` returned, if any.
+ * @throws ConcurrencyExhausted
  */
 export const updateDeliveryState = async <Reason extends string = never>(
   consumers: ConsumerStore,
   name: string,
-  change: (standing: DeliveryState) => DeliveryState | Reason | Promise<DeliveryState | Reason>,
+  update: (state: DeliveryState) => DeliveryState | Reason | Promise<DeliveryState | Reason>,
 ): Promise<Reason | undefined> => {
-  for (let tries = 0; tries < maxTries; tries += 1) {
-    const found = await consumers.find(name)
-    if (!found) {
+  for (let attempt = 0; attempt < maxUpdateAttempts; attempt += 1) {
+    const consumer = await consumers.find(name)
+    if (!consumer) {
       return undefined
     }
-    const standing = getDeliveryState(found)
-    const next = await change(standing)
+    const state = getDeliveryState(consumer)
+    const next = await update(state)
     if (typeof next === 'string') {
       return next
     }
-    if (next === standing || (await keepStanding(consumers, found.registration, next, found.revision)) !== undefined) {
+    if (next === state || (await saveDeliveryState(consumers, consumer.registration, next, consumer.revision)) !== undefined) {
       return undefined
     }
   }
-  throw new ConcurrencyExhausted(`${maxTries} attempts to change the place of ${name} met other writers`)
+  throw new ConcurrencyExhausted(
+    `Could not update the delivery state of ${name}: all ${maxUpdateAttempts} attempts conflicted with other writers`,
+  )
 }
 
-/** Delivers to one consumer while it is this instance's turn, until the signal aborts. */
+/** Delivers to one consumer until the signal aborts. Only one instance delivers at a time, and the others stand by to take over. */
 export const runDeliveryLoop = async <Payload>(signal: AbortSignal, options: DeliveryOptions<Payload>): Promise<void> => {
-  const { consumers, registration, instanceId: me, source, idOf, maxStoredAttempts: maxAttempts, onAttempt, logger } = options
+  const { consumers, registration, instanceId, source, idOf, maxStoredAttempts, onAttempt, logger } = options
   const backoff = new Backoff({ initialMs: 250, maxMs: 10_000 })
-  /** Since the last write. They are stored with the place. */
+  /** The attempts made since the last write. They are stored with the next write of the state. */
   let attempts: DeliveryAttempt[] = []
 
   const send = async (items: readonly DeliveryItem<Payload>[]): Promise<DeliveryOutcome> => {
-    const begun = Date.now()
-    const answer = await options.send(items)
-    const attempt = toDeliveryAttempt(answer, begun, idOf(items[0]!), items.length)
-    attempts = [...attempts.slice(1 - maxAttempts), attempt]
+    const startedAt = Date.now()
+    const result = await options.send(items)
+    const attempt = toDeliveryAttempt(result, startedAt, idOf(items[0]!), items.length)
+    attempts = [...attempts.slice(1 - maxStoredAttempts), attempt]
     const { ok, answer: why } = attempt
     onAttempt(ok)
-    return ok ? { ok } : { ok, why, isFinal: why === '410', retryAfter: answer.retryAfter }
+    return ok ? { ok } : { ok, why, isFinal: why === '410', retryAfter: result.retryAfter }
   }
-  const isDue = async (standing: DeliveryState): Promise<boolean> => {
-    if (isTargetThrottled(standing, new Date().toISOString())) {
+  const hasWorkDue = async (state: DeliveryState): Promise<boolean> => {
+    if (isTargetThrottled(state, new Date().toISOString())) {
       return false
     }
-    const hasCome = ({ retryAt }: { readonly retryAt: string }): boolean => Date.parse(retryAt) <= Date.now()
-    if (Object.values(standing.lanes).some(hasCome)) {
+    const isRetryDue = ({ retryAt }: { readonly retryAt: string }): boolean => Date.parse(retryAt) <= Date.now()
+    if (Object.values(state.lanes).some(isRetryDue)) {
       return true
     }
-    if (hasMaxWaitingLanes(standing)) {
+    if (hasMaxWaitingLanes(state)) {
       return false
     }
-    return (await source.read({ after: standing.place, limit: 1, waitMs: 0, signal })).items.length > 0
+    return (await source.read({ after: state.place, limit: 1, waitMs: 0, signal })).items.length > 0
   }
   /**
-   * Waits until no other instance delivers, or the one that did has stopped writing although it has work. Clocks are not compared, and
-   * nothing is written while there is no work.
-   * @returns undefined if the consumer no longer exists, or the signal aborted
+   * Waits until no other instance is delivering, or until that instance has stopped writing even though work is due. This needs no clock
+   * comparison between instances, and no writes while there is nothing to deliver.
+   * @returns The consumer, or undefined if it no longer exists or the signal has aborted.
    */
-  const waitForTurn = async (): Promise<ConsumerRecord | undefined> => {
-    let silence: { readonly revision: number; readonly since: number } | undefined
+  const waitForOwnership = async (): Promise<ConsumerRecord | undefined> => {
+    let stalled: { readonly revision: number; readonly since: number } | undefined
     while (!signal.aborted) {
-      const found = await consumers.find(registration.name)
-      if (found?.registration.id !== registration.id) {
+      const consumer = await consumers.find(registration.name)
+      if (consumer?.registration.id !== registration.id) {
         return undefined
       }
-      const standing = getDeliveryState(found)
-      if (me === undefined || standing.by === null || standing.by === me) {
-        return found
+      const state = getDeliveryState(consumer)
+      if (instanceId === undefined || state.by === null || state.by === instanceId) {
+        return consumer
       }
-      if (!(await isDue(standing))) {
-        silence = undefined
-      } else if (silence?.revision !== found.revision) {
-        silence = { revision: found.revision, since: performance.now() }
-      } else if (performance.now() - silence.since >= takeOverMs) {
-        return found
+      if (!(await hasWorkDue(state))) {
+        stalled = undefined
+      } else if (stalled?.revision !== consumer.revision) {
+        stalled = { revision: consumer.revision, since: performance.now() }
+      } else if (performance.now() - stalled.since >= takeoverTimeoutMs) {
+        return consumer
       }
-      await pauseFor(watchEvery, signal)
+      await pauseFor(pollIntervalMs, signal)
     }
     return undefined
   }
-  const work = async (): Promise<void> => {
-    const found = await waitForTurn()
-    if (!found) {
+  const deliverWhileOwner = async (): Promise<void> => {
+    const consumer = await waitForOwnership()
+    if (!consumer) {
       return
     }
-    let revision: number | undefined = found.revision
-    let isKeeping = false
-    const keep = async (standing: DeliveryState): Promise<boolean> => {
-      isKeeping = true
+    let revision: number | undefined = consumer.revision
+    let isSaving = false
+    const saveState = async (state: DeliveryState): Promise<boolean> => {
+      isSaving = true
       if (revision !== undefined) {
-        revision = await keepStanding(consumers, registration, { ...standing, attempts: attempts.splice(0) }, revision)
+        revision = await saveDeliveryState(consumers, registration, { ...state, attempts: attempts.splice(0) }, revision)
       }
-      isKeeping = false
+      isSaving = false
       return revision !== undefined
     }
-    const standing = getDeliveryState(found)
-    const mine = { ...standing, by: me ?? null }
-    if (me !== undefined && standing.by !== me && !(await keep(mine))) {
+    const storedState = getDeliveryState(consumer)
+    const ownedState = { ...storedState, by: instanceId ?? null }
+    const mustClaimOwnership = instanceId !== undefined && storedState.by !== instanceId
+    if (mustClaimOwnership && !(await saveState(ownedState))) {
       return
     }
+
     const superseded = new AbortController()
-    const lookForOthers = async (): Promise<void> => {
-      const known = revision
-      const now = await consumers.find(registration.name)
-      if (now?.registration.id !== registration.id || (!isKeeping && known === revision && now.revision !== known)) {
+    const checkForOtherWriters = async (): Promise<void> => {
+      const revisionBeforeRead = revision
+      const current = await consumers.find(registration.name)
+      const hasSavedMeanwhile = isSaving || revision !== revisionBeforeRead
+      if (current?.registration.id !== registration.id || (!hasSavedMeanwhile && current.revision !== revisionBeforeRead)) {
         superseded.abort()
       }
     }
-    // A failed check needs no report: the next write of the progress detects a takeover or an unavailable store too.
-    const takeoverWatch = new PeriodicTask({ intervalMs: watchEvery, run: lookForOthers, onError: () => undefined })
+    // A failed check does not need to be reported, because the next write also detects a takeover or an unavailable store.
+    const takeoverWatch = new PeriodicTask({ intervalMs: pollIntervalMs, run: checkForOtherWriters, onError: () => undefined })
     takeoverWatch.start()
-    const ended = AbortSignal.any([signal, superseded.signal])
-    const reached = await runPusher(mine, { ...options, send, saveState: keep }, ended).finally(() => void takeoverWatch.stop())
+    const pusherSignal = AbortSignal.any([signal, superseded.signal])
+    const finalState = await runPusher(ownedState, { ...options, send, saveState }, pusherSignal).finally(() => void takeoverWatch.stop())
     backoff.reset()
-    // Lets another instance take over at once, and stores the last attempts.
+    // Release ownership so that another instance can take over immediately. This also stores the last attempts.
     if (signal.aborted) {
-      await keep({ ...reached, by: null })
+      await saveState({ ...finalState, by: null })
     }
   }
 
   while (!signal.aborted) {
     try {
-      await work()
+      await deliverWhileOwner()
     } catch (error) {
       logger.warn({ err: error }, 'The delivery loop failed and will restart')
     }

@@ -1,30 +1,33 @@
 export interface DeliveryItem<Payload> {
-  /** Items of one lane are delivered in order. A lane is a stream, such as that of a room. */
+  /** The stream that the item belongs to, such as a room's stream. Items in the same lane are delivered in order. */
   readonly lane: string
-  /** Position in the lane; it increases. */
+  /** The item's position in its lane. Later items have higher revisions. */
   readonly revision: number
-  /** Read on after this. */
+  /** The cursor for reading the items after this item. */
   readonly cursor: string
   readonly payload: Payload
 }
 
-interface Reading {
+interface ReadOptions {
   readonly after: string
-  /** Only this lane. Default: all. */
+  /** Reads only this lane. Defaults to all lanes. */
   readonly lane?: string
   readonly limit: number
-  /** Milliseconds to wait if there is nothing yet. */
+  /** How long to wait if there are no items yet. */
   readonly waitMs: number
   readonly signal: AbortSignal
 }
 
-/** Supplies deliveries in recorded order. */
+/** Supplies the items to deliver, in recording order. */
 export interface DeliverySource<Payload> {
-  /** @returns items, and the cursor to read on after, which advances even if no item matches. @throws StoreUnavailable */
-  read(reading: Reading): Promise<{ readonly items: readonly DeliveryItem<Payload>[]; readonly cursor: string }>
+  /**
+   * Returns a page of items and the cursor for the next read. The cursor advances even if no item matches.
+   * @throws StoreUnavailable
+   */
+  read(options: ReadOptions): Promise<{ readonly items: readonly DeliveryItem<Payload>[]; readonly cursor: string }>
 }
 
 export type DeliveryOutcome =
   | { readonly ok: true }
-  /** `isFinal`: the target wants nothing more (410). `retryAfter`: milliseconds for which it wants no request. */
+  /** `isFinal` is true if the target responded with 410 Gone. `retryAfter` is the delay that the target asked for, in milliseconds. */
   | { readonly ok: false; readonly why: string; readonly isFinal?: boolean; readonly retryAfter?: number | undefined }

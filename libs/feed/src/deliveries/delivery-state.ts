@@ -1,33 +1,36 @@
 import { backoffDelay } from '#async'
 
-/** Failures in a row. */
+/** A series of consecutive delivery failures. */
 export interface FailureStreak {
   readonly failures: number
-  /** RFC 3339: time of the first. */
+  /** The time of the first failure, in RFC 3339 format. */
   readonly since: string
-  /** RFC 3339: time of the next attempt. */
+  /** The time of the next attempt, in RFC 3339 format. */
   readonly retryAt: string
   readonly why: string
 }
 
-/** A lane that waits while the others continue. It reads its passed items again, up to `upTo`. */
+/**
+ * A lane that has fallen behind while the other lanes continue. Its undelivered items that the main cursor has moved past are its
+ * backlog. The lane reads those items again later.
+ */
 export interface WaitingLane extends FailureStreak {
-  /** Cursor: the lane is delivered up to here. */
+  /** The lane's own cursor. Its items up to this cursor have been delivered. */
   readonly after: string
-  /** Revision of its last item that the others have passed; -1: none. */
+  /** The revision of the last item in the backlog, or -1 if the backlog is empty. */
   readonly upTo: number
-  /** Its items that the others have passed. */
+  /** The number of items in the backlog. */
   readonly waiting: number
 }
 
-/** How far the deliveries to one target are: everything that must survive a crash. */
+/** The progress of deliveries to one target. It contains everything that must survive a crash. */
 export interface DeliveryState {
-  /** Cursor: everything up to here is delivered, except in the lanes that wait. */
+  /** The main cursor. Every item up to this cursor has been delivered, except for the backlogs of waiting lanes. */
   readonly place: string
   readonly lanes: Readonly<Record<string, WaitingLane>>
-  /** The instance that delivers; null: the first that tries. */
+  /** The ID of the delivering instance. If it is null, any instance may claim the deliveries. */
   readonly by: string | null
-  /** RFC 3339: until then the target wants no request at all. */
+  /** The target has asked for no requests until this RFC 3339 time. */
   readonly restsUntil?: string
 }
 
@@ -36,13 +39,16 @@ export const isTargetThrottled = ({ restsUntil = '' }: DeliveryState, now: strin
 export const createDeliveryState = (place: string): DeliveryState => ({ place, lanes: {}, by: null })
 
 /**
- * The lanes that the place has passed. The others are read again from the place, and need none of their own: they may lie so far ahead
- * that they are not read while many lanes wait.
+ * Returns the waiting lanes that have a backlog. The other lanes need no entry, because their items are read again from the main cursor.
+ * Keeping them could stall deliveries: their items may be far ahead, and reading pauses while too many lanes are waiting.
  */
 export const getLanesWithBacklog = ({ lanes }: DeliveryState): DeliveryState['lanes'] =>
   Object.fromEntries(Object.entries(lanes).filter(([, { waiting }]) => waiting > 0))
 
-/** A lane that can be tried at once. @param after cursor: it is delivered up to there */
+/**
+ * Creates a waiting lane that can be tried immediately.
+ * @param after The cursor up to which the lane has been delivered.
+ */
 export const createWaitingLane = (after: string, now: string): WaitingLane => ({
   after,
   upTo: -1,
@@ -53,56 +59,58 @@ export const createWaitingLane = (after: string, now: string): WaitingLane => ({
   why: '',
 })
 
-/** After a target was repaired: everything that failed is tried at once, and the time until it is given up starts again. */
-export const resetRetries = (standing: DeliveryState, now: string): DeliveryState => {
-  const { restsUntil: _, ...rest } = standing
-  const lanes = Object.entries(standing.lanes).map(([lane, waits]) => [lane, { ...waits, failures: 0, since: now, retryAt: now }])
+/** Makes every waiting lane due immediately and restarts its give-up timer. Use this after a target has been repaired. */
+export const resetRetries = (state: DeliveryState, now: string): DeliveryState => {
+  const { restsUntil: _, ...rest } = state
+  const lanes = Object.entries(state.lanes).map(([name, lane]) => [name, { ...lane, failures: 0, since: now, retryAt: now }])
   return { ...rest, lanes: Object.fromEntries(lanes) }
 }
 
 /**
- * The target works again: lanes that began to fail while it was down are tried at once. Lanes that failed before that keep their gaps.
- * @param downSince milliseconds since 1970
+ * Call this when a target recovers. Lanes that started failing during the outage become due immediately. Lanes that were already
+ * failing before the outage keep their backoff.
+ * @param downSince The start of the outage, as Unix time in milliseconds.
  */
-export const expediteRetriesAfterOutage = (standing: DeliveryState, downSince: number, now: string): DeliveryState => ({
-  ...standing,
+export const expediteRetriesAfterOutage = (state: DeliveryState, downSince: number, now: string): DeliveryState => ({
+  ...state,
   lanes: Object.fromEntries(
-    Object.entries(standing.lanes).map(([lane, waits]) => {
-      const isDue = Date.parse(waits.since) < downSince || waits.retryAt <= now
-      return [lane, isDue ? waits : { ...waits, retryAt: now }]
+    Object.entries(state.lanes).map(([name, lane]) => {
+      const keepsSchedule = Date.parse(lane.since) < downSince || lane.retryAt <= now
+      return [name, keepsSchedule ? lane : { ...lane, retryAt: now }]
     }),
   ),
 })
 
-/** The lanes whose next item is not taken. The one that has failed longest comes first. */
+/** Lists the lanes whose last delivery failed, starting with the lane that has been failing longest. */
 export const listFailingLanes = ({ lanes }: DeliveryState): readonly (WaitingLane & { readonly lane: string })[] =>
   Object.entries(lanes)
     .filter(([, { failures }]) => failures > 0)
-    .map(([lane, waits]) => ({ ...waits, lane }))
+    .map(([lane, waitingLane]) => ({ ...waitingLane, lane }))
     .toSorted((a, b) => Date.parse(a.since) - Date.parse(b.since))
 
-/** Gaps between attempts, in milliseconds. They double up to the longest, and are shortened at random. */
+/** Exponential backoff in milliseconds. The delay doubles from `first` up to `max`, and jitter shortens it by up to 25%. */
 export interface RetryDelays {
   readonly first: number
   readonly max: number
 }
 
 /**
- * @param now milliseconds since 1970
- * @param chance from 0 to 1: targets that failed together are not all tried together
- * @param retryAfter milliseconds that the target asks for: it knows better than the gaps
- * @returns the state after another failure
+ * Adds a failure to a streak and schedules the next attempt.
+ * @param now Unix time in milliseconds.
+ * @param jitter A number from 0 to 1. It keeps targets that failed at the same time from being retried at the same time.
+ * @param retryAfter The delay that the target asked for, in milliseconds. It overrides the backoff.
  */
 export const recordDeliveryFailure = (
-  before: FailureStreak,
+  previous: FailureStreak,
   why: string,
   now: number,
   retryDelays: RetryDelays,
-  chance: number,
+  jitter: number,
   retryAfter?: number,
 ): FailureStreak => {
-  const failures = before.failures + 1
-  const usual = backoffDelay(failures, { initialMs: retryDelays.first, maxMs: retryDelays.max }) * (1 - chance / 4)
-  const gap = retryAfter === undefined ? usual : Math.max(retryAfter, retryDelays.first)
-  return { failures, since: failures > 1 ? before.since : new Date(now).toISOString(), retryAt: new Date(now + gap).toISOString(), why }
+  const failures = previous.failures + 1
+  const backoffMs = backoffDelay(failures, { initialMs: retryDelays.first, maxMs: retryDelays.max }) * (1 - jitter / 4)
+  const delayMs = retryAfter === undefined ? backoffMs : Math.max(retryAfter, retryDelays.first)
+  const since = failures > 1 ? previous.since : new Date(now).toISOString()
+  return { failures, since, retryAt: new Date(now + delayMs).toISOString(), why }
 }

@@ -9,96 +9,101 @@ import {
 } from './delivery-state.js'
 
 /**
- * How far the items of a source are delivered. Items that were read are held until they are delivered, or until the place passes them
- * because their lane waits.
- * @param onChange called with what must be stored
+ * Tracks which items from a source have been delivered. An item stays in memory from when it is read until it is delivered, or until
+ * the main cursor moves past it because its lane is waiting.
+ * @param onChange Called with the new state whenever it needs to be saved.
  */
-export const createDeliveryTracker = <Payload>(begun: DeliveryState, onChange: (standing: DeliveryState) => void) => {
-  let standing: DeliveryState = { ...begun, lanes: getLanesWithBacklog(begun) }
-  let readTo = begun.place
-  /** In recorded order, each with the cursor before it. */
-  const held = new Map<DeliveryItem<Payload>, string>()
+export const createDeliveryTracker = <Payload>(initialState: DeliveryState, onChange: (state: DeliveryState) => void) => {
+  let state: DeliveryState = { ...initialState, lanes: getLanesWithBacklog(initialState) }
+  let readCursor = initialState.place
+  /** Maps each pending item to the cursor before it, in recording order. */
+  const pending = new Map<DeliveryItem<Payload>, string>()
 
-  /** Moves the place to the oldest item that is held. Items of lanes that wait are passed: the lanes read them again. */
-  const moveOn = (changed: DeliveryState['lanes']): void => {
-    let lanes = changed
-    for (const item of held.keys()) {
-      const waits = lanes[item.lane]
-      if (!waits) {
+  /** Advances the main cursor to the oldest pending item. It skips the items of waiting lanes, which read those items again later. */
+  const advance = (updatedLanes: DeliveryState['lanes']): void => {
+    let lanes = updatedLanes
+    for (const item of pending.keys()) {
+      const waitingLane = lanes[item.lane]
+      if (!waitingLane) {
         break
       }
-      held.delete(item)
-      lanes = { ...lanes, [item.lane]: { ...waits, upTo: item.revision, waiting: waits.waiting + 1 } }
+      pending.delete(item)
+      lanes = { ...lanes, [item.lane]: { ...waitingLane, upTo: item.revision, waiting: waitingLane.waiting + 1 } }
     }
-    const [place = readTo] = held.values()
-    if (place === standing.place && lanes === standing.lanes) {
+    const [place = readCursor] = pending.values()
+    if (place === state.place && lanes === state.lanes) {
       return
     }
-    standing = { ...standing, place, lanes }
-    onChange(standing)
+    state = { ...state, place, lanes }
+    onChange(state)
   }
-  const without = (lane: string, lanes = standing.lanes): DeliveryState['lanes'] => {
+  const withoutLane = (lane: string, lanes = state.lanes): DeliveryState['lanes'] => {
     const { [lane]: _, ...others } = lanes
     return others
   }
 
   return {
-    standing: (): DeliveryState => standing,
-    /** Replaces the lanes, for changes that concern only when they are tried. */
-    schedule: (change: (standing: DeliveryState) => DeliveryState): void => void (standing = change(standing)),
-    /** The target wants no request until then. */
-    rest: (until: string): void => {
-      if (isTargetThrottled(standing, until)) {
+    state: (): DeliveryState => state,
+    /** Applies an update that changes only retry times. It does not trigger a save. */
+    reschedule: (update: (state: DeliveryState) => DeliveryState): void => void (state = update(state)),
+    /** Records that the target has asked for no requests until the given time. */
+    throttleUntil: (until: string): void => {
+      if (isTargetThrottled(state, until)) {
         return
       }
-      standing = { ...standing, restsUntil: until }
-      onChange(standing)
+      state = { ...state, restsUntil: until }
+      onChange(state)
     },
-    held: held as Pick<typeof held, 'keys' | 'size'>,
-    readTo: (): string => readTo,
-    /** @param cursor where the next read begins */
+    pending: pending as Pick<typeof pending, 'keys' | 'size'>,
+    readCursor: (): string => readCursor,
+    /** @param cursor Where the next read starts. */
     add: (items: readonly DeliveryItem<Payload>[], cursor: string): void => {
-      if (cursor === readTo) {
+      if (cursor === readCursor) {
         return
       }
       for (const item of items) {
-        held.set(item, readTo)
-        readTo = item.cursor
+        pending.set(item, readCursor)
+        readCursor = item.cursor
       }
-      readTo = cursor
-      moveOn(standing.lanes)
+      readCursor = cursor
+      advance(state.lanes)
     },
-    taken: (items: readonly DeliveryItem<Payload>[]): void => {
-      let { lanes } = standing
+    markDelivered: (items: readonly DeliveryItem<Payload>[]): void => {
+      let { lanes } = state
       for (const item of items) {
         const { lane, revision, cursor } = item
-        const wasPassed = !held.delete(item)
-        const waits = lanes[lane]
-        if (!waits) {
+        const wasInBacklog = !pending.delete(item)
+        const waitingLane = lanes[lane]
+        if (!waitingLane) {
           continue
         }
-        const waiting = Math.max(1, waits.waiting - Number(wasPassed))
-        lanes = revision >= waits.upTo ? without(lane, lanes) : { ...lanes, [lane]: { ...waits, after: cursor, waiting, failures: 0 } }
+        const waiting = Math.max(1, waitingLane.waiting - Number(wasInBacklog))
+        const isCaughtUp = revision >= waitingLane.upTo
+        lanes = isCaughtUp ? withoutLane(lane, lanes) : { ...lanes, [lane]: { ...waitingLane, after: cursor, waiting, failures: 0 } }
       }
-      moveOn(lanes)
+      advance(lanes)
     },
-    /** The lane of an item waits from then on, or still does. @param fail the next failure after those before */
-    failed: (item: DeliveryItem<Payload>, now: string, fail: (before: WaitingLane) => FailureStreak): void => {
-      const waits = standing.lanes[item.lane] ?? createWaitingLane(held.get(item)!, now)
-      moveOn({ ...standing.lanes, [item.lane]: { ...waits, ...fail(waits) } })
+    /**
+     * Records a failed delivery, and marks the item's lane as waiting if it is not already.
+     * @param addFailure Computes the new failure streak from the lane's previous state.
+     */
+    markFailed: (item: DeliveryItem<Payload>, now: string, addFailure: (previous: WaitingLane) => FailureStreak): void => {
+      const waitingLane = state.lanes[item.lane] ?? createWaitingLane(pending.get(item)!, now)
+      advance({ ...state.lanes, [item.lane]: { ...waitingLane, ...addFailure(waitingLane) } })
     },
-    /** The lane of the oldest item that is held. */
-    oldest: (): string | undefined => held.keys().next().value?.lane,
-    /** Lets the others pass the lane of the oldest item. */
-    passOldest: (now: string): void => {
-      const [first] = held.entries()
-      if (first) {
-        moveOn({ ...standing.lanes, [first[0].lane]: createWaitingLane(first[1], now) })
+    /** Returns the lane of the oldest pending item. */
+    oldestLane: (): string | undefined => pending.keys().next().value?.lane,
+    /** Marks the lane of the oldest pending item as waiting, so that the main cursor can move past that item. */
+    deferOldestLane: (now: string): void => {
+      const [oldest] = pending.entries()
+      if (oldest) {
+        const [item, cursorBeforeItem] = oldest
+        advance({ ...state.lanes, [item.lane]: createWaitingLane(cursorBeforeItem, now) })
       }
     },
-    /** The lane has no more items up to where the others are. */
-    caughtUp: (lane: string): void => moveOn(without(lane)),
-    /** The lane has no item up to a cursor. */
-    nothingUpTo: (lane: string, after: string): void => moveOn({ ...standing.lanes, [lane]: { ...standing.lanes[lane]!, after } }),
+    /** Records that a waiting lane has no undelivered items left behind the main cursor. */
+    markCaughtUp: (lane: string): void => advance(withoutLane(lane)),
+    /** Advances a waiting lane's own cursor over a range that contains none of its items. */
+    advanceLane: (lane: string, after: string): void => advance({ ...state.lanes, [lane]: { ...state.lanes[lane]!, after } }),
   }
 }

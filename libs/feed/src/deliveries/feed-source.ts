@@ -2,40 +2,42 @@ import type { Feed, FeedFilter, FeedLocation } from '#feed'
 import { parseRoomStreamName, toRoomStreamName } from '#room'
 import type { DeliveryItem, DeliverySource } from './delivery-source.js'
 
-/** An event as the feed shows it, with its id, so that it need not be parsed again. */
+/** A serialized feed event. The ID is a separate field so that the JSON does not have to be parsed again. */
 export interface SerializedFeedEvent {
   readonly id: string
-  /** A CloudEvent as JSON. */
+  /** The CloudEvent as JSON. */
   readonly text: string
 }
 
 /**
- * The events of the feed that match a filter. Each room is a lane, named by its stream, because a room id may be `constructor`.
- * @throws Error when the place of the consumer is not in this ledger: it must be moved
+ * Supplies the feed events that match a filter. Each room is a lane. Lanes are named after the room's stream, because they are used as
+ * object keys and a room ID could be `constructor`.
+ *
+ * Reading throws if the consumer's cursor is not in this ledger. The consumer must then be moved to a valid cursor.
  */
 export const createFeedSource = (feed: Feed, filter: FeedFilter): DeliverySource<SerializedFeedEvent> => {
-  /** To find a place, the store must be read. Usually it is the place that was reached last. */
-  let last: FeedLocation | undefined
+  /** Cached because resolving a cursor reads the store, and most reads continue where the previous read ended. */
+  let lastRead: FeedLocation | undefined
   const locate = async (cursor: string): Promise<FeedLocation> => {
-    if (last?.cursor === cursor) {
-      return last
+    if (lastRead?.cursor === cursor) {
+      return lastRead
     }
-    const found = await feed.locate(cursor)
-    if (!found.ok) {
-      throw new Error(`the cursor ${cursor} is ${found.problem}`)
+    const result = await feed.locate(cursor)
+    if (!result.ok) {
+      throw new Error(`Cannot resolve cursor ${cursor} (${result.problem})`)
     }
-    return found.place
+    return result.place
   }
   return {
-    read: async ({ after, lane, ...how }) => {
+    read: async ({ after, lane, ...pageOptions }) => {
       const from = await locate(after)
       const { events, place } = await feed.readPage({
         from,
         filter: { ...filter, roomId: lane === undefined ? filter.roomId : parseRoomStreamName(lane) },
-        ...how,
+        ...pageOptions,
       })
       if (lane === undefined) {
-        last = place
+        lastRead = place
       }
       return { items: events.map(toItem), cursor: place.cursor }
     },

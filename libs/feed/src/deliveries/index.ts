@@ -1,3 +1,5 @@
+// Pushes feed events to webhooks and forwards vendor callbacks to other backends, at least once and in order for each room.
+// Start reading at `webhook-dispatcher.ts` or `callback-forwarder.ts`. Both run `delivery-loop.ts`, which drives `pusher.ts`.
 export { validateTargetUrl } from './target-allowlist.js'
 export { BeforeHookRelay, type HookResponse } from './before-hook-relay.js'
 export type { ForwardedCallback } from './callback-source.js'

@@ -1,5 +1,4 @@
 import { pauseFor } from '#store'
-import { createDeliveryTracker } from './delivery-tracker.js'
 import type { DeliveryItem, DeliveryOutcome, DeliverySource } from './delivery-source.js'
 import {
   recordDeliveryFailure,
@@ -8,273 +7,293 @@ import {
   type RetryDelays,
   type DeliveryState,
 } from './delivery-state.js'
+import { createDeliveryTracker } from './delivery-tracker.js'
 
 export interface PusherOptions<Payload> {
-  /** Stores the standing. @returns false if another writer has changed it, and has taken over. @throws StoreUnavailable */
-  readonly saveState: (standing: DeliveryState) => Promise<boolean>
+  /**
+   * Saves the delivery state.
+   * @returns False if another writer has changed the state and taken over.
+   * @throws StoreUnavailable
+   */
+  readonly saveState: (state: DeliveryState) => Promise<boolean>
   readonly source: DeliverySource<Payload>
-  /** Delivers items of one lane, or of several where `batch` is more than 1. Does not throw. */
+  /** Sends one delivery. The items may come from several lanes if `batch` is greater than 1. It must not throw. */
   readonly send: (items: readonly DeliveryItem<Payload>[]) => Promise<DeliveryOutcome>
-  /** Called once, and awaited, when the target answers 410 or a failure has lasted for `giveUpMs`. Without it, 410 is a failure like any other. */
-  readonly onEnd?: (end: 'gone' | 'failed') => void | Promise<void>
-  /** Items in one delivery. Default: 1. */
+  /**
+   * Called once, and awaited, when the target responds with 410 or a lane has been failing for `giveUpMs`. Without this callback, 410
+   * is treated as an ordinary failure.
+   */
+  readonly onEnd?: (reason: 'gone' | 'failed') => void | Promise<void>
+  /** The maximum number of items per delivery. Defaults to 1. */
   readonly batch?: number | undefined
   readonly retryDelays: RetryDelays
-  /** Milliseconds. Default: never. */
+  /** How long a lane may keep failing before the pusher gives up. By default, it never gives up. */
   readonly giveUpMs?: number | undefined
 }
 
-/** Items in one read. */
+/** The maximum number of items per read from the source. */
 const pageSize = 500
-/** Lanes with a delivery in progress. */
-const atOnce = 32
-/** Lanes that may wait. At this limit nothing new is sent until some have caught up, which bounds what must be stored. */
-const maxWaiting = 100
-export const hasMaxWaitingLanes = ({ lanes }: DeliveryState): boolean => Object.keys(lanes).length >= maxWaiting
-/** Milliseconds between checks of the lanes that wait. */
-const lookEvery = 250
-/** Milliseconds between writes. Other instances take over when nothing was written for longer. */
-const maxPause = 2_000
+/** The maximum number of lanes with a delivery in flight. */
+const maxConcurrentLanes = 32
+/** At this limit, no new items are sent until some waiting lanes have caught up. This bounds the size of the stored state. */
+const maxWaitingLanes = 100
+export const hasMaxWaitingLanes = ({ lanes }: DeliveryState): boolean => Object.keys(lanes).length >= maxWaitingLanes
+/** How often to check whether a waiting lane is due for a retry. */
+const tickIntervalMs = 250
+/** The longest interval between saves while deliveries are in flight. Other instances take over if the saves stop. */
+const maxSaveIntervalMs = 2_000
 
 /**
- * Delivers the items of a source to one target, at least once and in order within each lane, until the signal aborts or another
- * instance takes over. A lane whose delivery fails waits; the others continue. Memory holds up to two pages and the `Standing`.
- * @returns the last standing
- * @throws StoreUnavailable items since the last write are delivered again
+ * Delivers items from a source to one target, at least once and in order within each lane. It runs until the signal aborts or another
+ * instance takes over. A lane whose delivery fails waits for a retry while the other lanes continue. At most two pages of items and the
+ * delivery state are kept in memory.
+ * @returns The final delivery state.
+ * @throws StoreUnavailable Items sent since the last save will be delivered again.
  */
 export const runPusher = async <Payload>(
-  begun: DeliveryState,
+  initialState: DeliveryState,
   options: PusherOptions<Payload>,
-  stopping: AbortSignal,
+  stopSignal: AbortSignal,
 ): Promise<DeliveryState> => {
-  const { source, send, saveState: keep, onEnd, batch = 1, retryDelays, giveUpMs = Infinity } = options
-  const ending = new AbortController()
-  const signal = AbortSignal.any([stopping, ending.signal])
-  const failure = Promise.withResolvers<never>()
-  const keeper = createKeeper(async (standing) => (await keep(standing)) || ending.abort(), failure.reject, signal)
-  const progress = createDeliveryTracker<Payload>(begun, keeper.save)
-  const busy = new Map<string, Promise<void>>()
-  /** Lanes that failed, in a batch perhaps because of others. They are sent by themselves until they succeed. */
-  const alone = new Set(Object.keys(begun.lanes))
+  const { source, send, saveState, onEnd, batch = 1, retryDelays, giveUpMs = Infinity } = options
+  const controller = new AbortController()
+  const signal = AbortSignal.any([stopSignal, controller.signal])
+  const fatalError = Promise.withResolvers<never>()
+  const saveOrStop = async (state: DeliveryState): Promise<void> => {
+    if (!(await saveState(state))) {
+      controller.abort()
+    }
+  }
+  const stateWriter = createStateWriter(saveOrStop, fatalError.reject, signal)
+  const tracker = createDeliveryTracker<Payload>(initialState, stateWriter.save)
+  const busyLanes = new Map<string, Promise<void>>()
+  /** Lanes that have failed, possibly because of another lane in the same batch. They are sent separately until they succeed. */
+  const isolatedLanes = new Set(Object.keys(initialState.lanes))
 
-  let ended: void | Promise<void> | undefined
-  const end = (how: 'gone' | 'failed'): void => {
-    if (!ending.signal.aborted) {
-      ended = onEnd?.(how)
+  let onEndResult: void | Promise<void> | undefined
+  const giveUp = (reason: 'gone' | 'failed'): void => {
+    if (!controller.signal.aborted) {
+      onEndResult = onEnd?.(reason)
     }
-    ending.abort()
+    controller.abort()
   }
-  /** Milliseconds since 1970 of the first failure after the last success. At the start no success is known. */
-  let failedSince: number | undefined = 0
-  const succeed = (items: readonly DeliveryItem<Payload>[]): void => {
-    const since = failedSince
-    if (since !== undefined && Date.now() - since >= retryDelays.first) {
-      progress.schedule((standing) => expediteRetriesAfterOutage(standing, since, timeNow()))
+  /** The Unix time, in milliseconds, of the first failure since the last success. It starts at 0 because no success is known yet. */
+  let failingSince: number | undefined = 0
+  const handleSuccess = (items: readonly DeliveryItem<Payload>[]): void => {
+    const downSince = failingSince
+    if (downSince !== undefined && Date.now() - downSince >= retryDelays.first) {
+      tracker.reschedule((state) => expediteRetriesAfterOutage(state, downSince, currentTime()))
     }
-    failedSince = undefined
+    failingSince = undefined
     for (const { lane } of items) {
-      alone.delete(lane)
+      isolatedLanes.delete(lane)
     }
-    progress.taken(items)
+    tracker.markDelivered(items)
   }
-  // Lanes that failed together are tried together, and stored with one write.
-  const chance = Math.random()
-  const fail = (items: readonly DeliveryItem<Payload>[], { why, retryAfter }: Extract<DeliveryOutcome, { ok: false }>): void => {
-    failedSince ??= Date.now()
+  // All lanes use the same jitter, so lanes that fail together are retried together and saved in one write.
+  const jitter = Math.random()
+  const handleFailure = (items: readonly DeliveryItem<Payload>[], { why, retryAfter }: Extract<DeliveryOutcome, { ok: false }>): void => {
+    failingSince ??= Date.now()
     if (retryAfter !== undefined) {
-      progress.rest(new Date(Date.now() + retryAfter).toISOString())
+      tracker.throttleUntil(new Date(Date.now() + retryAfter).toISOString())
     }
     for (const { lane } of items) {
-      alone.add(lane)
+      isolatedLanes.add(lane)
     }
     const [first] = items
-    // If several lanes were sent together, the failing one is unknown: each is tried by itself, at once.
+    // If the batch mixed several lanes, any of them could be the cause. Each lane is retried separately, without a delay.
     if (items.some(({ lane }) => lane !== first!.lane)) {
       return
     }
-    progress.failed(first!, timeNow(), (before) => {
-      const failing = recordDeliveryFailure(before, why, Date.now(), retryDelays, chance, retryAfter)
-      if (Date.now() - Date.parse(failing.since) > giveUpMs) {
-        end('failed')
+    tracker.markFailed(first!, currentTime(), (previous) => {
+      const streak = recordDeliveryFailure(previous, why, Date.now(), retryDelays, jitter, retryAfter)
+      if (Date.now() - Date.parse(streak.since) > giveUpMs) {
+        giveUp('failed')
       }
-      return failing
+      return streak
     })
   }
-  /** @returns whether they were taken */
+  /** Returns true if the target accepted the items. */
   const deliver = async (items: readonly DeliveryItem<Payload>[]): Promise<boolean> => {
     const outcome = await send(items)
     if (outcome.ok) {
-      succeed(items)
+      handleSuccess(items)
     } else {
-      fail(items, outcome)
+      handleFailure(items, outcome)
     }
     if (!outcome.ok && outcome.isFinal && onEnd) {
-      end('gone')
+      giveUp('gone')
     }
     return outcome.ok
   }
-  /** Delivers to a lane that waits what the place has passed. */
+  /** Delivers a waiting lane's backlog: its items that the main cursor has already moved past. */
   const catchUp = async (lane: string): Promise<void> => {
-    const { after, upTo } = progress.standing().lanes[lane]!
-    const read = await source.read({ after, lane, limit: pageSize, waitMs: 0, signal })
-    const items = read.items.filter(({ revision }) => revision <= upTo)
-    // Items that were passed during the read may be missing from it: the next read finds them.
-    if (items.length === 0 && progress.standing().lanes[lane]!.upTo === upTo) {
-      // A source may look through many items without finding one that is wanted.
-      if (read.items.length > 0 || read.cursor === after) {
-        progress.caughtUp(lane)
+    const { after, upTo } = tracker.state().lanes[lane]!
+    const page = await source.read({ after, lane, limit: pageSize, waitMs: 0, signal })
+    const items = page.items.filter(({ revision }) => revision <= upTo)
+    // If the backlog grew during the read, the page may lack the new items. The next read finds them.
+    if (items.length === 0 && tracker.state().lanes[lane]!.upTo === upTo) {
+      // An empty page with a new cursor is not the end of the lane, because a source can scan many items without finding a match.
+      if (page.items.length > 0 || page.cursor === after) {
+        tracker.markCaughtUp(lane)
       } else {
-        progress.nothingUpTo(lane, read.cursor)
+        tracker.advanceLane(lane, page.cursor)
       }
     }
-    for (let from = 0; from < items.length && !signal.aborted && !isTargetThrottled(progress.standing(), timeNow()); from += batch) {
+    for (let from = 0; from < items.length && !signal.aborted && !isTargetThrottled(tracker.state(), currentTime()); from += batch) {
       if (!(await deliver(items.slice(from, from + batch)))) {
         return
       }
     }
   }
 
-  /** Items that can be sent now, in recorded order: those of free lanes, up to a batch. */
-  const next = (): readonly DeliveryItem<Payload>[] => {
-    const now = timeNow()
-    const standing = progress.standing()
-    const chosen: DeliveryItem<Payload>[] = []
-    const left = new Set(busy.keys())
-    for (const item of progress.held.keys()) {
+  /** Selects up to one batch of items that can be sent now, in recording order, from lanes with no delivery in flight. */
+  const selectNextBatch = (): readonly DeliveryItem<Payload>[] => {
+    const now = currentTime()
+    const state = tracker.state()
+    const selected: DeliveryItem<Payload>[] = []
+    const blockedLanes = new Set(busyLanes.keys())
+    for (const item of tracker.pending.keys()) {
       const { lane } = item
-      if (left.has(lane)) {
+      if (blockedLanes.has(lane)) {
         continue
       }
-      const waits = standing.lanes[lane]
-      const isReady = waits ? waits.waiting === 0 && waits.retryAt <= now : !hasMaxWaitingLanes(standing)
-      const first = chosen[0]?.lane ?? lane
-      if (isReady && (lane === first || !(alone.has(lane) || alone.has(first)))) {
-        chosen.push(item)
+      const waitingLane = state.lanes[lane]
+      const isReady = waitingLane ? waitingLane.waiting === 0 && waitingLane.retryAt <= now : !hasMaxWaitingLanes(state)
+      const firstLane = selected[0]?.lane ?? lane
+      const canJoinBatch = lane === firstLane || !(isolatedLanes.has(lane) || isolatedLanes.has(firstLane))
+      if (isReady && canJoinBatch) {
+        selected.push(item)
       } else {
-        left.add(lane)
+        blockedLanes.add(lane)
       }
-      if (chosen.length === batch) {
+      if (selected.length === batch) {
         break
       }
     }
-    return chosen
+    return selected
   }
-  let roomToRead = Promise.withResolvers<void>()
-  const occupy = (lanes: ReadonlySet<string>, work: Promise<unknown>): void => {
-    const free = async (): Promise<void> => {
+  let readCapacity = Promise.withResolvers<void>()
+  const occupyLanes = (lanes: ReadonlySet<string>, work: Promise<unknown>): void => {
+    const releaseWhenDone = async (): Promise<void> => {
       await work
       for (const lane of lanes) {
-        busy.delete(lane)
+        busyLanes.delete(lane)
       }
-      sendMore()
-      // Nothing more comes for now: the progress is stored without delay.
-      if (busy.size === 0) {
-        keeper.hurry()
+      dispatch()
+      // Nothing else is in flight, so save the progress without delay.
+      if (busyLanes.size === 0) {
+        stateWriter.skipDelay()
       }
     }
-    const done = free().catch(failure.reject)
+    const done = releaseWhenDone().catch(fatalError.reject)
     for (const lane of lanes) {
-      busy.set(lane, done)
+      busyLanes.set(lane, done)
     }
   }
-  const sendMore = (): void => {
-    const now = timeNow()
-    if (signal.aborted || isTargetThrottled(progress.standing(), now)) {
+  const dispatch = (): void => {
+    const now = currentTime()
+    if (signal.aborted || isTargetThrottled(tracker.state(), now)) {
       return
     }
-    const waiting = Object.entries(progress.standing().lanes)
-    // Lanes that wait come first, but have half of the places: a target may hang for all of them.
-    let places = atOnce / 2 - waiting.filter(([lane]) => busy.has(lane)).length
-    for (const [lane, waits] of waiting) {
-      if (places <= 0 || busy.size >= atOnce) {
+    const waitingLanes = Object.entries(tracker.state().lanes)
+    // Waiting lanes go first, but get only half of the slots, because the target may hang on all of them.
+    let retrySlots = maxConcurrentLanes / 2 - waitingLanes.filter(([lane]) => busyLanes.has(lane)).length
+    for (const [lane, waitingLane] of waitingLanes) {
+      if (retrySlots <= 0 || busyLanes.size >= maxConcurrentLanes) {
         break
       }
-      if (waits.waiting === 0 || waits.retryAt > now || busy.has(lane)) {
+      if (waitingLane.waiting === 0 || waitingLane.retryAt > now || busyLanes.has(lane)) {
         continue
       }
-      places -= 1
-      occupy(new Set([lane]), catchUp(lane))
+      retrySlots -= 1
+      occupyLanes(new Set([lane]), catchUp(lane))
     }
-    while (busy.size < atOnce) {
-      const items = next()
+    while (busyLanes.size < maxConcurrentLanes) {
+      const items = selectNextBatch()
       if (items.length === 0) {
         break
       }
-      occupy(new Set(items.map(({ lane }) => lane)), deliver(items))
+      occupyLanes(new Set(items.map(({ lane }) => lane)), deliver(items))
     }
-    if (progress.held.size < pageSize && !hasMaxWaitingLanes(progress.standing())) {
-      roomToRead.resolve()
+    if (tracker.pending.size < pageSize && !hasMaxWaitingLanes(tracker.state())) {
+      readCapacity.resolve()
     }
   }
 
-  const readOn = async (): Promise<void> => {
+  const runReadLoop = async (): Promise<void> => {
     while (!signal.aborted) {
-      const { items, cursor } = await source.read({ after: progress.readTo(), limit: pageSize, waitMs: 10_000, signal })
+      const { items, cursor } = await source.read({ after: tracker.readCursor(), limit: pageSize, waitMs: 10_000, signal })
       if (signal.aborted) {
         return
       }
-      progress.add(items, cursor)
-      roomToRead = Promise.withResolvers()
-      sendMore()
-      await roomToRead.promise
+      tracker.add(items, cursor)
+      readCapacity = Promise.withResolvers()
+      dispatch()
+      await readCapacity.promise
     }
   }
-  const look = async (): Promise<void> => {
-    let slow: string | undefined
-    for (let looks = 1; !signal.aborted; looks += 1) {
-      await pauseFor(Math.min(lookEvery, retryDelays.first), signal)
-      sendMore()
-      if (looks % (maxPause / lookEvery) > 0) {
+  const runTimerLoop = async (): Promise<void> => {
+    let previousOldestLane: string | undefined
+    for (let tick = 1; !signal.aborted; tick += 1) {
+      await pauseFor(Math.min(tickIntervalMs, retryDelays.first), signal)
+      dispatch()
+      if (tick % (maxSaveIntervalMs / tickIntervalMs) > 0) {
         continue
       }
-      // A lane that holds back the place for long waits from then on, and the others continue.
-      if (slow !== undefined && slow === progress.oldest() && busy.has(slow)) {
-        progress.passOldest(timeNow())
+      // If one slow lane has blocked the main cursor since the previous check, mark it as waiting so that the others can move on.
+      if (previousOldestLane !== undefined && previousOldestLane === tracker.oldestLane() && busyLanes.has(previousOldestLane)) {
+        tracker.deferOldestLane(currentTime())
       }
-      slow = progress.oldest()
-      if (busy.size > 0) {
-        keeper.save(progress.standing())
+      previousOldestLane = tracker.oldestLane()
+      if (busyLanes.size > 0) {
+        stateWriter.save(tracker.state())
       }
     }
-    roomToRead.resolve()
+    readCapacity.resolve()
   }
   try {
-    await Promise.race([Promise.all([readOn(), look()]).then(() => Promise.all(busy.values())), failure.promise])
+    const finished = Promise.all([runReadLoop(), runTimerLoop()]).then(() => Promise.all(busyLanes.values()))
+    await Promise.race([finished, fatalError.promise])
   } finally {
-    ending.abort()
-    await keeper.ended()
-    await ended
+    controller.abort()
+    await stateWriter.drain()
+    await onEndResult
   }
-  return progress.standing()
+  return tracker.state()
 }
 
-const timeNow = (): string => new Date().toISOString()
+const currentTime = (): string => new Date().toISOString()
 
-/** Writes a standing as it changes, until the signal aborts. Changes during a write, or the pause after it, share the next one. */
-const createKeeper = (keep: (standing: DeliveryState) => Promise<unknown>, onError: (error: unknown) => void, signal: AbortSignal) => {
-  let next: DeliveryState | undefined
-  let writing: Promise<void> | undefined
-  let pause = new AbortController()
-  const write = async (): Promise<void> => {
-    while (next && !signal.aborted) {
-      const standing = next
-      next = undefined
-      pause = new AbortController()
-      await keep(standing)
-      // The more lanes wait, the more there is to write.
-      const ms = Math.min(maxPause, 100 + 20 * Object.keys(standing.lanes).length)
-      await pauseFor(ms, AbortSignal.any([signal, pause.signal]))
+/** Saves the state as it changes, until the signal aborts. Changes during a write, or the delay after it, are combined into one write. */
+const createStateWriter = (
+  saveState: (state: DeliveryState) => Promise<unknown>,
+  onError: (error: unknown) => void,
+  signal: AbortSignal,
+) => {
+  let unsavedState: DeliveryState | undefined
+  let writeLoop: Promise<void> | undefined
+  let delayController = new AbortController()
+  const runWriteLoop = async (): Promise<void> => {
+    while (unsavedState && !signal.aborted) {
+      const state = unsavedState
+      unsavedState = undefined
+      delayController = new AbortController()
+      await saveState(state)
+      // The state grows with the number of waiting lanes, so write less often when there are many.
+      const delayMs = Math.min(maxSaveIntervalMs, 100 + 20 * Object.keys(state.lanes).length)
+      await pauseFor(delayMs, AbortSignal.any([signal, delayController.signal]))
     }
-    writing = undefined
+    writeLoop = undefined
   }
   return {
-    save: (standing: DeliveryState): void => {
-      next = standing
-      writing ??= write().catch(onError)
+    save: (state: DeliveryState): void => {
+      unsavedState = state
+      writeLoop ??= runWriteLoop().catch(onError)
     },
-    /** Ends the pause, if there is one. */
-    hurry: (): void => pause.abort(),
-    /** Ends when the last write has. */
-    ended: async (): Promise<void> => writing,
+    /** Ends the current delay between writes, if there is one. */
+    skipDelay: (): void => delayController.abort(),
+    /** Waits for the last write to finish. */
+    drain: async (): Promise<void> => writeLoop,
   }
 }

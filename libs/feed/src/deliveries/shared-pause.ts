@@ -4,7 +4,7 @@ interface Pausable {
   readonly resume: () => void | Promise<void>
 }
 
-/** A pause that several tasks can share, nested or side by side. It begins with the first task and ends with the last. */
+/** A pause that several tasks can share, whether they are nested or concurrent. It begins with the first task and ends with the last. */
 export class SharedPause {
   readonly #deliveries: Pausable
   #tasks = 0

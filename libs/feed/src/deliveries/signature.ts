@@ -1,36 +1,41 @@
 import { createHmac, randomBytes } from 'node:crypto'
 
-// Standard Webhooks (standardwebhooks.com): a receiver can check who sent a delivery, and when.
+// Signs deliveries according to Standard Webhooks (standardwebhooks.com), so that a receiver can verify who sent a delivery and when.
 
-const prefix = 'whsec_'
-/** Bytes that the specification allows. */
-const sizes = { min: 24, max: 64 }
+const secretPrefix = 'whsec_'
+/** The secret lengths that the specification allows. */
+const secretBytes = { min: 24, max: 64 }
 
-/** A new secret, in the format that Standard Webhooks libraries accept. */
-export const generateWebhookSecret = (): string => prefix + randomBytes(32).toString('base64')
+/** Generates a secret in the format that Standard Webhooks libraries accept. */
+export const generateWebhookSecret = (): string => secretPrefix + randomBytes(32).toString('base64')
 
-/** @returns what is wrong with a secret; undefined if it is valid */
+/** Returns a validation message, or undefined if the secret is valid. */
 export const validateWebhookSecret = (secret: string): string | undefined => {
-  const size = Buffer.from(secret.slice(prefix.length), 'base64').length
-  const isWellFormed = secret.startsWith(prefix) && /^[A-Za-z0-9+/]+={0,2}$/.test(secret.slice(prefix.length))
-  if (!isWellFormed) {
-    return `must be ${prefix} and base64`
+  const encodedKey = secret.slice(secretPrefix.length)
+  if (!secret.startsWith(secretPrefix) || !/^[A-Za-z0-9+/]+={0,2}$/.test(encodedKey)) {
+    return `must be ${secretPrefix} followed by base64`
   }
-  return size < sizes.min || size > sizes.max ? `must hold ${sizes.min} to ${sizes.max} bytes` : undefined
+  const size = Buffer.from(encodedKey, 'base64').length
+  return size < secretBytes.min || size > secretBytes.max ? `must encode ${secretBytes.min} to ${secretBytes.max} bytes` : undefined
 }
 
 /**
- * @param secrets all that are valid
- * @param id the same for each attempt
- * @param at seconds since 1970
+ * @param secrets All active secrets. Each adds one signature.
+ * @param id The delivery ID, which stays the same across retries.
+ * @param timestamp Unix time in seconds.
  */
-export const createSignatureHeaders = (secrets: readonly string[], id: string, at: number, body: string): Record<string, string> => ({
+export const createSignatureHeaders = (
+  secrets: readonly string[],
+  id: string,
+  timestamp: number,
+  body: string,
+): Record<string, string> => ({
   'webhook-id': id,
-  'webhook-timestamp': String(at),
-  'webhook-signature': secrets.map((secret) => `v1,${signatureOf(secret, `${id}.${at}.${body}`)}`).join(' '),
+  'webhook-timestamp': String(timestamp),
+  'webhook-signature': secrets.map((secret) => `v1,${sign(secret, `${id}.${timestamp}.${body}`)}`).join(' '),
 })
 
-const signatureOf = (secret: string, text: string): string =>
-  createHmac('sha256', Buffer.from(secret.slice(prefix.length), 'base64'))
-    .update(text)
+const sign = (secret: string, content: string): string =>
+  createHmac('sha256', Buffer.from(secret.slice(secretPrefix.length), 'base64'))
+    .update(content)
     .digest('base64')

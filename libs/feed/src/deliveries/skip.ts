@@ -1,77 +1,78 @@
 import type { RecordedEvent } from '#store'
 import { getLanesWithBacklog, createWaitingLane, type DeliveryState } from './delivery-state.js'
 
-/** An event that is never taken. It is skipped with all earlier ones of its stream. */
-interface Skipped extends Pick<RecordedEvent, 'stream' | 'revision' | 'position'> {
+/** The event to skip, usually one that the target keeps rejecting. All earlier events in its stream are skipped too. */
+interface SkippedEvent extends Pick<RecordedEvent, 'stream' | 'revision' | 'position'> {
   readonly cursor: string
 }
 
 interface SkipOptions {
-  /** Position of what a cursor names; undefined where the ledger does not hold it. */
+  /** Resolves a cursor to a log position. Returns undefined if the event is not in the ledger. */
   readonly locate: (cursor: string) => Promise<bigint | undefined>
-  /** Events to deliver after a position, in recorded order. */
+  /** Reads the deliverable events after a position, in recording order. */
   readonly after: (position: bigint) => AsyncIterable<Pick<RecordedEvent, 'stream' | 'revision' | 'position'>>
-  /** Events to deliver in the stream after the skipped one. */
+  /** Reads the deliverable events that follow the skipped event in its stream. */
   readonly rest: () => AsyncIterable<Pick<RecordedEvent, 'revision'>>
-  /** RFC 3339. */
+  /** The current time in RFC 3339 format. */
   readonly now: string
 }
 
-/** Other streams that a skip may leave behind: each has a place of its own from then on. */
+/** Limits how many other streams a skip may move past, because each of them becomes a waiting lane with its own stored cursor. */
 export const maxStreamsPassedBySkip = 200
 
-/** `lost`: the place is not to be found. `too-far`: too many streams would be passed. */
+/** `lost` means that the main cursor cannot be resolved. `too-far` means that the skip would move past too many other streams. */
 export type SkipFailureReason = 'lost' | 'too-far'
 
 /**
- * Skips an event. If it is ahead of the place, the place moves to it, and the events of other streams in between wait.
- * @returns the same standing where the event is not to be delivered any more
+ * Skips an event. If the event is ahead of the main cursor, the cursor moves to it, and the other streams with events in between become
+ * waiting lanes.
+ * @returns The new state, or the same object if the event is no longer pending.
  */
 export const skipDelivery = async (
-  standing: DeliveryState,
-  skipped: Skipped,
+  state: DeliveryState,
+  skipped: SkippedEvent,
   options: SkipOptions,
 ): Promise<DeliveryState | SkipFailureReason> => {
   const { locate, after, rest, now } = options
   const { stream, revision, position, cursor } = skipped
-  const place = await locate(standing.place)
-  if (place === undefined) {
+  const currentPosition = await locate(state.place)
+  if (currentPosition === undefined) {
     return 'lost'
   }
-  const isAhead = position > place
-  const lanes = new Map(Object.entries(getLanesWithBacklog(standing)))
+  const isAhead = position > currentPosition
+  const lanes = new Map(Object.entries(getLanesWithBacklog(state)))
   if (isAhead) {
-    const max = lanes.size + maxStreamsPassedBySkip + 1
-    for await (const event of after(place)) {
+    const maxLanes = lanes.size + maxStreamsPassedBySkip + 1
+    for await (const event of after(currentPosition)) {
       if (event.position > position) {
         break
       }
-      const lane = lanes.get(event.stream) ?? createWaitingLane(standing.place, now)
+      const lane = lanes.get(event.stream) ?? createWaitingLane(state.place, now)
       if (event.revision > lane.upTo) {
         lanes.set(event.stream, { ...lane, upTo: event.revision, waiting: lane.waiting + 1 })
       }
-      if (lanes.size > max) {
+      if (lanes.size > maxLanes) {
         return 'too-far'
       }
     }
   }
   const lane = lanes.get(stream)
   if (!lane || ((await locate(lane.after)) ?? -1n) >= position) {
-    return standing
+    return state
   }
-  let left = 0
+  let remaining = 0
   if (lane.upTo > revision) {
     for await (const event of rest()) {
       if (event.revision > lane.upTo) {
         break
       }
-      left += 1
+      remaining += 1
     }
   }
-  if (left > 0) {
-    lanes.set(stream, { ...createWaitingLane(cursor, now), upTo: lane.upTo, waiting: left })
+  if (remaining > 0) {
+    lanes.set(stream, { ...createWaitingLane(cursor, now), upTo: lane.upTo, waiting: remaining })
   } else {
     lanes.delete(stream)
   }
-  return { ...standing, place: isAhead ? cursor : standing.place, lanes: Object.fromEntries(lanes) }
+  return { ...state, place: isAhead ? cursor : state.place, lanes: Object.fromEntries(lanes) }
 }

@@ -2,90 +2,96 @@ import type { lookup as dnsLookup } from 'node:dns'
 import { isIP, type BlockList, type LookupFunction } from 'node:net'
 import ipaddr from 'ipaddr.js'
 
-/** Private hosts and networks that an operator allows deliveries to. */
+/** The private hosts and networks that the operator allows as delivery targets. */
 export interface DeliveryAllowlist {
-  /** In lower case. */
+  /** Host names, in lower case. */
   readonly hosts: ReadonlySet<string>
   readonly networks: BlockList
 }
 
-/** The part of IPv6 that is in use on the internet. Addresses outside it can stand for an IPv4 address (`::127.0.0.1`). */
-const internet = ipaddr.parseCIDR('2000::/3')
-/** A public address that serves the credentials of a machine in Azure, to that machine. */
-const azure = '168.63.129.16'
+/** The IPv6 range in use on the internet. Addresses outside this range can embed an IPv4 address, as `::127.0.0.1` does. */
+const globalIpv6Range = ipaddr.parseCIDR('2000::/3')
+/** This address is in a public range, but Azure uses it to serve credentials to its virtual machines. */
+const azurePlatformAddress = '168.63.129.16'
 
-/** True for addresses on the internet; false for reserved, private and local ones, and for those that stand for one. */
-const isPublic = (text: string): boolean => {
-  const address = ipaddr.process(text)
-  return address.range() === 'unicast' && (address.kind() === 'ipv4' ? address.toString() !== azure : address.match(internet))
+/** Returns false for reserved, private, and local IP addresses, and for IPv6 addresses that embed such an address. */
+const isPublic = (ip: string): boolean => {
+  const address = ipaddr.process(ip)
+  if (address.range() !== 'unicast') {
+    return false
+  }
+  return address.kind() === 'ipv4' ? address.toString() !== azurePlatformAddress : address.match(globalIpv6Range)
 }
 
-const isListed = ({ networks }: DeliveryAllowlist, text: string): boolean => {
-  const address = ipaddr.process(text)
+const isInAllowedNetwork = ({ networks }: DeliveryAllowlist, ip: string): boolean => {
+  const address = ipaddr.process(ip)
   return networks.check(address.toString(), address.kind())
 }
 
-/** Names of the machine itself or of its local network. The last is where Tencent Cloud serves the credentials of a machine. */
+/** Host names that refer to this machine or its local network. Tencent Cloud serves instance credentials under `tencentyun.com`. */
 const localNames = /(^|\.)(localhost|localdomain|local|lan|home|corp|intranet|private|internal|home\.arpa|tencentyun\.com)$/
 
-/** As in `Allowed`: IPv6 without brackets, names without a final dot. */
-const plain = (hostname: string): string => hostname.replace(/^\[|\]$/g, '').replace(/\.+$/, '')
+/** Removes IPv6 brackets and trailing dots, to match the format of the allowlist. */
+const normalizeHost = (hostname: string): string => hostname.replace(/^\[|\]$/g, '').replace(/\.+$/, '')
 
 /**
- * Checks an address without looking its name up. `URL` has already normalised octal, hexadecimal and single-number spellings of
- * IPv4 addresses.
- * @returns what is wrong with it; undefined if nothing is
+ * Validates a target URL without a DNS lookup. The URL parser normalizes IPv4 addresses written in octal, in hexadecimal, or as a
+ * single number.
+ * @returns A validation message, or undefined if the URL is allowed.
  */
-export const validateTargetUrl = (address: string, allowed: DeliveryAllowlist): string | undefined => {
-  const url = URL.parse(address)
+export const validateTargetUrl = (targetUrl: string, allowlist: DeliveryAllowlist): string | undefined => {
+  const url = URL.parse(targetUrl)
   if (!url) {
-    return 'must be an address such as https://example.com/events'
+    return 'must be a URL such as https://example.com/events'
   }
   if (url.username !== '' || url.password !== '') {
-    return 'must hold no user name and no password: receivers check the signature'
+    return 'must not contain a user name or password; authenticate deliveries by their signature instead'
   }
-  const host = plain(url.hostname)
-  const isAddress = isIP(host) > 0
-  const isAllowed = allowed.hosts.has(host) || (isAddress && isListed(allowed, host))
+  const host = normalizeHost(url.hostname)
+  const isIpAddress = isIP(host) > 0
+  const isAllowed = allowlist.hosts.has(host) || (isIpAddress && isInAllowedNetwork(allowlist, host))
   if (url.protocol !== 'https:' && !(url.protocol === 'http:' && isAllowed)) {
     return 'must begin with https://'
   }
   if (isAllowed) {
     return undefined
   }
-  const isLocal = isAddress ? !isPublic(host) : localNames.test(host) || !host.includes('.')
-  return isLocal ? 'must not lead to a private, local or reserved address, unless DELIVERY_ALLOW lists it' : undefined
+  const isLocal = isIpAddress ? !isPublic(host) : localNames.test(host) || !host.includes('.')
+  return isLocal ? 'must not point to a private, local, or reserved address unless it is listed in DELIVERY_ALLOW' : undefined
 }
 
-const refusal = new Error('the name leads to a private address')
+const privateAddressError = new Error('the host resolves to a private address')
 
-/** Checks an IP address, which needs no lookup. @throws Error if it is private */
-export const assertHostAllowed = (hostname: string, allowed: DeliveryAllowlist): void => {
-  const host = plain(hostname)
-  if (isIP(host) > 0 && !allowed.hosts.has(host) && !isPublic(host) && !isListed(allowed, host)) {
-    throw refusal
+/**
+ * Checks a host that is an IP address, because connecting to it bypasses the DNS lookup.
+ * @throws Error if the address is private and not in the allowlist.
+ */
+export const assertHostAllowed = (hostname: string, allowlist: DeliveryAllowlist): void => {
+  const host = normalizeHost(hostname)
+  if (isIP(host) > 0 && !allowlist.hosts.has(host) && !isPublic(host) && !isInAllowedNetwork(allowlist, host)) {
+    throw privateAddressError
   }
 }
 
 /**
- * Looks a name up for each connection, since it may resolve to another address than when it was checked. Private addresses are left
- * out of the result, and the connection uses the result.
+ * Wraps a DNS lookup so that it omits private addresses that are not in the allowlist. It runs for every connection, because a host
+ * name may resolve to a different address than when the URL was validated. The connection uses only the addresses that it returns.
  */
 export const createRestrictedLookup =
-  (allowed: DeliveryAllowlist, lookup: typeof dnsLookup): LookupFunction =>
+  (allowlist: DeliveryAllowlist, lookup: typeof dnsLookup): LookupFunction =>
   (hostname, options, done) =>
-    lookup(hostname, { ...options, all: true }, (error, found) => {
+    lookup(hostname, { ...options, all: true }, (error, addresses) => {
       if (error) {
         return done(error, [])
       }
-      const open = allowed.hosts.has(plain(hostname))
-        ? found
-        : found.filter(({ address }) => isPublic(address) || isListed(allowed, address))
-      const [first] = open
+      const allowedAddresses = allowlist.hosts.has(normalizeHost(hostname))
+        ? addresses
+        : addresses.filter(({ address }) => isPublic(address) || isInAllowedNetwork(allowlist, address))
+      const [first] = allowedAddresses
       if (!first) {
-        done(refusal, [])
+        done(privateAddressError, [])
       } else if (options.all) {
-        done(null, open)
+        done(null, allowedAddresses)
       } else {
         done(null, first.address, first.family)
       }

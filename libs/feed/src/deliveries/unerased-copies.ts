@@ -1,28 +1,34 @@
 import type { ConsumerStore, ConsumerRegistration } from '#feed'
 
-const isNotTold = ({ types }: ConsumerRegistration): boolean => types !== undefined && !types.includes('SubjectErased')
+const excludesErasures = ({ types }: ConsumerRegistration): boolean => types !== undefined && !types.includes('SubjectErased')
 
-interface Readers {
+interface UnerasedCopiesDeps {
   readonly consumers: Pick<ConsumerStore, 'list'>
   readonly webhooks: Pick<ConsumerStore, 'list'>
-  /** The store keeps what it was given until it is migrated. */
+  /** True if the store keeps the original events on disk until it is migrated. */
   readonly keepsOriginals: boolean
 }
 
-/** Lists copies that an erasure cannot reach, as sentences for the operator. @throws StoreUnavailable */
-export const listUnerasedCopies = async ({ consumers, webhooks, keepsOriginals }: Readers): Promise<readonly string[]> => {
-  const [listed, pushedTo] = await Promise.all([consumers.list(), webhooks.list()])
-  const readers = [
-    ...listed.filter(isNotTold).map(({ name }) => `consumer ${name}`),
-    ...pushedTo.filter(isNotTold).map(({ name }) => `webhook ${name}`),
+/**
+ * Lists the copies that an erasure cannot reach, as instructions for the operator.
+ * @throws StoreUnavailable
+ */
+export const listUnerasedCopies = async ({ consumers, webhooks, keepsOriginals }: UnerasedCopiesDeps): Promise<readonly string[]> => {
+  const [allConsumers, allWebhooks] = await Promise.all([consumers.list(), webhooks.list()])
+  const unnotifiedReaders = [
+    ...allConsumers.filter(excludesErasures).map(({ name }) => `consumer ${name}`),
+    ...allWebhooks.filter(excludesErasures).map(({ name }) => `webhook ${name}`),
   ]
-  return [
-    'Backups made before still hold the account: delete them, or erase it again after you restore one.',
-    ...(keepsOriginals
-      ? [
-          'EventStoreDB still has the account on its disk. `room-ledger migrate` into a new store leaves it behind; then delete the old one.',
-        ]
-      : []),
-    ...readers.map((reader) => `The ${reader} is not told, because its types leave out SubjectErased: its copies must be deleted by hand.`),
+  const instructions = [
+    'Backups made before the erasure still contain the account. Delete them, or erase the account again after a restore.',
   ]
+  if (keepsOriginals) {
+    instructions.push(
+      'EventStoreDB still has the account on disk. To remove it, run `room-ledger migrate` into a new store, then delete the old store.',
+    )
+  }
+  for (const reader of unnotifiedReaders) {
+    instructions.push(`The ${reader} is not notified, because its types exclude SubjectErased. Delete its copies manually.`)
+  }
+  return instructions
 }

@@ -2,37 +2,40 @@ import { createHash, randomUUID } from 'node:crypto'
 import type { Logger } from 'pino'
 import { KeyedMutex, PeriodicTask } from '#async'
 import type { ConsumerStore, Feed, ConsumerRegistration } from '#feed'
+import type { PostResult, DeliveryClient } from './delivery-client.js'
 import { toDeliveryAttempt, runDeliveryLoop, type DeliveryAttempt } from './delivery-loop.js'
+import type { RetryDelays } from './delivery-state.js'
 import { createFeedSource, type SerializedFeedEvent } from './feed-source.js'
 import { SharedPause } from './shared-pause.js'
-import type { PostResult, DeliveryClient } from './delivery-client.js'
 import { createSignatureHeaders } from './signature.js'
-import type { RetryDelays } from './delivery-state.js'
 
-/** The first three are the `target` of its registration, and cannot change. The others are its `push`. */
+/** `url`, `roomId`, and `batch` come from the registration's `target` and cannot change. The other fields come from its `push`. */
 type WebhookSettings = {
   readonly url: string
   readonly roomId?: string
-  /** Events in one delivery; without it one at a time. */
+  /** The maximum number of events per delivery. If omitted, events are sent one at a time. */
   readonly batch?: number
-  /** `until`: RFC 3339; null: until it is replaced. */
+  /** `until` is the secret's expiry time in RFC 3339 format, or null if the secret is valid until it is replaced. */
   readonly secrets: readonly { readonly secret: string; readonly until: string | null }[]
   readonly state: 'active' | 'paused' | 'failed'
-  /** Why it is not active, if no client has paused it. */
+  /** The reason why the service deactivated the webhook. It is not set if a client paused the webhook. */
   readonly why?: string | null
 }
 
-/** Webhooks are stored like consumers of the feed, in streams of their own. */
+/** Webhooks are stored in the same way as feed consumers, but in their own streams. */
 export const webhookStreams = { registry: 'webhooks', progress: 'webhook-' }
 
 export const getWebhookSettings = ({ target, push }: ConsumerRegistration): WebhookSettings => ({ ...target, ...push }) as WebhookSettings
 
-/** The secrets that still sign. @param now milliseconds since 1970 */
+/**
+ * Returns the secrets that have not expired.
+ * @param now Unix time in milliseconds.
+ */
 export const getActiveSecrets = ({ secrets }: WebhookSettings, now: number) =>
   secrets.filter(({ until }) => until === null || Date.parse(until) > now)
 
-interface WebhooksOptions {
-  /** The consumers of `webhookStreams`. */
+interface WebhookDispatcherOptions {
+  /** A consumer store that uses `webhookStreams`. */
   readonly consumers: ConsumerStore
   readonly feed: Feed
   readonly post: DeliveryClient['post']
@@ -40,35 +43,35 @@ interface WebhooksOptions {
   readonly instanceId: string | undefined
   readonly logger: Logger
   readonly onAttempt?: (name: string, result: 'taken' | 'failed') => void
-  /** Gaps between attempts. Default: 5 s to 1 h. */
+  /** Defaults to a backoff from 5 s to 1 h. */
   readonly retryDelays?: RetryDelays
-  /** Milliseconds after which a webhook that keeps failing is given up. Default: three days. */
+  /** How long a webhook may keep failing before it is marked as failed. Defaults to three days. */
   readonly giveUpMs?: number
 }
 
-const hour = 3_600_000
-/** Milliseconds between checks of the list of webhooks. */
-const syncEveryMs = 1_000
+const hourMs = 3_600_000
+/** How often to reload the list of webhooks. */
+const syncIntervalMs = 1_000
 
-const endingOf = {
-  gone: { state: 'paused', why: 'the target answered 410' },
-  failed: { state: 'failed', why: 'nothing was taken for three days' },
+const deactivations = {
+  gone: { state: 'paused', why: 'the target responded with 410 Gone' },
+  failed: { state: 'failed', why: 'deliveries failed for three days' },
 } as const
 
-export const createWebhookDispatcher = (options: WebhooksOptions) => {
+/** Runs one delivery loop for each active webhook. */
+export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
   const {
     consumers,
     feed,
     post,
     sdkAppId,
-    instanceId: me,
+    instanceId,
     logger,
     onAttempt,
-    retryDelays = { first: 5_000, max: hour },
-    giveUpMs = 72 * hour,
+    retryDelays = { first: 5_000, max: hourMs },
+    giveUpMs = 72 * hourMs,
   } = options
-  const running = new Map<string, { readonly settings: string; readonly stopping: AbortController; readonly done: Promise<void> }>()
-  const allEnded = () => Promise.all([...running.values()].map(({ done }) => done))
+  const loops = new Map<string, { readonly settings: string; readonly controller: AbortController; readonly done: Promise<void> }>()
 
   const send = (settings: WebhookSettings, events: readonly SerializedFeedEvent[]): Promise<PostResult> => {
     const { url, batch } = settings
@@ -77,41 +80,38 @@ export const createWebhookDispatcher = (options: WebhooksOptions) => {
     const body = batch === undefined ? texts[0]! : `[${texts.join(',')}]`
     const id = batch === undefined ? ids[0]! : `batch-${createHash('sha256').update(ids.join()).digest('hex').slice(0, 32)}`
     const now = Date.now()
-    const valid = getActiveSecrets(settings, now).map(({ secret }) => secret)
-    const type = batch === undefined ? 'application/cloudevents+json' : 'application/cloudevents-batch+json'
-    return post(
-      url,
-      { 'content-type': type, 'user-agent': 'room-ledger', ...createSignatureHeaders(valid, id, Math.floor(now / 1000), body) },
-      body,
-    )
+    const secrets = getActiveSecrets(settings, now).map(({ secret }) => secret)
+    const contentType = batch === undefined ? 'application/cloudevents+json' : 'application/cloudevents-batch+json'
+    const signatureHeaders = createSignatureHeaders(secrets, id, Math.floor(now / 1000), body)
+    return post(url, { 'content-type': contentType, 'user-agent': 'room-ledger', ...signatureHeaders }, body)
   }
 
-  /** @param before the previous run, which may still wait for an answer: it ends first */
-  const run = (registration: ConsumerRegistration, before: Promise<void> | undefined): void => {
+  /** @param previousLoop The webhook's previous loop, which may still be waiting for a response. The new loop starts after it ends. */
+  const startLoop = (registration: ConsumerRegistration, previousLoop: Promise<void> | undefined): void => {
     const settings = getWebhookSettings(registration)
-    const stopping = new AbortController()
+    const controller = new AbortController()
     const { name, types } = registration
-    const end = async (how: 'gone' | 'failed'): Promise<void> => {
+    const deactivate = async (reason: 'gone' | 'failed'): Promise<void> => {
       try {
-        await consumers.updatePushSettings(name, endingOf[how])
-        stopping.abort()
+        await consumers.updatePushSettings(name, deactivations[reason])
+        controller.abort()
       } catch (error) {
-        // The next attempt fails again, and this is tried again.
+        // The next failed delivery triggers another attempt to deactivate the webhook.
         logger.warn({ webhook: name, err: error }, `Could not disable the webhook ${name}`)
       }
     }
-    const start = () =>
-      runDeliveryLoop(stopping.signal, {
+    const run = () =>
+      runDeliveryLoop(controller.signal, {
         consumers,
         registration,
-        instanceId: me,
+        instanceId,
         retryDelays,
         giveUpMs,
         maxStoredAttempts: 20,
         source: createFeedSource(feed, { types, roomId: settings.roomId }),
         batch: settings.batch,
         idOf: ({ payload }) => payload.id,
-        onEnd: end,
+        onEnd: deactivate,
         logger: logger.child({ webhook: name }),
         send: (items) =>
           send(
@@ -120,16 +120,16 @@ export const createWebhookDispatcher = (options: WebhooksOptions) => {
           ),
         onAttempt: (ok) => onAttempt?.(name, ok ? 'taken' : 'failed'),
       })
-    const done = (before ?? Promise.resolve()).then(start).finally(() => {
-      if (running.get(registration.id)?.stopping === stopping) {
-        running.delete(registration.id)
+    const done = (previousLoop ?? Promise.resolve()).then(run).finally(() => {
+      if (loops.get(registration.id)?.controller === controller) {
+        loops.delete(registration.id)
       }
     })
-    running.set(registration.id, { settings: JSON.stringify(settings), stopping, done })
+    loops.set(registration.id, { settings: JSON.stringify(settings), controller, done })
   }
 
   let state: 'idle' | 'started' | 'stopped' = 'idle'
-  /** Counts the calls of `stopLoops`. A list of webhooks that was requested before such a call is outdated. */
+  /** Incremented by `stopLoops`. A list of webhooks that was requested in an earlier generation is stale. */
   let generation = 0
 
   /** Starts and stops delivery loops so that they match the registered webhooks. */
@@ -143,27 +143,27 @@ export const createWebhookDispatcher = (options: WebhooksOptions) => {
       return
     }
     const active = registrations.filter((registration) => getWebhookSettings(registration).state === 'active')
-    const wanted = new Map(active.map((registration) => [registration.id, registration]))
-    for (const [id, { settings, stopping }] of running) {
-      const registration = wanted.get(id)
-      const isSame = registration && JSON.stringify(getWebhookSettings(registration)) === settings
-      if (isSame && !stopping.signal.aborted) {
-        wanted.delete(id)
+    const toStart = new Map(active.map((registration) => [registration.id, registration]))
+    for (const [id, { settings, controller }] of loops) {
+      const registration = toStart.get(id)
+      const isUnchanged = registration && JSON.stringify(getWebhookSettings(registration)) === settings
+      if (isUnchanged && !controller.signal.aborted) {
+        toStart.delete(id)
       } else {
-        stopping.abort()
+        controller.abort()
       }
     }
-    for (const registration of wanted.values()) {
-      run(registration, running.get(registration.id)?.done)
+    for (const registration of toStart.values()) {
+      startLoop(registration, loops.get(registration.id)?.done)
     }
   }
-  /** Does not read the store, so it also works during an outage. */
+  /** Stops all loops without reading the store, so it also works during a store outage. */
   const stopLoops = async (): Promise<void> => {
     generation += 1
-    for (const { stopping } of running.values()) {
-      stopping.abort()
+    for (const { controller } of loops.values()) {
+      controller.abort()
     }
-    await allEnded()
+    await Promise.all([...loops.values()].map(({ done }) => done))
   }
 
   const syncMutex = new KeyedMutex()
@@ -173,7 +173,7 @@ export const createWebhookDispatcher = (options: WebhooksOptions) => {
     }
   }
   const sync = (): Promise<void> => syncMutex.runExclusive('sync', syncLoops).catch(reportSyncError)
-  const periodicSync = new PeriodicTask({ intervalMs: syncEveryMs, run: sync, onError: reportSyncError })
+  const periodicSync = new PeriodicTask({ intervalMs: syncIntervalMs, run: sync, onError: reportSyncError })
   const activate = (): void => {
     if (state === 'idle') {
       state = 'started'
@@ -185,35 +185,36 @@ export const createWebhookDispatcher = (options: WebhooksOptions) => {
       activate()
       periodicSync.start()
     },
-    /** Applies a change that this instance has made at once. */
+    /** Call this after changing a webhook, so that the change takes effect without waiting for the next periodic sync. */
     syncNow: (): Promise<void> => {
       activate()
       return sync()
     },
     /**
-     * Pauses deliveries during the task, then reloads each webhook and its progress, because the task may rename the rooms in them.
+     * Pauses deliveries during the task. Afterward, it reloads each webhook and its progress, because the task may have renamed rooms.
      * Calls may overlap: deliveries resume after the last task.
      */
     pauseDuring: (task: () => Promise<void>): Promise<void> => pause.run(task),
-    /** Sends a CloudEvent that is not in the ledger. It shows whether the receiver can be reached, and accepts the signature. */
+    /** Sends a test event to check that the receiver is reachable and accepts the signature. The event is not recorded in the ledger. */
     sendTestEvent: async (registration: ConsumerRegistration): Promise<DeliveryAttempt> => {
       const { name } = registration
-      const [id, begun] = [randomUUID(), Date.now()]
+      const id = randomUUID()
+      const startedAt = Date.now()
       const text = JSON.stringify({
         specversion: '1.0',
         id,
         source: `/sdk-apps/${sdkAppId}`,
         type: 'room-ledger.Test',
         subject: name,
-        time: new Date(begun).toISOString(),
+        time: new Date(startedAt).toISOString(),
         datacontenttype: 'application/json',
         data: { webhook: name },
       })
-      return toDeliveryAttempt(await send(getWebhookSettings(registration), [{ id, text }]), begun, id, 1)
+      return toDeliveryAttempt(await send(getWebhookSettings(registration), [{ id, text }]), startedAt, id, 1)
     },
     stop: async (): Promise<void> => {
       state = 'stopped'
-      // Not awaited: during a store outage a sync takes many seconds, and `stopLoops` discards its result.
+      // Do not wait for a running sync. It can take many seconds during a store outage, and `stopLoops` makes its result stale anyway.
       void periodicSync.stop()
       await stopLoops()
     },

@@ -9,31 +9,34 @@ import { buildEvent, appendEvents } from '../fixtures.js'
 import { createCallbackForwarder, forwardStreams } from '../../src/deliveries/index.js'
 import { silentLogger } from '../../../../test/support/test-logger.js'
 
-const closing: (() => Promise<unknown>)[] = []
+const cleanups: (() => Promise<unknown>)[] = []
 afterEach(async () => {
-  for (const close of closing.splice(0).toReversed()) {
+  for (const close of cleanups.splice(0).toReversed()) {
     await close()
   }
 })
 
-/** A backend, and a ledger that passes callbacks on to it. @param answer the status for a body; 503 asks for two seconds */
-const given = async (answer: (body: string) => number, { isStarted = true } = {}) => {
-  const taken: string[] = []
-  const asked: number[] = []
+/**
+ * Starts a backend and a forwarder that sends callbacks to it.
+ * @param answer Returns the response status for a request body. A 503 response asks for a delay of two seconds.
+ */
+const createFixture = async (answer: (body: string) => number, { isStarted = true } = {}) => {
+  const delivered: string[] = []
+  const requestTimes: number[] = []
   const server = createServer(async (request, response) => {
     const body = Buffer.concat((await Array.fromAsync(request)) as Buffer[]).toString()
-    asked.push(performance.now())
+    requestTimes.push(performance.now())
     response.statusCode = answer(body)
     if (response.statusCode === 503) {
       response.setHeader('Retry-After', '2')
     }
     if (response.statusCode === 200) {
-      taken.push(`${request.url} ${body}`)
+      delivered.push(`${request.url} ${body}`)
     }
     response.end('{"ErrorCode":7}')
   })
   await once(server.listen(0, '127.0.0.1'), 'listening')
-  closing.push(async () => {
+  cleanups.push(async () => {
     server.closeAllConnections()
     await once(server.close(), 'close')
   })
@@ -48,7 +51,7 @@ const given = async (answer: (body: string) => number, { isStarted = true } = {}
   if (isStarted) {
     forwarding.start()
   }
-  closing.push(forwarding.stop)
+  cleanups.push(forwarding.stop)
   const record = async (room: string, body: string, id: number) => {
     const callback = {
       command: 'Live.CallbackAfterUpdateRoomInfo',
@@ -60,82 +63,82 @@ const given = async (answer: (body: string) => number, { isStarted = true } = {}
     const event = buildEvent('RoomUpdated', { id: `00000000-0000-4000-8000-00000000000${id}` })
     await appendEvents(store, `room-${room}`, { ...event, metadata: { ...event.metadata, callback } })
   }
-  return { taken, asked, consumers, forwarding, record, name: forwarding.targets[0]! }
+  return { delivered, requestTimes, consumers, forwarding, record, name: forwarding.targets[0]! }
 }
 
-describe('callbacks that are passed on', () => {
-  it('given some that are recorded, then they arrive in their order, with the query that they came with', async () => {
-    const { taken, forwarding, record } = await given(() => 200)
+describe('callback forwarding', () => {
+  it('forwards recorded callbacks in order, with their original query', async () => {
+    const { delivered, forwarding, record } = await createFixture(() => 200)
     await record('a', 'one', 1)
     await record('a', 'two', 2)
-    await expect.poll(() => taken).toEqual(['/im?app=ours&Sign=a one', '/im?app=ours&Sign=a two'])
+    await expect.poll(() => delivered).toEqual(['/im?app=ours&Sign=a one', '/im?app=ours&Sign=a two'])
     await expect.poll(forwarding.measureLag).toMatchObject([{ seconds: 0 }])
   })
 
-  it('given one that is never taken, then others are; it is listed, and when it is skipped, its room goes on', async () => {
-    const { taken, forwarding, record, name } = await given((body) => (body === 'bad' ? 500 : 200))
+  it('lists a failing callback without blocking other rooms, and resumes its room after a skip', async () => {
+    const { delivered, forwarding, record, name } = await createFixture((body) => (body === 'bad' ? 500 : 200))
     await record('a', 'bad', 1)
     await record('b', 'good', 2)
     await record('a', 'after', 3)
-    await expect.poll(() => taken.length).toBe(1)
+    await expect.poll(() => delivered.length).toBe(1)
     const waiting = async () => (await forwarding.list())[0]!.waiting
     await expect.poll(waiting).toMatchObject([{ stream: 'room-a', next: '0@room-a', answer: '500' }])
     expect(await forwarding.skip('nobody', 'now')).toBe('target')
     expect(await forwarding.skip(name, '9@room-a')).toBe('callback')
     expect(await forwarding.skip(name, '0@room-a')).toBeUndefined()
-    await expect.poll(() => taken.at(-1)).toMatch('after')
+    await expect.poll(() => delivered.at(-1)).toMatch('after')
     expect(await forwarding.skip(name, 'now')).toBeUndefined()
   })
 
-  it('given a backend that asks for two seconds, then it gets no request before, of any room', async () => {
+  it('pauses requests for all rooms when the target sends Retry-After', async () => {
     let requests = 0
-    const { taken, asked, forwarding, record } = await given(() => ((requests += 1) === 1 ? 503 : 200))
+    const { delivered, requestTimes, forwarding, record } = await createFixture(() => ((requests += 1) === 1 ? 503 : 200))
     await record('a', 'one', 1)
-    // The answer has come, too.
+    // Wait until the forwarder has processed the 503 response.
     await expect.poll(async () => (await forwarding.list())[0]!.waiting).toHaveLength(1)
     await record('b', 'two', 2)
-    await expect.poll(() => taken.length).toBe(2)
-    expect(asked[1]! - asked[0]!).toBeGreaterThanOrEqual(1_990)
+    await expect.poll(() => delivered.length).toBe(2)
+    expect(requestTimes[1]! - requestTimes[0]!).toBeGreaterThanOrEqual(1_990)
   })
 
-  it('given a place in a room that is not kept any longer, then it goes on with what was recorded since', async () => {
-    const { taken, consumers, forwarding, record, name } = await given(() => 200)
+  it("resumes from the cursor's time when the cursor's room has expired", async () => {
+    const { delivered, consumers, forwarding, record, name } = await createFixture(() => 200)
     await record('a', 'one', 1)
-    await expect.poll(() => taken).toHaveLength(1)
+    await expect.poll(() => delivered).toHaveLength(1)
     const cursor = `${Date.parse('2026-03-26T17:29:16.100Z')}.7@room-gone`
     expect(await consumers.seek(name, { position: 0n, cursor })).toMatchObject({ ok: true })
-    await expect.poll(() => taken).toEqual(['/im?app=ours&Sign=a one', '/im?app=ours&Sign=a one'])
+    await expect.poll(() => delivered).toEqual(['/im?app=ours&Sign=a one', '/im?app=ours&Sign=a one'])
     await record('a', 'two', 2)
-    await expect.poll(() => taken.at(-1)).toMatch('two')
+    await expect.poll(() => delivered.at(-1)).toMatch('two')
     await expect.poll(async () => (await forwarding.list())[0]!.lastAnswers[0]?.callback).toBe('1@room-a')
   })
 
   it('forwards an unrecorded callback', async () => {
-    const { forwarding, taken } = await given(() => 200)
+    const { forwarding, delivered } = await createFixture(() => 200)
     forwarding.forwardUnrecorded({ query: '', headers: {}, body: 'a member entered' })
-    await expect.poll(() => taken.at(-1)).toMatch('a member entered')
+    await expect.poll(() => delivered.at(-1)).toMatch('a member entered')
   })
 
   it('never forwards a stored before-hook, even if only its body names the command', async () => {
-    const { taken, record } = await given(() => 200)
+    const { delivered, record } = await createFixture(() => 200)
     await record('a', '{"CallbackCommand":"Live.CallbackBeforeSendGift"}', 1)
     await record('a', '{"CallbackCommand":"Live.Pk.Callback\\u0042eforeInvite"}', 2)
     await record('a', '{"RoomName":"Live.CallbackBeforeSendGift"}', 3)
-    await expect.poll(() => taken.at(-1)).toMatch('RoomName')
-    expect(taken).toHaveLength(1)
+    await expect.poll(() => delivered.at(-1)).toMatch('RoomName')
+    expect(delivered).toHaveLength(1)
   })
 })
 
 describe('pausing forwarding', () => {
   const noTask = async (): Promise<void> => undefined
-  /** A delivery loop reads the progress of its backend as soon as it starts, so these reads count the loops that were started. */
+  /** A delivery loop reads its target's progress as soon as it starts, so these reads count the loops that were started. */
   const setUp = async (options?: { readonly isStarted: boolean }) => {
-    const { forwarding, consumers, record, taken } = await given(() => 200, options)
-    return { forwarding, record, taken, loopStarts: vi.spyOn(consumers, 'find') }
+    const { forwarding, consumers, record, delivered } = await createFixture(() => 200, options)
+    return { forwarding, record, delivered, loopStarts: vi.spyOn(consumers, 'find') }
   }
 
   it('resumes once, after the outer of two nested pauses', async () => {
-    const { forwarding, loopStarts, record, taken } = await setUp()
+    const { forwarding, loopStarts, record, delivered } = await setUp()
     await forwarding.pauseDuring(async () => {
       loopStarts.mockClear()
       await forwarding.pauseDuring(noTask)
@@ -143,7 +146,7 @@ describe('pausing forwarding', () => {
       await record('a', 'one', 1)
     })
     expect(loopStarts).toHaveBeenCalledOnce()
-    await expect.poll(() => taken).toEqual(['/im?app=ours&Sign=a one'])
+    await expect.poll(() => delivered).toEqual(['/im?app=ours&Sign=a one'])
   })
 
   it('resumes once, after the last of two overlapping pauses, even if the first one fails', async () => {

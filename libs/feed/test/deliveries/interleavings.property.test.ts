@@ -15,12 +15,12 @@ const aLog = fc.constantFrom(2, 12, 300).chain((rooms) =>
   }),
 )
 const aTarget = fc.record({
-  /** Seconds, of each room. */
+  /** For each room, how many seconds the target rejects its events. */
   failing: fc.array(fc.constantFrom(0, 0, 0, 15, 1_000), { minLength: 1, maxLength: 20 }),
   down: fc.tuple(fc.nat(20), fc.nat(40)),
   chances: fc.infiniteStream(fc.nat(99)),
 })
-/** What happens to instances, one after another, and what an administrator does in between. */
+/** How each successive instance ends, and what an administrator does before the next one starts. */
 const restarts = fc.array(
   fc.record({
     afterMs: fc.oneof(fc.nat(3_000), fc.nat(30_000)),
@@ -36,7 +36,7 @@ describe('deliveries in simulated time', () => {
   afterEach(() => void vi.useRealTimers())
   const pass = (ms: number) => vi.advanceTimersByTimeAsync(ms)
 
-  it('given any trouble, restarts and skips, then all events arrive, those of a room in order, and then there is rest', async () => {
+  it('delivers every event in order per room and then goes idle, despite failures, restarts, and skips', async () => {
     const batches = fc.integer({ min: 1, max: 20 })
     await fc.assert(
       fc.asyncProperty(aLog, aTarget, batches, restarts, async (ofLog, { failing, ...trouble }, batch, before) => {
@@ -50,7 +50,7 @@ describe('deliveries in simulated time', () => {
           await end(ending)
           const event = log.events.find(({ payload }) => payload > skipped)
           if (change === 'resume') {
-            instances.change(resetRetries(instances.standing(), new Date().toISOString()))
+            instances.change(resetRetries(instances.state(), new Date().toISOString()))
           }
           if (change === 'skip' && event && event.payload <= log.length()) {
             await instances.skip(event)
@@ -64,7 +64,7 @@ describe('deliveries in simulated time', () => {
         await end('stopped')
 
         expect([...instances.broken]).toEqual([])
-        expect(instances.standing()).toMatchObject({ place: String(ofLog.rooms.length), lanes: {} })
+        expect(instances.state()).toMatchObject({ place: String(ofLog.rooms.length), lanes: {} })
         expect(instances.sent()).toBe(atRest)
         for (const room of new Set(ofLog.rooms)) {
           const firsts = [...new Set(target.arrived.filter(({ lane }) => lane === room).map(({ payload }) => payload))]
@@ -75,21 +75,21 @@ describe('deliveries in simulated time', () => {
     )
   })
 
-  it('given 300 rooms that wait, then the place is written neither for each event, nor so seldom that another instance takes over', async () => {
+  it('batches state writes for 300 waiting rooms, but writes often enough to prevent a takeover', async () => {
     const rooms = Array.from({ length: 300 }, (_, number) => `room ${number}`)
     const { source } = createGrowingLog({ rooms: [...rooms, ...rooms], every: 0, looksAt: 1_000 })
     const now = new Date().toISOString()
-    const waits = { after: '0', upTo: 599, waiting: 2, failures: 0, since: now, retryAt: now, why: '' }
-    const standing = { ...createDeliveryState('600'), lanes: Object.fromEntries(rooms.map((room) => [room, waits])) }
+    const waitingLane = { after: '0', upTo: 599, waiting: 2, failures: 0, since: now, retryAt: now, why: '' }
+    const state = { ...createDeliveryState('600'), lanes: Object.fromEntries(rooms.map((room) => [room, waitingLane])) }
     const written = [Date.now()]
     const send = async () => {
       await sleep(1_000)
       return { ok: true } as const
     }
-    const keep = async () => written.push(Date.now()) > 0
+    const saveState = async () => written.push(Date.now()) > 0
     const stopping = new AbortController()
-    const options = { source, send, saveState: keep, onEnd: () => undefined, retryDelays: { first: 1_000, max: 8_000 } }
-    const done = runPusher(standing, options, stopping.signal)
+    const options = { source, send, saveState, onEnd: () => undefined, retryDelays: { first: 1_000, max: 8_000 } }
+    const done = runPusher(state, options, stopping.signal)
     await pass(18_000)
     stopping.abort()
     await pass(2_000)

@@ -5,8 +5,8 @@ import { runPusher } from '../../src/deliveries/pusher.js'
 import type { DeliveryItem, DeliverySource } from '../../src/deliveries/delivery-source.js'
 import { createDeliveryState, type DeliveryState } from '../../src/deliveries/delivery-state.js'
 
-/** A log of events of several rooms; the cursor is the number of the event. */
-const logOf = (lanes: readonly string[]): DeliverySource<number> => {
+/** Creates a source with one event for each entry in `lanes`. An event's cursor is its number, counting from 1. */
+const createLog = (lanes: readonly string[]): DeliverySource<number> => {
   const revisions = new Map<string, number>()
   const items = lanes.map((lane, number): DeliveryItem<number> => {
     const revision = revisions.get(lane) ?? 0
@@ -27,8 +27,8 @@ const logOf = (lanes: readonly string[]): DeliverySource<number> => {
   }
 }
 
-/** What is sent until the first delivery is taken. */
-const firstSent = async (source: DeliverySource<number>, standing: DeliveryState): Promise<readonly number[]> => {
+/** Runs the pusher until its first successful delivery, and returns the payloads that it sent. */
+const firstSent = async (source: DeliverySource<number>, state: DeliveryState): Promise<readonly number[]> => {
   const stopping = new AbortController()
   const sent: number[] = []
   const send = async ([item]: readonly DeliveryItem<number>[]) => {
@@ -38,12 +38,12 @@ const firstSent = async (source: DeliverySource<number>, standing: DeliveryState
   }
   const signal = AbortSignal.any([stopping.signal, AbortSignal.timeout(5_000)])
   const retryDelays = { first: 1, max: 4 }
-  await runPusher(standing, { source, send, saveState: async () => true, onEnd: () => undefined, retryDelays }, signal)
+  await runPusher(state, { source, send, saveState: async () => true, onEnd: () => undefined, retryDelays }, signal)
   return sent
 }
 
-describe('deliveries to a target', () => {
-  it('given any failures, crashes and batches, then all arrive, and the first arrivals of each room in their order', async () => {
+describe('the pusher', () => {
+  it('delivers every event, first arrivals in order per room, despite failures, crashes, and batching', async () => {
     const room = fc.constantFrom(...'abcdefghijklmnop')
     await fc.assert(
       fc.asyncProperty(
@@ -52,9 +52,9 @@ describe('deliveries to a target', () => {
         fc.constantFrom(1, 3, 20),
         fc.array(fc.nat(40), { maxLength: 3 }),
         async (lanes, chances, batch, crashes) => {
-          const source = logOf(lanes)
+          const source = createLog(lanes)
           const arrived: number[] = []
-          let kept: DeliveryState = createDeliveryState('0')
+          let savedState: DeliveryState = createDeliveryState('0')
           const isAll = () => new Set(arrived).size === lanes.length
           for (const crashAt of [...crashes, Infinity]) {
             const stopping = new AbortController()
@@ -65,7 +65,7 @@ describe('deliveries to a target', () => {
                 stopping.abort()
                 return { ok: false, why: 'crashed' } as const
               }
-              // Some arrive although the answer is lost; some answers are late.
+              // Some deliveries arrive but their responses are lost, and some responses are delayed.
               const chance = chances.next().value
               if (chance % 3 === 0) {
                 await sleep(1)
@@ -75,16 +75,16 @@ describe('deliveries to a target', () => {
               }
               return chance < 7 ? ({ ok: true } as const) : ({ ok: false, why: 'no answer' } as const)
             }
-            const keep = async (standing: DeliveryState) => {
+            const saveState = async (state: DeliveryState) => {
               if (!stopping.signal.aborted) {
-                kept = standing
+                savedState = state
               }
               return true
             }
             const looking = setInterval(() => isAll() && stopping.abort(), 2)
             await runPusher(
-              kept,
-              { source, send, saveState: keep, onEnd: () => undefined, batch, retryDelays: { first: 1, max: 4 } },
+              savedState,
+              { source, send, saveState, onEnd: () => undefined, batch, retryDelays: { first: 1, max: 4 } },
               stopping.signal,
             )
             clearInterval(looking)
@@ -100,14 +100,14 @@ describe('deliveries to a target', () => {
     )
   })
 
-  it('given many rooms that fail before the first is taken, then none of them is passed over', async () => {
+  it('loses no event when many rooms fail before the first delivery succeeds', async () => {
     const lanes = Array.from({ length: 100 }, (_, number) => `room ${number}`)
     const arrived = new Set<number>()
     const tried = new Set<number>()
     const stopping = new AbortController()
     const send = async ([item]: readonly DeliveryItem<number>[]) => {
       const { payload } = item!
-      // The first is taken, but after the others have failed.
+      // The first event succeeds, but only after the others have failed.
       if (payload === 0) {
         await sleep(20)
       }
@@ -125,40 +125,36 @@ describe('deliveries to a target', () => {
     const signal = AbortSignal.any([stopping.signal, AbortSignal.timeout(10_000)])
     await runPusher(
       createDeliveryState('0'),
-      { source: logOf(lanes), send, saveState: async () => true, onEnd: () => undefined, retryDelays },
+      { source: createLog(lanes), send, saveState: async () => true, onEnd: () => undefined, retryDelays },
       signal,
     )
     expect(arrived.size).toBe(lanes.length)
   })
 
-  it('given a batch of one room that is not taken, then it is tried again after a while, not at once', async () => {
+  it('waits before retrying a failed batch from a single room', async () => {
     const stopping = new AbortController()
     const tried: string[] = []
     const send = async (items: readonly DeliveryItem<number>[]) => {
       tried.push(items.map(({ payload }) => payload).join())
       return { ok: false, why: '500' } as const
     }
-    const keep = async () => {
+    const saveState = async () => {
       stopping.abort()
       return true
     }
     const retryDelays = { first: 3_600_000, max: 3_600_000 }
-    const source = logOf(['a', 'a', 'a'])
-    await runPusher(
-      createDeliveryState('0'),
-      { source, send, saveState: keep, onEnd: () => undefined, batch: 10, retryDelays },
-      stopping.signal,
-    )
+    const source = createLog(['a', 'a', 'a'])
+    await runPusher(createDeliveryState('0'), { source, send, saveState, onEnd: () => undefined, batch: 10, retryDelays }, stopping.signal)
     expect(tried).toEqual(['0,1,2'])
   })
 
-  it('given a room whose event is answered late, then others do not wait for it, and it is not sent again', async () => {
-    const log = logOf(['slow', 'well'])
+  it('delivers other rooms during a slow response, and does not resend the slow event', async () => {
+    const log = createLog(['slow', 'well'])
     const source = { read: (query: Parameters<typeof log.read>[0]) => log.read({ ...query, limit: 1 }) }
     const stopping = new AbortController()
     const others = Promise.withResolvers<void>()
     const taken: string[] = []
-    let kept: DeliveryState | undefined
+    let savedState: DeliveryState | undefined
     const send = async ([item]: readonly DeliveryItem<number>[]) => {
       const { lane } = item!
       if (lane === 'slow') {
@@ -168,47 +164,44 @@ describe('deliveries to a target', () => {
       others.resolve()
       return { ok: true } as const
     }
-    const keep = async (standing: DeliveryState) => {
-      kept = standing
-      if (taken.length === 2 && standing.place === '2' && Object.keys(standing.lanes).length === 0) {
+    const saveState = async (state: DeliveryState) => {
+      savedState = state
+      if (taken.length === 2 && state.place === '2' && Object.keys(state.lanes).length === 0) {
         stopping.abort()
       }
       return true
     }
     const retryDelays = { first: 1, max: 4 }
-    await runPusher(createDeliveryState('0'), { source, send, saveState: keep, onEnd: () => undefined, retryDelays }, stopping.signal)
+    await runPusher(createDeliveryState('0'), { source, send, saveState, onEnd: () => undefined, retryDelays }, stopping.signal)
     expect(taken).toEqual(['well', 'slow'])
-    expect(kept).toMatchObject({ place: '2', lanes: {} })
+    expect(savedState).toMatchObject({ place: '2', lanes: {} })
   })
 
   const poisoned = Array.from({ length: 20 }, (_, number) => `poisoned ${number}`)
-  it.each([1, 500])(
-    'given rooms whose events are never taken, read by %d, then the next event of another room does not wait',
-    async (limit) => {
-      const log = logOf([...poisoned, 'well'])
-      const source = { read: (query: Parameters<typeof log.read>[0]) => log.read({ ...query, limit }) }
-      const stopping = new AbortController()
-      const taken: string[] = []
-      const send = async ([item]: readonly DeliveryItem<number>[]) => {
-        const { lane } = item!
-        if (lane !== 'well') {
-          return { ok: false, why: '500' } as const
-        }
-        taken.push(lane)
-        stopping.abort()
-        return { ok: true } as const
+  it.each([1, 500])('does not let permanently failing rooms block another room (page size %d)', async (limit) => {
+    const log = createLog([...poisoned, 'well'])
+    const source = { read: (query: Parameters<typeof log.read>[0]) => log.read({ ...query, limit }) }
+    const stopping = new AbortController()
+    const taken: string[] = []
+    const send = async ([item]: readonly DeliveryItem<number>[]) => {
+      const { lane } = item!
+      if (lane !== 'well') {
+        return { ok: false, why: '500' } as const
       }
-      const retryDelays = { first: 3_600_000, max: 3_600_000 }
-      const signal = AbortSignal.any([stopping.signal, AbortSignal.timeout(5_000)])
-      await runPusher(createDeliveryState('0'), { source, send, saveState: async () => true, onEnd: () => undefined, retryDelays }, signal)
-      expect(taken).toEqual(['well'])
-    },
-  )
-  it('given rooms that wait since the target was down, when it takes something again, then they are tried at once, and once', async () => {
+      taken.push(lane)
+      stopping.abort()
+      return { ok: true } as const
+    }
+    const retryDelays = { first: 3_600_000, max: 3_600_000 }
+    const signal = AbortSignal.any([stopping.signal, AbortSignal.timeout(5_000)])
+    await runPusher(createDeliveryState('0'), { source, send, saveState: async () => true, onEnd: () => undefined, retryDelays }, signal)
+    expect(taken).toEqual(['well'])
+  })
+  it('retries each waiting room once, immediately, when the target recovers', async () => {
     const since = new Date(Date.now() - 3_600_000).toISOString()
     const retryAt = new Date(Date.now() + 3_600_000).toISOString()
-    const waits = (after: string) => ({ after, upTo: 0, waiting: 1, failures: 9, since, retryAt, why: '500' })
-    const standing = { ...createDeliveryState('2'), lanes: { a: waits('0'), b: waits('0') } }
+    const waitingLane = (after: string) => ({ after, upTo: 0, waiting: 1, failures: 9, since, retryAt, why: '500' })
+    const state = { ...createDeliveryState('2'), lanes: { a: waitingLane('0'), b: waitingLane('0') } }
     const stopping = new AbortController()
     const tried: string[] = []
     const send = async ([item]: readonly DeliveryItem<number>[]) => {
@@ -222,24 +215,24 @@ describe('deliveries to a target', () => {
     const retryDelays = { first: 10, max: 3_600_000 }
     const signal = AbortSignal.any([stopping.signal, AbortSignal.timeout(5_000)])
     await runPusher(
-      standing,
-      { source: logOf(['a', 'b', 'c', 'd']), send, saveState: async () => true, onEnd: () => undefined, retryDelays },
+      state,
+      { source: createLog(['a', 'b', 'c', 'd']), send, saveState: async () => true, onEnd: () => undefined, retryDelays },
       signal,
     )
     expect(tried.toSorted()).toEqual(['a', 'b', 'c', 'd'])
   })
-  it('given a source that finds nothing of a room at the first look, then what the room waits for is not lost', async () => {
-    const log = logOf(['a', 'b', 'b', 'a'])
+  it("keeps a room's backlog when the first read of that room returns an empty page", async () => {
+    const log = createLog(['a', 'b', 'b', 'a'])
     const source: DeliverySource<number> = {
       read: async (query) => (query.lane === 'a' && query.after === '0' ? { items: [], cursor: '2' } : log.read(query)),
     }
     const now = new Date().toISOString()
-    const waits = { after: '0', upTo: 1, waiting: 1, failures: 0, since: now, retryAt: now, why: '' }
-    expect(await firstSent(source, { ...createDeliveryState('4'), lanes: { a: waits } })).toEqual([3])
+    const waitingLane = { after: '0', upTo: 1, waiting: 1, failures: 0, since: now, retryAt: now, why: '' }
+    expect(await firstSent(source, { ...createDeliveryState('4'), lanes: { a: waitingLane } })).toEqual([3])
   })
 
-  it('given an event that is passed while its room looks for earlier ones and finds none, then it is not lost', async () => {
-    const log = logOf(['a', 'b', 'a'])
+  it("keeps an event that joins a room's backlog while the backlog is being read", async () => {
+    const log = createLog(['a', 'b', 'a'])
     const looking = Promise.withResolvers<void>()
     const passed = Promise.withResolvers<void>()
     const source: DeliverySource<number> = {
@@ -256,17 +249,17 @@ describe('deliveries to a target', () => {
       },
     }
     const now = new Date().toISOString()
-    const waits = { after: '2', upTo: 0, waiting: 1, failures: 0, since: now, retryAt: now, why: '' }
-    expect(await firstSent(source, { ...createDeliveryState('2'), lanes: { a: waits } })).toEqual([2])
+    const waitingLane = { after: '2', upTo: 0, waiting: 1, failures: 0, since: now, retryAt: now, why: '' }
+    expect(await firstSent(source, { ...createDeliveryState('2'), lanes: { a: waitingLane } })).toEqual([2])
   })
 
-  it('given an instance that was killed when many rooms ahead of its place had failed, then the next one goes on', async () => {
+  it('resumes after a crash that left many failed rooms ahead of the main cursor', async () => {
     const rooms = Array.from({ length: 100 }, (_, number) => `room ${number}`)
-    const log = logOf(['slow', ...rooms])
+    const log = createLog(['slow', ...rooms])
     const source = { read: (query: Parameters<typeof log.read>[0]) => log.read({ ...query, limit: 1 }) }
     const now = new Date().toISOString()
-    const waits = { after: '1', upTo: -1, waiting: 0, failures: 1, since: now, retryAt: now, why: '500' }
-    const standing = { ...createDeliveryState('0'), lanes: Object.fromEntries(rooms.map((room) => [room, waits])) }
+    const waitingLane = { after: '1', upTo: -1, waiting: 0, failures: 1, since: now, retryAt: now, why: '500' }
+    const state = { ...createDeliveryState('0'), lanes: Object.fromEntries(rooms.map((room) => [room, waitingLane])) }
     const stopping = new AbortController()
     const arrived = new Set<number>()
     const send = async ([item]: readonly DeliveryItem<number>[]) => {
@@ -278,14 +271,14 @@ describe('deliveries to a target', () => {
     }
     const signal = AbortSignal.any([stopping.signal, AbortSignal.timeout(5_000)])
     const retryDelays = { first: 1, max: 4 }
-    await runPusher(standing, { source, send, saveState: async () => true, onEnd: () => undefined, retryDelays }, signal)
+    await runPusher(state, { source, send, saveState: async () => true, onEnd: () => undefined, retryDelays }, signal)
     expect(arrived.size).toBe(101)
   })
-  it('given many rooms that wait, and a target that hangs for them, then the event of another room does not wait', async () => {
+  it('delivers a healthy room while the target hangs on many waiting rooms', async () => {
     const hanging = Array.from({ length: 60 }, (_, number) => `hanging ${number}`)
     const now = new Date().toISOString()
-    const waits = { after: '0', upTo: 0, waiting: 1, failures: 1, since: now, retryAt: now, why: '500' }
-    const standing = { ...createDeliveryState('60'), lanes: Object.fromEntries(hanging.map((lane) => [lane, waits])) }
+    const waitingLane = { after: '0', upTo: 0, waiting: 1, failures: 1, since: now, retryAt: now, why: '500' }
+    const state = { ...createDeliveryState('60'), lanes: Object.fromEntries(hanging.map((lane) => [lane, waitingLane])) }
     const stopping = new AbortController()
     const unanswered: string[] = []
     const send = async ([item]: readonly DeliveryItem<number>[]) => {
@@ -300,12 +293,12 @@ describe('deliveries to a target', () => {
       return { ok: true } as const
     }
     const retryDelays = { first: 1, max: 4 }
-    const source = logOf([...hanging, 'well'])
-    await runPusher(standing, { source, send, saveState: async () => true, onEnd: () => undefined, retryDelays }, stopping.signal)
+    const source = createLog([...hanging, 'well'])
+    await runPusher(state, { source, send, saveState: async () => true, onEnd: () => undefined, retryDelays }, stopping.signal)
     expect(unanswered).toEqual([])
   })
 
-  it('given an event that fails while an older one is still under way, then it is not sent again before its time', async () => {
+  it('does not retry a failed event early while an older event is still in flight', async () => {
     const stopping = new AbortController()
     const sent: string[] = []
     const send = async ([item]: readonly DeliveryItem<number>[]) => {
@@ -322,7 +315,7 @@ describe('deliveries to a target', () => {
     const retryDelays = { first: 60_000, max: 60_000 }
     await runPusher(
       createDeliveryState('0'),
-      { source: logOf(['slow', 'failing']), send, saveState: async () => true, retryDelays },
+      { source: createLog(['slow', 'failing']), send, saveState: async () => true, retryDelays },
       stopping.signal,
     )
     expect(sent).toEqual(['slow', 'failing'])

@@ -3,19 +3,19 @@ import { skipDelivery } from '../../src/deliveries/skip.js'
 import type { DeliveryItem, DeliveryOutcome, DeliverySource } from '../../src/deliveries/delivery-source.js'
 import type { DeliveryState } from '../../src/deliveries/delivery-state.js'
 
-/** An event of a log. Its cursor is its position, and its payload. */
+/** An event in the simulated log. Its cursor and its payload are both its position. */
 export type SimulatedEvent = DeliveryItem<number>
 
 export interface LogOptions {
-  /** The room of each event; null: an event that is not wanted. */
+  /** The room of each event, or null for an event that does not match the filter. */
   readonly rooms: readonly (string | null)[]
-  /** Milliseconds between events. */
+  /** The interval between events in milliseconds. */
   readonly every: number
-  /** Events that one read looks at. */
+  /** The number of events that one read scans. */
   readonly looksAt: number
 }
 
-/** A log that grows, read in small steps that take a while. */
+/** Simulates a log that grows over time. Reads return small pages after a short delay. */
 export const createGrowingLog = ({ rooms, every, looksAt }: LogOptions) => {
   const begun = Date.now()
   const events = rooms.flatMap((lane, index): readonly SimulatedEvent[] =>
@@ -38,9 +38,9 @@ export const createGrowingLog = ({ rooms, every, looksAt }: LogOptions) => {
       }
     },
   }
-  const skipEvent = ({ lane, revision, cursor }: SimulatedEvent, standing: DeliveryState) =>
+  const skipEvent = ({ lane, revision, cursor }: SimulatedEvent, state: DeliveryState) =>
     skipDelivery(
-      standing,
+      state,
       { stream: lane, revision, position: BigInt(cursor), cursor },
       {
         now: new Date().toISOString(),
@@ -61,18 +61,18 @@ export const createGrowingLog = ({ rooms, every, looksAt }: LogOptions) => {
 }
 
 export interface TargetOptions {
-  /** Seconds for which the target takes nothing of a room, from the beginning. */
+  /** Returns how many seconds, from the start, the target rejects a room's events. */
   readonly failing: (lane: string) => number
-  /** Seconds between which the target takes nothing at all. */
+  /** The time range, in seconds, during which the target rejects everything. */
   readonly down: readonly [from: number, to: number]
-  /** Decide about each answer; from 0 to 99. */
+  /** Random numbers from 0 to 99 that determine each response. */
   readonly chances: Iterator<number>
 }
 
-/** A target that fails for some rooms and at some times, answers late or not at all, and may have taken what it does not confirm. */
+/** Simulates a target that fails for some rooms and periods, responds late or never, and may accept a delivery but report a failure. */
 export const createFlakyTarget = ({ failing, down: [from, to], chances }: TargetOptions) => {
   const begun = Date.now()
-  /** In order of arrival, with repetitions. */
+  /** The received events in order of arrival, including duplicates. */
   const arrived: SimulatedEvent[] = []
   let isRepaired = false
   return {

@@ -5,7 +5,7 @@ import { runDeliveryLoop } from '../../src/deliveries/delivery-loop.js'
 import { createGrowingLog } from './simulation.js'
 import { silentLogger } from '../../../../test/support/test-logger.js'
 
-it('given another instance that is silent for lack of work, when work comes, then it has its time to deliver first', async () => {
+it('starts the takeover timeout only when an idle owner has work to do', async () => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date', 'performance'], fakeNodeBuiltins: true })
   onTestFinished(() => void vi.useRealTimers())
   const store = createMemoryStore()

@@ -8,7 +8,7 @@ networks.addSubnet('10.0.0.0', 8, 'ipv4')
 networks.addSubnet('fd00::', 8, 'ipv6')
 const allowed = { hosts: new Set(['hooks.internal']), networks }
 
-/** However they are written, they lead to this machine, into its network, or to what tells machines their secrets. */
+/** Different ways to write a host that points to this machine, its local network, or a cloud metadata service. */
 const privateTargets = [
   'localhost',
   'LocalHost',
@@ -67,10 +67,10 @@ const privateTargets = [
   'nas.home.arpa',
 ]
 
-describe('addresses that events may be sent to', () => {
-  it.each(privateTargets)('given %s, then it is refused, with any port and path', (host) => {
+describe('target URL validation', () => {
+  it.each(privateTargets)('rejects %s with any port and path', (host) => {
     for (const address of [`https://${host}`, `https://${host}:8443/events?for=us`, `HTTPS:\\\\${host}\\events`]) {
-      expect(validateTargetUrl(address, emptyAllowlist)).toMatch(/must not lead to a private|must be an address/)
+      expect(validateTargetUrl(address, emptyAllowlist)).toMatch(/must not point to a private|must be a URL/)
     }
   })
 
@@ -78,23 +78,23 @@ describe('addresses that events may be sent to', () => {
     ['http://hooks.example.org/events', 'must begin with https://'],
     ['ftp://hooks.example.org/events', 'must begin with https://'],
     ['file:///etc/passwd', 'must begin with https://'],
-    ['https://user@hooks.example.org/', /no user name/],
-    ['https://hooks.example.org@127.0.0.1/', /no user name/],
-    ['https://:secret@hooks.example.org/', /no password/],
-    ['hooks.example.org/events', /must be an address/],
-    ['https://', /must be an address/],
-  ])('given %s, then it is refused, and the reason named', (address, problem) => {
+    ['https://user@hooks.example.org/', /must not contain a user name/],
+    ['https://hooks.example.org@127.0.0.1/', /must not contain a user name/],
+    ['https://:secret@hooks.example.org/', /must not contain a user name or password/],
+    ['hooks.example.org/events', /must be a URL/],
+    ['https://', /must be a URL/],
+  ])('rejects %s with a specific reason', (address, problem) => {
     expect(validateTargetUrl(address, emptyAllowlist)).toMatch(problem)
   })
 
   it.each(['https://hooks.example.org/events', 'https://example.org:8443', 'https://93.184.215.14/', 'https://[2606:4700::6810:84e5]/'])(
-    'given %s, then it is taken',
+    'accepts %s',
     (address) => {
       expect(validateTargetUrl(address, emptyAllowlist)).toBeUndefined()
     },
   )
 
-  it('given hosts and networks that an operator allows, then those are taken, without TLS too, and no others', () => {
+  it('accepts plain HTTP only for hosts and networks in the allowlist', () => {
     const good = ['hooks.internal', 'HOOKS.internal.', '10.1.2.3', '[::ffff:10.1.2.3]', '[fd12::1]'].flatMap((host) => [
       `http://${host}:3000/`,
       `https://${host}/`,

@@ -14,12 +14,12 @@ import {
 } from '../../src/deliveries/index.js'
 import { silentLogger } from '../../../../test/support/test-logger.js'
 
-/** A webhook for all events of a store, with short retry delays. */
-const given = async (store: EventStore, answer: (eventId: string) => number, retryAfter?: number) => {
+/** Registers a webhook for all events in the store, with short retry delays. */
+const createFixture = async (store: EventStore, answer: (eventId: string) => number, retryAfter?: number) => {
   const { timestamp: now } = createClock()
   const feed = createFeed({ store })
   const consumers = createConsumerStore({ store, locate: feed.locate, now, streams: webhookStreams })
-  const taken: string[] = []
+  const delivered: string[] = []
   const webhooks = createWebhookDispatcher({
     consumers,
     feed,
@@ -27,7 +27,7 @@ const given = async (store: EventStore, answer: (eventId: string) => number, ret
       const id = headers['webhook-id']!
       const status = answer(id)
       if (status === 204) {
-        taken.push(id)
+        delivered.push(id)
       }
       return { status, retryAfter }
     },
@@ -44,35 +44,35 @@ const given = async (store: EventStore, answer: (eventId: string) => number, ret
     await webhooks.stop()
     feed.stop()
   }
-  return { consumers, webhooks, taken, stop, state: async () => getWebhookSettings((await consumers.find('one'))!.registration) }
+  return { consumers, webhooks, delivered, stop, state: async () => getWebhookSettings((await consumers.find('one'))!.registration) }
 }
 
-describe('a webhook that fails', () => {
+describe('a failing webhook', () => {
   let stop: () => Promise<void>
   afterEach(() => stop())
 
-  it('given a target that asks for a second, then it gets it, whatever is recorded meanwhile; also from the next instance', async () => {
+  it('honors Retry-After despite new events and a restart', async () => {
     const store = createMemoryStore()
-    const asked: number[] = []
-    const busyAtFirst = () => (asked.push(performance.now()) === 1 ? 503 : 204)
-    const one = await given(store, busyAtFirst, 1_000)
+    const requestTimes: number[] = []
+    const busyAtFirst = () => (requestTimes.push(performance.now()) === 1 ? 503 : 204)
+    const one = await createFixture(store, busyAtFirst, 1_000)
     stop = one.stop
     await appendEvents(store, 'room-a', buildEvent('OwnerChanged', { id: ids[0]! }))
     await one.webhooks.syncNow()
-    await expect.poll(() => asked.length).toBeGreaterThan(0)
+    await expect.poll(() => requestTimes.length).toBeGreaterThan(0)
     await appendEvents(store, 'room-b', buildEvent('OwnerChanged', { id: ids[1]!, data: { roomId: 'b', to: 'bob' } }))
     await one.stop()
-    const other = await given(store, busyAtFirst, 1_000)
+    const other = await createFixture(store, busyAtFirst, 1_000)
     stop = other.stop
     await other.webhooks.syncNow()
-    await expect.poll(() => other.taken.toSorted()).toEqual(ids)
-    expect(asked[1]! - asked[0]!).toBeGreaterThanOrEqual(990)
+    await expect.poll(() => other.delivered.toSorted()).toEqual(ids)
+    expect(requestTimes[1]! - requestTimes[0]!).toBeGreaterThanOrEqual(990)
   })
 
-  it('given nothing is taken, then it is given up, and when it is resumed, then nothing was skipped', async () => {
+  it('is marked as failed, and loses no events when it is resumed', async () => {
     const store = createMemoryStore()
     let isRepaired = false
-    const one = await given(store, () => (isRepaired ? 204 : 500))
+    const one = await createFixture(store, () => (isRepaired ? 204 : 500))
     stop = one.stop
     for (const id of ids) {
       await appendEvents(store, 'room-a', buildEvent('OwnerChanged', { id }))
@@ -84,28 +84,28 @@ describe('a webhook that fails', () => {
     await updateDeliveryState(one.consumers, 'one', (standing) => resetRetries(standing, new Date().toISOString()))
     await one.consumers.updatePushSettings('one', { state: 'active', why: null })
     await one.webhooks.syncNow()
-    await expect.poll(() => one.taken).toEqual(ids)
+    await expect.poll(() => one.delivered).toEqual(ids)
   })
 
-  it('given one event that is never taken, then others are delivered, and the webhook is given up all the same', async () => {
+  it('is marked as failed if one event keeps failing, even while other rooms succeed', async () => {
     const store = createMemoryStore()
-    const one = await given(store, (id) => (id === ids[0] ? 500 : 204))
+    const one = await createFixture(store, (id) => (id === ids[0] ? 500 : 204))
     stop = one.stop
     await appendEvents(store, 'room-a', buildEvent('OwnerChanged', { id: ids[0]! }))
     await appendEvents(store, 'room-b', buildEvent('OwnerChanged', { id: ids[1]!, data: { roomId: 'b', to: 'bob' } }))
     await one.webhooks.syncNow()
     await expect.poll(async () => (await one.state()).state).toBe('failed')
-    expect(one.taken).toEqual([ids[1]])
+    expect(one.delivered).toEqual([ids[1]])
   })
 })
 
 const ids = ['00000000-0000-4000-8000-000000000001', '00000000-0000-4000-8000-000000000002']
 
-describe('the delivery loops of webhooks', () => {
+describe('webhook delivery loops', () => {
   const noTask = async (): Promise<void> => undefined
-  /** A delivery loop reads the progress of its webhook as soon as it starts, so these reads count the loops that were started. */
+  /** A delivery loop reads its webhook's progress as soon as it starts, so these reads count the loops that were started. */
   const setUp = async () => {
-    const { webhooks, consumers, stop } = await given(createMemoryStore(), () => 204)
+    const { webhooks, consumers, stop } = await createFixture(createMemoryStore(), () => 204)
     onTestFinished(stop)
     return { webhooks, consumers, loopStarts: vi.spyOn(consumers, 'find') }
   }
@@ -144,7 +144,7 @@ describe('the delivery loops of webhooks', () => {
     expect(task).toHaveBeenCalledOnce()
   })
 
-  it('queue no checks behind one that hangs, and stop without waiting for it', { timeout: 10_000 }, async () => {
+  it('do not queue syncs behind a hanging sync, and stop without waiting for it', { timeout: 10_000 }, async () => {
     const { webhooks, consumers } = await setUp()
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
     onTestFinished(() => void vi.useRealTimers())
