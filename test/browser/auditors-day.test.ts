@@ -202,7 +202,7 @@ needing(['chromium'], 'the Audit page', () => {
       await page.getByText(/^Verified/).waitFor()
       await page.getByLabel('Export to verify').setInputFiles(forged)
       await page.getByText(/^Not verified/).waitFor()
-      await page.getByText('was altered: its content is not what its leaf commits to').waitFor()
+      await page.getByText('was altered: its content does not match its hash').waitFor()
     })
 
     it('verifies exports in the standalone page, from disk or from the service, without further requests', async () => {
@@ -219,7 +219,7 @@ needing(['chromium'], 'the Audit page', () => {
         await page.getByText(/^Verified/).waitFor()
         await page.getByLabel('Export to verify').setInputFiles(forged)
         await page.getByText(/^Not verified/).waitFor()
-        await page.getByText('was altered: its content is not what its leaf commits to').waitFor()
+        await page.getByText('was altered: its content does not match its hash').waitFor()
         await expectAccessible(page)
         expect(requests.filter((url) => !url.endsWith('/favicon.ico'))).toEqual([url])
         await page.close()

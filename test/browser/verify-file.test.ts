@@ -90,8 +90,14 @@ needing(['chromium'], 'verifying an export in a browser', () => {
     it('verifies a genuine export and reports the result in English and Chinese', async () => {
       expect(await verifyText(await ledger.export())).toMatchObject({
         is: 'verified',
-        english: ['Verified: 30 events, all of the ledger ledger.example/1 at 30 events.', expect.stringMatching(/^Root /)],
-        chinese: ['已验证：30 个事件，即账本 ledger.example/1 在 30 个事件时的全部内容。', expect.stringMatching(/^根哈希 /)],
+        english: [
+          'Verified: 30 events. This is the complete ledger ledger.example/1, which had 30 events at the time of the export.',
+          expect.stringMatching(/^Root hash: /),
+        ],
+        chinese: [
+          '已验证：30 个事件。这是账本 ledger.example/1 的完整内容，导出时账本共有 30 个事件。',
+          expect.stringMatching(/^根哈希：/),
+        ],
       })
     })
 
@@ -101,7 +107,7 @@ needing(['chromium'], 'verifying an export in a browser', () => {
         (lines) => void (lines[7] = lines[7]!.replace('account-6', 'account-7')),
         /^Line 7 \(event .*\) was altered: its content/,
       ],
-      ['removed', (lines) => void lines.splice(9, 1), /^Before line 9 an event was removed/],
+      ['removed', (lines) => void lines.splice(9, 1), /^An event was removed before line 9 /],
       ['inserted', (lines) => void lines.splice(9, 0, lines[20]!), /^Line 9 was inserted/],
       ['moved', (lines) => void lines.splice(25, 0, ...lines.splice(5, 1)), /^Line 5 was moved/],
     ])('identifies an event that was %s with the same messages as the CLI', async (_, change, sentence) => {
@@ -128,7 +134,7 @@ needing(['chromium'], 'verifying an export in a browser', () => {
     it('warns that a filtered export does not prove completeness', async () => {
       const { is, english } = await verifyText(await ledger.export({ roomId: 'r1' }), { checkpoint: ledger.checkpoint(4) })
       expect(is).toBe('verified')
-      expect(english.join('\n')).toContain('but not that no other event fits the filter')
+      expect(english.join('\n')).toContain('but there is no proof that all matching events are included')
     })
 
     it('verifies an unsealed export only if that is allowed', async () => {
@@ -140,7 +146,7 @@ needing(['chromium'], 'verifying an export in a browser', () => {
     it("reports another ledger's key, an invalid key, and invalid key rotations", async () => {
       const text = await ledger.export()
       const other = getVerifierString(createSigner(generateKey()))
-      expect((await verifyText(text, { keys: [other] })).english[1]).toMatch(/checkpoint in line 32 is not signed by the key given/)
+      expect((await verifyText(text, { keys: [other] })).english[1]).toMatch(/checkpoint on line 32 is not signed by the provided key/)
       expect(await verifyText(text, { keys: [other, ...keys] })).toMatchObject({ is: 'verified' })
       expect(await verifyText(text, { keys: ['nonsense'] })).toMatchObject({
         is: 'invalid-key',
@@ -151,7 +157,7 @@ needing(['chromium'], 'verifying an export in a browser', () => {
 
     it('explains why a CSV file, an empty file, or a truncated export cannot be verified', async () => {
       const csv = await verifyText('index,eventId\r\n0,a\r\n', {}, 'all.csv')
-      expect(csv).toMatchObject({ is: 'not-an-export', english: [expect.stringMatching(/^all\.csv is no NDJSON export/)] })
+      expect(csv).toMatchObject({ is: 'not-an-export', english: [expect.stringMatching(/^all\.csv is not an NDJSON export/)] })
       const text = await ledger.export()
       for (const part of ['', text.slice(0, text.length / 2)]) {
         expect(await verifyText(part)).toMatchObject({

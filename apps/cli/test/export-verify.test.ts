@@ -84,19 +84,22 @@ describe('export and verify', () => {
     expect(await runExport('all.ndjson')).toMatchObject({ code: 0, stdout: expect.stringMatching(/all\.ndjson: \d+ events\. Verify it/) })
     expect(existsSync(pathTo('all.ndjson.part'))).toBe(false)
     const vkey = readFileSync(pathTo('key.vkey'), 'utf8').trim()
-    const verified = { code: 0, stdout: expect.stringMatching(/^Verified: \d+ events, all of the ledger room-ledger\.local\/tests/) }
+    const verified = {
+      code: 0,
+      stdout: expect.stringMatching(/^Verified: \d+ events\. This is the complete ledger room-ledger\.local\/tests/),
+    }
     expect(await run(['verify', pathTo('all.ndjson'), '--key', pathTo('key.vkey')])).toMatchObject(verified)
     expect(await run(['verify', pathTo('all.ndjson'), '--key', vkey, '--rotations', pathTo('public-keys.json')])).toMatchObject({ code: 2 })
     writeFileSync(pathTo('public-keys.json'), await api('/v1/audit/public-keys'))
     expect(await run(['verify', pathTo('all.ndjson'), '--key', vkey, '--rotations', pathTo('public-keys.json')])).toMatchObject(verified)
     const continued = await run(['verify', pathTo('all.ndjson'), '--key', pathTo('key.pem'), '--checkpoint', pathTo('old.txt')])
     expect(continued).toMatchObject(verified)
-    expect(continued.stdout).toMatch(/continues the older checkpoint of \d+ events/)
+    expect(continued.stdout).toMatch(/extends the older checkpoint of \d+ events/)
     expect(continued.stderr).toMatch(/Verifying: \d+ of \d+ kB/)
     const pem = ['verify', pathTo('all.ndjson'), '--key', pathTo('key.pem'), '--origin']
     expect(await run([...pem, 'other.example'])).toMatchObject({
       code: 1,
-      stdout: expect.stringContaining('of the ledger room-ledger.local'),
+      stdout: expect.stringContaining('belongs to the ledger room-ledger.local'),
     })
   })
 
@@ -114,7 +117,7 @@ describe('export and verify', () => {
     const { code, stdout } = await run(['verify', pathTo('altered.ndjson'), '--key', pathTo('key.vkey')])
     expect([code, stdout]).toEqual([
       1,
-      expect.stringMatching(/^NOT VERIFIED: 1 thing[^]*\n- Line 4 \(event [\da-f-]{36}\) was altered: its content/),
+      expect.stringMatching(/^NOT VERIFIED: 1 problem[^]*\n- Line 4 \(event [\da-f-]{36}\) was altered: its content/),
     ])
     writeFileSync(pathTo('cut.ndjson'), `${lines.slice(0, 4).join('\n')}\n`)
     expect(await run(['verify', pathTo('cut.ndjson'), '--key', pathTo('key.vkey')])).toMatchObject({
@@ -129,7 +132,7 @@ describe('export and verify', () => {
     expect(cuts).toEqual([])
     expect(await run(['verify', pathTo('cut-twice.ndjson'), '--key', pathTo('key.vkey')])).toMatchObject({
       code: 0,
-      stdout: expect.stringMatching(/without a hole[^]*sealed/),
+      stdout: expect.stringMatching(/without gaps[^]*sealed/),
     })
   })
 
@@ -153,7 +156,7 @@ describe('export and verify', () => {
     expect(await run(verifyUnsealed)).toMatchObject({ code: 1, stdout: expect.stringMatching(/^NOT VERIFIED[^]*no seal/) })
     expect(await run([...verifyUnsealed, '--allow-unsealed'])).toMatchObject({
       code: 0,
-      stdout: expect.stringMatching(/^Verified: 0 events[^]*Warning: it is not sealed/),
+      stdout: expect.stringMatching(/^Verified: 0 events[^]*Warning: the export is not sealed/),
     })
   })
 
@@ -164,7 +167,7 @@ describe('export and verify', () => {
       expect(await run(['verify', pathTo(name), '--key', pathTo('key.vkey')])).toMatchObject({
         code: 2,
         stdout: '',
-        stderr: expect.stringContaining('is no NDJSON export'),
+        stderr: expect.stringContaining('is not an NDJSON export'),
       })
     }
   })

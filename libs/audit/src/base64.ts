@@ -1,8 +1,8 @@
 import { decodeBase64, toBase64, type Bytes } from '#audit/crypto'
 
 /**
- * Reads base64 as RFC 4648 §4 writes it, and nothing else: padded, no line breaks, no bits left over. A lenient decoder
- * would take two texts for the same bytes, and so let a character be altered unseen.
+ * Decodes only canonical base64 (RFC 4648 §4): padded, without line breaks, and with no stray trailing bits. A lenient decoder maps
+ * different strings to the same bytes, so a character could be changed without detection.
  */
 export const decodeStrictBase64 = (text: string): Bytes | undefined => {
   const bytes = decodeBase64(text)

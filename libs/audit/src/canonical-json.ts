@@ -1,19 +1,19 @@
 import { configure } from 'safe-stable-stringify'
 
-// Sorts names by UTF-16 code units and writes strings and numbers as JSON.stringify does, as RFC 8785 requires.
+// As RFC 8785 requires, this sorts keys by UTF-16 code units and formats strings and numbers like JSON.stringify.
 const stringify = configure({ circularValue: Error })
 
 /**
- * The one text that RFC 8785 gives a JSON value. A lone surrogate, which that RFC refuses, is written as an escape, as
- * JSON.stringify does: events that others wrote into the store must have a leaf too.
+ * Serializes a JSON value in the canonical form of RFC 8785. The RFC rejects lone surrogates, but this function escapes them as
+ * JSON.stringify does, because events that other programs wrote to the store also need a leaf.
  *
- * @param value JSON as it is parsed, of any depth
+ * @param value A parsed JSON value of any depth.
  */
 export const toCanonicalJson = (value: unknown): string => {
   try {
     return stringify(value)!
   } catch (error) {
-    // Nested too deep for recursion. Our own store refuses such an event, but EventStoreDB takes it from others.
+    // The value is nested too deeply for recursion. Our store rejects such events, but other programs can write them to EventStoreDB.
     if (error instanceof RangeError) {
       return toCanonicalJsonIteratively(value)
     }
@@ -21,28 +21,28 @@ export const toCanonicalJson = (value: unknown): string => {
   }
 }
 
-/** The same text without recursion: slower. */
+/** Produces the same output as `toCanonicalJson`. It is slower, but does not use recursion. */
 export const toCanonicalJsonIteratively = (value: unknown): string => {
   let text = ''
-  /** Pieces that are left to write, the next one last: finished text, or a value. */
-  const rest: Piece[] = [{ value }]
-  for (let next = rest.pop(); next !== undefined; next = rest.pop()) {
+  const stack: Token[] = [{ value }]
+  for (let next = stack.pop(); next !== undefined; next = stack.pop()) {
     if (typeof next === 'string') {
       text += next
     } else if (typeof next.value !== 'object' || next.value === null) {
       text += JSON.stringify(next.value)
     } else {
-      for (const piece of piecesOf(next.value).toReversed()) {
-        rest.push(piece)
+      for (const token of tokenize(next.value).toReversed()) {
+        stack.push(token)
       }
     }
   }
   return text
 }
 
-type Piece = string | { readonly value: unknown }
+/** Either finished output or a value that still has to be serialized. */
+type Token = string | { readonly value: unknown }
 
-const piecesOf = (value: object): Piece[] => {
+const tokenize = (value: object): Token[] => {
   if (Array.isArray(value)) {
     return ['[', ...value.flatMap((item, n) => [n === 0 ? '' : ',', { value: item }]), ']']
   }

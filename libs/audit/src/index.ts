@@ -1,3 +1,5 @@
+// Makes the ledger tamper-evident: a Merkle tree over the events, signed checkpoints, key rotation, and verifiable exports.
+// Start reading at `leaf.ts` and `log/audit-log.ts`, then `checkpoints/checkpoint-signer.ts`. `export/` writes and verifies exports.
 export { createCheckpointSigner, type CheckpointSigner } from './checkpoints/checkpoint-signer.js'
 export { CheckpointRefused, type CheckpointRefusalKind } from './checkpoints/continuity.js'
 export {

@@ -4,49 +4,47 @@ import { decodeStrictBase64 } from './base64.js'
 import { toCanonicalJson } from './canonical-json.js'
 import { hashSize } from './merkle/tree.js'
 
-/**
- * `metadata.erasure` of an event whose content was erased: what is left of the event before.
- * @schemaName Erasure
- */
+/** The `metadata.erasure` field of an erased event. It preserves the commitment to the original content. */
 export interface ErasureMarker {
-  /** Id of the erasure that emptied it last. */
+  /** The ID of the most recent erasure that affected the event. */
   readonly id: string
-  /** Base64: the commitment in the leaf of the original event. */
+  /** The commitment from the original event's leaf, in base64. */
   readonly commitment: string
 }
 
 export interface MerkleLeaf {
-  /** Canonical JSON: the text that is hashed. */
+  /** The canonical JSON string that is hashed into the tree. */
   readonly leaf: string
-  /** Base64; empty where the event has none. */
+  /** The event's salt in base64, or an empty string if it has none. */
   readonly salt: string
-  /** Canonical JSON of the event without its salt: what the leaf commits to. */
+  /** The event without its salt, as canonical JSON. The leaf commits to this content. */
   readonly content: string
-  /** Of an erased event: the id of its erasure. Then the leaf is that of the event before, and does not commit to the content. */
+  /** The erasure ID, if the event was erased. The leaf is then the original event's leaf and does not commit to `content`. */
   readonly erasure?: string
 }
 
 /**
- * The leaf of an event (docs/reference/audit-format.md). Its commitment is SHA-256(salt bytes ‖ content): without the salt,
- * trying every likely content does not reveal the right one. Events that others wrote have a leaf too: a salt that is not
- * base64 stays in the metadata and the salt is empty, and a `recordedAt` that is not text becomes null. An erased event has
- * the leaf that it had before, so that every root and proof stays valid.
+ * Builds an event's Merkle leaf, as specified in docs/reference/audit-format.md. The commitment is SHA-256(salt bytes ‖ content), so the
+ * content cannot be found by brute force without the salt. An erased event keeps its original leaf, so all roots and proofs stay valid.
+ *
+ * Events written by other programs also get a leaf. A salt that is not base64 is treated as ordinary metadata, and a `recordedAt` that
+ * is not a string becomes null.
  */
 export const toMerkleLeaf = ({ id, stream, revision, type, data, metadata }: Omit<RecordedEvent, 'position'>): MerkleLeaf => {
-  // By its type it is an object; the metadata that other programs write need not be.
-  const { salt: given, ...rest } = typeof metadata === 'object' && metadata !== null ? metadata : {}
-  const saltBytes = typeof given === 'string' ? decodeStrictBase64(given) : undefined
-  const salt = saltBytes && (given as string)
+  // The type says that metadata is an object, but other programs can write any JSON value.
+  const { salt: rawSalt, ...rest } = typeof metadata === 'object' && metadata !== null ? metadata : {}
+  const saltBytes = typeof rawSalt === 'string' ? decodeStrictBase64(rawSalt) : undefined
+  const salt = saltBytes && (rawSalt as string)
   const content = toCanonicalJson({ id, stream, revision, type, data, metadata: salt === undefined ? metadata : rest })
-  const erasure = given === undefined ? readErasure(rest['erasure']) : undefined
+  const erasure = rawSalt === undefined ? parseErasureMarker(rest['erasure']) : undefined
   const commitment = erasure?.commitment ?? toBase64(sha256(joinBytes([saltBytes ?? encodeUtf8(''), encodeUtf8(content)])))
   const recordedAt = typeof rest['recordedAt'] === 'string' ? rest['recordedAt'] : null
-  // Canonical as it stands: its names are in order.
+  // The keys are already sorted, so JSON.stringify produces canonical JSON.
   return { leaf: JSON.stringify({ commitment, recordedAt, v: 1 }), salt: salt ?? '', content, ...(erasure && { erasure: erasure.id }) }
 }
 
-/** `metadata.erasure`, when it has the form of one; others may write anything there. */
-const readErasure = (value: unknown): ErasureMarker | undefined => {
+/** Returns undefined unless the value is a well-formed marker. Other programs can write anything to `metadata.erasure`. */
+const parseErasureMarker = (value: unknown): ErasureMarker | undefined => {
   const { id, commitment } = (value ?? {}) as Partial<Record<keyof ErasureMarker, unknown>>
   if (typeof id !== 'string' || typeof commitment !== 'string') {
     return undefined
@@ -54,6 +52,9 @@ const readErasure = (value: unknown): ErasureMarker | undefined => {
   return decodeStrictBase64(commitment)?.length === hashSize ? { id, commitment } : undefined
 }
 
-/** True if a log covers a stream. @param names of the streams that it covers; one that ends in `-` stands for all that begin so */
+/**
+ * Returns true if the audit log covers a stream.
+ * @param names The names of the covered streams. A name that ends in `-` is a prefix.
+ */
 export const isStreamCovered = (names: readonly string[], stream: string): boolean =>
   names.some((name) => (name.endsWith('-') ? stream.startsWith(name) : stream === name))

@@ -1,13 +1,13 @@
 import { rename, rm, writeFile } from 'node:fs/promises'
 
-/** Writes a file for its owner alone. Readers see the old text or the new one, also after a crash. */
+/** Writes a file that only its owner can access. Readers see either the old content or the new content, even after a crash. */
 export const replaceFileAtomically = async (path: string, text: string): Promise<void> => {
-  const draft = `${path}.${process.pid}.new`
+  const tempPath = `${path}.${process.pid}.new`
   try {
-    await writeFile(draft, text, { mode: 0o600, flush: true })
-    await rename(draft, path)
+    await writeFile(tempPath, text, { mode: 0o600, flush: true })
+    await rename(tempPath, path)
   } catch (error) {
-    await rm(draft, { force: true })
+    await rm(tempPath, { force: true })
     throw error
   }
 }

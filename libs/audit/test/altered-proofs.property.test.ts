@@ -6,7 +6,7 @@ import { buildConsistencyProof, verifyConsistencyProof } from '../src/merkle/pro
 import { buildTree } from './fixtures.js'
 import { verifyInclusion } from './support/verify-proofs.js'
 
-// No two leaves are the same: then no other place, size, root or proof is right too.
+// All leaves are distinct, so a proof cannot also be valid for another index, size, or root by coincidence.
 const all = Array.from({ length: 150 }, (_, n) => Buffer.from(`leaf ${n}`))
 const { readNode } = buildTree(all)
 const trees = fc.integer({ min: 2, max: all.length }).chain((size) =>
@@ -14,7 +14,7 @@ const trees = fc.integer({ min: 2, max: all.length }).chain((size) =>
     size: fc.constant(size),
     index: fc.nat(size - 1),
     from: fc.integer({ min: 1, max: size - 1 }),
-    // What is altered, and how.
+    // These values choose what to alter, and how.
     bit: fc.nat(255),
     place: fc.nat(20),
     other: fc.integer({ min: 0, max: 300 }),
@@ -27,7 +27,7 @@ const flipped = (hash: Uint8Array, bit: number): Buffer => {
   return altered
 }
 
-/** Two hashes cut elsewhere: side by side they are the same bytes, in either order. */
+/** Moves the boundary between two hashes by one byte, so that their concatenation stays the same. */
 const cutElsewhere = (left: Buffer, right: Buffer): [Buffer, Buffer][] => [
   [Buffer.concat([left, right.subarray(0, 1)]), right.subarray(1)],
   [left.subarray(0, -1), Buffer.concat([left.subarray(-1), right])],
@@ -36,7 +36,7 @@ const cutElsewhere = (left: Buffer, right: Buffer): [Buffer, Buffer][] => [
 const swapped = ([first, second]: readonly Buffer[]): [Buffer, Buffer][] =>
   cutElsewhere(second!, first!).map(([second, first]) => [first, second])
 
-/** The same proof with a hash altered, removed, inserted or cut short, or with two of them swapped. */
+/** Returns variants of a proof in which a hash is altered, removed, inserted, or truncated, or two hashes are swapped. */
 const alteredProofs = (proof: readonly Buffer[], bit: number, place: number): Buffer[][] => {
   const at = proof.length === 0 ? 0 : place % proof.length
   const others = [
@@ -55,8 +55,8 @@ const alteredProofs = (proof: readonly Buffer[], bit: number, place: number): Bu
   return others
 }
 
-describe('an altered proof', () => {
-  it('given an inclusion proof, when any part of it is altered, then it does not verify', () => {
+describe('proof verification', () => {
+  it('rejects an inclusion proof if any part is altered', () => {
     fc.assert(
       fc.property(trees, ({ size, index, bit, place, other }) => {
         const claim = {
@@ -92,7 +92,7 @@ describe('an altered proof', () => {
     )
   })
 
-  it('given a consistency proof, when any part of it is altered, then it does not verify', () => {
+  it('rejects a consistency proof if any part is altered', () => {
     fc.assert(
       fc.property(trees, ({ size: to, from, bit, place }) => {
         const claim = {
@@ -127,7 +127,7 @@ describe('an altered proof', () => {
     )
   })
 
-  it('given a proof of the wrong length and roots that were computed from it, then it does not verify', () => {
+  it('rejects a proof of the wrong length, even with roots computed from that proof', () => {
     const [a, b, c, d, e] = ['a', 'b', 'c', 'd', 'e'].map((leaf) => hashLeaf(leaf)) as [Buffer, Buffer, Buffer, Buffer, Buffer]
     const ab = hashNode(a, b)
     const [three, four] = [hashNode(ab, c), hashNode(ab, hashNode(c, d))]
@@ -141,7 +141,7 @@ describe('an altered proof', () => {
     expect(verifyInclusion({ index: 1, size: 2, leafHash: b, root: hashNode(c, ab), proof: [a, c] })).toBe(false)
   })
 
-  it('given a log that was rewritten before the checkpoint, then no proof of its own makes it consistent', () => {
+  it('rejects every consistency proof from a log that was rewritten before the checkpoint', () => {
     fc.assert(
       fc.property(trees, ({ size, from, place }) => {
         const leaves = all.slice(0, size)

@@ -12,8 +12,8 @@ import {
   type NoteVerifier,
 } from '../src/index.js'
 
-// Others write their verifiers from this page: its examples must be what the ledger writes.
-describe('the page on the format of the audit log', () => {
+// Third parties write verifiers from this page, so its examples must match what the ledger writes.
+describe('the examples in audit-format.md', () => {
   let page = ''
   let verifier: NoteVerifier
   const examples = (kind: string): string[] =>
@@ -28,7 +28,7 @@ describe('the page on the format of the audit log', () => {
     verifier = read.verifier
   })
 
-  it('given its content and salt, then its leaf and leaf hash', () => {
+  it('show the correct leaf and leaf hash for the content and salt', () => {
     const [content, leaf] = [examples('content')[0]!.trim(), examples('leaf')[0]!.trim()]
     const salt = /salt `([^`]+)`/.exec(page)![1]!
     expect(toCanonicalJson(JSON.parse(content))).toBe(content)
@@ -38,7 +38,7 @@ describe('the page on the format of the audit log', () => {
     expect(page).toContain(`\`${createHash('sha256').update(Buffer.of(0)).update(leaf).digest('hex')}\``)
   })
 
-  it('given its erased event, then that keeps the leaf, and the hash of what is left is the one given', () => {
+  it('show an erased event that keeps its leaf, with the correct hash of its remaining content', () => {
     const content = examples('erased')[0]!.trim()
     const event = JSON.parse(content) as RecordedEvent
     expect(toMerkleLeaf(event)).toMatchObject({
@@ -49,7 +49,7 @@ describe('the page on the format of the audit log', () => {
     expect(page).toContain(`\`${createHash('sha256').update(content).digest('base64')}\``)
   })
 
-  it('given its checkpoint and key, then the checkpoint of a log with that leaf alone', () => {
+  it('show a valid checkpoint for a log with only that leaf', () => {
     const leaf = examples('leaf')[0]!.trim()
     expect(verifyCheckpoint(examples('note')[0]!, [verifier])).toMatchObject({
       ok: true,
@@ -57,7 +57,7 @@ describe('the page on the format of the audit log', () => {
     })
   })
 
-  it('given its statement of rotation, then it leads to the new key', () => {
+  it('show a valid rotation statement', () => {
     expect(verifyRotation(examples('note')[1]!, verifier)).toMatchObject({
       ok: true,
       rotation: { origin: verifier.name, from: verifier.vkey },

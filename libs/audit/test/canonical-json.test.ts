@@ -4,17 +4,17 @@ import { toCanonicalJson } from '../src/index.js'
 import { toCanonicalJsonIteratively } from '../src/canonical-json.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
-/** RFC 8785 §3.2 as plainly as it can be put: nothing between tokens, members sorted by UTF-16 code units. */
-const definition = (value: unknown): string => {
+/** A naive implementation of RFC 8785 §3.2: no whitespace between tokens, and keys sorted by UTF-16 code units. */
+const referenceCanonicalJson = (value: unknown): string => {
   if (Array.isArray(value)) {
-    return `[${value.map(definition).join(',')}]`
+    return `[${value.map(referenceCanonicalJson).join(',')}]`
   }
   if (typeof value !== 'object' || value === null) {
     return JSON.stringify(value)
   }
   const members = Object.entries(value).map(([name, value]) => ({
     units: [...unitsOf(name)],
-    text: `${JSON.stringify(name)}:${definition(value)}`,
+    text: `${JSON.stringify(name)}:${referenceCanonicalJson(value)}`,
   }))
   return `{${members
     .toSorted((a, b) => compareUnits(a.units, b.units))
@@ -45,36 +45,36 @@ const json = fc.letrec((tie) => ({
   array: fc.array(tie('value')),
   object: fc.array(fc.tuple(names, tie('value'))).map((members) => JSON.parse(textOf(members)) as unknown),
 })).value
-/** Through text, as a store reads it: so also `__proto__` is a member like any other. */
+/** Objects are built by parsing JSON, as a store does, so that `__proto__` becomes an ordinary key. */
 const textOf = (members: readonly (readonly [string, unknown])[]): string =>
   `{${members.map(([name, value]) => `${JSON.stringify(name)}:${JSON.stringify(value)}`).join(',')}}`
 
 const parse = (text: string): unknown => JSON.parse(text)
 
 describe('canonical JSON', () => {
-  it('given the example of RFC 8785 §3.2.2, then its text', () => {
-    const given = String.raw`{
+  it('matches the example in RFC 8785 §3.2.2', () => {
+    const input = String.raw`{
       "numbers": [333333333.33333329, 1E30, 4.50, 2e-3, 0.000000000000000000000000001],
       "string": "\u20ac$\u000F\u000aA'\u0042\u0022\u005c\\\"\/",
       "literals": [null, true, false]
     }`
-    expect(toCanonicalJson(parse(given))).toBe(
+    expect(toCanonicalJson(parse(input))).toBe(
       String.raw`{"literals":[null,true,false],"numbers":[333333333.3333333,1e+30,4.5,0.002,1e-27],"string":"€$\u000f\nA'B\"\\\\\"/"}`,
     )
   })
 
-  it('given the bytes that RFC 8785 §3.2.4 prints for it, then the same bytes', () => {
-    const given = String.raw`{"string": "\u20ac$\u000F\u000aA'\u0042\u0022\u005c\\\"\/"}`
-    expect(Buffer.from(toCanonicalJson(parse(given))).toString('hex')).toBe(
+  it('matches the bytes in RFC 8785 §3.2.4', () => {
+    const input = String.raw`{"string": "\u20ac$\u000F\u000aA'\u0042\u0022\u005c\\\"\/"}`
+    expect(Buffer.from(toCanonicalJson(parse(input))).toString('hex')).toBe(
       '7b22737472696e67223a22e282ac245c75303030665c6e4127425c225c5c5c5c5c222f227d',
     )
   })
 
-  it('given the names of RFC 8785 §3.2.3, then sorted by UTF-16 code units', () => {
-    const given = String.raw`{"\u20ac":"Euro Sign","\r":"Carriage Return","\ufb33":"Hebrew Letter Dalet With Dagesh","1":"One",
+  it('sorts keys by UTF-16 code units, as in RFC 8785 §3.2.3', () => {
+    const input = String.raw`{"\u20ac":"Euro Sign","\r":"Carriage Return","\ufb33":"Hebrew Letter Dalet With Dagesh","1":"One",
       "\ud83d\ude00":"Emoji: Grinning Face","\u0080":"Control","\u00f6":"Latin Small Letter O With Diaeresis"}`
-    expect(Object.values(parse(toCanonicalJson(parse(given))) as object).length).toBe(7)
-    expect([...toCanonicalJson(parse(given)).matchAll(/:"([^"]+)"/g)].map(([, meaning]) => meaning)).toEqual([
+    expect(Object.values(parse(toCanonicalJson(parse(input))) as object).length).toBe(7)
+    expect([...toCanonicalJson(parse(input)).matchAll(/:"([^"]+)"/g)].map(([, meaning]) => meaning)).toEqual([
       'Carriage Return',
       'One',
       'Control',
@@ -110,29 +110,29 @@ describe('canonical JSON', () => {
     ['41b3de4355555557', '333333333.33333343'],
     ['becbf647612f3696', '-0.0000033333333333333333'],
     ['43143ff3c1cb0959', '1424953923781206.2'],
-  ])('given the number %s of RFC 8785 appendix B, then %s', (bits, text) => {
+  ])('formats the number %s from RFC 8785 appendix B as %s', (bits, text) => {
     expect(toCanonicalJson(Buffer.from(bits, 'hex').readDoubleBE())).toBe(text)
   })
 
-  it('given a lone surrogate, then it is escaped, so that the text has one form in UTF-8', () => {
+  it('escapes a lone surrogate, so that the output is valid UTF-8', () => {
     expect(toCanonicalJson({ '\udead': '\ud800' })).toBe(String.raw`{"\udead":"\ud800"}`)
   })
 
-  it('given a number too large for a double, then null, as it is stored', () => {
+  it('writes null for a number that overflows a double, as the store does', () => {
     expect(toCanonicalJson(parse('[1e999]'))).toBe('[null]')
   })
 
-  it('given any JSON, then what the definition says, with and without recursion', () => {
+  it('matches the reference implementation, with and without recursion', () => {
     fc.assert(
       fc.property(json, (value) => {
-        expect(toCanonicalJson(value)).toBe(definition(value))
-        expect(toCanonicalJsonIteratively(value)).toBe(definition(value))
+        expect(toCanonicalJson(value)).toBe(referenceCanonicalJson(value))
+        expect(toCanonicalJsonIteratively(value)).toBe(referenceCanonicalJson(value))
       }),
       { numRuns: casesOf(2000) },
     )
   })
 
-  it('given any JSON, then its canonical text means the same, and is its own canonical text', () => {
+  it('preserves the value and is idempotent', () => {
     fc.assert(
       fc.property(json, (value) => {
         const text = toCanonicalJson(value)
@@ -142,12 +142,12 @@ describe('canonical JSON', () => {
     )
   })
 
-  it('given many members, then they are sorted too', () => {
+  it('sorts the keys of a large object', () => {
     const members = Array.from({ length: 5000 }, (_, n) => [String((n * 7919) % 5000), n] as const)
-    expect(toCanonicalJson(Object.fromEntries(members))).toBe(definition(Object.fromEntries(members)))
+    expect(toCanonicalJson(Object.fromEntries(members))).toBe(referenceCanonicalJson(Object.fromEntries(members)))
   })
 
-  it('given a nesting that is too deep for recursion, then its text', () => {
+  it('handles nesting that is too deep for recursion', () => {
     const depth = 200_000
     const text = `${'['.repeat(depth)}{"a":1,"b":[2,{}]}${']'.repeat(depth)}`
     expect(toCanonicalJson(parse(text)) === text).toBe(true)

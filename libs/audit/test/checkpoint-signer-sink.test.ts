@@ -8,143 +8,143 @@ import { formatCheckpoint, openCheckpointSink, signNote, type CheckpointSink } f
 import { adoptTestKey, expectCaughtUp, createTestDirectory, origin, appendToStreams, computeExpectedRoot } from './support/ledger.js'
 import { createTestSigner, captureRefusal, readCheckpointSizes, type TestSigningKey } from './support/checkpoint-signer.js'
 
-describe('the sink', () => {
+describe('a checkpoint signer with a sink', () => {
   const noteOf = (key: TestSigningKey, size: number, root: Buffer, name = origin): string =>
     signNote(formatCheckpoint({ origin: name, size, root }), { name: origin, privateKey: key.privateKey })
-  const given = async (events = 3) => {
+  const setUp = async (events = 3) => {
     const store = createMemoryStore()
     const key = await adoptTestKey(store)
     await appendToStreams(store, ...Array.from({ length: events }, () => 'room-a'))
-    const folder = join(createTestDirectory(), 'sink')
-    return { store, key, folder, sink: openCheckpointSink(folder) }
+    const directory = join(createTestDirectory(), 'sink')
+    return { store, key, directory, sink: openCheckpointSink(directory) }
   }
-  const filesIn = (folder: string): string[] => readdirSync(folder).toSorted()
-  const latestIn = (folder: string): string => readFileSync(join(folder, 'latest.txt'), 'utf8')
+  const filesIn = (directory: string): string[] => readdirSync(directory).toSorted()
+  const latestIn = (directory: string): string => readFileSync(join(directory, 'latest.txt'), 'utf8')
 
-  it('given a directory, then each checkpoint is there under its size, and the last one as latest', async () => {
-    const { store, key, folder, sink } = await given()
-    const auditor = await createTestSigner(store, key, { sink })
-    await auditor.checkpointNow()
+  it('writes each checkpoint to a file named after its size, and updates latest.txt', async () => {
+    const { store, key, directory, sink } = await setUp()
+    const signer = await createTestSigner(store, key, { sink })
+    await signer.checkpointNow()
     await appendToStreams(store, 'room-a')
-    const { note } = await auditor.checkpointNow()
-    expect(filesIn(folder)).toEqual(['checkpoint-3.txt', 'checkpoint-4.txt', 'latest.txt'])
-    expect([latestIn(folder), auditor.status().sinkFailure]).toEqual([note, undefined])
+    const { note } = await signer.checkpointNow()
+    expect(filesIn(directory)).toEqual(['checkpoint-3.txt', 'checkpoint-4.txt', 'latest.txt'])
+    expect([latestIn(directory), signer.status().sinkFailure]).toEqual([note, undefined])
   })
 
-  it('given a checkpoint that is larger than the log, then nothing is signed until the log is complete again', async () => {
-    const { store, key, folder, sink } = await given()
+  it('refuses to sign while the sink has a checkpoint that is larger than the log', async () => {
+    const { store, key, directory, sink } = await setUp()
     const complete = createMemoryStore()
     const events = await Array.fromAsync(store.readAll({ prefixes: ['room-'] }))
     for (const { id, type, data, metadata } of events) {
       await complete.append('room-a', [{ id, type, data, metadata }], 'any')
     }
     await appendToStreams(complete, 'room-z')
-    mkdirSync(folder)
-    writeFileSync(join(folder, 'latest.txt'), noteOf(key, 4, (await computeExpectedRoot(complete)).root))
+    mkdirSync(directory)
+    writeFileSync(join(directory, 'latest.txt'), noteOf(key, 4, (await computeExpectedRoot(complete)).root))
 
-    const auditor = await createTestSigner(store, key, { sink })
-    expect(await captureRefusal(auditor)).toMatchObject({
+    const signer = await createTestSigner(store, key, { sink })
+    expect(await captureRefusal(signer)).toMatchObject({
       kind: 'inconsistent',
-      message: expect.stringMatching(/4 events, the log has 3.*restored backup/),
+      message: expect.stringMatching(/4 events, but the log has only 3.*restored backup/),
     })
     expect(await readCheckpointSizes(store)).toEqual([])
-    expect(auditor.status().refused).toMatchObject({ kind: 'inconsistent' })
+    expect(signer.status().refused).toMatchObject({ kind: 'inconsistent' })
     const [, , , missing] = await Array.fromAsync(complete.readAll())
     const { id, type, data, metadata } = missing!
     await store.append('room-z', [{ id, type, data, metadata }], 'any')
-    expect(await auditor.checkpointNow()).toMatchObject({ size: 4 })
-    expect([auditor.status().refused, auditor.messages.at(-1)]).toEqual([undefined, 'Checkpoint signing has resumed'])
+    expect(await signer.checkpointNow()).toMatchObject({ size: 4 })
+    expect([signer.status().refused, signer.messages.at(-1)]).toEqual([undefined, 'Checkpoint signing has resumed'])
   })
 
-  it('given another root for the same events, then nothing is signed, not even at the end', async () => {
-    const { store, key, folder, sink } = await given()
-    mkdirSync(folder)
-    writeFileSync(join(folder, 'latest.txt'), noteOf(key, 2, Buffer.alloc(32, 7)))
-    const auditor = await createTestSigner(store, key, { sink })
-    auditor.start()
+  it('refuses to sign, even at shutdown, if the sink has a different root for the same size', async () => {
+    const { store, key, directory, sink } = await setUp()
+    mkdirSync(directory)
+    writeFileSync(join(directory, 'latest.txt'), noteOf(key, 2, Buffer.alloc(32, 7)))
+    const signer = await createTestSigner(store, key, { sink })
+    signer.start()
     await eventually(
-      () => auditor.status().refused,
+      () => signer.status().refused,
       (refused) => refused?.kind === 'inconsistent',
     )
-    await auditor.stop()
-    expect([await readCheckpointSizes(store), filesIn(folder)]).toEqual([[], ['latest.txt']])
+    await signer.stop()
+    expect([await readCheckpointSizes(store), filesIn(directory)]).toEqual([[], ['latest.txt']])
   })
 
   it.each<[string, (key: TestSigningKey, foreign: TestSigningKey) => string]>([
-    ['a text', () => 'hello'],
-    ['nothing', () => ''],
-    ['a checkpoint of another key', (_, foreign) => noteOf(foreign, 1, Buffer.alloc(32))],
-    ['a checkpoint of another log', (key) => noteOf(key, 1, Buffer.alloc(32), 'another.log')],
-    ['a checkpoint that was altered', (key) => noteOf(key, 1, Buffer.alloc(32)).replace('\n1\n', '\n2\n')],
-  ])('given %s in it, then nothing is signed', async (_, textOf) => {
-    const { store, key, folder, sink } = await given()
-    mkdirSync(folder)
-    writeFileSync(join(folder, 'latest.txt'), textOf(key, await adoptTestKey(createMemoryStore())))
+    ['arbitrary text', () => 'hello'],
+    ['an empty file', () => ''],
+    ['a checkpoint signed by another key', (_, foreign) => noteOf(foreign, 1, Buffer.alloc(32))],
+    ['a checkpoint from another log', (key) => noteOf(key, 1, Buffer.alloc(32), 'another.log')],
+    ['an altered checkpoint', (key) => noteOf(key, 1, Buffer.alloc(32)).replace('\n1\n', '\n2\n')],
+  ])('refuses to sign if the sink contains %s', async (_, textOf) => {
+    const { store, key, directory, sink } = await setUp()
+    mkdirSync(directory)
+    writeFileSync(join(directory, 'latest.txt'), textOf(key, await adoptTestKey(createMemoryStore())))
     expect(await captureRefusal(await createTestSigner(store, key, { sink }))).toMatchObject({ kind: 'inconsistent' })
     expect(await readCheckpointSizes(store)).toEqual([])
   })
 
-  it('given checkpoints in the store and no directory, then nothing is signed until the directory exists', async () => {
-    const { store, key, folder, sink } = await given()
+  it('refuses to sign while a previously used sink directory is missing', async () => {
+    const { store, key, directory, sink } = await setUp()
     await (await createTestSigner(store, key, { sink })).checkpointNow()
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
     await appendToStreams(store, 'room-a')
-    const auditor = await createTestSigner(store, key, { sink })
-    expect(await captureRefusal(auditor)).toMatchObject({ kind: 'sink-away', message: expect.stringContaining(folder) })
-    mkdirSync(folder)
-    await auditor.checkpointNow()
-    expect(filesIn(folder)).toEqual(['checkpoint-4.txt', 'latest.txt'])
+    const signer = await createTestSigner(store, key, { sink })
+    expect(await captureRefusal(signer)).toMatchObject({ kind: 'sink-away', message: expect.stringContaining(directory) })
+    mkdirSync(directory)
+    await signer.checkpointNow()
+    expect(filesIn(directory)).toEqual(['checkpoint-4.txt', 'latest.txt'])
   })
 
-  it('given a sink that is unavailable, then signing waits for its first answer, continues from then on, and the sink receives what it missed', async () => {
-    const { store, key } = await given()
+  it("waits for the sink's first response, tolerates later outages, and backfills missed checkpoints", async () => {
+    const { store, key } = await setUp()
     let away = true
-    const held = new Map<number | 'latest', string>()
+    const storedNotes = new Map<number | 'latest', string>()
     const orAway = () => (away ? Promise.reject(new Error('away')) : Promise.resolve())
     const sink: CheckpointSink = {
       name: 'held',
-      latest: async () => (await orAway(), held.get('latest')),
-      put: async (size, note) => void (await orAway(), held.set(size, note).set('latest', note)),
+      latest: async () => (await orAway(), storedNotes.get('latest')),
+      put: async (size, note) => void (await orAway(), storedNotes.set(size, note).set('latest', note)),
     }
-    const auditor = await createTestSigner(store, key, { sink })
-    expect(await captureRefusal(auditor)).toMatchObject({ kind: 'sink-away' })
+    const signer = await createTestSigner(store, key, { sink })
+    expect(await captureRefusal(signer)).toMatchObject({ kind: 'sink-away' })
     away = false
-    await auditor.checkpointNow()
+    await signer.checkpointNow()
     away = true
     for (let n = 0; n < 3; n += 1) {
       await appendToStreams(store, 'room-a')
-      await auditor.checkpointNow()
+      await signer.checkpointNow()
     }
-    expect([auditor.status().refused, auditor.status().sinkFailure]).toEqual([undefined, 'away'])
+    expect([signer.status().refused, signer.status().sinkFailure]).toEqual([undefined, 'away'])
     away = false
-    await auditor.checkpointNow()
-    expect([[...held.keys()], auditor.status().sinkFailure]).toEqual([[3, 'latest', 4, 5, 6], undefined])
+    await signer.checkpointNow()
+    expect([[...storedNotes.keys()], signer.status().sinkFailure]).toEqual([[3, 'latest', 4, 5, 6], undefined])
   })
 
-  it('given a sink that can be read and takes nothing, then checkpoints are signed, and the failure is reported once', async () => {
-    const { store, key } = await given()
+  it('keeps signing if the sink rejects writes, and logs the failure once', async () => {
+    const { store, key } = await setUp()
     const sink: CheckpointSink = { name: 'full', latest: async () => undefined, put: () => Promise.reject(new Error('disk full')) }
-    const auditor = await createTestSigner(store, key, { sink })
-    await auditor.checkpointNow()
-    await auditor.checkpointNow()
-    expect([await readCheckpointSizes(store), auditor.status().sinkFailure]).toEqual([[3], 'disk full'])
-    expect(auditor.messages).toEqual(['Could not use the checkpoint sink: disk full'])
+    const signer = await createTestSigner(store, key, { sink })
+    await signer.checkpointNow()
+    await signer.checkpointNow()
+    expect([await readCheckpointSizes(store), signer.status().sinkFailure]).toEqual([[3], 'disk full'])
+    expect(signer.messages).toEqual(['Could not use the checkpoint sink: disk full'])
   })
 
-  it('given a reason to sign nothing, when it is met again, then it is reported once', async () => {
-    const { store, key, folder, sink } = await given()
-    mkdirSync(folder)
-    writeFileSync(join(folder, 'latest.txt'), 'hello')
-    const auditor = await createTestSigner(store, key, { sink })
+  it('logs a repeated refusal only once', async () => {
+    const { store, key, directory, sink } = await setUp()
+    mkdirSync(directory)
+    writeFileSync(join(directory, 'latest.txt'), 'hello')
+    const signer = await createTestSigner(store, key, { sink })
     for (let n = 0; n < 2; n += 1) {
-      expect(await captureRefusal(auditor)).toMatchObject({ kind: 'inconsistent' })
-      expect(auditor.messages.filter((message) => message.startsWith('Checkpoint signing is suspended: '))).toHaveLength(1)
+      expect(await captureRefusal(signer)).toMatchObject({ kind: 'inconsistent' })
+      expect(signer.messages.filter((message) => message.startsWith('Checkpoint signing is suspended: '))).toHaveLength(1)
     }
   })
 })
 
-describe('a store that is not what was signed', () => {
-  it('given an event that was altered since, when the tree is rebuilt, then nothing is signed', async () => {
+describe('a Merkle tree that does not match an earlier checkpoint', () => {
+  it('stops signing if the rebuilt tree shows that an event was altered', async () => {
     const store = createMemoryStore()
     const key = await adoptTestKey(store)
     await appendToStreams(store, 'room-a', 'room-b', 'room-c')
@@ -157,16 +157,16 @@ describe('a store that is not what was signed', () => {
         }
       },
     }
-    const auditor = await createTestSigner(altered, key)
-    await expectCaughtUp(auditor.auditLog)
-    expect(await captureRefusal(auditor)).toMatchObject({
+    const signer = await createTestSigner(altered, key)
+    await expectCaughtUp(signer.auditLog)
+    expect(await captureRefusal(signer)).toMatchObject({
       kind: 'inconsistent',
       message: expect.stringMatching(/the store has a checkpoint of 3 events with the root/),
     })
-    expect(auditor.messages.join('\n')).toContain('rebuilt')
+    expect(signer.messages.join('\n')).toContain('rebuilt')
   })
 
-  it('given that only the file of the tree is wrong, then it is rebuilt and signing continues', async () => {
+  it('is rebuilt without stopping signing if only its file is wrong', async () => {
     const store = createMemoryStore()
     const key = await adoptTestKey(store)
     await appendToStreams(store, 'room-a', 'room-b', 'room-c')
@@ -182,9 +182,9 @@ describe('a store that is not what was signed', () => {
         }
       },
     }
-    const auditor = await createTestSigner(once, key)
+    const signer = await createTestSigner(once, key)
     await appendToStreams(store, 'room-d')
-    expect(await auditor.checkpointNow()).toMatchObject(await computeExpectedRoot(store))
-    expect(auditor.status().refused).toBeUndefined()
+    expect(await signer.checkpointNow()).toMatchObject(await computeExpectedRoot(store))
+    expect(signer.status().refused).toBeUndefined()
   })
 })

@@ -8,41 +8,41 @@ import { adoptKey, verifyCheckpoint, openCheckpointStream, signRotationStatement
 import { adoptTestKey, origin, appendToStreams, computeExpectedRoot } from './support/ledger.js'
 import { createTestSigner, captureRefusal, readSignedCheckpoints, readCheckpointSizes } from './support/checkpoint-signer.js'
 
-describe('checkpoints', () => {
-  it('given events, when a checkpoint is requested, then it covers exactly what is in the log, and stays the last one until the log grows', async () => {
+describe('the checkpoint signer', () => {
+  it('signs a checkpoint of the whole log on request, and reuses it until the log grows', async () => {
     const store = createMemoryStore()
     const key = await adoptTestKey(store)
-    const auditor = await createTestSigner(store, key)
+    const signer = await createTestSigner(store, key)
     await appendToStreams(store, 'room-a', 'others', 'room-b', 'auditAccess')
     const { size, root } = await computeExpectedRoot(store)
-    const checkpoint = await auditor.checkpointNow()
+    const checkpoint = await signer.checkpointNow()
     expect(checkpoint).toMatchObject({ size: 3, root })
     expect(verifyCheckpoint(checkpoint.note, [key.verifier])).toMatchObject({ ok: true, checkpoint: { origin, size, root } })
-    expect((await auditor.checkpointNow()).note).toBe(checkpoint.note)
+    expect((await signer.checkpointNow()).note).toBe(checkpoint.note)
     await appendToStreams(store, 'others')
-    await auditor.checkpointNow()
+    await signer.checkpointNow()
     expect(await readCheckpointSizes(store)).toEqual([3])
     await appendToStreams(store, 'room-c')
-    await auditor.checkpointNow()
+    await signer.checkpointNow()
     expect(await readCheckpointSizes(store)).toEqual([3, 4])
     expect(await openCheckpointStream(store).ofSize(4)).toMatchObject({ size: 4, revision: 1 })
     expect(await openCheckpointStream(store).ofSize(2)).toBeUndefined()
   })
 
-  it('given a log without events, then its checkpoint has size 0, but none is signed without a request', async () => {
+  it('signs a checkpoint of an empty log only on request', async () => {
     const store = createMemoryStore()
-    const auditor = await createTestSigner(store, await adoptTestKey(store), { intervalMs: 50 })
-    auditor.start()
+    const signer = await createTestSigner(store, await adoptTestKey(store), { intervalMs: 50 })
+    signer.start()
     await new Promise((resolve) => setTimeout(resolve, 200))
     expect(await readCheckpointSizes(store)).toEqual([])
-    expect(await auditor.checkpointNow()).toMatchObject({ size: 0 })
+    expect(await signer.checkpointNow()).toMatchObject({ size: 0 })
   })
 
-  it('given a log that grows, then a checkpoint is signed each interval, and one at the end', async () => {
+  it('signs once per interval while the log grows, and once more at shutdown', async () => {
     const store = createMemoryStore()
     const key = await adoptTestKey(store)
-    const auditor = await createTestSigner(store, key, { intervalMs: 100 })
-    auditor.start()
+    const signer = await createTestSigner(store, key, { intervalMs: 100 })
+    signer.start()
     for (let n = 1; n <= 3; n += 1) {
       await appendToStreams(store, 'room-a')
       await eventually(
@@ -57,7 +57,7 @@ describe('checkpoints', () => {
 
     const slow = await createTestSigner(store, key, { intervalMs: 3_600_000 })
     slow.start()
-    await auditor.stop()
+    await signer.stop()
     await appendToStreams(store, 'room-a')
     await slow.stop()
     expect(await readCheckpointSizes(store)).toEqual([1, 2, 3, 4])
@@ -75,7 +75,7 @@ describe('checkpoints', () => {
   it.each<[string, () => Promise<EventStore>]>([
     ['in memory', async () => createMemoryStore()],
     ['on EventStoreDB', onServer],
-  ])('given two instances with one key %s, then they sign one an interval together, and each size once', async (_, open) => {
+  ])('signs once per interval and once per size across two instances %s', async (_, open) => {
     const store = await open()
     const key = await adoptTestKey(store)
     const [a, b] = [await createTestSigner(store, key, { intervalMs: 200 }), await createTestSigner(store, key, { intervalMs: 200 })]
@@ -94,7 +94,7 @@ describe('checkpoints', () => {
     expect(sizes).toEqual([...new Set(sizes)].toSorted((x, y) => x - y))
   })
 
-  it('given another instance that signs a larger tree in between, then that checkpoint is the answer', async () => {
+  it('returns the larger checkpoint that another instance signed concurrently', async () => {
     const store = createMemoryStore()
     const key = await adoptTestKey(store)
     const other = await createTestSigner(store, key)
@@ -115,14 +115,14 @@ describe('checkpoints', () => {
     expect([size, note, await readCheckpointSizes(store)]).toEqual([2, other.status().last?.note, [2]])
   })
 
-  it('given many requests to two instances while the log grows, then sizes only grow, and each answer is in the store', async () => {
+  it('stores every returned checkpoint, in increasing size, under concurrent requests to two instances', async () => {
     const store = createMemoryStore()
     const key = await adoptTestKey(store)
-    const auditors = [await createTestSigner(store, key), await createTestSigner(store, key)]
+    const signers = [await createTestSigner(store, key), await createTestSigner(store, key)]
     const asked: Promise<{ note: string }>[] = []
     for (let n = 0; n < 30; n += 1) {
       await appendToStreams(store, 'room-a')
-      asked.push(auditors[n % 2]!.checkpointNow())
+      asked.push(signers[n % 2]!.checkpointNow())
     }
     const notes = (await Promise.all(asked)).map(({ note }) => note)
     const kept = await readSignedCheckpoints(store)
@@ -133,13 +133,13 @@ describe('checkpoints', () => {
   })
 })
 
-describe('a key that was replaced', () => {
-  it('given an instance that still has the old key, then it signs nothing and reports why', async () => {
+describe('key rotation', () => {
+  it('makes an instance with the old key refuse to sign', async () => {
     const store = createMemoryStore()
     const old = await adoptTestKey(store)
-    const auditor = await createTestSigner(store, old)
+    const signer = await createTestSigner(store, old)
     await appendToStreams(store, 'room-a')
-    await auditor.checkpointNow()
+    await signer.checkpointNow()
     const next = await adoptTestKey(createMemoryStore())
     const at = new Date().toISOString()
     const statements = signRotationStatement(
@@ -148,7 +148,7 @@ describe('a key that was replaced', () => {
     )
     expect(await adoptKey({ store, verifier: next.verifier, statements, now: () => at })).toMatchObject({ ok: true })
     await appendToStreams(store, 'room-a')
-    expect(await captureRefusal(auditor)).toMatchObject({ kind: 'key-replaced' })
+    expect(await captureRefusal(signer)).toMatchObject({ kind: 'key-replaced' })
     expect(await readCheckpointSizes(store)).toEqual([1])
     expect(await (await createTestSigner(store, next)).checkpointNow()).toMatchObject({ size: 2 })
   })

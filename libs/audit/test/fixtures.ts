@@ -7,7 +7,7 @@ export interface StoredTree {
   readonly nodes: readonly Buffer[]
 }
 
-/** A tree of these leaves, with its nodes stored in a list as an index would. */
+/** Builds a tree from the leaves, and keeps its nodes in an array in storage order. */
 export const buildTree = (leaves: readonly Uint8Array[]): StoredTree => {
   const nodes: Buffer[] = []
   const readNode: MerkleNodeReader = (place) => {

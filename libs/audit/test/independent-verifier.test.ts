@@ -5,9 +5,9 @@ import { describe, expect, it } from 'vitest'
 import { formatCheckpoint, buildInclusionProof, computeRoot, signNote, createNoteVerifier } from '../src/index.js'
 import { buildTree } from './fixtures.js'
 
-// Sigstore's verifier checks what a transparency log says about an entry: that the checkpoint is a note signed by the log's
-// key, and that the proof leads from the entry to its root. It is given a log of ours. Of the entry itself it wants a form
-// that it knows; the signature that such an entry is about does not matter here, so it is accepted.
+// These tests run our log through Sigstore's verifier. It checks that the checkpoint is a note signed by the log's key, and that the
+// inclusion proof links the entry to the root. Sigstore requires an entry format that it knows, so the entry is a dummy `hashedrekord`.
+// The signature inside that entry is irrelevant here and is always accepted.
 
 const { privateKey } = generateKeyPairSync('ed25519')
 const origin = 'room-ledger.example/1400000001'
@@ -72,7 +72,7 @@ const accepts = ({ leaf, index, size, proof, note }: Claim): boolean => {
 }
 const yes = (): boolean => true
 
-/** A log with the entry somewhere among others, and a checkpoint of some size that holds it. */
+/** Generates a log that contains the entry at a random index, and a checkpoint size that covers the entry. */
 const logs = fc
   .array(fc.uint8Array({ maxLength: 20 }), { maxLength: 300 })
   .chain((others) => fc.record({ others: fc.constant(others), index: fc.nat(others.length) }))
@@ -90,8 +90,8 @@ const claimOf = ({ leaves, index, size }: { leaves: readonly Uint8Array[]; index
   return { leaf: entry, index, size, proof: buildInclusionProof(index, size, readNode), note }
 }
 
-describe('a verifier of others', () => {
-  it('given a log of ours, then it accepts the proof, the root and the signed checkpoint', () => {
+describe("Sigstore's verifier", () => {
+  it('accepts our inclusion proofs, roots, and signed checkpoints', () => {
     fc.assert(
       fc.property(logs, (log) => {
         expect(accepts(claimOf(log))).toBe(true)
@@ -99,7 +99,7 @@ describe('a verifier of others', () => {
     )
   })
 
-  it('given another leaf, place, proof or checkpoint, then it does not', () => {
+  it('rejects an altered leaf, index, proof, or checkpoint', () => {
     fc.assert(
       fc.property(logs, (log) => {
         const claim = claimOf(log)

@@ -24,43 +24,43 @@ const newKey = (): { privateKey: KeyObject; verifier: NoteVerifier } => {
   const { privateKey, publicKey } = generateKeyPairSync('ed25519')
   return { privateKey, verifier: createNoteVerifier(origin, publicKey) }
 }
-const stated = (from: ReturnType<typeof newKey>, to: ReturnType<typeof newKey>): string =>
+const signStatement = (from: ReturnType<typeof newKey>, to: ReturnType<typeof newKey>): string =>
   signRotationStatement({ origin, from: from.verifier.vkey, to: to.verifier.vkey, at }, { name: origin, privateKey: from.privateKey })
 const adopt = (store: EventStore, { verifier }: { verifier: NoteVerifier }, statements?: string) =>
   adoptKey({ store, verifier, statements, now })
 
 describe('a key file', () => {
-  it('given none, when one is made, then only its owner can read it, it can be read back, and no other file is left', () => {
-    const folder = createTestDirectory()
-    const file = join(folder, 'deep', 'key.pem')
+  it('is created with owner-only permissions, can be read back, and leaves no temporary file', () => {
+    const directory = createTestDirectory()
+    const file = join(directory, 'deep', 'key.pem')
     expect(readKeyFile(file)).toMatchObject({ ok: false, problem: 'missing' })
     const made = createKeyFile(file)
     expect(statSync(file).mode & 0o777).toBe(0o600)
     const read = readKeyFile(file)
     expect(read.ok && read.privateKey.equals(made)).toBe(true)
-    expect(readdirSync(join(folder, 'deep'))).toEqual(['key.pem'])
+    expect(readdirSync(join(directory, 'deep'))).toEqual(['key.pem'])
   })
 
-  it('given a key file, when another is to be made there, then it stays as it is', () => {
-    const folder = createTestDirectory()
-    const file = join(folder, 'key.pem')
+  it('is not overwritten when another key is created at the same path', () => {
+    const directory = createTestDirectory()
+    const file = join(directory, 'key.pem')
     createKeyFile(file)
     const before = readFileSync(file, 'utf8')
     expect(() => createKeyFile(file)).toThrow(/EEXIST/)
-    expect([readFileSync(file, 'utf8'), readdirSync(folder)]).toEqual([before, ['key.pem']])
+    expect([readFileSync(file, 'utf8'), readdirSync(directory)]).toEqual([before, ['key.pem']])
   })
 
   it.each<[string, string]>([
-    ['a text', 'a secret of somebody else'],
+    ['arbitrary text', 'a secret of somebody else'],
     ['an invalid PEM', '-----BEGIN PRIVATE KEY-----\na secret of somebody else\n-----END PRIVATE KEY-----\n'],
     ['a public key', generateKeyPairSync('ed25519').publicKey.export({ type: 'spki', format: 'pem' }).toString()],
     [
-      'a key with a password',
+      'an encrypted key',
       generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem', cipher: 'aes-256-cbc', passphrase: 'x' }).toString(),
     ],
-    ['a key of another kind', generateKeyPairSync('x25519').privateKey.export({ type: 'pkcs8', format: 'pem' }).toString()],
+    ['a key of another type', generateKeyPairSync('x25519').privateKey.export({ type: 'pkcs8', format: 'pem' }).toString()],
     ['nothing', ''],
-  ])('given %s, then it is refused, and the message repeats nothing of it', (_, text) => {
+  ])('is rejected, without quoting its content, if it contains %s', (_, text) => {
     const file = join(createTestDirectory(), 'key.pem')
     writeFileSync(file, text)
     const read = readKeyFile(file)
@@ -68,13 +68,13 @@ describe('a key file', () => {
     expect(JSON.stringify(read)).not.toContain('secret')
   })
 
-  it('given a folder in its place, then it is refused', () => {
+  it('is reported as unreadable if the path is a directory', () => {
     expect(readKeyFile(createTestDirectory())).toMatchObject({ ok: false, problem: 'unreadable', why: expect.stringContaining('EISDIR') })
   })
 })
 
-describe('the keys of a ledger', () => {
-  it('given no keys, then the first is adopted as it is; given it again, then nothing is written', async () => {
+describe('key adoption', () => {
+  it('accepts the first key unconditionally and records it only once', async () => {
     const store = createMemoryStore()
     const key = newKey()
     for (let time = 0; time < 2; time += 1) {
@@ -83,45 +83,45 @@ describe('the keys of a ledger', () => {
     expect(await readAdoptedKeys(store)).toMatchObject([{ verifier: { vkey: key.verifier.vkey }, statement: null, adoptedAt: at }])
   })
 
-  it('given another key, then it needs a statement in which the key before names it', async () => {
+  it('requires a rotation statement from the previous key for any later key', async () => {
     const store = createMemoryStore()
     const [old, next, foreign] = [newKey(), newKey(), newKey()]
     await adopt(store, old)
     expect(await adopt(store, next)).toMatchObject({ ok: false, problem: 'other-key', current: { vkey: old.verifier.vkey } })
-    for (const bad of ['', 'nonsense', stated(foreign, next), stated(old, foreign), stated(next, old)]) {
+    for (const bad of ['', 'nonsense', signStatement(foreign, next), signStatement(old, foreign), signStatement(next, old)]) {
       expect(await adopt(store, next, bad)).toMatchObject({ ok: false, problem: 'bad-statement' })
     }
     expect(await readAdoptedKeys(store)).toHaveLength(1)
 
-    expect(await adopt(store, next, stated(old, next))).toMatchObject({ ok: true })
+    expect(await adopt(store, next, signStatement(old, next))).toMatchObject({ ok: true })
     const [, second] = await readAdoptedKeys(store)
     const read = verifyRotation(second!.statement!, old.verifier)
     expect(read.ok && read.to.vkey).toBe(next.verifier.vkey)
     expect(await adopt(store, old)).toMatchObject({ ok: false, problem: 'other-key' })
   })
 
-  it('given statements over several keys, in any order and with others among them, then each key on the way is adopted', async () => {
+  it('adopts every key in a chain of statements, in any order and among unrelated statements', async () => {
     const store = createMemoryStore()
     const [a, b, c, d] = [newKey(), newKey(), newKey(), newKey()]
     await adopt(store, a)
-    const statements = [stated(b, c), stated(d, a), stated(a, b)].join('')
+    const statements = [signStatement(b, c), signStatement(d, a), signStatement(a, b)].join('')
     expect(await adopt(store, c, statements)).toMatchObject({ ok: true })
     expect((await readAdoptedKeys(store)).map(({ verifier }) => verifier.vkey)).toEqual([a, b, c].map(({ verifier }) => verifier.vkey))
-    expect(await adopt(store, d, stated(c, a) + stated(a, b))).toMatchObject({ ok: false, problem: 'bad-statement' })
+    expect(await adopt(store, d, signStatement(c, a) + signStatement(a, b))).toMatchObject({ ok: false, problem: 'bad-statement' })
   })
 
-  it('given many instances that start at once, then the key is written once', async () => {
+  it('records a key only once when many instances start concurrently', async () => {
     const store = createMemoryStore()
     const [a, b] = [newKey(), newKey()]
     await Promise.all(Array.from({ length: 5 }, () => adopt(store, a)))
-    const adopted = await Promise.all(Array.from({ length: 5 }, () => adopt(store, b, stated(a, b))))
+    const adopted = await Promise.all(Array.from({ length: 5 }, () => adopt(store, b, signStatement(a, b))))
     expect(adopted.every(({ ok }) => ok)).toBe(true)
     expect(await readAdoptedKeys(store)).toHaveLength(2)
   })
 })
 
-describe('a rotation in the file', () => {
-  const given = () => {
+describe('key file rotation', () => {
+  const setUp = () => {
     const file = join(createTestDirectory(), 'key.pem')
     return { file, first: createNoteVerifier(origin, createPublicKey(createKeyFile(file))) }
   }
@@ -140,8 +140,8 @@ describe('a rotation in the file', () => {
     return createNoteVerifier(origin, createPublicKey(read.privateKey))
   }
 
-  it('given a key, then a new one replaces it, with a statement beside it, and the old one is kept', async () => {
-    const { file, first } = given()
+  it('replaces the key, writes a rotation statement, and keeps the old key', async () => {
+    const { file, first } = setUp()
     const rotated = await rotate(file)
     expect(keyIn(file).vkey).toBe(rotated.to.vkey)
     expect([rotated.from.vkey, keyIn(rotated.oldPrivateFile!).vkey]).toEqual([first.vkey, first.vkey])
@@ -151,14 +151,14 @@ describe('a rotation in the file', () => {
     expect(createPublicKey(readFileSync(rotated.oldPublicFile)).equals(first.publicKey)).toBe(true)
   })
 
-  it('given that the old key is to be removed, then only its public half is left', async () => {
-    const { file, first } = given()
+  it('keeps no copy of the old private key if removeOld is set', async () => {
+    const { file, first } = setUp()
     const { oldPrivateFile } = await rotate(file, true)
     expect([oldPrivateFile, existsSync(`${file}.${first.keyId}.old`)]).toEqual([undefined, false])
   })
 
-  it('given two rotations before the service starts again, then it adopts both keys', async () => {
-    const { file, first } = given()
+  it('lets the ledger adopt both keys after two rotations without a restart', async () => {
+    const { file, first } = setUp()
     const store = createMemoryStore()
     await adopt(store, { verifier: first })
     const keys = [first, (await rotate(file)).to, (await rotate(file)).to]
@@ -166,7 +166,7 @@ describe('a rotation in the file', () => {
     expect((await readAdoptedKeys(store)).map(({ verifier }) => verifier.vkey)).toEqual(keys.map(({ vkey }) => vkey))
   })
 
-  it('given no key, then it is refused', async () => {
+  it('fails if the key file does not exist', async () => {
     expect(await rotateKeyFile({ file: join(createTestDirectory(), 'none.pem'), origin, at, removeOld: false })).toMatchObject({
       ok: false,
     })

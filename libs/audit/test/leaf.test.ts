@@ -23,8 +23,8 @@ const sha256 = (...parts: readonly (string | Uint8Array)[]): Buffer => {
   return hash.digest()
 }
 
-describe('the leaf of an event', () => {
-  it('given an event, then the canonical JSON of version, recording time and salted commitment', () => {
+describe("an event's Merkle leaf", () => {
+  it('is the canonical JSON of the version, recording time, and salted commitment', () => {
     const canonical =
       '{"data":{"from":"alice","roomId":"r1","to":"bob"},"id":"6f8f57c4-6ad2-5b21-8f0a-1d1d3f2b9d11",' +
       '"metadata":{"actor":{"id":"alice","kind":"account"},"recordedAt":"2026-03-26T17:29:16.123Z","schema":1},' +
@@ -36,13 +36,13 @@ describe('the leaf of an event', () => {
     expect(hashLeaf(Buffer.from(leaf))).toEqual(hashLeaf(leaf))
   })
 
-  it('given a known event, then always the same leaf', () => {
+  it('matches a known value', () => {
     expect(toMerkleLeaf(event).leaf).toBe(
       '{"commitment":"rdF8G1kj7W95ji1N1v8q1CMswculXkIFwhjHk03IL6I=","recordedAt":"2026-03-26T17:29:16.123Z","v":1}',
     )
   })
 
-  it('given an event, then its content without salt and place in the store, from which the commitment follows', () => {
+  it("commits to the event's content without its salt and store position", () => {
     const { leaf, salt, content } = toMerkleLeaf(event)
     const { position: _, ...rest } = event
     const { metadata, ...others } = JSON.parse(content)
@@ -51,7 +51,7 @@ describe('the leaf of an event', () => {
     expect(leaf).toContain(`"${sha256(Buffer.from(salt, 'base64'), content).toString('base64')}"`)
   })
 
-  it('given members in another order and another place in the store, then the same leaf', () => {
+  it('does not depend on key order or store position', () => {
     const reversed = Object.fromEntries(Object.entries(metadata).toReversed())
     const elsewhere: RecordedEvent = { ...event, position: 9n, metadata: reversed }
     expect(toMerkleLeaf(elsewhere)).toEqual(toMerkleLeaf(event))
@@ -66,35 +66,35 @@ describe('the leaf of an event', () => {
     ['metadata', { metadata: { ...metadata, schema: 2 } }],
     ['recording time', { metadata: { ...metadata, recordedAt: '2026-03-26T17:29:16.124Z' } }],
     ['salt', { metadata: { ...metadata, salt: Buffer.alloc(32).toString('base64') } }],
-  ])('given another %s, then another leaf', (_, change) => {
+  ])('changes when the %s changes', (_, change) => {
     expect(toMerkleLeaf({ ...event, ...change }).leaf).not.toBe(toMerkleLeaf(event).leaf)
   })
 
   it.each([
-    ['none', {}],
+    ['missing', {}],
     ['a number', { salt: 7 }],
     ['not base64', { salt: 'not base64!' }],
-    ['base64 with bits left over', { salt: `${salt.slice(0, -2)}9=` }],
+    ['base64 with stray bits', { salt: `${salt.slice(0, -2)}9=` }],
     ['base64url', { salt: '-_-_' }],
-  ])('given an event of others with %s for a salt, then the salt is empty and what stands there is committed to', (_, other) => {
+  ])('uses an empty salt and commits to all metadata if the salt is %s', (_, other) => {
     const { leaf, salt, content } = toMerkleLeaf({ ...event, metadata: other })
     expect(salt).toBe('')
     expect(JSON.parse(content).metadata).toEqual(other)
     expect(JSON.parse(leaf)).toEqual({ v: 1, recordedAt: null, commitment: sha256(canonicalOf(other)).toString('base64') })
   })
 
-  it.each([[1_774_545_356_123], [null], [{}]])('given %s for a recording time, then the leaf says null', (recordedAt) => {
+  it.each([[1_774_545_356_123], [null], [{}]])('has a null recording time if recordedAt is %s', (recordedAt) => {
     const { leaf, content } = toMerkleLeaf({ ...event, metadata: { salt, recordedAt } })
     expect(JSON.parse(leaf)).toMatchObject({ recordedAt: null })
     expect(JSON.parse(content).metadata).toEqual({ recordedAt })
   })
 
-  it('given any text as recording time, then the leaf is canonical JSON', () => {
+  it('is canonical JSON for any recordedAt string', () => {
     const recordedAt = '"\\\u0007é\ud800'
     expect(toMerkleLeaf({ ...event, metadata: { salt, recordedAt } }).leaf).toContain(String.raw`"recordedAt":"\"\\\u0007é\ud800","v":1}`)
   })
 
-  it('given an erased event, then the leaf that it had before, and the content that is left', () => {
+  it('stays the same after the event is erased', () => {
     const { commitment } = JSON.parse(toMerkleLeaf(event).leaf)
     const { salt: _, actor: __, ...kept } = metadata
     const left = { ...kept, erasure: { id: erasureId, commitment } }
@@ -106,12 +106,12 @@ describe('the leaf of an event', () => {
 
   it.each([
     ['a salt', { salt }, salt],
-    ['a salt that is none', { salt: null }, ''],
-    ['no id', { erasure: { commitment: salt } }, ''],
+    ['a null salt', { salt: null }, ''],
+    ['no erasure ID', { erasure: { commitment: salt } }, ''],
     ['no commitment', { erasure: { id: erasureId } }, ''],
-    ['a commitment of another length', { erasure: { id: erasureId, commitment: 'AAAA' } }, ''],
-    ['no object', { erasure: null }, ''],
-  ])('given what looks like an erased event but has %s, then the leaf commits to its content', (_, odd, expected) => {
+    ['a commitment of the wrong length', { erasure: { id: erasureId, commitment: 'AAAA' } }, ''],
+    ['a null erasure field', { erasure: null }, ''],
+  ])('commits to the content if the event looks erased but has %s', (_, odd, expected) => {
     const found = toMerkleLeaf({ ...event, metadata: { erasure: { id: erasureId, commitment: salt }, ...odd } })
     expect(found).toMatchObject({ salt: expected })
     expect(found).not.toHaveProperty('erasure')
@@ -119,7 +119,7 @@ describe('the leaf of an event', () => {
     expect(JSON.parse(found.leaf)).toMatchObject({ commitment })
   })
 
-  it('given data and metadata that are not objects, as others may write, then there is a leaf', () => {
+  it('can be built when data and metadata are not objects', () => {
     for (const odd of [null, 7, 'text', ['salt']]) {
       const { salt, content } = toMerkleLeaf({ ...event, data: odd, metadata: odd } as unknown as RecordedEvent)
       expect([salt, JSON.parse(content).metadata]).toEqual(['', odd])

@@ -2,11 +2,11 @@ import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject 
 import { describe, expect, it } from 'vitest'
 import { verifyNote, parseNoteVerifier, signNote, createNoteVerifier, type NoteVerifier } from '../src/index.js'
 
-/** Go's signer keys hold the seed of an Ed25519 key; this is the head of its PKCS#8 form. */
+/** Go's signer keys contain only the Ed25519 seed. The hex prefix turns the seed into a PKCS#8 key. */
 const privateKeyOf = (seed: Buffer): KeyObject =>
   createPrivateKey({ key: Buffer.concat([Buffer.from('302e020100300506032b657004220420', 'hex'), seed]), format: 'der', type: 'pkcs8' })
 
-const known = (text: string): NoteVerifier => {
+const parseVerifier = (text: string): NoteVerifier => {
   const read = parseNoteVerifier(text)
   if (!read.ok) {
     throw new Error(read.why)
@@ -14,7 +14,7 @@ const known = (text: string): NoteVerifier => {
   return read.verifier
 }
 
-// The example of Go's package golang.org/x/mod/sumdb/note.
+// The example from the Go package golang.org/x/mod/sumdb/note.
 const peter = {
   seed: Buffer.from('AYEKFALVFGyNhPJEMzD1QIDr+Y7hfZx09iUvxdXHKDFz', 'base64').subarray(1),
   vkey: 'PeterNeumann+c74f20a3+ARpc2QcUPDhMQegwxbzhKqiBfsVkmqq/LDE4izWy10TW',
@@ -27,34 +27,38 @@ const enoch = {
 }
 const note = `${peter.text}\n${peter.line}`
 
-describe('notes as others publish them', () => {
-  it('given the key of the example in Go, then its verifier string and its signature to the byte', () => {
+describe('compatibility with other signed note implementations', () => {
+  it('reproduces the verifier string and signature of the Go example byte for byte', () => {
     const privateKey = privateKeyOf(peter.seed)
     expect(createNoteVerifier('PeterNeumann', createPublicKey(privateKey)).vkey).toBe(peter.vkey)
     expect(signNote(peter.text, { name: 'PeterNeumann', privateKey })).toBe(note)
   })
 
-  it('given that note, then its verifier opens it', () => {
-    const opened = verifyNote(note, [known(peter.vkey)])
+  it('verifies the note in the Go example', () => {
+    const opened = verifyNote(note, [parseVerifier(peter.vkey)])
     expect(opened).toEqual({ ok: true, body: peter.text })
   })
 
-  it('given a signature of an unknown kind, however short, then it is ignored like any of another key', () => {
+  it('ignores a signature by an unknown key, even if it is only one byte long', () => {
     const [key, one] = [Buffer.alloc(4, 7), Buffer.alloc(1)]
     const line = (bytes: Buffer) => `\u2014 Other ${bytes.toString('base64')}\n`
-    expect(verifyNote(note + line(Buffer.concat([key, one])), [known(peter.vkey)])).toEqual({ ok: true, body: peter.text })
-    expect(verifyNote(note + line(key), [known(peter.vkey)])).toEqual({ ok: false, problem: 'malformed' })
+    expect(verifyNote(note + line(Buffer.concat([key, one])), [parseVerifier(peter.vkey)])).toEqual({ ok: true, body: peter.text })
+    expect(verifyNote(note + line(key), [parseVerifier(peter.vkey)])).toEqual({ ok: false, problem: 'malformed' })
   })
 
-  it('given a second signature, then either verifier opens it, and both together', () => {
+  it('verifies a note with two signatures using either key or both', () => {
     const both = note + enoch.line
-    for (const verifiers of [[known(enoch.vkey)], [known(peter.vkey)], [known(peter.vkey), known(enoch.vkey)]]) {
+    for (const verifiers of [
+      [parseVerifier(enoch.vkey)],
+      [parseVerifier(peter.vkey)],
+      [parseVerifier(peter.vkey), parseVerifier(enoch.vkey)],
+    ]) {
       expect(verifyNote(both, verifiers)).toEqual({ ok: true, body: peter.text })
     }
   })
 
-  it('given the example of the C2SP specification, then its verifier opens it', () => {
-    const key = known('example.com/foo+530d903a+AekyeRrm56hApGFkyQR4ZCbV54Id2LKaANYcrnKv3U2k')
+  it('verifies the example in the C2SP specification', () => {
+    const key = parseVerifier('example.com/foo+530d903a+AekyeRrm56hApGFkyQR4ZCbV54Id2LKaANYcrnKv3U2k')
     const example =
       'This is an example message.\n\n' +
       '\u2014 example.com/foo Uw2QOkn8srV1yJGh2VYRlL1Tnagv1YEq6TfXppzi2ONncAlTgK7Ztg1ERYNZXsYjOBH3mFXmRKuwHjG1Yu72IneyaQM=\n'
@@ -62,10 +66,10 @@ describe('notes as others publish them', () => {
   })
 })
 
-describe('opening a note', () => {
-  const verifier = known(peter.vkey)
+describe('a signed note', () => {
+  const verifier = parseVerifier(peter.vkey)
 
-  it('given any byte of it altered, then it is not opened', () => {
+  it('fails verification if any byte is altered', () => {
     const bytes = Buffer.from(note)
     const opened = [...bytes.keys()].filter((place) => {
       const altered = Buffer.from(bytes)
@@ -75,28 +79,28 @@ describe('opening a note', () => {
     expect(opened).toEqual([])
   })
 
-  it('given it cut off anywhere, then it is not opened', () => {
+  it('fails verification if it is truncated anywhere', () => {
     const opened = [...note].map((_, end) => verifyNote([...note].slice(0, end).join(''), [verifier]).ok)
     expect(opened).not.toContain(true)
   })
 
-  it('given no key that is known, then it is not opened', () => {
+  it('fails verification if no trusted key signed it', () => {
     const other = createNoteVerifier('PeterNeumann', generateKeyPairSync('ed25519').publicKey)
     expect(verifyNote(note, [other])).toEqual({ ok: false, problem: 'no-known-key' })
     expect(verifyNote(note, [])).toEqual({ ok: false, problem: 'no-known-key' })
   })
 
-  it('given another text under the signature of a known key, then the note is refused, even with another valid signature', () => {
+  it('fails verification if one trusted signature is invalid, even if another is valid', () => {
     const privateKey = generateKeyPairSync('ed25519').privateKey
     const other = createNoteVerifier('other', createPublicKey(privateKey))
     const text = 'Something else.\n'
-    const spoilt = signNote(text, { name: 'other', privateKey }) + peter.line
-    expect(verifyNote(spoilt, [other]).ok).toBe(true)
-    expect(verifyNote(spoilt, [other, verifier])).toMatchObject({ ok: false, problem: 'bad-signature' })
+    const withBadSignature = signNote(text, { name: 'other', privateKey }) + peter.line
+    expect(verifyNote(withBadSignature, [other]).ok).toBe(true)
+    expect(verifyNote(withBadSignature, [other, verifier])).toMatchObject({ ok: false, problem: 'bad-signature' })
     expect(verifyNote(`${note}${peter.line.replace('x08go/ZJ', 'x08go/ZK')}`, [verifier])).toMatchObject({ problem: 'bad-signature' })
   })
 
-  it('given empty lines in the text, then the last one divides', () => {
+  it('may contain blank lines in its body', () => {
     const { privateKey, publicKey } = generateKeyPairSync('ed25519')
     const text = 'Ognuno\n\n\nsera.\n\n'
     expect(verifyNote(signNote(text, { name: 'k', privateKey }), [createNoteVerifier('k', publicKey)])).toMatchObject({
@@ -106,34 +110,34 @@ describe('opening a note', () => {
   })
 
   it.each([
-    ['nothing', ''],
-    ['a text alone', peter.text],
+    ['no content', ''],
+    ['no signature', peter.text],
     ['no blank line', peter.text + peter.line],
-    ['no text', `\n${peter.line}`],
+    ['no body', `\n${peter.line}`],
     ['no newline at the end', note.slice(0, -1)],
     ['a blank line at the end', `${note}\n`],
-    ['line ends of another system', note.replaceAll('\n', '\r\n')],
+    ['Windows line endings', note.replaceAll('\n', '\r\n')],
     ['a tab', note.replace(' ', '\t')],
-    ['a hyphen for the dash', note.replace('\u2014', '-')],
+    ['a hyphen instead of the dash', note.replace('\u2014', '-')],
     ['a line that is not a signature', `${note}more\n`],
     ['two spaces', note.replace('PeterNeumann ', 'PeterNeumann  ')],
-    ['no signature after the key id', `${peter.text}\n\u2014 PeterNeumann x08gow==\n`],
-    ['bits left over in base64', note.replace('JnAM=', 'JnAN=')],
-    ['a space of Unicode in a name', `${note}\u2014 a\u00a0b AAAAAAA=\n`],
+    ['no signature after the key ID', `${peter.text}\n\u2014 PeterNeumann x08gow==\n`],
+    ['stray base64 bits', note.replace('JnAM=', 'JnAN=')],
+    ['a Unicode space in a key name', `${note}\u2014 a\u00a0b AAAAAAA=\n`],
     ['too many signatures', note + peter.line.repeat(100)],
-    ['too much text', signNote(`${'x'.repeat(1_000_000)}\n`, { name: 'PeterNeumann', privateKey: privateKeyOf(peter.seed) })],
-  ])('given %s, then it is not a note', (_, text) => {
+    ['an oversized body', signNote(`${'x'.repeat(1_000_000)}\n`, { name: 'PeterNeumann', privateKey: privateKeyOf(peter.seed) })],
+  ])('is malformed if it has %s', (_, text) => {
     expect(verifyNote(text, [verifier])).toEqual({ ok: false, problem: 'malformed' })
   })
 
   it.each([
-    ['no newline', 'text', 'k'],
+    ['no final newline', 'text', 'k'],
     ['a control character', 'a\tb\n', 'k'],
     ['a lone surrogate', '\ud800\n', 'k'],
     ['a name with a space', 'text\n', 'a b'],
     ['a name with a plus', 'text\n', 'a+b'],
     ['no name', 'text\n', ''],
-  ])('given %s to sign, then it refuses', (_, text, name) => {
+  ])('cannot be created with %s', (_, text, name) => {
     expect(() => signNote(text, { name, privateKey: privateKeyOf(peter.seed) })).toThrow(TypeError)
   })
 })

@@ -23,8 +23,8 @@ import { casesOf } from '../../../test/support/random-cases.js'
 const audited = ['room-a', 'room-b', 'callbackQuarantine-x', 'callbackKept-y', 'auditAccess', 'erasures']
 const others = ['roomHistory-a', 'ownerTrail-a', 'consumers-1', 'auditCheckpoints', 'auditKeys', 'auditAccessToo', 'erasures-1']
 
-describe('the tree that follows the log', () => {
-  it('given events of all kinds, when they are recorded, then the audited ones are its leaves in recorded order', async () => {
+describe('the audit log', () => {
+  it('adds only the events of covered streams as leaves, in recording order', async () => {
     const store = await openTestStore()
     const auditLog = await startAuditLog(store)
     const ids = await appendToStreams(store, ...audited, ...others, ...audited.toReversed(), ...others)
@@ -51,7 +51,7 @@ describe('the tree that follows the log', () => {
     expect((await computeExpectedLeafHashes(store)).every((hash, index) => hash.equals(auditLog.leafHash(index)))).toBe(true)
   })
 
-  it('given every size up to 40, then each leaf and each earlier tree is proven, and sizes beyond are refused', async () => {
+  it('builds valid proofs for every size up to 40, and rejects out-of-range arguments', async () => {
     const store = createMemoryStore()
     const auditLog = await startAuditLog(store)
     await appendToStreams(store, ...Array.from({ length: 40 }, (_, n) => `room-${n % 3}`))
@@ -79,7 +79,7 @@ describe('the tree that follows the log', () => {
     expect(auditLog.indexOf('nobody')).toBeUndefined()
   })
 
-  it('given ids that are not UUIDs in lower case, then each is found as its own', async () => {
+  it('finds events whose IDs are not lowercase UUIDs', async () => {
     const store = createMemoryStore()
     const auditLog = await startAuditLog(store)
     const ids = ['0F2C6F0E-6A51-5C0B-9A44-3F0A7F1D5B7E', '0f2c6f0e-6a51-5c0b-9a44-3f0a7f1d5b7e', 'not a UUID', 'é']
@@ -91,8 +91,8 @@ describe('the tree that follows the log', () => {
   })
 })
 
-describe('a tree that is opened again', () => {
-  const given = async () => {
+describe('a reopened audit log', () => {
+  const setUp = async () => {
     const store = await openTestStore()
     await appendToStreams(store, ...Array.from({ length: 300 }, (_, n) => `room-${n % 7}`))
     const file = join(createTestDirectory(), 'deep', 'audit.db')
@@ -102,8 +102,8 @@ describe('a tree that is opened again', () => {
     return { store, file }
   }
 
-  it('given a file of an earlier run, then it answers before it follows the log, and grows', async () => {
-    const { store, file } = await given()
+  it('serves queries from the existing file before catching up, then keeps growing', async () => {
+    const { store, file } = await setUp()
     const before = await computeExpectedRoot(store)
     const auditLog = await startAuditLog(store, { file })
     expect(auditLog.root(300)).toEqual(before.root)
@@ -121,21 +121,21 @@ describe('a tree that is opened again', () => {
   }
   it.each<[string, (file: string) => void]>([
     ['is missing', (file) => rmSync(file)],
-    ['is text', (file) => writeFileSync(file, 'no database at all, but long enough to be taken for one\n'.repeat(99))],
-    ['ends in the middle', (file) => truncateSync(file, 4096 * 2)],
-    ['has another format', (file) => alter(file, 'PRAGMA user_version = 99')],
-    ['has a node altered', (file) => alter(file, 'UPDATE nodes SET hashes = zeroblob(4096) WHERE chunk = 1')],
-    ['says another size', (file) => alter(file, 'UPDATE tree SET size = 299')],
-  ])('given a file that %s, then it is rebuilt, and the root is the same', async (_, damage) => {
-    const { store, file } = await given()
+    ['is not a database', (file) => writeFileSync(file, 'no database at all, but long enough to be taken for one\n'.repeat(99))],
+    ['is truncated', (file) => truncateSync(file, 4096 * 2)],
+    ['has another format version', (file) => alter(file, 'PRAGMA user_version = 99')],
+    ['has an altered node', (file) => alter(file, 'UPDATE nodes SET hashes = zeroblob(4096) WHERE chunk = 1')],
+    ['has the wrong size', (file) => alter(file, 'UPDATE tree SET size = 299')],
+  ])('rebuilds the same root if its file %s', async (_, damage) => {
+    const { store, file } = await setUp()
     damage(file)
     const auditLog = await startAuditLog(store, { file })
     await expectCaughtUp(auditLog)
     expect(auditLog.root(300)).toEqual((await computeExpectedRoot(store)).root)
   })
 
-  it('given the file of another ledger, then it is rebuilt', async () => {
-    const { file } = await given()
+  it('is rebuilt if its file belongs to another ledger', async () => {
+    const { file } = await setUp()
     const store = await openTestStore()
     await appendToStreams(store, 'room-a', 'room-b')
     const auditLog = await startAuditLog(store, { file })
@@ -144,7 +144,7 @@ describe('a tree that is opened again', () => {
     expect([auditLog.status().size, auditLog.root(2)]).toEqual([2, (await computeExpectedRoot(store)).root])
   })
 
-  it('given any batches, stops, kills and rebuilds, when caught up, then the root is that of the log by hand', async () => {
+  it('has the correct root after any sequence of batches, stops, crashes, and rebuilds', async () => {
     const step = fc.oneof(
       {
         weight: 6,
@@ -167,7 +167,7 @@ describe('a tree that is opened again', () => {
           } else if (one.kind === 'rebuild') {
             await auditLog.rebuild()
           } else {
-            // A killed process leaves what is on the disk while the file is open.
+            // Simulate a crash by copying the files while the database is still open.
             const left = join(createTestDirectory(), 'audit.db')
             if (one.kind === 'kill') {
               for (const end of ['', '-wal']) {

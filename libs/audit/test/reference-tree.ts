@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 
-// RFC 6962 §2.1 word for word, by recursion over the list of leaves, sharing nothing with what is tested.
+// A literal, recursive implementation of RFC 6962 §2.1. It shares no code with the implementation under test.
 
 const sha256 = (...parts: readonly Uint8Array[]): Buffer => {
   const hash = createHash('sha256')
@@ -10,10 +10,10 @@ const sha256 = (...parts: readonly Uint8Array[]): Buffer => {
   return hash.digest()
 }
 
-/** k, the largest power of two smaller than n. */
+/** The RFC's k: the largest power of two smaller than n. */
 const largestBelow = (n: number): number => 2 ** (Math.ceil(Math.log2(n)) - 1)
 
-/** MTH(D[n]). */
+/** The RFC's Merkle tree hash, MTH(D[n]). */
 export const referenceTreeHash = (leaves: readonly Uint8Array[]): Buffer => {
   const n = leaves.length
   if (n === 0) {
@@ -26,7 +26,7 @@ export const referenceTreeHash = (leaves: readonly Uint8Array[]): Buffer => {
   return sha256(Buffer.of(1), referenceTreeHash(leaves.slice(0, k)), referenceTreeHash(leaves.slice(k)))
 }
 
-/** PATH(m, D[n]). */
+/** The RFC's audit path, PATH(m, D[n]). */
 export const referenceInclusionProof = (m: number, leaves: readonly Uint8Array[]): Buffer[] => {
   const n = leaves.length
   if (n === 1) {
@@ -38,10 +38,10 @@ export const referenceInclusionProof = (m: number, leaves: readonly Uint8Array[]
     : [...referenceInclusionProof(m - k, leaves.slice(k)), referenceTreeHash(leaves.slice(0, k))]
 }
 
-/** PROOF(m, D[n]), 0 < m < n. */
+/** The RFC's consistency proof, PROOF(m, D[n]), for 0 < m < n. */
 export const referenceConsistencyProof = (m: number, leaves: readonly Uint8Array[]): Buffer[] => subProof(m, leaves, true)
 
-/** SUBPROOF(m, D[n], b). */
+/** The RFC's SUBPROOF(m, D[n], b). */
 const subProof = (m: number, leaves: readonly Uint8Array[], whole: boolean): Buffer[] => {
   const n = leaves.length
   if (m === n) {

@@ -4,7 +4,7 @@ import { buildConsistencyProof, verifyConsistencyProof } from '../src/merkle/pro
 import { buildTree } from './fixtures.js'
 import { verifyInclusion } from './support/verify-proofs.js'
 
-// The reference tree of the certificate-transparency project, which every implementation of RFC 6962 is tried against.
+// The Certificate Transparency project's test vectors, which are the standard check for RFC 6962 implementations.
 const leaves = ['', '00', '10', '2021', '3031', '40414243', '5051525354555657', '606162636465666768696a6b6c6d6e6f'].map((hex) =>
   Buffer.from(hex, 'hex'),
 )
@@ -43,21 +43,21 @@ const consistencies = [
 const hex = (hashes: readonly Buffer[]): string[] => hashes.map((hash) => hash.toString('hex'))
 const root = (size: number): Buffer => Buffer.from(roots[size]!, 'hex')
 
-describe('the reference tree of certificate transparency', () => {
+describe('the Certificate Transparency test vectors', () => {
   const { readNode } = buildTree(leaves)
 
-  it.each(roots.map((expected, size) => ({ size, expected })))('given size $size, then the published root', ({ size, expected }) => {
+  it.each(roots.map((expected, size) => ({ size, expected })))('match the root at size $size', ({ size, expected }) => {
     expect(computeRoot(size, readNode).toString('hex')).toBe(expected)
     expect(buildTree(leaves.slice(0, size)).tree.root().toString('hex')).toBe(expected)
   })
 
-  it.each(inclusions)('given leaf $index at size $size, then the published path', ({ index, size, path }) => {
+  it.each(inclusions)('match the inclusion proof for leaf $index at size $size', ({ index, size, path }) => {
     const proof = buildInclusionProof(index, size, readNode)
     expect(hex(proof)).toEqual(path)
     expect(verifyInclusion({ index, size, leafHash: hashLeaf(leaves[index]!), proof, root: root(size) })).toBe(true)
   })
 
-  it.each(consistencies)('given sizes $from and $to, then the published path', ({ from, to, path }) => {
+  it.each(consistencies)('match the consistency proof from size $from to size $to', ({ from, to, path }) => {
     const proof = buildConsistencyProof(from, to, readNode)
     expect(hex(proof)).toEqual(path)
     expect(verifyConsistencyProof({ from, to, fromRoot: root(from), toRoot: root(to), proof })).toBe(true)

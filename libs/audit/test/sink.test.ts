@@ -11,21 +11,21 @@ import { makeCertificate, type Certificate } from '../../../test/double/certific
 import { openCheckpointSink } from '../src/index.js'
 import { createTestDirectory } from './support/ledger.js'
 
-describe('a directory', () => {
-  it('given notes, then each is there under its size, whole, and the last one is the latest', async () => {
-    const folder = join(createTestDirectory(), 'deep', 'sink')
-    const sink = openCheckpointSink(folder)
+describe('a directory sink', () => {
+  it('stores each note under its size and returns the most recent note', async () => {
+    const directory = join(createTestDirectory(), 'deep', 'sink')
+    const sink = openCheckpointSink(directory)
     expect(await sink.latest(false)).toBeUndefined()
-    await expect(sink.latest(true)).rejects.toThrow(/there is no directory/)
+    await expect(sink.latest(true)).rejects.toThrow(/the directory .* does not exist/)
     for (const size of [1, 22]) {
       await sink.put(size, `note ${size}\n`)
     }
     expect(await sink.latest(true)).toBe('note 22\n')
-    expect(readdirSync(folder).toSorted()).toEqual(['checkpoint-1.txt', 'checkpoint-22.txt', 'latest.txt'])
-    expect(readFileSync(join(folder, 'checkpoint-1.txt'), 'utf8')).toBe('note 1\n')
+    expect(readdirSync(directory).toSorted()).toEqual(['checkpoint-1.txt', 'checkpoint-22.txt', 'latest.txt'])
+    expect(readFileSync(join(directory, 'checkpoint-1.txt'), 'utf8')).toBe('note 1\n')
   })
 
-  it('given a place that cannot be a directory, then the error names it and says why', async () => {
+  it('reports the path and error code if the directory cannot be used', async () => {
     const above = createTestDirectory()
     writeFileSync(join(above, 'file'), '')
     const sink = openCheckpointSink(join(above, 'file', 'sink'))
@@ -36,16 +36,16 @@ describe('a directory', () => {
   })
 })
 
-describe('an HTTPS address', () => {
-  const usual = getCACertificates('default')
+describe('an HTTPS sink', () => {
+  const defaultCertificates = getCACertificates('default')
   let certificate: Certificate
   let server: Server | undefined
   beforeAll(async () => {
     certificate = await makeCertificate()
-    setDefaultCACertificates([...usual, certificate.cert.toString()])
+    setDefaultCACertificates([...defaultCertificates, certificate.cert.toString()])
   })
   afterAll(() => {
-    setDefaultCACertificates(usual)
+    setDefaultCACertificates(defaultCertificates)
     certificate.remove()
   })
   afterEach(async () => {
@@ -53,33 +53,33 @@ describe('an HTTPS address', () => {
     await new Promise((closed) => (server ? server.close(closed) : closed(undefined)))
     server = undefined
   })
-  const answering = async (listener: RequestListener) => {
+  const startSink = async (listener: RequestListener) => {
     server = createServer({ cert: certificate.cert, key: certificate.key }, listener).listen(0, '127.0.0.1')
     await once(server, 'listening')
     return openCheckpointSink(`https://user:secret@127.0.0.1:${(server.address() as AddressInfo).port}/of/this?token=secret`)
   }
 
-  it('given a place that keeps what is put, then it returns the latest', async () => {
+  it('stores notes and returns the most recent note', async () => {
     const place = await httpsForTest()
-    setDefaultCACertificates([...usual, readFileSync(place.env['NODE_EXTRA_CA_CERTS']!, 'utf8')])
+    setDefaultCACertificates([...defaultCertificates, readFileSync(place.env['NODE_EXTRA_CA_CERTS']!, 'utf8')])
     try {
       const sink = openCheckpointSink(place.env['AUDIT_CHECKPOINT_SINK']!)
       expect(await sink.latest(true)).toBeUndefined()
       await sink.put(3, 'note 3\n')
       expect([await sink.latest(true), [...place.held.keys()]]).toEqual(['note 3\n', ['checkpoint-3.txt', 'latest.txt']])
     } finally {
-      setDefaultCACertificates([...usual, certificate.cert.toString()])
+      setDefaultCACertificates([...defaultCertificates, certificate.cert.toString()])
       await place.close()
     }
   })
 
   it.each<[string, RequestListener, RegExp]>([
-    ['refuses', (_, answer) => void answer.writeHead(403).end('no'), /answered 403/],
-    ['sends elsewhere', (_, answer) => void answer.writeHead(302, { Location: 'https://127.0.0.1:1/' }).end(), /answered 302/],
-    ['hangs up', (request) => void request.socket.destroy(), /gave no answer/],
-    ['fails', (_, answer) => void answer.writeHead(500).end(), /answered 500/],
-  ])('given one that %s, then reading and putting fail, and neither password nor query is repeated', async (_, listener, says) => {
-    const sink = await answering(listener)
+    ['denies access', (_, response) => void response.writeHead(403).end('no'), /responded with 403/],
+    ['redirects', (_, response) => void response.writeHead(302, { Location: 'https://127.0.0.1:1/' }).end(), /responded with 302/],
+    ['hangs up', (request) => void request.socket.destroy(), /did not respond/],
+    ['fails', (_, response) => void response.writeHead(500).end(), /responded with 500/],
+  ])('fails without revealing the password or query if the server %s', async (_, listener, says) => {
+    const sink = await startSink(listener)
     for (const asked of [sink.latest(true), sink.put(1, 'note')]) {
       const error = await asked.then(
         () => undefined,
@@ -90,21 +90,21 @@ describe('an HTTPS address', () => {
     }
   })
 
-  it('given an endless answer, then reading stops', async () => {
-    const sink = await answering((_, answer) => {
-      const more = (): void => void (answer.write('x'.repeat(10_000)) ? setImmediate(more) : answer.once('drain', more))
+  it('stops reading an endless response', async () => {
+    const sink = await startSink((_, response) => {
+      const more = (): void => void (response.write('x'.repeat(10_000)) ? setImmediate(more) : response.once('drain', more))
       more()
     })
-    await expect(sink.latest(true)).rejects.toThrow(/more than a note/)
+    await expect(sink.latest(true)).rejects.toThrow(/too large to be a checkpoint/)
   })
 
-  it('given an unknown certificate authority, then the error says so', async () => {
-    setDefaultCACertificates(usual)
+  it('reports an untrusted certificate', async () => {
+    setDefaultCACertificates(defaultCertificates)
     try {
-      const sink = await answering((_, answer) => void answer.end())
+      const sink = await startSink((_, response) => void response.end())
       await expect(sink.latest(true)).rejects.toThrow(/SELF_SIGNED/)
     } finally {
-      setDefaultCACertificates([...usual, certificate.cert.toString()])
+      setDefaultCACertificates([...defaultCertificates, certificate.cert.toString()])
     }
   })
 })

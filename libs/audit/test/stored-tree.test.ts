@@ -10,7 +10,7 @@ import { buildEvent } from './support/ledger.js'
 const event = (n: number): RecordedEvent => ({ ...buildEvent(n), stream: 'room-a', revision: n, position: BigInt(n) })
 const rootOf = ({ readNode }: ReturnType<typeof createStoredTreeReader>, size: number): Buffer => computeRoot(size, readNode)
 
-it('given a batch that fails in the middle, then nothing of it is kept, and the next batch finds the tree complete', () => {
+it('rolls back a batch that fails midway, and appends the next batch correctly', () => {
   const db = createDerivedFile(':memory:', auditTables)
   const { writeBatch } = createStoredTreeWriter(db, ['room-'])
   const tree = createStoredTreeReader(db)
@@ -30,7 +30,7 @@ it('given a batch that fails in the middle, then nothing of it is kept, and the 
   db.close()
 })
 
-it('given a size, then it is taken when the tree has so many leaves, and refused when it has not or none could', () => {
+it('accepts only sizes that are valid and within the tree', () => {
   const db = createDerivedFile(':memory:', auditTables)
   createStoredTreeWriter(db, ['room-']).writeBatch([event(0), event(1)])
   const { within } = createStoredTreeReader(db)

@@ -3,49 +3,49 @@ import { describe, expect, it } from 'vitest'
 import { createIncrementalTree, emptyRoot, hashLeaf, buildInclusionProof, computeRoot } from '../src/index.js'
 import { buildConsistencyProof, verifyConsistencyProof } from '../src/merkle/proofs.js'
 import { countStoredNodes, getStoredNodeIndex } from '../src/merkle/tree.js'
-import * as definition from './reference-tree.js'
+import * as reference from './reference-tree.js'
 import { buildTree } from './fixtures.js'
 import { verifyInclusion } from './support/verify-proofs.js'
 
 const leafNames = (count: number): Buffer[] => Array.from({ length: count }, (_, n) => Buffer.from(`leaf ${n}`))
 const leaves = fc.array(fc.uint8Array({ maxLength: 40 }), { minLength: 1, maxLength: 200 })
 
-/** A tree, with one of its leaves and one of its beginnings. */
+/** Generates the leaves of a tree, along with a leaf index and a prefix size. */
 const trees = leaves.chain((leaves) =>
   fc.record({ leaves: fc.constant(leaves), index: fc.nat(leaves.length - 1), from: fc.integer({ min: 1, max: leaves.length }) }),
 )
 
-describe('a tree that grows', () => {
-  it('given every size up to 300, then root and stored nodes are those of the definition', () => {
+describe('the incremental Merkle tree', () => {
+  it('matches the reference root and nodes at every size up to 300', () => {
     const all = leafNames(300)
     const { readNode, nodes } = buildTree(all)
     const again = createIncrementalTree()
     expect(again.root()).toEqual(emptyRoot)
     all.forEach((leaf, n) => {
       again.append(hashLeaf(leaf))
-      const root = definition.referenceTreeHash(all.slice(0, n + 1))
+      const root = reference.referenceTreeHash(all.slice(0, n + 1))
       expect([again.root(), computeRoot(n + 1, readNode)]).toEqual([root, root])
     })
     expect(nodes.length).toBe(countStoredNodes(300))
     for (let level = 0; 2 ** level <= 300; level += 1) {
       for (let n = 0; (n + 1) * 2 ** level <= 300; n += 1) {
-        expect(nodes[getStoredNodeIndex(level, n)]).toEqual(definition.referenceTreeHash(all.slice(n * 2 ** level, (n + 1) * 2 ** level)))
+        expect(nodes[getStoredNodeIndex(level, n)]).toEqual(reference.referenceTreeHash(all.slice(n * 2 ** level, (n + 1) * 2 ** level)))
       }
     }
   })
 
-  it('given larger sizes at random, then the root is that of the definition', () => {
+  it('matches the reference root at random larger sizes', () => {
     const all = leafNames(6000)
     const { readNode } = buildTree(all)
     fc.assert(
       fc.property(fc.integer({ min: 301, max: all.length }), (size) => {
-        expect(computeRoot(size, readNode)).toEqual(definition.referenceTreeHash(all.slice(0, size)))
+        expect(computeRoot(size, readNode)).toEqual(reference.referenceTreeHash(all.slice(0, size)))
       }),
       { numRuns: 10 },
     )
   })
 
-  it('given a restart at any size, then it grows as without the restart', () => {
+  it('produces the same nodes after a restart at any size', () => {
     fc.assert(
       fc.property(leaves, leaves, (before, after) => {
         const stored = buildTree(before)
@@ -58,51 +58,51 @@ describe('a tree that grows', () => {
     )
   })
 
-  it('given 2^40 leaves, then places are counted without loss', () => {
+  it('computes exact node indexes for 2^40 leaves', () => {
     expect(countStoredNodes(2 ** 40)).toBe(2 ** 41 - 1)
     expect(getStoredNodeIndex(40, 0)).toBe(2 ** 41 - 2)
     expect(getStoredNodeIndex(0, 2 ** 40)).toBe(2 ** 41 - 1)
   })
 })
 
-describe('proofs', () => {
-  it('given every leaf and beginning of every tree up to 40, then they are those of the definition and verify', () => {
+describe('Merkle proofs', () => {
+  it('match the reference and verify for every leaf and prefix up to size 40', () => {
     const all = leafNames(40)
     const { readNode } = buildTree(all)
     for (let size = 1; size <= all.length; size += 1) {
       const within = all.slice(0, size)
-      const root = definition.referenceTreeHash(within)
+      const root = reference.referenceTreeHash(within)
       for (let n = 0; n < size; n += 1) {
         const path = buildInclusionProof(n, size, readNode)
-        expect(path).toEqual(definition.referenceInclusionProof(n, within))
+        expect(path).toEqual(reference.referenceInclusionProof(n, within))
         expect(verifyInclusion({ index: n, size, leafHash: hashLeaf(all[n]!), proof: path, root })).toBe(true)
         const from = n + 1
         const proof = buildConsistencyProof(from, size, readNode)
-        expect(proof).toEqual(from === size ? [] : definition.referenceConsistencyProof(from, within))
+        expect(proof).toEqual(from === size ? [] : reference.referenceConsistencyProof(from, within))
         expect(verifyConsistencyProof({ from, to: size, fromRoot: computeRoot(from, readNode), toRoot: root, proof })).toBe(true)
       }
     }
   })
 
-  it('given random trees, then they are those of the definition and verify', () => {
+  it('match the reference and verify for random trees', () => {
     fc.assert(
       fc.property(trees, ({ leaves, index, from }) => {
         const { readNode } = buildTree(leaves)
         const size = leaves.length
-        const root = definition.referenceTreeHash(leaves)
+        const root = reference.referenceTreeHash(leaves)
         const path = buildInclusionProof(index, size, readNode)
-        expect(path).toEqual(definition.referenceInclusionProof(index, leaves))
+        expect(path).toEqual(reference.referenceInclusionProof(index, leaves))
         expect(verifyInclusion({ index, size, leafHash: hashLeaf(leaves[index]!), proof: path, root })).toBe(true)
         const proof = buildConsistencyProof(from, size, readNode)
-        expect(proof).toEqual(from === size ? [] : definition.referenceConsistencyProof(from, leaves))
-        const fromRoot = definition.referenceTreeHash(leaves.slice(0, from))
+        expect(proof).toEqual(from === size ? [] : reference.referenceConsistencyProof(from, leaves))
+        const fromRoot = reference.referenceTreeHash(leaves.slice(0, from))
         expect(verifyConsistencyProof({ from, to: size, fromRoot, toRoot: root, proof })).toBe(true)
       }),
       { numRuns: 300 },
     )
   })
 
-  it('given an earlier tree without leaves, then any tree continues it without a proof', () => {
+  it('treat the empty tree as a prefix of every tree', () => {
     const { readNode, tree } = buildTree(leafNames(5))
     expect(buildConsistencyProof(0, 5, readNode)).toEqual([])
     const claim = { from: 0, to: 5, fromRoot: emptyRoot, toRoot: tree.root(), proof: [] }
@@ -120,7 +120,7 @@ describe('proofs', () => {
     [0.5, 5],
     [0, Number.NaN],
     [2 ** 53, 2 ** 54],
-  ])('given leaf %d of a tree of %d, then there is no proof', (index, size) => {
+  ])('do not exist for leaf %d in a tree of size %d', (index, size) => {
     const { readNode } = buildTree(leafNames(5))
     expect(() => buildInclusionProof(index, size, readNode)).toThrow(RangeError)
     expect(verifyInclusion({ index, size, leafHash: emptyRoot, proof: [], root: emptyRoot })).toBe(false)
@@ -131,7 +131,7 @@ describe('proofs', () => {
     [-1, 5],
     [1.5, 5],
     [1, Number.POSITIVE_INFINITY],
-  ])('given a tree of %d and a later one of %d, then there is no proof', (from, to) => {
+  ])('do not exist from size %d to size %d', (from, to) => {
     const { readNode } = buildTree(leafNames(5))
     expect(() => buildConsistencyProof(from, to, readNode)).toThrow(RangeError)
     expect(verifyConsistencyProof({ from, to, fromRoot: emptyRoot, toRoot: emptyRoot, proof: [] })).toBe(false)

@@ -2,18 +2,18 @@ import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject 
 import { describe, expect, it } from 'vitest'
 import { parseNoteVerifier, signNote, verifyNote, createNoteVerifier } from '../src/index.js'
 
-// The example of Go's package golang.org/x/mod/sumdb/note.
+// The example from the Go package golang.org/x/mod/sumdb/note.
 const vkey = 'PeterNeumann+c74f20a3+ARpc2QcUPDhMQegwxbzhKqiBfsVkmqq/LDE4izWy10TW'
 const pem = (key: KeyObject): string => key.export({ format: 'pem', type: key.type === 'private' ? 'pkcs8' : 'spki' }).toString()
 
 describe('a verifier string', () => {
-  it('given the published one, then its key and the same string again', () => {
+  it('round-trips the published example', () => {
     const read = parseNoteVerifier(`${vkey}\n`)
     expect(read).toMatchObject({ ok: true, verifier: { name: 'PeterNeumann', keyId: 'c74f20a3', vkey } })
     expect(read.ok && createNoteVerifier('PeterNeumann', read.verifier.publicKey).vkey).toBe(vkey)
   })
 
-  it('given any byte of it altered, or only a part of it, then it is refused', () => {
+  it('is rejected if it is truncated or any byte is altered', () => {
     const manglings: string[] = []
     for (let start = 0; start < vkey.length; start += 1) {
       for (let end = start + 1; end <= vkey.length; end += 1) {
@@ -31,25 +31,25 @@ describe('a verifier string', () => {
   })
 
   it.each([
-    ['a key that is too long, its id adjusted', 'PeterNeumann+cc469956+ARpc2QcUPDhMQegwxbzhKqiBfsVkmqq/LDE4izWy10TWBADKEY=='],
-    ['an algorithm that is not known, its id adjusted', 'PeterNeumann+173116ae+ZRpc2QcUPDhMQegwxbzhKqiBfsVkmqq/LDE4izWy10TW'],
-    ['an id in capitals', vkey.replace('c74f20a3', 'C74F20A3')],
-    ['nothing', ''],
-    ['a file of some other kind', '{"keys":[]}'],
-  ])('given %s, then it says why not', (_, text) => {
+    ['an oversized key with a matching ID', 'PeterNeumann+cc469956+ARpc2QcUPDhMQegwxbzhKqiBfsVkmqq/LDE4izWy10TWBADKEY=='],
+    ['an unknown algorithm with a matching ID', 'PeterNeumann+173116ae+ZRpc2QcUPDhMQegwxbzhKqiBfsVkmqq/LDE4izWy10TW'],
+    ['an uppercase ID', vkey.replace('c74f20a3', 'C74F20A3')],
+    ['no content', ''],
+    ['unrelated content', '{"keys":[]}'],
+  ])('is rejected with a reason if it has %s', (_, text) => {
     expect(parseNoteVerifier(text)).toEqual({ ok: false, why: expect.stringMatching(/verifier string/) })
   })
 
-  it('given another name than asked for, then it says so', () => {
+  it('is rejected if its name is not the expected name', () => {
     expect(parseNoteVerifier(vkey, 'EnochRoot')).toEqual({ ok: false, why: 'the key is named PeterNeumann, not EnochRoot' })
     expect(parseNoteVerifier(vkey, 'PeterNeumann').ok).toBe(true)
   })
 })
 
-describe('a public key as PEM', () => {
+describe('a PEM public key', () => {
   const { publicKey, privateKey } = generateKeyPairSync('ed25519')
 
-  it('given a name with it, then the verifier of the string', () => {
+  it('is equivalent to the verifier string when it is given a name', () => {
     const name = 'room-ledger.example/1'
     const read = parseNoteVerifier(pem(publicKey), name)
     expect(read).toMatchObject({ ok: true, verifier: { vkey: createNoteVerifier(name, publicKey).vkey } })
@@ -58,18 +58,18 @@ describe('a public key as PEM', () => {
   })
 
   it.each([
-    ['no name', pem(publicKey), undefined, /no name/],
-    ['an invalid name', pem(publicKey), 'a b', /cannot have the name/],
-    ['a private key', pem(privateKey), 'k', /private key; give the public one/],
-    ['a key of another kind', pem(generateKeyPairSync('x25519').publicKey), 'k', /not an Ed25519/],
-    ['a damaged file', pem(publicKey).replace('MCow', 'AAAA'), 'k', /not an Ed25519/],
-  ])('given %s, then it says why not, without repeating the key', (_, text, name, why) => {
+    ['a missing name', pem(publicKey), undefined, /no name/],
+    ['an invalid name', pem(publicKey), 'a b', /is not a valid key name/],
+    ['a private key', pem(privateKey), 'k', /private key; provide the public key/],
+    ['a key of another type', pem(generateKeyPairSync('x25519').publicKey), 'k', /not an Ed25519/],
+    ['a corrupt file', pem(publicKey).replace('MCow', 'AAAA'), 'k', /not an Ed25519/],
+  ])('reports %s without quoting the key', (_, text, name, why) => {
     const read = parseNoteVerifier(text, name)
     expect(read).toEqual({ ok: false, why: expect.stringMatching(why) })
     expect(JSON.stringify(read)).not.toContain(text.split('\n')[1])
   })
 
-  it('given a private key or one of another kind, then it is refused', () => {
+  it('cannot be replaced by a private key or a key of another type', () => {
     expect(() => createNoteVerifier('k', privateKey)).toThrow(TypeError)
     expect(() => createNoteVerifier('k', createPublicKey(generateKeyPairSync('x25519').privateKey))).toThrow(TypeError)
   })

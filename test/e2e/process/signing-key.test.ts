@@ -121,16 +121,16 @@ describe('the signing key', () => {
   })
 
   it.each<[string, RegExp, (file: string) => void]>([
-    ['text', /cannot be read: it is no PEM/, (file) => writeFileSync(file, 'a-secret text')],
-    ['nothing', /cannot be read: it is no PEM/, (file) => writeFileSync(file, '')],
+    ['text', /cannot be read: it is not an unencrypted private key in PEM/, (file) => writeFileSync(file, 'a-secret text')],
+    ['nothing', /cannot be read: it is not an unencrypted private key in PEM/, (file) => writeFileSync(file, '')],
     [
       'a public key',
-      /cannot be read: it is no PEM/,
+      /cannot be read: it is not an unencrypted private key in PEM/,
       (file) => writeFileSync(file, createPublicKey(createKeyFile(`${file}.x`)).export({ type: 'spki', format: 'pem' })),
     ],
     [
       'a key of another kind',
-      /another kind \(x25519\)/,
+      /a key of type x25519, not Ed25519/,
       (file) => writeFileSync(file, generateKeyPairSync('x25519').privateKey.export({ type: 'pkcs8', format: 'pem' })),
     ],
   ])('is rejected with one message that names the setting if its file contains %s', async (_, says, put) => {
@@ -158,7 +158,7 @@ describe('the signing key', () => {
   })
 
   it('makes rotate-key report a missing key, and lets rotate-key use a given file', async () => {
-    expect(await rotate()).toMatchObject({ code: 1, stderr: expect.stringMatching(/AUDIT_SIGNING_KEY_FILE: .*is not there/) })
+    expect(await rotate()).toMatchObject({ code: 1, stderr: expect.stringMatching(/AUDIT_SIGNING_KEY_FILE: .*does not exist/) })
     const own = join(folder, 'own.pem')
     createKeyFile(own)
     chmodSync(own, 0o600)

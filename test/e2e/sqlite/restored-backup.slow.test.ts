@@ -120,7 +120,7 @@ describe.each<[string, () => Promise<SinkForTest>, Start]>([
       409,
       expect.objectContaining({
         type: '/problems/ledger-inconsistent',
-        detail: expect.stringMatching(/the sink has a checkpoint of \d+ events, the log has \d+/),
+        detail: expect.stringMatching(/the sink has a checkpoint of \d+ events, but the log has only \d+/),
       }),
     ])
     expect(await restored.metrics()).toMatch(/^room_ledger_audit_refused 1$/m)

@@ -58,7 +58,7 @@ export const alterations = (origin: string): Readonly<Record<string, Alter>> => 
     removal: (file, dice) => {
       const line = anyEvent(file, dice)
       const pieces = [file.between(1, line), file.between(line + 1, file.count + 1)]
-      return { pieces, says: new RegExp(`Before line ${line} an event was removed`), what: `line ${line} was removed` }
+      return { pieces, says: new RegExp(`An event was removed before line ${line} `), what: `line ${line} was removed` }
     },
     'insertion of a copy': (file, dice) => {
       const [copied, before] = twoEvents(file, dice)
@@ -82,7 +82,7 @@ export const alterations = (origin: string): Readonly<Record<string, Alter>> => 
       const end = endOf(file)
       const body = (note: string): string => note.slice(0, note.lastIndexOf('\n\n') + 1)
       const signed = { ...end, checkpoint: signNote(body(end.checkpoint), other), seal: signNote(body(end.seal!), other) }
-      const says = new RegExp(`in line ${file.count} is not signed by the key given`)
+      const says = new RegExp(`on line ${file.count} is not signed by the provided key`)
       const line = anyEvent(file, dice)
       const forged = dice() < 0.5 ? file.line(line) : committed(rowOf(file, line), dice)
       const pieces = [file.between(1, line), forged, file.between(line + 1, file.count), lineOf(signed)]
@@ -101,7 +101,7 @@ export const alterations = (origin: string): Readonly<Record<string, Alter>> => 
       ]
       const edit = edits[Math.floor(dice() * edits.length)]!
       // If the header no longer says that the export is sealed, the verifier reports the seal as unexpected.
-      return { ...replaced(file, 1, lineOf(edit)), says: /Line 1 |in line 1\b/, what: `first line: ${JSON.stringify(edit)}` }
+      return { ...replaced(file, 1, lineOf(edit)), says: /Line 1 |on line 1\b/, what: `first line: ${JSON.stringify(edit)}` }
     },
     'last line': (file, dice) => {
       const { checkpoint, events, leaves, seal } = endOf(file)
@@ -145,7 +145,7 @@ const written = (row: Parameters<typeof formatExportRow>[0]): Buffer => Buffer.f
 
 const replaced = (file: ExportFile, line: number, by: Buffer): Pick<Alteration, 'pieces' | 'says'> => ({
   pieces: [file.between(1, line), by, file.between(line + 1, file.count + 1)],
-  says: new RegExp(`Line ${line}( \\(event .*\\))? (was altered|cannot be read|does not belong|is revision)`),
+  says: new RegExp(`Line ${line}( \\(event .*\\))? (was altered|cannot be read|does not match the export's filter|is revision)`),
 })
 
 const inserted = (file: ExportFile, before: number, line: Buffer): Pick<Alteration, 'pieces' | 'says'> => ({

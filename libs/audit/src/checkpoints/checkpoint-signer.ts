@@ -1,5 +1,5 @@
 import type { KeyObject } from 'node:crypto'
-import { setTimeout as pause } from 'node:timers/promises'
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { Logger } from 'pino'
 import { KeyedMutex, PeriodicTask } from '#async'
 import { type EventStore } from '#store'
@@ -17,52 +17,57 @@ export interface CheckpointSignerOptions {
   readonly auditLog: AuditLog
   readonly store: EventStore
   readonly privateKey: KeyObject
-  /** The public half of it, adopted (`adoptKey`). Its name is the origin of the checkpoints. */
+  /** The public key for `privateKey`. It must have been adopted with `adoptKey`. Its name is the origin of the checkpoints. */
   readonly verifier: NoteVerifier
   readonly sink?: CheckpointSink | undefined
   readonly intervalMs: number
-  /** RFC 3339; never falls within one process. */
+  /** Returns the current time in RFC 3339 format. It must never go backward within one process. */
   readonly now: () => string
   readonly logger: Logger
 }
 
-const minPauseMs = 50
-/** The service ends within ten seconds, and this is only a part of it. */
-const maxEndMs = 3_000
-const maxTries = 10
+const minIntervalMs = 50
+/** The signer's share of the service's ten-second shutdown budget. */
+const shutdownTimeoutMs = 3_000
+const maxAttempts = 10
 
-/** Signs checkpoints of the tree and keeps them, in the store and outside of it. */
+type SigningMode = 'if-due' | 'now'
+
+/** Signs checkpoints of the Merkle tree, and saves them to the event store and to the external sink. */
 export type CheckpointSigner = ReturnType<typeof createCheckpointSigner>
 
-/** Makes the auditor; it does nothing before `start` or the first question. */
+/** The signer does nothing until `start` or `checkpointNow` is called. */
 export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
   const { auditLog, store, privateKey, verifier, intervalMs, now, logger } = options
   const { name: origin } = verifier
   const checkpoints = openCheckpointStream(store)
   const sink = options.sink && createSinkPublisher(options.sink, checkpoints, origin, logger)
-  const assertContinues = createContinuityCheck(auditLog, logger)
+  const assertContinuity = createContinuityCheck(auditLog, logger)
   let last: SignedCheckpoint | undefined
-  /** The largest that this process has seen: the store may be replaced by an older copy while it runs. */
+  /** The largest checkpoint that this process has seen. It reveals a store that is replaced with an older copy at run time. */
   let largest: SignedCheckpoint | undefined
   let sinkReachedAt: string | undefined
   let refused: { readonly kind: CheckpointRefusalKind; readonly reason: string } | undefined
 
   const dueInMs = (): number => (last ? Date.parse(last.createdAt) + intervalMs - Date.parse(now()) : 0)
 
-  /** @returns false when another instance has signed in between */
-  const signOnce = async (wanted: 'due' | 'now'): Promise<boolean> => {
+  /** Returns false if another instance saved a checkpoint first. */
+  const trySign = async (mode: SigningMode): Promise<boolean> => {
     const keys = (await readAdoptedKeys(store)).map((key) => key.verifier)
     if (keys.at(-1)?.vkey !== verifier.vkey) {
-      throw new CheckpointRefused('key-replaced', `another key signs by now (${keys.at(-1)?.vkey}): start this instance with it`)
+      throw new CheckpointRefused(
+        'key-replaced',
+        `the signing key has been replaced by ${keys.at(-1)?.vkey}; restart this instance with the new key`,
+      )
     }
-    // The memory is read first: a checkpoint that is signed later is then in the log too when the tree is looked at.
+    // Read the checkpoints before the tree catches up. In the other order, a checkpoint signed in between would be ahead of the tree.
     last = await checkpoints.last()
     if (last && last.size >= (largest?.size ?? 0)) {
       largest = last
     }
-    await assertContinues({ 'the store': last, 'this instance': largest, 'the sink': await sink?.recall(keys, last) })
+    await assertContinuity({ 'the store': last, 'this instance': largest, 'the sink': await sink?.readLatest(keys, last) })
     const { size } = auditLog.status()
-    if (last?.size === size || (wanted === 'due' && (dueInMs() > 0 || size === 0))) {
+    if (last?.size === size || (mode === 'if-due' && (dueInMs() > 0 || size === 0))) {
       return true
     }
     const root = auditLog.root(size)
@@ -75,7 +80,7 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
     largest = next
     return true
   }
-  const noteRefusal = (next: typeof refused): void => {
+  const setRefusal = (next: typeof refused): void => {
     if (next && next.reason !== refused?.reason) {
       const level = next.kind === 'behind' ? 'warn' : 'error'
       logger[level]({ kind: next.kind }, `Checkpoint signing is suspended: ${next.reason}`)
@@ -86,25 +91,25 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
     refused = next
   }
   const mutex = new KeyedMutex()
-  const sign = (wanted: 'due' | 'now'): Promise<SignedCheckpoint | undefined> =>
+  const sign = (mode: SigningMode): Promise<SignedCheckpoint | undefined> =>
     mutex.runExclusive('sign', async () => {
       try {
-        for (let tries = 1; !(await signOnce(wanted)); tries += 1) {
-          if (tries === maxTries) {
-            throw new Error('other instances sign faster than this one')
+        for (let attempt = 1; !(await trySign(mode)); attempt += 1) {
+          if (attempt === maxAttempts) {
+            throw new Error(`Could not save a checkpoint: all ${maxAttempts} attempts conflicted with other instances`)
           }
         }
         if (last) {
-          await sink?.bring(last)
+          await sink?.publish(last)
         }
         if (sink && sink.failure() === undefined) {
           sinkReachedAt = now()
         }
-        noteRefusal(undefined)
+        setRefusal(undefined)
         return last
       } catch (error) {
         if (error instanceof CheckpointRefused) {
-          noteRefusal({ kind: error.kind, reason: error.message })
+          setRefusal({ kind: error.kind, reason: error.message })
         }
         throw error
       }
@@ -114,9 +119,9 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
     runOnStart: true,
     intervalMs: () => {
       const waitMs = dueInMs()
-      return waitMs > 0 ? Math.min(intervalMs, Math.max(minPauseMs, waitMs)) : intervalMs
+      return waitMs > 0 ? Math.min(intervalMs, Math.max(minIntervalMs, waitMs)) : intervalMs
     },
-    run: () => sign('due'),
+    run: () => sign('if-due'),
     onError: (error) => {
       // `sign` has already logged a refusal.
       if (!(error instanceof CheckpointRefused)) {
@@ -124,7 +129,7 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
       }
     },
   })
-  const stopAndSignLast = async (): Promise<void> => {
+  const stopAndSignFinalCheckpoint = async (): Promise<void> => {
     await periodicSigning.stop()
     if (refused?.kind === 'inconsistent' || refused?.kind === 'key-replaced') {
       return
@@ -142,17 +147,20 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
     /** Stops, and waits up to three seconds for a final checkpoint that covers the remaining events. */
     stop: async (): Promise<void> => {
       if (isStarted) {
-        stopped ??= stopAndSignLast()
-        await Promise.race([stopped, pause(maxEndMs, undefined, { ref: false })])
+        stopped ??= stopAndSignFinalCheckpoint()
+        await Promise.race([stopped, sleep(shutdownTimeoutMs, undefined, { ref: false })])
       }
     },
     /**
-     * `last`: the last checkpoint that this process has seen. `refused`: why the last attempt signed nothing. `sinkFailure`:
-     * why checkpoints do not reach the sink. `sinkReachedAt`: when it last had all of them. Each is undefined when there is none.
+     * Each field is undefined if it does not apply.
+     * - `last`: the most recent checkpoint that this process has seen.
+     * - `refused`: why the last attempt refused to sign.
+     * - `sinkFailure`: why checkpoints are not reaching the sink.
+     * - `sinkReachedAt`: when the sink was last up to date.
      */
     status: () => ({ last, refused, sinkFailure: sink?.failure(), sinkReachedAt }),
     /**
-     * A checkpoint of exactly what is in the log now; the last one, when nothing was added since.
+     * Returns a checkpoint that covers every event now in the log. It reuses the last checkpoint if no event has been added since.
      * @throws CheckpointRefused
      * @throws StoreUnavailable
      */

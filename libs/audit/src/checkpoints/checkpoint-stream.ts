@@ -3,46 +3,46 @@ import { appendAuditRecord } from '../audit-records.js'
 
 export const checkpointStreamName = 'auditCheckpoints'
 
-/** A signed statement: the tree of the first `size` events has this root. */
+/** A signed statement that the Merkle tree of the first `size` events has this root hash. */
 export interface SignedCheckpoint {
   readonly size: number
   readonly root: Buffer
-  /** C2SP tlog-checkpoint as a signed note. */
+  /** The checkpoint as a signed note in the C2SP tlog-checkpoint format. */
   readonly note: string
-  /** RFC 3339: when it was written to the store. */
+  /** When the checkpoint was written to the store, in RFC 3339 format. */
   readonly createdAt: string
-  /** In the stream of checkpoints. */
+  /** The checkpoint's revision in the checkpoint stream. */
   readonly revision: number
 }
 
-/** The checkpoints that the store holds. Their sizes only grow. */
+/** Reads and appends the checkpoints in the event store. Each checkpoint is larger than the one before it. */
 export type CheckpointStream = ReturnType<typeof openCheckpointStream>
 
-/** Each method throws `StoreUnavailable`. */
+/** Every method can throw `StoreUnavailable`. */
 export const openCheckpointStream = (store: EventStore) => {
   const page = async (limit: number, from?: number): Promise<readonly SignedCheckpoint[]> => {
     const events = store.readStream(checkpointStreamName, { direction: 'backwards', limit, ...(from !== undefined && { from }) })
-    return (await Array.fromAsync(events)).map(asCheckpoint)
+    return (await Array.fromAsync(events)).map(toCheckpoint)
   }
-  /** The last one of this many events or fewer. */
+  /** Returns the newest checkpoint that covers at most `size` events. */
   const atMost = async (size: number): Promise<SignedCheckpoint | undefined> => {
-    const firstLarger = await bisectStream(store, checkpointStreamName, (event) => asCheckpoint(event).size <= size)
+    const firstLarger = await bisectStream(store, checkpointStreamName, (event) => toCheckpoint(event).size <= size)
     return firstLarger === 0 ? undefined : (await page(1, firstLarger - 1))[0]
   }
   return {
     last: async (): Promise<SignedCheckpoint | undefined> => (await page(1))[0],
-    /** The newest first, from this revision on down. */
+    /** Returns up to `limit` checkpoints, newest first, starting at revision `from`. */
     page,
     atMost,
     ofSize: async (size: number): Promise<SignedCheckpoint | undefined> => {
-      const found = await atMost(size)
-      return found?.size === size ? found : undefined
+      const checkpoint = await atMost(size)
+      return checkpoint?.size === size ? checkpoint : undefined
     },
     positionOf: async (revision: number): Promise<bigint> => {
       const [event] = await Array.fromAsync(store.readStream(checkpointStreamName, { from: revision, limit: 1 }))
       return event?.position ?? -1n
     },
-    /** @returns false when another checkpoint has this revision */
+    /** Returns false if another checkpoint already has this revision. */
     add: ({ size, root, note, createdAt, revision }: SignedCheckpoint, keyId: string): Promise<boolean> => {
       const data = { size, root: root.toString('base64'), note, keyId }
       return appendAuditRecord(store, checkpointStreamName, revision, {
@@ -55,7 +55,7 @@ export const openCheckpointStream = (store: EventStore) => {
   }
 }
 
-const asCheckpoint = ({ data, metadata, revision }: RecordedEvent): SignedCheckpoint => ({
+const toCheckpoint = ({ data, metadata, revision }: RecordedEvent): SignedCheckpoint => ({
   size: Number(data['size']),
   root: Buffer.from(String(data['root']), 'base64'),
   note: String(data['note']),

@@ -3,15 +3,15 @@ import type { AuditLog } from '../log/audit-log.js'
 import type { Checkpoint } from '../notes/checkpoint.js'
 
 /**
- * Why nothing is signed.
- * - `inconsistent`: the log does not continue what was signed before: a restored backup, or an altered store.
- * - `sink-away`: the sink could not be asked what it holds.
- * - `key-replaced`: another key was adopted while this process ran.
- * - `behind`: the tree has not read the whole log in time.
+ * The reasons for refusing to sign a checkpoint:
+ * - `inconsistent`: the log does not extend an earlier checkpoint, because the store was restored from a backup or altered.
+ * - `sink-away`: the latest checkpoint could not be read from the sink.
+ * - `key-replaced`: another signing key was adopted while this process was running.
+ * - `behind`: the Merkle tree did not catch up with the log in time.
  */
 export type CheckpointRefusalKind = 'inconsistent' | 'sink-away' | 'key-replaced' | 'behind'
 
-/** The message is for an operator: plain words, no secret. */
+/** The message is shown to operators, so it must not contain secrets. */
 export class CheckpointRefused extends Error {
   override readonly name = 'CheckpointRefused'
   constructor(
@@ -24,49 +24,51 @@ export class CheckpointRefused extends Error {
 
 export type TreeHead = Pick<Checkpoint, 'size' | 'root'>
 
-/** Milliseconds to wait for the tree to have what is in the log. */
-const timeoutMs = 10_000
+/** Earlier checkpoints, keyed by where each is stored. Messages use the key, such as "the sink". */
+type TreeHeadsBySource = Readonly<Record<string, TreeHead | undefined>>
+
+const catchUpTimeoutMs = 10_000
 
 /**
- * Checks that the log continues what was signed before: all of it is still there, and in its place. Should it not, the tree
- * is rebuilt once, since the fault may be in its file.
+ * Returns a function that asserts that the log extends earlier checkpoints: every signed event is still present and in its original
+ * position. On a mismatch, it first rebuilds the tree once, in case only the tree's file is corrupt. The function throws
+ * `CheckpointRefused` or `StoreUnavailable`.
  */
 export const createContinuityCheck = (auditLog: AuditLog, logger: Logger) => {
-  let isRebuilt = false
+  let hasRebuilt = false
 
-  const findFlaw = async (memories: Readonly<Record<string, TreeHead | undefined>>): Promise<string | undefined> => {
-    const isCaughtUp = await auditLog.catchUp(timeoutMs)
-    const { size: has } = auditLog.status()
+  const findMismatch = async (heads: TreeHeadsBySource): Promise<string | undefined> => {
+    const isCaughtUp = await auditLog.catchUp(catchUpTimeoutMs)
+    const { size: treeSize } = auditLog.status()
     if (!isCaughtUp) {
-      throw new CheckpointRefused('behind', `the tree has not read the whole log yet; it has ${has} events`)
+      throw new CheckpointRefused('behind', `the Merkle tree has not caught up with the log yet (it has ${treeSize} events)`)
     }
-    for (const [who, remembered] of Object.entries(memories)) {
-      if (!remembered) {
+    for (const [source, head] of Object.entries(heads)) {
+      if (!head) {
         continue
       }
-      const { size, root } = remembered
-      if (has < size) {
-        return `${who} has a checkpoint of ${size} events, the log has ${has}`
+      const { size, root } = head
+      if (treeSize < size) {
+        return `${source} has a checkpoint of ${size} events, but the log has only ${treeSize}`
       }
-      const now = auditLog.root(size)
-      if (!now.equals(root)) {
-        return `${who} has a checkpoint of ${size} events with the root ${root.toString('base64')}, those in the log have ${now.toString('base64')}`
+      const actualRoot = auditLog.root(size)
+      if (!actualRoot.equals(root)) {
+        return `${source} has a checkpoint of ${size} events with the root ${root.toString('base64')}, but the log's root is ${actualRoot.toString('base64')}`
       }
     }
     return undefined
   }
-  /** @param memories what each remembers, by its name in messages @throws CheckpointRefused @throws StoreUnavailable */
-  return async (memories: Readonly<Record<string, TreeHead | undefined>>): Promise<void> => {
-    let flaw = await findFlaw(memories)
-    if (flaw !== undefined && !isRebuilt) {
-      logger.warn(`The Merkle tree does not match a checkpoint and will be rebuilt from the event log: ${flaw}`)
-      isRebuilt = true
+  return async (heads: TreeHeadsBySource): Promise<void> => {
+    let mismatch = await findMismatch(heads)
+    if (mismatch !== undefined && !hasRebuilt) {
+      logger.warn(`The Merkle tree does not match a checkpoint and will be rebuilt from the event log: ${mismatch}`)
+      hasRebuilt = true
       await auditLog.rebuild()
-      flaw = await findFlaw(memories)
+      mismatch = await findMismatch(heads)
     }
-    if (flaw !== undefined) {
-      throw new CheckpointRefused('inconsistent', `${flaw}: the store is a restored backup, or was altered; nothing is signed`)
+    if (mismatch !== undefined) {
+      throw new CheckpointRefused('inconsistent', `${mismatch}; the store is a restored backup or was altered`)
     }
-    isRebuilt = false
+    hasRebuilt = false
   }
 }

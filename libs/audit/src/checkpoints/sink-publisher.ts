@@ -6,73 +6,78 @@ import type { CheckpointSink } from './sink.js'
 import { CheckpointRefused, type TreeHead } from './continuity.js'
 import type { CheckpointStream, SignedCheckpoint } from './checkpoint-stream.js'
 
-/** Of the checkpoints that a sink has missed, so many of the newest are brought to it. */
-const maxAtOnce = 500
+/** If the sink has missed more checkpoints than this, only the newest are published. */
+const maxBackfill = 500
 
-/** Remembers the content of the sink, as far as this process has seen it. */
+/** Publishes checkpoints to the sink, and tracks the newest checkpoint that the sink is known to have. */
 export const createSinkPublisher = (sink: CheckpointSink, checkpoints: CheckpointStream, origin: string, logger: Logger) => {
-  let hasAnswered = false
-  let remembered: TreeHead | undefined
+  let hasResponded = false
+  let latest: TreeHead | undefined
   let failure: string | undefined
 
-  const fail = (error: unknown): void => {
+  const recordFailure = (error: unknown): void => {
     const message = errorMessageOf(error)
     if (message !== failure) {
       logger.warn({ err: error }, 'Could not use the checkpoint sink')
     }
     failure = message
   }
-  const read = (note: string, verifiers: readonly NoteVerifier[]): TreeHead => {
-    const opened = verifyCheckpoint(note, verifiers)
-    const refused = (why: string) => new CheckpointRefused('inconsistent', `the sink ${sink.name} ${why}`)
-    if (!opened.ok) {
-      throw refused(`holds no checkpoint that a key of this ledger has signed (${opened.problem})`)
+  const verifySinkNote = (note: string, verifiers: readonly NoteVerifier[]): TreeHead => {
+    const result = verifyCheckpoint(note, verifiers)
+    const refusal = (reason: string) => new CheckpointRefused('inconsistent', `the sink ${sink.name} ${reason}`)
+    if (!result.ok) {
+      throw refusal(`does not contain a checkpoint signed by one of this ledger's keys (${result.problem})`)
     }
-    if (opened.checkpoint.origin !== origin) {
-      throw refused(`holds a checkpoint of another log, ${opened.checkpoint.origin}`)
+    if (result.checkpoint.origin !== origin) {
+      throw refusal(`contains a checkpoint from another log, ${result.checkpoint.origin}`)
     }
-    return opened.checkpoint
+    return result.checkpoint
   }
-  const missed = async (last: SignedCheckpoint): Promise<readonly SignedCheckpoint[]> => {
-    const { size: from } = remembered ?? {}
-    if (from === undefined) {
+  const readUnpublished = async (last: SignedCheckpoint): Promise<readonly SignedCheckpoint[]> => {
+    const publishedSize = latest?.size
+    if (publishedSize === undefined) {
       return [last]
     }
-    return from >= last.size ? [] : (await checkpoints.page(maxAtOnce, last.revision)).filter(({ size }) => size > from).toReversed()
+    if (publishedSize >= last.size) {
+      return []
+    }
+    const newestFirst = await checkpoints.page(maxBackfill, last.revision)
+    return newestFirst.filter(({ size }) => size > publishedSize).toReversed()
   }
   return {
     failure: () => failure,
     /**
-     * The newest checkpoint in the sink. After it has answered once it may be unavailable: the log has only grown since.
-     * @param last of the store: if there is one, the sink has been used before and must exist
+     * Returns the newest checkpoint in the sink. Once the sink has responded, later outages are tolerated and the last known checkpoint
+     * is returned, because the log has only grown since.
+     * @param last The store's last checkpoint. If there is one, the sink has been used before and must exist.
      * @throws CheckpointRefused
      */
-    recall: async (verifiers: readonly NoteVerifier[], last: SignedCheckpoint | undefined): Promise<TreeHead | undefined> => {
+    readLatest: async (verifiers: readonly NoteVerifier[], last: SignedCheckpoint | undefined): Promise<TreeHead | undefined> => {
       try {
         const note = await sink.latest(last !== undefined)
-        remembered = note === undefined ? undefined : read(note, verifiers)
-        hasAnswered = true
+        latest = note === undefined ? undefined : verifySinkNote(note, verifiers)
+        hasResponded = true
       } catch (error) {
-        fail(error)
+        recordFailure(error)
         if (error instanceof CheckpointRefused) {
           throw error
         }
-        if (!hasAnswered) {
-          throw new CheckpointRefused('sink-away', `the sink cannot be asked what it holds: ${failure}`)
+        if (!hasResponded) {
+          throw new CheckpointRefused('sink-away', `the latest checkpoint could not be read from the sink: ${failure}`)
         }
       }
-      return remembered
+      return latest
     },
-    /** Brings it what it does not have yet. If that fails, the next checkpoint tries again. */
-    bring: async (last: SignedCheckpoint): Promise<void> => {
+    /** Sends the checkpoints that the sink does not have yet. It does not throw, and the next call retries after a failure. */
+    publish: async (last: SignedCheckpoint): Promise<void> => {
       try {
-        for (const checkpoint of await missed(last)) {
+        for (const checkpoint of await readUnpublished(last)) {
           await sink.put(checkpoint.size, checkpoint.note)
-          remembered = checkpoint
+          latest = checkpoint
         }
         failure = undefined
       } catch (error) {
-        fail(error)
+        recordFailure(error)
       }
     },
   }

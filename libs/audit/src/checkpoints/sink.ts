@@ -2,62 +2,65 @@ import { mkdir, open, readFile, stat } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { replaceFileAtomically } from '../replace-file.js'
 
-/** A place outside of the store that remembers checkpoints, out of reach of somebody who restores or alters the store. */
+/** Stores checkpoints outside the event store, out of reach of anyone who restores or alters the store. */
 export interface CheckpointSink {
-  /** For messages: without what may be secret. */
+  /** Identifies the sink in messages. It contains no secrets. */
   readonly name: string
   /**
-   * The note that was put last; undefined when there is none yet.
-   * @param mustExist the place has been used before: that it does not exist is then a failure
-   * @throws Error when the place cannot be asked
+   * Returns the most recently written note, or undefined if there is none yet.
+   * @param mustExist True if the sink has been used before. A missing sink is then an error.
+   * @throws Error if the sink cannot be read.
    */
   latest(mustExist: boolean): Promise<string | undefined>
-  /** @throws Error when it may not be there */
+  /** @throws Error if the note may not have been stored. */
   put(size: number, note: string): Promise<void>
 }
 
-/** @param place a directory, or an address that begins with https:// */
-export const openCheckpointSink = (place: string): CheckpointSink => (/^https:\/\//i.test(place) ? httpsSink(place) : directorySink(place))
+/** @param location A directory path or an https:// URL. */
+export const openCheckpointSink = (location: string): CheckpointSink =>
+  /^https:\/\//i.test(location) ? createHttpsSink(location) : createDirectorySink(location)
 
-/** The files of a checkpoint, in the order in which they are written. */
-const filesOf = (size: number) => [`checkpoint-${size}.txt`, 'latest.txt']
+/** Returns the file names for a checkpoint, in the order in which they are written. */
+const getFileNames = (size: number) => [`checkpoint-${size}.txt`, 'latest.txt']
 
-/** A directory, perhaps of another disk or machine: `checkpoint-{size}.txt` for each, and `latest.txt`. */
-const directorySink = (place: string): CheckpointSink => {
-  const folder = resolve(place)
-  const failed = (what: string, error: unknown): Error => {
+/** Writes `checkpoint-{size}.txt` and `latest.txt` to a directory, which may be on another disk or machine. */
+const createDirectorySink = (path: string): CheckpointSink => {
+  const directory = resolve(path)
+  const toAccessError = (action: 'read' | 'written', error: unknown): Error => {
     const { code, message } = error as NodeJS.ErrnoException
-    return new Error(`${folder} cannot be ${what} (${code ?? message})`, { cause: error })
+    return new Error(`${directory} cannot be ${action} (${code ?? message})`, { cause: error })
   }
   return {
-    name: folder,
+    name: directory,
     latest: async (mustExist) => {
-      // A disk that is not mounted would look like a place that has never held anything.
-      const isThere = !mustExist || (await stat(folder).catch(() => undefined))?.isDirectory()
-      if (!isThere) {
-        throw new Error(`there is no directory ${folder}; make it only to begin again without the earlier checkpoints`)
+      // Without this check, an unmounted disk would look like an empty sink.
+      const isMissing = mustExist && !(await stat(directory).catch(() => undefined))?.isDirectory()
+      if (isMissing) {
+        throw new Error(
+          `the directory ${directory} does not exist; create it only if you want to start over without the earlier checkpoints`,
+        )
       }
-      return readFile(join(folder, 'latest.txt'), 'utf8').catch((error: NodeJS.ErrnoException) => {
+      return readFile(join(directory, 'latest.txt'), 'utf8').catch((error: NodeJS.ErrnoException) => {
         if (error.code === 'ENOENT') {
           return undefined
         }
-        throw failed('read', error)
+        throw toAccessError('read', error)
       })
     },
     put: async (size, note) => {
       try {
-        await mkdir(folder, { recursive: true, mode: 0o700 })
-        for (const name of filesOf(size)) {
-          await replaceFileAtomically(join(folder, name), note)
+        await mkdir(directory, { recursive: true, mode: 0o700 })
+        for (const name of getFileNames(size)) {
+          await replaceFileAtomically(join(directory, name), note)
         }
         if (process.platform === 'win32') {
           return
         }
-        // Makes the new names in the folder durable.
-        const directory = await open(folder, 'r')
-        await directory.sync().finally(() => directory.close())
+        // Sync the directory to make the new file names durable.
+        const handle = await open(directory, 'r')
+        await handle.sync().finally(() => handle.close())
       } catch (error) {
-        throw failed('written', error)
+        throw toAccessError('written', error)
       }
     },
   }
@@ -65,65 +68,66 @@ const directorySink = (place: string): CheckpointSink => {
 
 const timeoutMs = 10_000
 
-/** Bytes. Notes have some hundred. */
+/** A real note is only a few hundred bytes long. */
 const maxNoteBytes = 64 * 1024
 
 /**
- * An address that takes `PUT {url}/checkpoint-{size}.txt` and `PUT {url}/latest.txt`, and returns the latter. A user and
- * password in the address are sent as Basic authentication, a query with every request.
+ * Writes with `PUT {url}/checkpoint-{size}.txt` and `PUT {url}/latest.txt`, and reads with `GET {url}/latest.txt`. A user name and
+ * password in the URL are sent as Basic authentication. The URL's query string is sent with every request.
  */
-const httpsSink = (place: string): CheckpointSink => {
-  const { username, password, host, pathname, search } = new URL(place)
+const createHttpsSink = (sinkUrl: string): CheckpointSink => {
+  const { username, password, host, pathname, search } = new URL(sinkUrl)
   const name = `https://${host}`
   const credentials = Buffer.from(`${decodeURIComponent(username)}:${decodeURIComponent(password)}`).toString('base64')
   const headers = { 'Content-Type': 'text/plain; charset=utf-8', ...(username && { Authorization: `Basic ${credentials}` }) }
-  /** @returns undefined for 404 */
-  const ask = async (method: 'GET' | 'PUT', file: string, body?: string): Promise<Response | undefined> => {
+  /** Returns undefined if a GET request receives a 404 response. */
+  const request = async (method: 'GET' | 'PUT', file: string, body?: string): Promise<Response | undefined> => {
     const url = `${name}${pathname.replace(/\/+$/, '')}/${file}${search}`
-    // Only the operator decides where checkpoints go: no redirect is followed.
+    // Do not follow redirects. Only the operator decides where checkpoints go.
     const init = { method, headers, body: body ?? null, redirect: 'manual', signal: AbortSignal.timeout(timeoutMs) } as const
-    const answer = await fetch(url, init).catch((error: unknown) => {
-      throw new Error(`${name} gave no answer (${causeOf(error)})`, { cause: error })
+    const response = await fetch(url, init).catch((error: unknown) => {
+      throw new Error(`${name} did not respond (${describeFetchError(error)})`, { cause: error })
     })
-    if (answer.ok) {
-      return answer
+    if (response.ok) {
+      return response
     }
-    await answer.body?.cancel()
-    if (answer.status === 404 && method === 'GET') {
+    await response.body?.cancel()
+    if (response.status === 404 && method === 'GET') {
       return undefined
     }
-    throw new Error(`${name} answered ${answer.status} to ${method} ${file}`)
+    throw new Error(`${name} responded with ${response.status} to ${method} ${file}`)
   }
   return {
     name,
     latest: async () => {
-      const answer = await ask('GET', 'latest.txt')
-      return answer && textOf(answer, name)
+      const response = await request('GET', 'latest.txt')
+      return response && readNote(response, name)
     },
     put: async (size, note) => {
-      for (const file of filesOf(size)) {
-        await (await ask('PUT', file, note))?.body?.cancel()
+      for (const file of getFileNames(size)) {
+        const response = await request('PUT', file, note)
+        await response?.body?.cancel()
       }
     },
   }
 }
 
-const textOf = async ({ body }: Response, name: string): Promise<string> => {
+const readNote = async ({ body }: Response, name: string): Promise<string> => {
   let note = Buffer.alloc(0)
-  for await (const piece of body ?? []) {
-    note = Buffer.concat([note, piece])
+  for await (const chunk of body ?? []) {
+    note = Buffer.concat([note, chunk])
     if (note.length > maxNoteBytes) {
-      throw new Error(`${name} answered with more than a note to GET latest.txt`)
+      throw new Error(`${name} returned a latest.txt that is too large to be a checkpoint`)
     }
   }
   return note.toString()
 }
 
-/** The message of fetch itself only says that it failed. */
-const causeOf = (error: unknown): string => {
+/** Extracts the underlying cause, because the message from `fetch` says only that the request failed. */
+const describeFetchError = (error: unknown): string => {
   const { name, message, cause } = error as Error
   if (name === 'TimeoutError') {
-    return `none within ${timeoutMs / 1000} s`
+    return `timed out after ${timeoutMs / 1000} s`
   }
   return cause instanceof Error ? ((cause as NodeJS.ErrnoException).code ?? cause.message) : message
 }

@@ -1,9 +1,9 @@
 import { hashes, verify } from '@noble/ed25519'
-import { sha256 as hashOf, sha512 } from '@noble/hashes/sha2.js'
+import { sha256 as nobleSha256, sha512 } from '@noble/hashes/sha2.js'
 import { concatBytes } from '@noble/hashes/utils.js'
 
-// `index.ts` for a page. A browser's own `crypto.subtle` is not there on a page that came over plain HTTP, answers each of many
-// thousand small hashes only later, and takes no data in pieces.
+// The browser implementation of `index.ts`. It avoids `crypto.subtle`, which is unavailable on pages served over plain HTTP, cannot hash
+// incrementally, and is asynchronous, which is slow for thousands of small hashes.
 
 hashes.sha512 = sha512
 
@@ -12,7 +12,7 @@ export type PublicKey = Uint8Array
 
 export const asBytes = (bytes: Uint8Array): Bytes => bytes
 export const joinBytes = (parts: readonly Uint8Array[]): Bytes => concatBytes(...parts)
-export const areBytesEqual = (a: Uint8Array, b: Uint8Array): boolean => a.length === b.length && a.every((byte, at) => byte === b[at])
+export const areBytesEqual = (a: Uint8Array, b: Uint8Array): boolean => a.length === b.length && a.every((byte, index) => byte === b[index])
 
 const encoder = new TextEncoder()
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
@@ -36,8 +36,8 @@ export const decodeBase64 = (text: string): Bytes | undefined => {
   try {
     const decoded = atob(text)
     const bytes = new Uint8Array(decoded.length)
-    for (let at = 0; at < bytes.length; at += 1) {
-      bytes[at] = decoded.charCodeAt(at)
+    for (let index = 0; index < bytes.length; index += 1) {
+      bytes[index] = decoded.charCodeAt(index)
     }
     return bytes
   } catch {
@@ -45,23 +45,23 @@ export const decodeBase64 = (text: string): Bytes | undefined => {
   }
 }
 
-const dataOf = (piece: string | Uint8Array): Uint8Array => (typeof piece === 'string' ? encodeUtf8(piece) : piece)
-export const sha256 = (data: string | Uint8Array): Bytes => hashOf(dataOf(data))
+const toBytes = (chunk: string | Uint8Array): Uint8Array => (typeof chunk === 'string' ? encodeUtf8(chunk) : chunk)
+export const sha256 = (data: string | Uint8Array): Bytes => nobleSha256(toBytes(data))
 
 export interface Sha256Hasher {
-  update(piece: string | Uint8Array): Sha256Hasher
+  update(chunk: string | Uint8Array): Sha256Hasher
   digest(): Bytes
 }
 export const createSha256Hasher = (): Sha256Hasher => {
-  const begun = hashOf.create()
-  const sum: Sha256Hasher = {
-    update: (piece) => {
-      begun.update(dataOf(piece))
-      return sum
+  const state = nobleSha256.create()
+  const hasher: Sha256Hasher = {
+    update: (chunk) => {
+      state.update(toBytes(chunk))
+      return hasher
     },
-    digest: () => begun.digest(),
+    digest: () => state.digest(),
   }
-  return sum
+  return hasher
 }
 
 export const importPublicKey = (raw: Uint8Array): PublicKey => raw

@@ -1,31 +1,31 @@
 import { toRoomStreamName } from '#room'
 import type { RecordedEvent } from '#store/event'
 
-/** Selects the events of an export; absent = all. */
+/** Selects the events in an export. An omitted field matches every event. */
 export interface ExportFilter {
-  /** The events of this room alone: the stream `room-{roomId}`. */
+  /** Matches only the events of this room, which are in the stream `room-{roomId}`. */
   readonly roomId?: string
-  /** Events that name this account: as owner (past, requested or last), from, to, administrator or actor. */
+  /** Matches events that name this account as an owner (previous, new, requested, or last known), an administrator, or the actor. */
   readonly account?: string
-  /** Happened at or after this time, by `occurredAt`: RFC 3339 UTC with milliseconds. */
+  /** Matches events whose `occurredAt` is at or after this time: an RFC 3339 UTC timestamp with milliseconds. */
   readonly from?: string
-  /** Happened before this time. */
+  /** Matches events whose `occurredAt` is before this time. */
   readonly to?: string
-  /** Types of event, such as `OwnerChanged`. */
+  /** Event types, such as `OwnerChanged`. */
   readonly types?: readonly string[]
 }
 
-type Content = Pick<RecordedEvent, 'stream' | 'type' | 'data' | 'metadata'>
+type EventContent = Pick<RecordedEvent, 'stream' | 'type' | 'data' | 'metadata'>
 
 export const hasExportFilter = (filter: ExportFilter): boolean => Object.values(filter).some((value) => value !== undefined)
 
-/** One room without any other filter: then a hole in the revisions of its stream is a hole in the export. */
+/** Returns true if the filter selects one room and nothing else. A missing revision then means that the export is incomplete. */
 export const selectsWholeRoom = ({ roomId, ...others }: ExportFilter): boolean => roomId !== undefined && !hasExportFilter(others)
 
-/** Tests an event against the filter. An event without a time is in no export that asks for a time. */
+/** Tests an event against the filter. An event without `occurredAt` never matches a filter that has a time range. */
 export const matchesExportFilter = (
   { roomId, account, from, to, types }: ExportFilter,
-  { stream, type, data, metadata }: Content,
+  { stream, type, data, metadata }: EventContent,
 ): boolean => {
   if (roomId !== undefined && stream !== toRoomStreamName(roomId)) {
     return false
@@ -33,11 +33,11 @@ export const matchesExportFilter = (
   if (types && !types.includes(type)) {
     return false
   }
-  const at = metadata['occurredAt']
-  if (from !== undefined && !(typeof at === 'string' && at >= from)) {
+  const occurredAt = metadata['occurredAt']
+  if (from !== undefined && !(typeof occurredAt === 'string' && occurredAt >= from)) {
     return false
   }
-  if (to !== undefined && !(typeof at === 'string' && at < to)) {
+  if (to !== undefined && !(typeof occurredAt === 'string' && occurredAt < to)) {
     return false
   }
   if (account === undefined) {
@@ -45,57 +45,57 @@ export const matchesExportFilter = (
   }
   const paths = ['owner', 'from', 'to', 'lastInfo.owner', 'parameters.owner', 'parameters.newOwner']
   const admins = getFieldAtPath(data, 'admins')
-  const named = [
+  const accounts = [
     ...paths.map((path) => getFieldAtPath(data, path)),
     getFieldAtPath(metadata, 'actor.id'),
     ...(Array.isArray(admins) ? admins : []),
   ]
-  return named.includes(account)
+  return accounts.includes(account)
 }
 
-/** A field of a JSON value by its path, such as `actor.id`; undefined where there is none. */
+/** Reads a nested field by a dotted path, such as `actor.id`. Returns undefined if the field does not exist. */
 export const getFieldAtPath = (value: unknown, path: string): unknown =>
   path.split('.').reduce((inner, name) => (inner as Readonly<Record<string, unknown>> | null | undefined)?.[name], value)
 
 /**
- * The commitments in the record of an erasure (docs/reference/audit-format.md); undefined for any other event. `remains`: base64 of the
- * SHA-256 of what is left of each event.
+ * Extracts the commitments from an erasure record (docs/reference/audit-format.md), or returns undefined for any other event. `remains`
+ * lists the base64 SHA-256 hash of each erased event's remaining content.
  */
-export const parseErasureRecord = ({ data, metadata }: Pick<Content, 'data' | 'metadata'>) => {
+export const parseErasureRecord = ({ data, metadata }: Pick<EventContent, 'data' | 'metadata'>) => {
   const [erasureId, remains] = [getFieldAtPath(data, 'erasureId'), getFieldAtPath(metadata, 'remains')]
   return typeof erasureId === 'string' && Array.isArray(remains) ? { erasureId, remains: remains as readonly unknown[] } : undefined
 }
 
 /**
- * Chooses the events of an export, given each in recorded order. An export that holds an erased event also holds the records of
- * that erasure that come later, whatever its types, times and account: only they show that nobody emptied the event by hand.
+ * Selects the events for an export. Pass each event to `select` in recording order. An export that contains an erased event also includes
+ * the later records of that erasure, regardless of its type, time, and account filters. Only those records prove that it was not tampering.
  */
 export const createExportSelector = (filter: ExportFilter) => {
-  /** Erasures of events that were taken, and whether a record of each was. */
-  const erasures = new Map<unknown, boolean>()
-  const isNeeded = (event: Content): boolean => {
+  /** For each erasure that affected a selected event, tracks whether one of the erasure's records has also been selected. */
+  const hasRecordByErasureId = new Map<unknown, boolean>()
+  const isRequiredErasureRecord = (event: EventContent): boolean => {
     const record = parseErasureRecord(event)
-    return record !== undefined && erasures.has(record.erasureId) && matchesExportFilter({ roomId: filter.roomId }, event)
+    return record !== undefined && hasRecordByErasureId.has(record.erasureId) && matchesExportFilter({ roomId: filter.roomId }, event)
   }
   return {
-    takes: (event: Content): boolean => {
-      const isRecord = isNeeded(event)
+    select: (event: EventContent): boolean => {
+      const isRecord = isRequiredErasureRecord(event)
       if (!isRecord && !matchesExportFilter(filter, event)) {
         return false
       }
       if (isRecord) {
-        erasures.set(getFieldAtPath(event.data, 'erasureId'), true)
+        hasRecordByErasureId.set(getFieldAtPath(event.data, 'erasureId'), true)
       }
       const erasure = getFieldAtPath(event.metadata, 'erasure.id')
-      if (typeof erasure === 'string' && !erasures.has(erasure)) {
-        erasures.set(erasure, false)
+      if (typeof erasure === 'string' && !hasRecordByErasureId.has(erasure)) {
+        hasRecordByErasureId.set(erasure, false)
       }
       return true
     },
-    /** True if an event records an erasure whose events are in the export. */
-    isNeeded,
-    hasErased: (): boolean => erasures.size > 0,
-    /** True if the export holds events of an erasure, but no record of it. */
-    lacksRecordOf: (erasureId: unknown): boolean => erasures.get(erasureId) === false,
+    /** Returns true if the event is the record of an erasure that affected an event in the export. */
+    isRequiredErasureRecord,
+    hasErasedEvents: (): boolean => hasRecordByErasureId.size > 0,
+    /** Returns true if the export contains events affected by this erasure, but no record of the erasure. */
+    lacksRecordOf: (erasureId: unknown): boolean => hasRecordByErasureId.get(erasureId) === false,
   }
 }

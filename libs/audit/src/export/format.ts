@@ -3,118 +3,119 @@ import type { Checkpoint, MerkleLeaf } from '#audit/verify'
 import type { RecordedEvent } from '#store/event'
 import type { ExportFilter } from './filter.js'
 
-// The lines of an export: docs/reference/export-format.md.
+// The line formats of an NDJSON export, as specified in docs/reference/export-format.md.
 
-/** Versions of the format that the verifier reads. The second can hold erased events; ledgers without erasures write the first. */
+/** The format versions that the verifier supports. Version 2 can contain erased events. A ledger without erasures writes version 1. */
 export const supportedExportVersions: readonly number[] = [1, 2]
 
-/** The first line: the request. */
+/** The first line, which describes what was requested. */
 export interface ExportHeader {
   readonly roomLedgerExport: number
   readonly filtered: boolean
   readonly filter: ExportFilter
-  /** Leaves of the tree that the export was made at: the size of its checkpoint. */
+  /** The number of leaves in the tree at the time of the export. It equals the size of the export's checkpoint. */
   readonly size?: number
-  /** Origin of the ledger. */
+  /** The ledger's origin, which is its name in checkpoints. */
   readonly origin?: string
-  /** The last line has a seal, so that a missing one is noticed. */
+  /** True if the last line has a seal. This makes it possible to detect a removed seal. */
   readonly sealed?: boolean
-  /** Of one room: gaps in the knowledge about it, in words. */
+  /** For a single-room export: descriptions of any gaps in the room's history. */
   readonly notes?: readonly string[]
 }
 
-/** A line for each event. */
+/** The line for one event. */
 export interface ExportRow {
-  /** Canonical JSON, byte for byte what was hashed. */
+  /** The exact canonical JSON string that was hashed into the tree. */
   readonly leaf: string
-  /** Base64; absent in an erased event, which has the id of its `erasure` instead. */
+  /** The salt in base64. An erased event has no salt, and has its erasure ID in `erasure` instead. */
   readonly salt?: string
   readonly erasure?: string
   /** The event without its salt. */
   readonly content: Omit<RecordedEvent, 'position'>
-  /** Of filtered exports: place among the leaves, and the proof that it is there, base64. */
+  /** Only in filtered exports: the event's leaf index, and its inclusion proof as base64 hashes. */
   readonly index?: number
   readonly proof?: readonly string[]
 }
 
-/** The last line. A file without it was cut off. */
+/** The last line. A file without this line has been truncated. */
 export interface ExportFooter {
-  /** Signed note of the tree that the export was made at. */
+  /** The signed checkpoint of the tree at the time of the export. */
   readonly checkpoint: string
-  /** How many events there are before this line. */
+  /** The number of events before this line. */
   readonly events: number
-  /** Base64 of the first four bytes of the hash of each leaf, in order: they show where a file was altered, never whether. */
+  /** The first four bytes of each leaf hash, concatenated and in base64. They help to locate an alteration, but prove nothing. */
   readonly leaves?: string
-  /** Signed note over the lines before this one; see `sealBody`. */
+  /** A signed note that covers all lines before this line. See `formatSealBody`. */
   readonly seal?: string
 }
 
-/** The text of an event's line, without its line break. It has one spelling only, so that no byte can be altered unnoticed. */
+/** Formats an event's line, without the line break. The output is deterministic, so a change to any byte can be detected. */
 export const formatExportRow = (row: Omit<ExportRow, 'content'> & Pick<MerkleLeaf, 'content'>): string => {
   const { leaf, salt, erasure, content, index, proof } = row
-  const opening = erasure === undefined ? `"salt":${JSON.stringify(salt)}` : `"erasure":${JSON.stringify(erasure)}`
-  const place = index === undefined ? '' : `,"index":${index},"proof":${JSON.stringify(proof)}`
-  return `{"leaf":${JSON.stringify(leaf)},${opening},"content":${content}${place}}`
+  const saltOrErasure = erasure === undefined ? `"salt":${JSON.stringify(salt)}` : `"erasure":${JSON.stringify(erasure)}`
+  const indexAndProof = index === undefined ? '' : `,"index":${index},"proof":${JSON.stringify(proof)}`
+  return `{"leaf":${JSON.stringify(leaf)},${saltOrErasure},"content":${content}${indexAndProof}}`
 }
 
 /**
- * The text of the note that seals an export: the ledger vouches for the whole file, its filter included. The second line is
- * not a number, so it cannot be taken for a checkpoint.
+ * Formats the body of the note that seals an export. With the seal, the ledger vouches for the whole file, including its filter. The
+ * second line is not a number, so a seal cannot be mistaken for a checkpoint.
  *
- * @param lines SHA-256 over every byte before the last line
- * @param hints what `leaves` in the last line holds
+ * @param linesHash The SHA-256 hash of every byte before the last line.
+ * @param hints The decoded `leaves` field of the last line.
  */
 export const formatSealBody = (
   { origin, size }: Pick<Checkpoint, 'origin' | 'size'>,
   events: number,
-  lines: Uint8Array,
+  linesHash: Uint8Array,
   hints: Uint8Array,
-): string => [origin, `export 1 of ${size} leaves`, `events ${events}`, `sha256 ${toBase64(lines)}`, formatLeavesLine(hints)].join('\n')
+): string => [origin, `export 1 of ${size} leaves`, `events ${events}`, `sha256 ${toBase64(linesHash)}`, formatLeavesLine(hints)].join('\n')
 
 export const formatLeavesLine = (hints: Uint8Array): string => `leaves ${toBase64(sha256(hints))}\n`
 
-/** Bytes of each leaf's hash that an export lists in its last line. */
+/** A hint is the first bytes of a leaf hash. The last line of an export lists one hint per event. */
 const hintSize = 4
 
-/** Collects the first bytes of the hash of each leaf. They are all that is held in memory for each event. */
+/** Collects the hint for each leaf. The list needs only four bytes of memory per event. */
 export const createLeafHintList = () => {
-  let held = new Uint8Array(1024 * hintSize)
+  let buffer = new Uint8Array(1024 * hintSize)
   let length = 0
   return {
     add: (leafHash: Uint8Array): void => {
-      if (length === held.length) {
-        const more = new Uint8Array(held.length * 2)
-        more.set(held)
-        held = more
+      if (length === buffer.length) {
+        const larger = new Uint8Array(buffer.length * 2)
+        larger.set(buffer)
+        buffer = larger
       }
-      held.set(leafHash.subarray(0, hintSize), length)
+      buffer.set(leafHash.subarray(0, hintSize), length)
       length += hintSize
     },
     count: (): number => length / hintSize,
-    bytes: (): Uint8Array => held.subarray(0, length),
+    bytes: (): Uint8Array => buffer.subarray(0, length),
   }
 }
 
 /**
- * Names the first difference between the leaves that an export lists and those that it holds; later leaves are not
- * compared. Both are the first bytes of each leaf's hash.
- * @returns its place, from 0, and what was done there; undefined when there is none
+ * Finds the first difference between the hints listed in an export's last line and the hints computed from its events. It does not
+ * report later differences.
+ * @returns The zero-based index and the kind of change, or undefined if the lists are equal.
  */
 export const findFirstLeafDifference = (listed: Uint8Array, found: Uint8Array) => {
   if (areBytesEqual(listed, found)) {
     return undefined
   }
-  const [expected, actual] = [numbersIn(listed), numbersIn(found)]
-  const differs = expected.findIndex((hint, place) => hint !== actual[place])
-  const place = differs < 0 ? expected.length : differs
-  const [missing, extra] = [expected[place], actual[place]]
+  const [expected, actual] = [toUint32Array(listed), toUint32Array(found)]
+  const mismatchIndex = expected.findIndex((hint, index) => hint !== actual[index])
+  const index = mismatchIndex < 0 ? expected.length : mismatchIndex
+  const [missing, extra] = [expected[index], actual[index]]
   const isMissing = missing !== undefined && !actual.includes(missing)
   const isExtra = extra !== undefined && (!expected.includes(extra) || actual.indexOf(extra) !== actual.lastIndexOf(extra))
   if (isMissing) {
-    return { place, kind: isExtra ? 'altered' : 'removed' } as const
+    return { index, kind: isExtra ? 'altered' : 'removed' } as const
   }
-  return { place, kind: isExtra ? 'inserted' : 'moved' } as const
+  return { index, kind: isExtra ? 'inserted' : 'moved' } as const
 }
 
-/** A number for each, to compare them. */
-const numbersIn = (hints: Uint8Array): Uint32Array => new Uint32Array(new Uint8Array(hints).buffer, 0, Math.floor(hints.length / hintSize))
+/** Converts each hint to a number for easy comparison. */
+const toUint32Array = (hints: Uint8Array): Uint32Array =>
+  new Uint32Array(new Uint8Array(hints).buffer, 0, Math.floor(hints.length / hintSize))

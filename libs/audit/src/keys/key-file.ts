@@ -6,8 +6,8 @@ import { createNoteVerifier } from '../notes/verifier.js'
 import { replaceFileAtomically } from '../replace-file.js'
 
 /**
- * Reads an Ed25519 private key (PEM, PKCS#8, without a password).
- * @returns the key, or `why` there is none: it continues the name of the file, and repeats nothing of what is in it
+ * Reads an unencrypted Ed25519 private key in PKCS#8 PEM format.
+ * @returns The key, or the reason for the failure in `why`. That phrase is meant to follow the file name and never quotes the content.
  */
 export const readKeyFile = (file: string) => {
   const unreadable = (why: string) => ({ ok: false, problem: 'unreadable', why }) as const
@@ -16,36 +16,39 @@ export const readKeyFile = (file: string) => {
     text = readFileSync(file, 'utf8')
   } catch (error) {
     const { code = 'unknown reason' } = error as NodeJS.ErrnoException
-    return code === 'ENOENT' ? ({ ok: false, problem: 'missing', why: 'is not there' } as const) : unreadable(`cannot be read (${code})`)
+    return code === 'ENOENT' ? ({ ok: false, problem: 'missing', why: 'does not exist' } as const) : unreadable(`cannot be read (${code})`)
   }
   try {
     const privateKey = createPrivateKey(text)
     if (privateKey.asymmetricKeyType === 'ed25519') {
       return { ok: true, privateKey } as const
     }
-    return unreadable(`holds a key of another kind (${privateKey.asymmetricKeyType}), not Ed25519`)
+    return unreadable(`contains a key of type ${privateKey.asymmetricKeyType}, not Ed25519`)
   } catch {
-    // The parser's message could repeat what it has read.
-    return unreadable('cannot be read: it is no PEM of a private key without a password')
+    // Discard the parser's message, because it could quote the key.
+    return unreadable('cannot be read: it is not an unencrypted private key in PEM format')
   }
 }
 
-/** Keeps the former key's statement until the ledger has adopted the new key. */
+/** The rotation file stores the previous key's rotation statement until the ledger has adopted the new key. */
 export const getRotationFilePath = (keyFile: string): string => `${keyFile}.rotation`
 
-const pemOf = (privateKey: KeyObject): string => privateKey.export({ type: 'pkcs8', format: 'pem' }).toString()
+const toPem = (privateKey: KeyObject): string => privateKey.export({ type: 'pkcs8', format: 'pem' }).toString()
 
-/** Makes a key in a file that only its owner can read. @throws Error when the file exists, or cannot be written */
+/**
+ * Generates a key and saves it in a file that only its owner can read.
+ * @throws Error if the file already exists or cannot be written.
+ */
 export const createKeyFile = (file: string): KeyObject => {
   const { privateKey } = generateKeyPairSync('ed25519')
   mkdirSync(dirname(file), { recursive: true })
-  // Complete under another name first: a crash leaves no half of a key. A link never replaces a file.
-  const draft = `${file}.${process.pid}.new`
-  writeFileSync(draft, pemOf(privateKey), { mode: 0o600, flush: true })
+  // Write to a temporary file first, so that a crash cannot leave a partial key. Unlike a rename, a link never overwrites a file.
+  const tempPath = `${file}.${process.pid}.new`
+  writeFileSync(tempPath, toPem(privateKey), { mode: 0o600, flush: true })
   try {
-    linkSync(draft, file)
+    linkSync(tempPath, file)
   } finally {
-    rmSync(draft)
+    rmSync(tempPath)
   }
   return privateKey
 }
@@ -53,25 +56,25 @@ export const createKeyFile = (file: string): KeyObject => {
 interface RotationRequest {
   readonly file: string
   readonly origin: string
-  /** RFC 3339 UTC with milliseconds. */
+  /** The time of the rotation: an RFC 3339 UTC timestamp with milliseconds. */
   readonly at: string
-  /** The old private key is not kept beside the new one. */
+  /** If true, no backup of the old private key is kept. */
   readonly removeOld: boolean
 }
 
 /**
- * Replaces the key in a file, and puts a statement beside it in which the old key vouches for the new one. The order of the
- * files matters: a crash leaves the old key in place, or the new one with its statement.
+ * Replaces the key in a file, and writes a rotation statement next to it in which the old key vouches for the new key. The order of the
+ * writes matters: after a crash, either the old key is still in place, or the new key is in place along with its statement.
  *
- * @returns both keys and the files beside the new one; `why` when there is no usable key
- * @throws Error when nothing can be written there
+ * @returns Both public keys and the paths of the additional files, or `why` if the existing key cannot be used.
+ * @throws Error if the files cannot be written.
  */
 export const rotateKeyFile = async ({ file, origin, at, removeOld }: RotationRequest) => {
-  const read = readKeyFile(file)
-  if (!read.ok) {
-    return { ok: false, why: `${file} ${read.why}` } as const
+  const oldKey = readKeyFile(file)
+  if (!oldKey.ok) {
+    return { ok: false, why: `${file} ${oldKey.why}` } as const
   }
-  const from = createNoteVerifier(origin, createPublicKey(read.privateKey))
+  const from = createNoteVerifier(origin, createPublicKey(oldKey.privateKey))
   const { privateKey, publicKey } = generateKeyPairSync('ed25519')
   const to = createNoteVerifier(origin, publicKey)
 
@@ -80,12 +83,12 @@ export const rotateKeyFile = async ({ file, origin, at, removeOld }: RotationReq
   const oldPrivateFile = removeOld ? undefined : `${file}.${from.keyId}.old`
   await replaceFileAtomically(oldPublicFile, from.publicKey.export({ type: 'spki', format: 'pem' }).toString())
   if (oldPrivateFile !== undefined) {
-    await replaceFileAtomically(oldPrivateFile, pemOf(read.privateKey))
+    await replaceFileAtomically(oldPrivateFile, toPem(oldKey.privateKey))
   }
-  // The statement of an earlier rotation is kept: its key may not have been adopted yet.
-  const earlier = existsSync(rotationFile) ? readFileSync(rotationFile, 'utf8') : ''
-  const statement = signRotationStatement({ origin, from: from.vkey, to: to.vkey, at }, { name: origin, privateKey: read.privateKey })
-  await replaceFileAtomically(rotationFile, earlier + statement)
-  await replaceFileAtomically(file, pemOf(privateKey))
+  // Keep the statements from earlier rotations, because their keys may not have been adopted yet.
+  const earlierStatements = existsSync(rotationFile) ? readFileSync(rotationFile, 'utf8') : ''
+  const statement = signRotationStatement({ origin, from: from.vkey, to: to.vkey, at }, { name: origin, privateKey: oldKey.privateKey })
+  await replaceFileAtomically(rotationFile, earlierStatements + statement)
+  await replaceFileAtomically(file, toPem(privateKey))
   return { ok: true, from, to, rotationFile, oldPublicFile, oldPrivateFile } as const
 }

@@ -7,45 +7,48 @@ const keyStream = 'auditKeys'
 
 interface AdoptedKey {
   readonly verifier: NoteVerifier
-  /** In which the key before vouches for this one; null for the first. */
+  /** The rotation statement in which the previous key vouches for this key. It is null for the first key. */
   readonly statement: string | null
-  /** RFC 3339. */
+  /** An RFC 3339 timestamp. */
   readonly adoptedAt: string
 }
 
-/** The keys of the ledger, the first one first; the last one signs. @throws StoreUnavailable */
+/**
+ * Returns the ledger's keys, oldest first. The last key is the current signing key.
+ * @throws StoreUnavailable
+ */
 export const readAdoptedKeys = async (store: EventStore): Promise<readonly AdoptedKey[]> => {
   const keys: AdoptedKey[] = []
   for await (const { data, metadata } of store.readStream(keyStream)) {
-    const read = parseNoteVerifier(String(data['vkey']))
-    if (!read.ok) {
+    const parsed = parseNoteVerifier(String(data['vkey']))
+    if (!parsed.ok) {
       continue
     }
     const statement = typeof data['statement'] === 'string' ? data['statement'] : null
-    keys.push({ verifier: read.verifier, statement, adoptedAt: String(metadata['recordedAt']) })
+    keys.push({ verifier: parsed.verifier, statement, adoptedAt: String(metadata['recordedAt']) })
   }
   return keys
 }
 
-interface Adoption {
+interface AdoptKeyOptions {
   readonly store: EventStore
   readonly verifier: NoteVerifier
-  /** The text of the file of statements beside the key, if there is one: one statement after another. */
+  /** The content of the key's rotation file, if it exists: one or more concatenated rotation statements. */
   readonly statements: string | undefined
-  /** RFC 3339. */
+  /** Returns the current time in RFC 3339 format. */
   readonly now: () => string
 }
 
-const maxTries = 100
+const maxAttempts = 100
 
 /**
- * Makes the key the one that signs. The first key of a ledger is taken as it is, any other only with a statement of the one
- * before. Several instances may do so at the same time.
- * @returns when it is refused, `current`: the key that signs so far
+ * Makes a key the ledger's signing key. The first key is accepted unconditionally. Every later key needs a rotation statement signed by
+ * the key before it. Several instances may call this concurrently.
+ * @returns If the key is rejected, the result includes the `current` signing key.
  * @throws StoreUnavailable
  */
-export const adoptKey = async ({ store, verifier, statements, now }: Adoption) => {
-  for (let tries = 0; tries < maxTries; tries += 1) {
+export const adoptKey = async ({ store, verifier, statements, now }: AdoptKeyOptions) => {
+  for (let attempt = 0; attempt < maxAttempts; attempt += 1) {
     const keys = await readAdoptedKeys(store)
     const current = keys.at(-1)?.verifier
     if (current?.vkey === verifier.vkey) {
@@ -54,24 +57,24 @@ export const adoptKey = async ({ store, verifier, statements, now }: Adoption) =
     if (current && statements === undefined) {
       return { ok: false, problem: 'other-key', current } as const
     }
-    const next = current ? nextOnTheWay(current, verifier, statements!) : { verifier }
+    const next = current ? findNextKeyInChain(current, verifier, statements!) : { verifier }
     if (!next) {
       return { ok: false, problem: 'bad-statement', current: current! } as const
     }
     const { vkey } = next.verifier
     const data = { vkey, statement: next.statement ?? null }
-    // The next look shows the adopted key, whichever instance wrote it.
+    // A conflict needs no handling here. The next iteration reads the adopted key, whichever instance wrote it.
     await appendAuditRecord(store, keyStream, keys.length, { type: 'AuditKeyAdopted', data, recordedAt: now(), identity: vkey })
   }
-  throw new Error(`${keyStream} keeps changing`)
+  throw new Error(`Could not adopt the signing key: the ${keyStream} stream kept changing during ${maxAttempts} attempts`)
 }
 
-/** Each statement in the file begins with this line. */
-const beginning = /^(?=room-ledger key rotation v1$)/m
+/** Matches the start of each statement in a rotation file. */
+const statementStart = /^(?=room-ledger key rotation v1$)/m
 
-/** The key after `current` on the way to the wanted one; undefined when no statements lead there. */
-const nextOnTheWay = (current: NoteVerifier, wanted: NoteVerifier, statements: string): TrustedKey | undefined => {
-  let key = collectTrustedKeys(current, statements.split(beginning)).find(({ verifier }) => verifier.vkey === wanted.vkey)
+/** Returns the key after `current` in the chain of rotations that leads to `target`, or undefined if there is no such chain. */
+const findNextKeyInChain = (current: NoteVerifier, target: NoteVerifier, statements: string): TrustedKey | undefined => {
+  let key = collectTrustedKeys(current, statements.split(statementStart)).find(({ verifier }) => verifier.vkey === target.vkey)
   while (key?.by?.by) {
     key = key.by
   }

@@ -4,52 +4,55 @@ import { computeRoot, getStoredNodeIndex } from '../merkle/tree.js'
 import { auditTables, createStoredTreeWriter, createStoredTreeReader } from './stored-tree.js'
 
 export interface AuditLogOptions extends ProjectorOptions {
-  /** The streams whose events are leaves; a name that ends in `-` stands for all streams that begin so. */
+  /** The streams whose events become leaves. A name that ends in `-` is a prefix. */
   readonly streams: readonly string[]
 }
 
 /**
- * The Merkle tree (RFC 6962) over the events of some streams in recorded order, kept in a file. It follows the log, can be
- * rebuilt from it, and is never the truth.
+ * A Merkle tree (RFC 6962) over the events of the covered streams, in recording order. The tree is stored in a file, but it is derived
+ * data: the event log is the source of truth, and the tree can be rebuilt from it.
  */
 export type AuditLog = ReturnType<typeof openAuditLogReader>
 
 /**
- * Opens the half that follows the log and writes; it may run in a thread of its own. `start` makes it follow the log from where it
- * stands. A file that cannot be trusted (missing, damaged, of another version, read from another log) is rebuilt, and `log` says why.
+ * Opens the projector that adds new events to the tree. It may run in a worker thread, and `start` resumes from its saved position.
+ * If the file is missing, is corrupt, has another format version, or was built from another log, the projector logs why and rebuilds it.
  *
  * @throws StoreUnavailable
- * @throws Error when another process has the file open, or it cannot be written
+ * @throws Error if another process has the file open, or the file cannot be written.
  */
 export const openAuditLogWriter = (options: AuditLogOptions): Promise<Projector> =>
   openProjector(options, auditTables, options.streams, (db) => createStoredTreeWriter(db, options.streams))
 
-/** The half that answers. @param keeper the other half, which ends with this one */
-export const openAuditLogReader = (keeper: Projector, { streams, ...options }: AuditLogOptions) => {
-  const { read: ask, status, ...following } = openDerivedFileReader(keeper, options, createStoredTreeReader)
+/**
+ * Opens the query side of the audit log.
+ * @param writer The projector from `openAuditLogWriter`. Closing the reader also closes it.
+ */
+export const openAuditLogReader = (writer: Projector, { streams, ...options }: AuditLogOptions) => {
+  const { read, status, ...controls } = openDerivedFileReader(writer, options, createStoredTreeReader)
   return {
-    ...following,
+    ...controls,
     streams,
-    /** `size`: events in the tree. `position`: how far the log has been read. */
-    status: () => ({ ...status(), size: ask((tree) => tree.size()) }),
+    /** `size` is the number of events in the tree, and `position` is how far the log has been read. */
+    status: () => ({ ...status(), size: read((tree) => tree.size()) }),
     /**
-     * The root of the first `size` leaves.
-     * @throws RangeError when there are fewer
+     * Returns the root hash of the first `size` leaves.
+     * @throws RangeError if the tree has fewer leaves.
      */
-    root: (size: number) => ask((tree) => computeRoot(tree.within(size), tree.readNode)),
-    /** Place of an event among the leaves, from 0; undefined when it is not in the tree (yet). */
-    indexOf: (eventId: string) => ask((tree) => tree.indexOf(eventId)),
-    /** @throws RangeError when there is no such leaf */
-    leafHash: (index: number) => ask((tree) => tree.readNode(getStoredNodeIndex(0, tree.within(index + 1) - 1))),
+    root: (size: number) => read((tree) => computeRoot(tree.within(size), tree.readNode)),
+    /** Returns an event's zero-based leaf index, or undefined if the event is not in the tree yet. */
+    indexOf: (eventId: string) => read((tree) => tree.indexOf(eventId)),
+    /** @throws RangeError if there is no such leaf. */
+    leafHash: (index: number) => read((tree) => tree.readNode(getStoredNodeIndex(0, tree.within(index + 1) - 1))),
     /**
-     * Inclusion proof of a leaf in the tree of the first `size` leaves, RFC 6962 §2.1.1.
-     * @throws RangeError unless `index < size` and there are so many
+     * Returns the inclusion proof for a leaf in the tree of the first `size` leaves (RFC 6962 §2.1.1).
+     * @throws RangeError unless `index < size` and the tree has at least `size` leaves.
      */
-    inclusion: (index: number, size: number) => ask((tree) => buildInclusionProof(index, tree.within(size), tree.readNode)),
+    inclusion: (index: number, size: number) => read((tree) => buildInclusionProof(index, tree.within(size), tree.readNode)),
     /**
-     * Proof that the tree of `from` leaves is the beginning of the tree of `to` leaves, RFC 6962 §2.1.2.
-     * @throws RangeError unless `from <= to` and there are so many
+     * Returns the proof that the tree of `from` leaves is a prefix of the tree of `to` leaves (RFC 6962 §2.1.2).
+     * @throws RangeError unless `from <= to` and the tree has at least `to` leaves.
      */
-    consistency: (from: number, to: number) => ask((tree) => buildConsistencyProof(from, tree.within(to), tree.readNode)),
+    consistency: (from: number, to: number) => read((tree) => buildConsistencyProof(from, tree.within(to), tree.readNode)),
   }
 }

@@ -3,36 +3,36 @@ import type { CheckpointStream } from '../checkpoints/checkpoint-stream.js'
 import { isStreamCovered } from '../leaf.js'
 import type { AuditLog } from './audit-log.js'
 
-interface Parts {
+interface FindEventDeps {
   readonly store: EventStore
   readonly log: Pick<AuditLog, 'indexOf' | 'streams'>
   readonly checkpoints: Pick<CheckpointStream, 'atMost' | 'positionOf'>
 }
 
 /**
- * Finds an event by its id alone. The store cannot look for one: the tree knows its place among the leaves, and the last
- * checkpoint of fewer leaves stands shortly before it in the log.
- * @returns undefined for what is not in the tree (yet)
+ * Finds an event by its ID, which the store does not index. The tree gives the event's leaf index. The last checkpoint that does not
+ * cover that leaf is usually shortly before the event in the log, so the scan starts there.
+ * @returns Undefined if the event is not in the tree yet.
  * @throws StoreUnavailable
  */
-export const findEventById = async ({ store, log, checkpoints }: Parts, eventId: string): Promise<RecordedEvent | undefined> => {
+export const findEventById = async ({ store, log, checkpoints }: FindEventDeps, eventId: string): Promise<RecordedEvent | undefined> => {
   const index = log.indexOf(eventId)
   if (index === undefined) {
     return undefined
   }
-  const isBefore = ({ id }: RecordedEvent): boolean => (log.indexOf(id) ?? Infinity) < index
-  // Events that came while the checkpoint was signed may stand before it: the search goes further back each time.
-  for (let mark = (await checkpoints.atMost(index))?.revision ?? -1, step = 1; ; mark -= step, step *= 2) {
-    const after = mark < 0 ? -1n : await checkpoints.positionOf(mark)
+  const isBeforeTarget = ({ id }: RecordedEvent): boolean => (log.indexOf(id) ?? Infinity) < index
+  // An event recorded while the checkpoint was being signed precedes it in the log. If a scan misses, start from an earlier checkpoint.
+  for (let revision = (await checkpoints.atMost(index))?.revision ?? -1, step = 1; ; revision -= step, step *= 2) {
+    const after = revision < 0 ? -1n : await checkpoints.positionOf(revision)
     for await (const event of store.readAll({ after, prefixes: log.streams })) {
       if (event.id === eventId) {
         return event
       }
-      if (isStreamCovered(log.streams, event.stream) && !isBefore(event)) {
+      if (isStreamCovered(log.streams, event.stream) && !isBeforeTarget(event)) {
         break
       }
     }
-    if (mark < 0) {
+    if (revision < 0) {
       return undefined
     }
   }

@@ -15,25 +15,25 @@ export const auditTables: DerivedFileSchema = {
 `,
 }
 
-/** Hashes in one row, a chunk: 4 KiB, so that a proof reads few rows and an append writes little. */
+/** Each row stores a 4 KiB chunk of hashes, so that a proof reads few rows and an append writes little data. */
 const nodesPerRow = 128
 
-/** Reads the tree as the file holds it. Nodes never change, so a size that was read once stays true while the tree grows. */
+/** Reads the tree from its SQLite file. Nodes never change, so a size that was read earlier stays valid as the tree grows. */
 export const createStoredTreeReader = (db: DatabaseSync) => {
   const findSize = db.prepare('SELECT size FROM tree')
   const findRow = db.prepare('SELECT hashes FROM nodes WHERE chunk = ?')
-  const findPlace = db.prepare('SELECT place FROM places WHERE event_id = ?')
+  const findLeafIndex = db.prepare('SELECT place FROM places WHERE event_id = ?')
   let lastSize = 0
   const size = (): number => (lastSize = Number(findSize.get()?.['size']))
-  /** The last full row that was read: an export reads the leaves in their order. */
-  let held: { readonly row: number; readonly hashes: Buffer } | undefined
+  /** Caches the last full row that was read, because exports read the leaves sequentially. */
+  let cachedRow: { readonly row: number; readonly hashes: Buffer } | undefined
   const readRow = (row: number): Buffer => {
-    if (held?.row === row) {
-      return held.hashes
+    if (cachedRow?.row === row) {
+      return cachedRow.hashes
     }
     const hashes = Buffer.from((findRow.get(row)?.['hashes'] ?? []) as Uint8Array)
     if (hashes.length === nodesPerRow * hashSize) {
-      held = { row, hashes }
+      cachedRow = { row, hashes }
     }
     return hashes
   }
@@ -41,72 +41,72 @@ export const createStoredTreeReader = (db: DatabaseSync) => {
     size,
     readRow,
     /**
-     * @returns the size, when the tree has so many leaves
-     * @throws RangeError
+     * Checks that the tree has at least the requested number of leaves, and returns that number.
+     * @throws RangeError if the tree is smaller.
      */
-    within: (wanted: number): number => {
-      if (!isNonNegativeInteger(wanted) || (wanted > lastSize && wanted > size())) {
-        throw new RangeError(`the tree has ${size()} leaves, not ${wanted}`)
+    within: (requested: number): number => {
+      if (!isNonNegativeInteger(requested) || (requested > lastSize && requested > size())) {
+        throw new RangeError(`the tree has ${size()} leaves, but ${requested} were requested`)
       }
-      return wanted
+      return requested
     },
-    /** @throws RangeError when there is no such node */
-    readNode: (place: number): Buffer => {
-      const start = (place % nodesPerRow) * hashSize
-      const node = readRow(Math.floor(place / nodesPerRow)).subarray(start, start + hashSize)
+    /** @throws RangeError if there is no such node. */
+    readNode: (nodeIndex: number): Buffer => {
+      const start = (nodeIndex % nodesPerRow) * hashSize
+      const node = readRow(Math.floor(nodeIndex / nodesPerRow)).subarray(start, start + hashSize)
       if (node.length !== hashSize) {
-        throw new RangeError(`the tree has no node ${place}`)
+        throw new RangeError(`the tree has no node ${nodeIndex}`)
       }
       return node
     },
-    indexOf: (eventId: string): number | undefined => findPlace.get(keyOf(eventId))?.['place'] as number | undefined,
+    indexOf: (eventId: string): number | undefined => findLeafIndex.get(toEventKey(eventId))?.['place'] as number | undefined,
   }
 }
 
 /**
- * Lets the tree in the file grow.
- * @param streams whose events are leaves, as in `AuditLogOptions`
+ * Appends events to the tree in the SQLite file.
+ * @param streams The streams whose events become leaves, as in `AuditLogOptions`.
  */
 export const createStoredTreeWriter = (db: DatabaseSync, streams: readonly string[]) => {
   const writeSize = db.prepare('UPDATE tree SET size = ?')
-  // An id that stands twice in a log is found where it stood first.
-  const addPlace = db.prepare('INSERT OR IGNORE INTO places VALUES (?, ?)')
-  const renamePlace = db.prepare('UPDATE OR REPLACE places SET event_id = ? WHERE event_id = ?')
+  // If an event ID appears twice in the log, lookups return its first occurrence.
+  const addLeafIndex = db.prepare('INSERT OR IGNORE INTO places VALUES (?, ?)')
+  const updateEventId = db.prepare('UPDATE OR REPLACE places SET event_id = ? WHERE event_id = ?')
   const putRow = db.prepare('INSERT OR REPLACE INTO nodes VALUES (?, ?)')
   const writeCheckpoint = createLogCheckpointWriter(db)
   const { size, readNode, readRow } = createStoredTreeReader(db)
   let tree = createIncrementalTree(size(), readNode)
 
-  const addNodes = (stored: number, nodes: readonly Buffer[]): void => {
-    let [row, before] = [Math.floor(stored / nodesPerRow), stored % nodesPerRow]
+  const addNodes = (storedCount: number, nodes: readonly Buffer[]): void => {
+    let [row, offset] = [Math.floor(storedCount / nodesPerRow), storedCount % nodesPerRow]
     for (let next = 0; next < nodes.length; row += 1) {
-      const added = nodes.slice(next, next + nodesPerRow - before)
-      putRow.run(row, Buffer.concat([before === 0 ? Buffer.alloc(0) : readRow(row).subarray(0, before * hashSize), ...added]))
+      const added = nodes.slice(next, next + nodesPerRow - offset)
+      putRow.run(row, Buffer.concat([offset === 0 ? Buffer.alloc(0) : readRow(row).subarray(0, offset * hashSize), ...added]))
       next += added.length
-      before = 0
+      offset = 0
     }
   }
-  /** Adds the events of covered streams, and remembers how far the log has been read; all or nothing. */
-  const grow = (events: readonly RecordedEvent[]): void => {
+  /** Adds the events of covered streams and saves the log position, in one transaction. */
+  const appendEvents = (events: readonly RecordedEvent[]): void => {
     try {
       inTransaction(db, () => {
-        const stored = countStoredNodes(tree.size())
+        const storedCount = countStoredNodes(tree.size())
         const nodes: Buffer[] = []
         for (const event of events) {
           if (!isStreamCovered(streams, event.stream)) {
             continue
           }
-          addPlace.run(keyOf(event.id), tree.size())
+          addLeafIndex.run(toEventKey(event.id), tree.size())
           for (const node of tree.append(hashLeaf(toMerkleLeaf(event).leaf))) {
             nodes.push(node)
           }
         }
-        addNodes(stored, nodes)
+        addNodes(storedCount, nodes)
         writeSize.run(tree.size())
         writeCheckpoint(events.at(-1)!)
       })
     } catch (error) {
-      // The tree in memory has grown already, the stored one has not.
+      // The transaction was rolled back, but the in-memory tree has already grown, so reload it.
       if (db.isOpen) {
         tree = createIncrementalTree(size(), readNode)
       }
@@ -114,17 +114,17 @@ export const createStoredTreeWriter = (db: DatabaseSync, streams: readonly strin
     }
   }
   return {
-    writeBatch: grow,
-    /** Events have other ids now; their leaves are the same. */
+    writeBatch: appendEvents,
+    /** Updates the IDs of rewritten events. Their leaves do not change. */
     rewrite: ({ ids }: RewriteSummary): void =>
       inTransaction(db, () => {
-        for (const [before, now] of ids) {
-          renamePlace.run(keyOf(now), keyOf(before))
+        for (const [oldId, newId] of ids) {
+          updateEventId.run(toEventKey(newId), toEventKey(oldId))
         }
       }),
   }
 }
 
-/** Ids are UUIDs as a rule: as bytes they take half the space. */
-const keyOf = (eventId: string): string | Buffer =>
+/** Most event IDs are UUIDs, which take half the space when stored as bytes. */
+const toEventKey = (eventId: string): string | Buffer =>
   /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/.test(eventId) ? Buffer.from(eventId.replaceAll('-', ''), 'hex') : eventId

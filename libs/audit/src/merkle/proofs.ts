@@ -2,14 +2,14 @@ import { areBytesEqual, type Bytes } from '#audit/crypto'
 import { hashNode, hashSize, isNonNegativeInteger, computeRangeRoot, getSplitPoint, emptyRoot, type MerkleNodeReader } from './tree.js'
 
 /**
- * The audit path of a leaf (RFC 6962 §2.1.1): the hashes that lead from it to the root, from below.
+ * Builds a leaf's audit path (RFC 6962 §2.1.1): the sibling hashes from the leaf up to the root.
  *
- * @param size of the tree that the leaf is shown to be in; may be smaller than what is stored
- * @throws RangeError when there is no such leaf in a tree of this size
+ * @param size The size of the tree to prove inclusion in. It may be smaller than the stored tree.
+ * @throws RangeError if a tree of that size has no such leaf.
  */
 export const buildInclusionProof = (index: number, size: number, readNode: MerkleNodeReader): Bytes[] => {
   if (!isNonNegativeInteger(index) || !isNonNegativeInteger(size) || index >= size) {
-    throw new RangeError(`no leaf ${index} in a tree of ${size}`)
+    throw new RangeError(`A tree of size ${size} has no leaf ${index}`)
   }
   const pathWithin = (start: number, end: number): Bytes[] => {
     if (end - start === 1) {
@@ -24,17 +24,17 @@ export const buildInclusionProof = (index: number, size: number, readNode: Merkl
 }
 
 /**
- * Shows that a tree is the beginning of a later one (RFC 6962 §2.1.2). Empty where both are the same, or the earlier one
- * has no leaf.
+ * Builds the proof that an earlier tree is a prefix of a later tree (RFC 6962 §2.1.2). The proof is empty if the trees have the same
+ * size or the earlier tree is empty.
  *
- * @throws RangeError when `from` is not within 0 … `to`
+ * @throws RangeError unless `from` is between 0 and `to`.
  */
 export const buildConsistencyProof = (from: number, to: number, readNode: MerkleNodeReader): Bytes[] => {
   if (!isNonNegativeInteger(from) || !isNonNegativeInteger(to) || from > to) {
-    throw new RangeError(`a tree of ${from} is not the beginning of one of ${to}`)
+    throw new RangeError(`A tree of size ${from} cannot be a prefix of a tree of size ${to}`)
   }
   const proofWithin = (start: number, end: number): Bytes[] => {
-    // The verifier knows the root of the whole earlier tree.
+    // The verifier already knows the earlier tree's root, so the proof omits it.
     if (end === from) {
       return start === 0 ? [] : [computeRangeRoot(start, end, readNode)]
     }
@@ -46,7 +46,7 @@ export const buildConsistencyProof = (from: number, to: number, readNode: Merkle
   return from === 0 ? [] : proofWithin(0, to)
 }
 
-/** The root that a proof of inclusion leads to, for a verifier that learns the right one later; undefined for a malformed proof. */
+/** Computes the root implied by an inclusion proof, to compare with a trusted root later. Returns undefined for a malformed proof. */
 export const computeRootFromProof = (index: number, size: number, leafHash: Bytes, proof: readonly Bytes[]): Bytes | undefined => {
   if (
     !isNonNegativeInteger(index) ||
@@ -56,20 +56,20 @@ export const computeRootFromProof = (index: number, size: number, leafHash: Byte
   ) {
     return undefined
   }
-  const rootOf = (index: number, size: number, depth: number): Bytes | undefined => {
+  const computeSubtreeRoot = (index: number, size: number, depth: number): Bytes | undefined => {
     if (size === 1) {
       return depth === 0 ? leafHash : undefined
     }
     const sibling = proof[depth - 1]
     const left = getSplitPoint(size)
     const isLeft = index < left
-    const node = isLeft ? rootOf(index, left, depth - 1) : rootOf(index - left, size - left, depth - 1)
+    const node = isLeft ? computeSubtreeRoot(index, left, depth - 1) : computeSubtreeRoot(index - left, size - left, depth - 1)
     return sibling && node && (isLeft ? hashNode(node, sibling) : hashNode(sibling, node))
   }
-  return rootOf(index, size, proof.length)
+  return computeSubtreeRoot(index, size, proof.length)
 }
 
-/** Two trees by size and root, and the proof that the first is the beginning of the second. */
+/** The sizes and roots of two trees, and the proof that the first tree is a prefix of the second. */
 interface ConsistencyClaim {
   readonly from: number
   readonly to: number
@@ -79,8 +79,8 @@ interface ConsistencyClaim {
 }
 
 /**
- * True if the proof shows the earlier tree to be the beginning of the later one (RFC 6962 §2.1.2). A tree without leaves is the beginning
- * of any.
+ * Returns true if the proof shows that the earlier tree is a prefix of the later tree (RFC 6962 §2.1.2). An empty tree is a prefix of any
+ * tree.
  */
 export const verifyConsistencyProof = ({ from, to, fromRoot, toRoot, proof }: ConsistencyClaim): boolean => {
   if (
@@ -94,22 +94,24 @@ export const verifyConsistencyProof = ({ from, to, fromRoot, toRoot, proof }: Co
   if (from === 0) {
     return proof.length === 0 && areBytesEqual(fromRoot, emptyRoot) && (to > 0 || areBytesEqual(toRoot, emptyRoot))
   }
-  /** The earlier and the later root of a subtree; `isWholeTree`: it begins where the tree begins. */
-  const rootsOf = (from: number, to: number, depth: number, isWholeTree: boolean): readonly [Bytes, Bytes] | undefined => {
+  /** Computes a subtree's earlier and later root. `isLeftmost` is true if the subtree starts at the first leaf of the whole tree. */
+  const computeSubtreeRoots = (from: number, to: number, depth: number, isLeftmost: boolean): readonly [Bytes, Bytes] | undefined => {
     if (from === to) {
-      const shared = isWholeTree ? fromRoot : proof[0]
-      return shared && depth === (isWholeTree ? 0 : 1) ? [shared, shared] : undefined
+      const shared = isLeftmost ? fromRoot : proof[0]
+      return shared && depth === (isLeftmost ? 0 : 1) ? [shared, shared] : undefined
     }
     const sibling = proof[depth - 1]
     const left = getSplitPoint(to)
     const isLeft = from <= left
-    const roots = isLeft ? rootsOf(from, left, depth - 1, isWholeTree) : rootsOf(from - left, to - left, depth - 1, false)
+    const roots = isLeft
+      ? computeSubtreeRoots(from, left, depth - 1, isLeftmost)
+      : computeSubtreeRoots(from - left, to - left, depth - 1, false)
     if (!sibling || !roots) {
       return undefined
     }
     const [earlier, later] = roots
     return isLeft ? [earlier, hashNode(later, sibling)] : [hashNode(sibling, earlier), hashNode(sibling, later)]
   }
-  const roots = rootsOf(from, to, proof.length, true)
+  const roots = computeSubtreeRoots(from, to, proof.length, true)
   return roots !== undefined && areBytesEqual(roots[0], fromRoot) && areBytesEqual(roots[1], toRoot)
 }

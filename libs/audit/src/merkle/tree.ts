@@ -1,6 +1,6 @@
 import { joinBytes, sha256, type Bytes } from '#audit/crypto'
 
-// RFC 6962 §2.1: leaves and nodes begin with another byte, so that none can be passed off as the other.
+// RFC 6962 §2.1: leaves and inner nodes are hashed with different prefix bytes, so that neither can be passed off as the other.
 const leafPrefix = Uint8Array.of(0)
 const nodePrefix = Uint8Array.of(1)
 
@@ -8,33 +8,33 @@ export const hashSize = 32
 
 export const emptyRoot: Bytes = sha256('')
 
-/** SHA-256 of 0x00 and the leaf's bytes; a text counts as UTF-8. */
+/** Computes SHA-256(0x00 ‖ leaf). Strings are hashed as UTF-8. */
 export const hashLeaf = (leaf: string | Uint8Array): Bytes => sha256(typeof leaf === 'string' ? `\0${leaf}` : joinBytes([leafPrefix, leaf]))
 
-/** SHA-256 of 0x01 and both children. */
+/** Computes SHA-256(0x01 ‖ left ‖ right). */
 export const hashNode = (left: Uint8Array, right: Uint8Array): Bytes => sha256(joinBytes([nodePrefix, left, right]))
 
 /**
- * The nodes of the tree that are final, in the order in which they become so: each leaf, then the parents that it
- * completes, from below. So the tree is stored as a list that only grows.
- *
- * @returns the node that is stored at this place, 32 bytes
+ * Reads the 32-byte hash of a stored node. Nodes are stored in the order in which they become final: each leaf, followed by the parents
+ * that it completes, from the bottom up. The tree is therefore an append-only list.
  */
 export type MerkleNodeReader = (storedIndex: number) => Bytes
 
-/** How many nodes a tree of this size has stored: every leaf, and a parent for each complete pair. */
-export const countStoredNodes = (size: number): number => 2 * size - ones(size)
+/** Returns the number of stored nodes in a tree of this size: every leaf, plus a parent for each complete pair. */
+export const countStoredNodes = (size: number): number => 2 * size - countOneBits(size)
 
 /**
- * The index of a stored node. @param level 0 for leaves @param n its number in the level, from 0: it covers the leaves from n × 2^level on
+ * Returns a node's index in the stored list.
+ * @param level The node's height, which is 0 for leaves.
+ * @param n The node's zero-based index within its level. The first leaf under the node is leaf n × 2^level.
  */
 export const getStoredNodeIndex = (level: number, n: number): number => countStoredNodes((n + 1) * 2 ** level - 1) + level
 
-/** The root of the first `size` leaves (RFC 6962 §2.1). */
+/** Computes the root hash of the first `size` leaves (RFC 6962 §2.1). */
 export const computeRoot = (size: number, readNode: MerkleNodeReader): Bytes =>
   size === 0 ? emptyRoot : computeRangeRoot(0, size, readNode)
 
-/** The root of the leaves from `start` to before `end`, where `start` is a multiple of the power of two that holds them. */
+/** Computes the root of the leaves in [start, end). `start` must be a multiple of the range's size, rounded up to a power of two. */
 export const computeRangeRoot = (start: number, end: number, readNode: MerkleNodeReader): Bytes => {
   const size = end - start
   const split = getSplitPoint(size)
@@ -44,26 +44,26 @@ export const computeRangeRoot = (start: number, end: number, readNode: MerkleNod
   return hashNode(computeRangeRoot(start, start + split, readNode), computeRangeRoot(start + split, end, readNode))
 }
 
-// Sizes go up to 2^53: bitwise operators stop at 2^32, and logarithms are not exact.
+// These helpers use binary strings because sizes go up to 2^53. Bitwise operators stop at 2^32, and logarithms are not exact.
 
-/** The largest power of two below the size: so many leaves are to the left. */
+/** Returns the largest power of two that is less than the size. This is the number of leaves in the left subtree. */
 export const getSplitPoint = (size: number): number => 2 ** ((size - 1).toString(2).length - 1)
 
-const ones = (size: number): number => size.toString(2).replaceAll('0', '').length
+const countOneBits = (size: number): number => size.toString(2).replaceAll('0', '').length
 
-/** True if a number can be the size of a tree, or the place of a leaf. */
+/** Returns true if the number is a valid tree size or leaf index. */
 export const isNonNegativeInteger = (n: number): boolean => Number.isSafeInteger(n) && n >= 0
 
 /**
- * A tree that grows by one leaf at a time in O(log n). It holds only the roots of its complete subtrees, at most 53.
- * @param size leaves that are stored already. Default: none
- * @param readNode needed when there are some
+ * Creates a tree that appends a leaf in O(log n). It keeps only its peaks in memory: the roots of its complete subtrees, at most 53.
+ * @param size The number of leaves that are already stored. Defaults to 0.
+ * @param readNode Required if `size` is greater than 0.
  */
 export const createIncrementalTree = (size = 0, readNode?: MerkleNodeReader) => {
-  const peaks = peakPlaces(size).map((place) => readNode!(place))
+  const peaks = getPeakIndexes(size).map((index) => readNode!(index))
   return {
     size: (): number => size,
-    /** @returns the nodes that this leaf completes, in the order in which they are stored: the leaf, then each parent */
+    /** Returns the nodes that this leaf completes, in storage order: the leaf, then each parent. */
     append: (leafHash: Bytes): readonly Bytes[] => {
       const nodes = [leafHash]
       for (let rest = size; rest % 2 === 1; rest = (rest - 1) / 2) {
@@ -77,13 +77,13 @@ export const createIncrementalTree = (size = 0, readNode?: MerkleNodeReader) => 
   }
 }
 
-/** The complete subtrees of a tree, the largest first: one for each binary digit of its size that is 1. */
-const peakPlaces = (size: number): number[] => {
-  const places: number[] = []
+/** Returns the stored indexes of a tree's peaks, largest subtree first. There is one peak for each 1 bit in the size. */
+const getPeakIndexes = (size: number): number[] => {
+  const indexes: number[] = []
   for (let level = 0, rest = size; rest > 0; level += 1, rest = Math.floor(rest / 2)) {
     if (rest % 2 === 1) {
-      places.unshift(getStoredNodeIndex(level, rest - 1))
+      indexes.unshift(getStoredNodeIndex(level, rest - 1))
     }
   }
-  return places
+  return indexes
 }

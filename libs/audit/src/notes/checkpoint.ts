@@ -4,39 +4,39 @@ import { hashSize } from '../merkle/tree.js'
 import { verifyNote } from './note.js'
 import type { NoteVerifier } from './verifier.js'
 
-/** A state of the log: how many leaves, and their root. */
+/** The state of the log at one point: its number of leaves and their root hash. */
 export interface Checkpoint {
-  /** Name of the log: a schemaless URL. */
+  /** The name of the log, as a URL without a scheme. */
   readonly origin: string
   readonly size: number
   readonly root: Bytes
 }
 
 /**
- * The text of a checkpoint as C2SP tlog-checkpoint has it: origin, size, root, a line each.
- * @throws TypeError when a field cannot be in one: an origin of several lines would say something else
+ * Formats a checkpoint according to C2SP tlog-checkpoint: the origin, size, and root, each on its own line.
+ * @throws TypeError if a field is invalid. For example, an origin with a line break would change the checkpoint's meaning.
  */
 export const formatCheckpoint = ({ origin, size, root }: Checkpoint): string => {
   const body = `${origin}\n${size}\n${toBase64(root)}\n`
   if (origin.includes('\n') || !parseCheckpoint(body)) {
-    throw new TypeError(`no checkpoint can be made of ${JSON.stringify(body)}`)
+    throw new TypeError(`Invalid checkpoint: ${JSON.stringify(body)}`)
   }
   return body
 }
 
-/** @returns undefined for any other text. Lines after the third, which others may add, are ignored. */
+/** Returns undefined if the text is not a checkpoint. Extension lines after the third line are ignored. */
 export const parseCheckpoint = (body: string): Checkpoint | undefined => {
   const [, origin, digits, encoded] = /^([^\n]+)\n(0|[1-9]\d{0,15})\n([^\n]+)\n(?:[^\n]+\n)*$/.exec(body) ?? []
   const [size, root] = [Number(digits), decodeStrictBase64(encoded ?? '')]
   return origin !== undefined && root?.length === hashSize && Number.isSafeInteger(size) ? { origin, size, root } : undefined
 }
 
-/** Opens a note and reads the checkpoint in it. `no-checkpoint`: it is signed, but says something else. */
+/** Verifies a signed note and parses its checkpoint. `no-checkpoint` means that the signature is valid but the body is something else. */
 export const verifyCheckpoint = (note: string, verifiers: readonly NoteVerifier[]) => {
-  const opened = verifyNote(note, verifiers)
-  if (!opened.ok) {
-    return opened
+  const verified = verifyNote(note, verifiers)
+  if (!verified.ok) {
+    return verified
   }
-  const checkpoint = parseCheckpoint(opened.body)
+  const checkpoint = parseCheckpoint(verified.body)
   return checkpoint ? ({ ok: true, checkpoint } as const) : ({ ok: false, problem: 'no-checkpoint' } as const)
 }

@@ -3,29 +3,30 @@ import { decodeStrictBase64 } from '../base64.js'
 import { isValidKeyName, readKeyId, type NoteVerifier } from './verifier.js'
 
 /**
- * - `malformed`: not a signed note.
- * - `bad-signature`: the signature of a known key does not match the text.
- * - `no-known-key`: signed, but by none of the verifiers.
+ * - `malformed`: the text is not a signed note.
+ * - `bad-signature`: a signature by a trusted key does not match the body.
+ * - `no-known-key`: the note is signed, but not by any trusted key.
  */
 type NoteProblem = 'malformed' | 'bad-signature' | 'no-known-key'
 
-type OpenedNote = { readonly ok: true; readonly body: string } | { readonly ok: false; readonly problem: NoteProblem }
+type VerifyNoteResult = { readonly ok: true; readonly body: string } | { readonly ok: false; readonly problem: NoteProblem }
 
-/** Bytes. The notes of a log are far smaller; a larger text is not read. */
+/** Real notes are far smaller. Anything larger is rejected as malformed. */
 const maxBytes = 1_000_000
 const maxSignatures = 100
 
 /**
- * Opens a note with the keys that are trusted. Signatures of other keys are ignored; one of a trusted key that does not match
- * spoils the note.
+ * Verifies a signed note against the trusted keys and returns its body. Signatures by other keys are ignored. One invalid signature by
+ * a trusted key makes the whole note invalid.
  */
-export const verifyNote = (text: string, verifiers: readonly NoteVerifier[]): OpenedNote => {
-  // The last blank line divides: the text may hold others.
-  const divide = text.lastIndexOf('\n\n')
-  const body = text.slice(0, divide + 1)
-  const rows = text.slice(divide + 2, -1).split('\n')
-  const isNote = encodeUtf8(text).length <= maxBytes && divide >= 0 && isValidNoteBody(text) && rows.length <= maxSignatures
-  const signatures = isNote ? rows.map(signatureIn) : []
+export const verifyNote = (text: string, verifiers: readonly NoteVerifier[]): VerifyNoteResult => {
+  // The last blank line separates the body from the signatures. The body may contain other blank lines.
+  const separatorIndex = text.lastIndexOf('\n\n')
+  const body = text.slice(0, separatorIndex + 1)
+  const signatureLines = text.slice(separatorIndex + 2, -1).split('\n')
+  const isNote =
+    encodeUtf8(text).length <= maxBytes && separatorIndex >= 0 && isValidNoteBody(text) && signatureLines.length <= maxSignatures
+  const signatures = isNote ? signatureLines.map(parseSignatureLine) : []
   if (signatures.length === 0 || signatures.includes(undefined)) {
     return { ok: false, problem: 'malformed' }
   }
@@ -40,8 +41,8 @@ export const verifyNote = (text: string, verifiers: readonly NoteVerifier[]): Op
   return matches.includes(false) ? { ok: false, problem: 'bad-signature' } : { ok: true, body }
 }
 
-const signatureIn = (row: string): { name: string; keyId: string; bytes: Bytes } | undefined => {
-  const [, name, encoded] = /^\u2014 ([^ ]+) ([^ ]+)$/u.exec(row) ?? []
+const parseSignatureLine = (line: string): { name: string; keyId: string; bytes: Bytes } | undefined => {
+  const [, name, encoded] = /^\u2014 ([^ ]+) ([^ ]+)$/u.exec(line) ?? []
   const bytes = decodeStrictBase64(encoded ?? '')
   if (name === undefined || !isValidKeyName(name) || !bytes || bytes.length < 5) {
     return undefined
@@ -49,6 +50,6 @@ const signatureIn = (row: string): { name: string; keyId: string; bytes: Bytes }
   return { name, keyId: readKeyId(bytes), bytes: bytes.subarray(4) }
 }
 
-/** True if a text can be that of a note: it ends with a newline, and has no other control characters. */
+/** Returns true if the text is well-formed Unicode, ends with a newline, and contains no other control characters. */
 export const isValidNoteBody = (text: string): boolean =>
   text.endsWith('\n') && text.isWellFormed() && encodeUtf8(text).every((byte) => byte >= 0x20 || byte === 0x0a)

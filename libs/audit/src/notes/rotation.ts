@@ -1,46 +1,46 @@
 import { verifyNote } from './note.js'
 import { parseNoteVerifier, type NoteVerifier } from './verifier.js'
 
-/** The first line. A checkpoint has a number in the second one, so neither can be taken for the other. */
+/** The first line of a rotation statement. It cannot be mistaken for a checkpoint, whose second line is a number. */
 export const rotationHeader = 'room-ledger key rotation v1'
 
 export interface KeyRotation {
   readonly origin: string
-  /** Verifier string of the old key. */
+  /** The old key, as a verifier string. */
   readonly from: string
-  /** Verifier string of the new key. */
+  /** The new key, as a verifier string. */
   readonly to: string
-  /** RFC 3339 UTC with milliseconds. */
+  /** The time of the rotation: an RFC 3339 UTC timestamp with milliseconds. */
   readonly at: string
 }
 
-/** Reads a statement that the old key must have signed, and gives the new key. `other-key`: it is not about the key given. */
+/** Verifies that the old key signed a rotation statement, and returns the new key. `other-key` means that it rotates a different key. */
 export const verifyRotation = (note: string, old: NoteVerifier) => {
-  const opened = verifyNote(note, [old])
-  if (!opened.ok) {
-    return opened
+  const verified = verifyNote(note, [old])
+  if (!verified.ok) {
+    return verified
   }
-  const parsed = parseRotation(opened.body)
+  const parsed = parseRotation(verified.body)
   if (!parsed) {
     return { ok: false, problem: 'malformed' } as const
   }
   return parsed.rotation.from === old.vkey ? ({ ok: true, ...parsed } as const) : ({ ok: false, problem: 'other-key' } as const)
 }
 
-/** Reads the text of a statement, signed or not. */
+/** Parses the body of a rotation statement. It does not check any signature. */
 export const parseRotation = (body: string): { rotation: KeyRotation; to: NoteVerifier } | undefined => {
   const [first, origin, from, to, at, end, ...more] = body.split('\n')
   if (first !== rotationHeader || !origin || !from || !to || !at || end !== '' || more.length > 0) {
     return undefined
   }
-  const read = parseNoteVerifier(to)
-  if (!read.ok || !parseNoteVerifier(from).ok || !/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/.test(at)) {
+  const result = parseNoteVerifier(to)
+  if (!result.ok || !parseNoteVerifier(from).ok || !/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/.test(at)) {
     return undefined
   }
-  return { rotation: { origin, from, to, at }, to: read.verifier }
+  return { rotation: { origin, from, to, at }, to: result.verifier }
 }
 
-/** A key that can be trusted, and for all but the first one: who vouches for it, and in which statement. */
+/** A trusted key. For every key except the first, `by` is the key that vouches for it, and `statement` is the note in which it does. */
 export interface TrustedKey {
   readonly verifier: NoteVerifier
   readonly by?: TrustedKey
@@ -48,17 +48,17 @@ export interface TrustedKey {
 }
 
 /**
- * The keys that a key leads to: itself, those that it vouches for, those that they vouch for, and so on.
- * @param statements notes in which an old key names the new one, in any order; those of other keys are ignored
+ * Returns the first key, followed by every key that can be reached from it through a chain of rotation statements.
+ * @param statements Signed rotation statements, in any order. Statements by untrusted keys are ignored.
  */
 export const collectTrustedKeys = (first: NoteVerifier, statements: readonly string[]): readonly TrustedKey[] => {
   const keys = new Map<string, TrustedKey>([[first.vkey, { verifier: first }]])
-  // A map also goes through what is added meanwhile.
+  // Iterating over a Map also visits the entries that are added during the loop.
   for (const by of keys.values()) {
     for (const statement of statements) {
-      const read = verifyRotation(statement, by.verifier)
-      if (read.ok && read.rotation.origin === first.name && !keys.has(read.to.vkey)) {
-        keys.set(read.to.vkey, { verifier: read.to, by, statement })
+      const result = verifyRotation(statement, by.verifier)
+      if (result.ok && result.rotation.origin === first.name && !keys.has(result.to.vkey)) {
+        keys.set(result.to.vkey, { verifier: result.to, by, statement })
       }
     }
   }

@@ -5,19 +5,19 @@ import { createNoteVerifier } from './verifier.js'
 
 export interface NoteSigner {
   readonly name: string
-  /** Ed25519. */
+  /** An Ed25519 private key. */
   readonly privateKey: KeyObject
 }
 
 /**
- * Signs a text as C2SP signed-note has it: the text, a blank line, and a line `— name base64(key id ‖ signature)`.
+ * Creates a C2SP signed note: the body, a blank line, and the signature line `— name base64(key ID ‖ signature)`.
  *
- * @param body ends with a newline, holds no other control characters
- * @throws TypeError when the body or the name of the key cannot be in a note
+ * @param body It must end with a newline and contain no other control characters.
+ * @throws TypeError if the body or the key name is invalid.
  */
 export const signNote = (body: string, { name, privateKey }: NoteSigner): string => {
   if (!isValidNoteBody(body)) {
-    throw new TypeError('the text of a note ends with a newline and has no other control characters')
+    throw new TypeError('The body of a note must end with a newline and contain no other control characters')
   }
   const { keyId } = createNoteVerifier(name, createPublicKey(privateKey))
   const signature = Buffer.concat([Buffer.from(keyId, 'hex'), sign(null, Buffer.from(body), privateKey)])
@@ -25,18 +25,18 @@ export const signNote = (body: string, { name, privateKey }: NoteSigner): string
 }
 
 /**
- * The old key vouches for the new one: a signed note that names both.
+ * Creates a signed note that names both keys, in which the old key vouches for the new key.
  *
- * @param old the key that `from` names
- * @throws TypeError when it is another, or a field cannot be in a statement
+ * @param old The private key that corresponds to `from`.
+ * @throws TypeError if `old` does not match `from`, or a field is invalid.
  */
 export const signRotationStatement = ({ origin, from, to, at }: KeyRotation, old: NoteSigner): string => {
   const body = `${[rotationHeader, origin, from, to, at].join('\n')}\n`
   if (!parseRotation(body)) {
-    throw new TypeError('no statement of rotation can be made of these fields')
+    throw new TypeError('The fields do not form a valid rotation statement')
   }
   if (createNoteVerifier(old.name, createPublicKey(old.privateKey)).vkey !== from) {
-    throw new TypeError('a rotation is signed by the key that it is from')
+    throw new TypeError('A rotation statement must be signed by the key that it replaces')
   }
   return signNote(body, old)
 }

@@ -1,32 +1,32 @@
 import { areBytesEqual, encodeUtf8, joinBytes, importPublicKey, exportRawPublicKey, sha256, toBase64, type PublicKey } from '#audit/crypto'
 import { decodeStrictBase64 } from '../base64.js'
 
-/** A public key together with its name: what signatures of notes are checked against. */
+/** A named public key for verifying the signatures on notes. */
 export interface NoteVerifier {
   readonly name: string
-  /** First 4 bytes of SHA-256(name, newline, 0x01, public key), 8 hex digits. */
+  /** The first 4 bytes of SHA-256(name ‖ newline ‖ 0x01 ‖ public key), as 8 hex digits. */
   readonly keyId: string
-  /** `name+keyId+base64(0x01 ‖ public key)`: the verifier as one line of text. */
+  /** The verifier string, a one-line form of the key: `name+keyId+base64(0x01 ‖ public key)`. */
   readonly vkey: string
   readonly publicKey: PublicKey
 }
 
-type ReadVerifier = { readonly ok: true; readonly verifier: NoteVerifier } | { readonly ok: false; readonly why: string }
+type ParseVerifierResult = { readonly ok: true; readonly verifier: NoteVerifier } | { readonly ok: false; readonly why: string }
 
-/** The C2SP signature type of Ed25519. */
+/** The C2SP signature type identifier for Ed25519. */
 const ed25519 = Uint8Array.of(1)
 
-/** The first bytes of an Ed25519 public key in DER (RFC 8410 §4): its 32 bytes follow. */
-const derStart = Uint8Array.of(0x30, 0x2a, 0x30, 0x05, 0x06, 0x03, 0x2b, 0x65, 0x70, 0x03, 0x21, 0x00)
+/** The DER prefix of an Ed25519 public key (RFC 8410 §4). The 32 key bytes follow it. */
+const derPrefix = Uint8Array.of(0x30, 0x2a, 0x30, 0x05, 0x06, 0x03, 0x2b, 0x65, 0x70, 0x03, 0x21, 0x00)
 
-/** The id of a key, from the bytes that begin with it: 8 hex digits. */
+/** Formats the first 4 bytes as a key ID of 8 hex digits. */
 export const readKeyId = (bytes: Uint8Array): string =>
   Array.from(bytes.subarray(0, 4), (byte) => byte.toString(16).padStart(2, '0')).join('')
 
-/** @throws TypeError when the key is not Ed25519, or the name is empty, or holds white space or a plus */
+/** @throws TypeError if the key is not an Ed25519 public key, or the name is empty or contains whitespace or a plus sign. */
 export const createNoteVerifier = (name: string, publicKey: PublicKey): NoteVerifier => {
   if (!isValidKeyName(name)) {
-    throw new TypeError(`a key cannot have the name ${JSON.stringify(name)}`)
+    throw new TypeError(`${JSON.stringify(name)} is not a valid key name`)
   }
   const raw = exportRawPublicKey(publicKey)
   if (!raw) {
@@ -38,50 +38,52 @@ export const createNoteVerifier = (name: string, publicKey: PublicKey): NoteVeri
 }
 
 /**
- * Reads a public key: a verifier string, or PEM.
+ * Parses a public key from a verifier string or PEM.
  *
- * @param name of the key, needed with PEM, which has none; a verifier string must then be of that name
+ * @param name The key's name. It is required for PEM, which has no name. If it is given with a verifier string, the two must match.
  */
-export const parseNoteVerifier = (text: string, name?: string): ReadVerifier => {
+export const parseNoteVerifier = (text: string, name?: string): ParseVerifierResult => {
   const trimmed = text.trim()
   if (trimmed.startsWith('-----BEGIN')) {
-    return readPem(trimmed, name)
+    return parsePem(trimmed, name)
   }
-  const read = readVkey(trimmed)
-  return read.ok && name !== undefined && read.verifier.name !== name ? no(`the key is named ${read.verifier.name}, not ${name}`) : read
+  const result = parseVkey(trimmed)
+  return result.ok && name !== undefined && result.verifier.name !== name
+    ? invalid(`the key is named ${result.verifier.name}, not ${name}`)
+    : result
 }
 
-const readVkey = (text: string): ReadVerifier => {
+const parseVkey = (text: string): ParseVerifierResult => {
   const [, name = '', keyId, key = ''] = /^([^+]+)\+([\da-f]{8})\+(.+)$/u.exec(text) ?? []
   if (!isValidKeyName(name)) {
-    return no('neither PEM nor a verifier string (name+id+key)')
+    return invalid('it is neither PEM nor a verifier string (name+id+key)')
   }
   const encoded = decodeStrictBase64(key)
   if (encoded?.length !== 33 || encoded[0] !== ed25519[0]) {
-    return no('the verifier string holds no Ed25519 key')
+    return invalid('the verifier string does not contain an Ed25519 key')
   }
   const verifier = createNoteVerifier(name, importPublicKey(encoded.subarray(1)))
-  return verifier.keyId === keyId ? { ok: true, verifier } : no('the verifier string is damaged: its id is not that of its key')
+  return verifier.keyId === keyId ? { ok: true, verifier } : invalid('the verifier string is corrupt: its key ID does not match its key')
 }
 
-const readPem = (text: string, name: string | undefined): ReadVerifier => {
+const parsePem = (text: string, name: string | undefined): ParseVerifierResult => {
   if (name === undefined) {
-    return no('PEM has no name of the key')
+    return invalid('a PEM key has no name, so a name must be provided')
   }
   if (!isValidKeyName(name)) {
-    return no(`a key cannot have the name ${JSON.stringify(name)}`)
+    return invalid(`${JSON.stringify(name)} is not a valid key name`)
   }
   if (text.includes('PRIVATE KEY')) {
-    return no('this is a private key; give the public one')
+    return invalid('this is a private key; provide the public key instead')
   }
   const [, body = ''] = /^-----BEGIN PUBLIC KEY-----([^-]+)-----END PUBLIC KEY-----/.exec(text) ?? []
   const der = decodeStrictBase64(body.replaceAll(/\s/g, ''))
-  if (der?.length !== derStart.length + 32 || !areBytesEqual(der.subarray(0, derStart.length), derStart)) {
-    return no('not an Ed25519 public key')
+  if (der?.length !== derPrefix.length + 32 || !areBytesEqual(der.subarray(0, derPrefix.length), derPrefix)) {
+    return invalid('it is not an Ed25519 public key')
   }
-  return { ok: true, verifier: createNoteVerifier(name, importPublicKey(der.subarray(derStart.length))) }
+  return { ok: true, verifier: createNoteVerifier(name, importPublicKey(der.subarray(derPrefix.length))) }
 }
 
-/** Not empty, no Unicode space, no plus, no control characters. */
+/** A key name must not be empty, and must not contain whitespace, plus signs, or control characters. */
 export const isValidKeyName = (name: string): boolean => /^[^+\s\p{Cc}]+$/u.test(name) && name.isWellFormed()
-const no = (why: string): ReadVerifier => ({ ok: false, why })
+const invalid = (why: string): ParseVerifierResult => ({ ok: false, why })

@@ -1,4 +1,4 @@
-// Verifies notes, checkpoints and proofs. It runs in a browser too: no file that this leads to imports Node's modules.
+// Verifies notes, checkpoints, and proofs. This code also runs in browsers, so nothing that it imports may use Node's built-in modules.
 export { decodeStrictBase64 } from '../base64.js'
 export { toCanonicalJson } from '../canonical-json.js'
 export { toMerkleLeaf, type MerkleLeaf } from '../leaf.js'

@@ -7,8 +7,8 @@ import * as inNode from '../../src/crypto/index.js'
 const bytes = fc.uint8Array({ maxLength: 300 })
 const hex = (some: Uint8Array | undefined): string | undefined => some && Buffer.from(some).toString('hex')
 
-describe('the form for a browser', () => {
-  it('given any bytes, then it makes of them what that for Node does', () => {
+describe('the browser crypto implementation', () => {
+  it('processes bytes in the same way as the Node implementation', () => {
     fc.assert(
       fc.property(bytes, bytes, (a, b) => {
         expect(hex(inBrowser.sha256(a))).toBe(hex(inNode.sha256(a)))
@@ -25,7 +25,7 @@ describe('the form for a browser', () => {
     )
   })
 
-  it('given any text, then its bytes and their text are the same', () => {
+  it('processes strings in the same way as the Node implementation', () => {
     fc.assert(
       fc.property(fc.string({ unit: fc.constantFrom('a', '\n', 'é', '事', '😀', '\uD800') }), (text) => {
         expect(hex(inBrowser.encodeUtf8(text))).toBe(hex(inNode.encodeUtf8(text)))
@@ -36,7 +36,7 @@ describe('the form for a browser', () => {
     expect(inBrowser.decodeBase64('no base64!')).toBeUndefined()
   })
 
-  it('given a signature, then it is valid for its text and its key alone', () => {
+  it('accepts a signature only for the matching message and key', () => {
     const [{ privateKey, publicKey }, other] = [generateKeyPairSync('ed25519'), generateKeyPairSync('ed25519')]
     const body = inNode.encodeUtf8('a text\n')
     const signature = sign(null, body, privateKey)

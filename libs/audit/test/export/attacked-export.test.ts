@@ -35,42 +35,42 @@ const tidy = ({ head, rows, end }: Parts): void => {
   ;(end as { events: number }).events = rows.length
 }
 
-/** The attacker has only the file, and wants the auditor to see less, or something else: every proof in it still holds. */
-describe('a sealed filtered export that was altered on purpose', () => {
+/** The attacker has only the file, and wants to hide or replace events while every remaining inclusion proof stays valid. */
+describe('a sealed, filtered export that was tampered with', () => {
   it.each<[string, (parts: Parts) => void]>([
-    ['nothing but the seal', tidy],
+    ['no events', tidy],
     ['all events', (parts) => (parts.rows.splice(0), tidy(parts))],
     ['the last event', (parts) => (parts.rows.pop(), tidy(parts))],
     ['the first event', (parts) => (parts.rows.shift(), tidy(parts))],
-    ['one in the middle', (parts) => (parts.rows.splice(4, 1), tidy(parts))],
-  ])('given that %s was removed together with the seal, then it is not verified', async (_, change) => {
+    ['an event in the middle', (parts) => (parts.rows.splice(4, 1), tidy(parts))],
+  ])('fails verification after removing the seal and %s', async (_, change) => {
     for (const text of [room, named]) {
       expect((await ledger.verify(alter(text, change))).ok).toBe(false)
     }
   })
 
   it.each<[string, (parts: Parts) => void]>([
-    ['the last events are missing and the number is lowered', ({ rows, end }) => void (rows.splice(5), Object.assign(end, { events: 5 }))],
-    ['the seal is that of another export', ({ end }) => void Object.assign(end, { seal: partsOf(named).end.seal })],
-    ['the seal is that of an earlier export of the same room', ({ end }) => void Object.assign(end, { seal: partsOf(earlier).end.seal })],
-    ['the checkpoint is an older one', ({ end }) => void Object.assign(end, { checkpoint: ledger.checkpoint(20) })],
+    ['the last events are removed and the count is lowered', ({ rows, end }) => void (rows.splice(5), Object.assign(end, { events: 5 }))],
+    ['the seal comes from another export', ({ end }) => void Object.assign(end, { seal: partsOf(named).end.seal })],
+    ['the seal comes from an earlier export of the same room', ({ end }) => void Object.assign(end, { seal: partsOf(earlier).end.seal })],
+    ['the checkpoint is replaced with an older one', ({ end }) => void Object.assign(end, { checkpoint: ledger.checkpoint(20) })],
     [
-      'checkpoint and size are older ones',
+      'both the checkpoint and the size are replaced with older ones',
       ({ head, end }) => void (Object.assign(head, { size: 20 }), Object.assign(end, { checkpoint: ledger.checkpoint(20) })),
     ],
-    ['the events are those of another export', (parts) => void (parts.rows = partsOf(named).rows)],
-    ['the filter is a wider one', ({ head }) => void Object.assign(head, { filter: { from: '2000-01-01T00:00:00.000Z' } })],
-    ['two events have changed places', ({ rows }) => void rows.splice(3, 2, rows[4]!, rows[3]!)],
-    ['an event is there twice', ({ rows }) => void rows.splice(3, 0, rows[3]!)],
+    ['the events come from another export', (parts) => void (parts.rows = partsOf(named).rows)],
+    ['the filter is widened', ({ head }) => void Object.assign(head, { filter: { from: '2000-01-01T00:00:00.000Z' } })],
+    ['two events are swapped', ({ rows }) => void rows.splice(3, 2, rows[4]!, rows[3]!)],
+    ['an event is duplicated', ({ rows }) => void rows.splice(3, 0, rows[3]!)],
     ['the seal is empty', ({ end }) => void Object.assign(end, { seal: '' })],
-    ['the seal is the checkpoint', ({ end }) => void Object.assign(end, { seal: end.checkpoint })],
-  ])('given that %s, then it is not verified, also when no seal is required', async (_, change) => {
+    ['the seal is replaced with the checkpoint', ({ end }) => void Object.assign(end, { seal: end.checkpoint })],
+  ])('fails verification, even with allowUnsealed, if %s', async (_, change) => {
     for (const allowUnsealed of [false, true]) {
       expect((await ledger.verify(alter(room, change), { allowUnsealed })).ok).toBe(false)
     }
   })
 
-  it('given two exports in one file, or the end of one behind the beginning of the other, then neither is verified', async () => {
+  it('fails verification if it is concatenated or spliced with another export', async () => {
     for (const text of [`${earlier}${room}`, `${room}${earlier}`, `${room}${room}`]) {
       expect((await ledger.verify(text)).ok).toBe(false)
     }
@@ -85,11 +85,11 @@ describe('a sealed filtered export that was altered on purpose', () => {
     }
   })
 
-  it('given that no seal is required, when the newest events were removed, then only a warning is left', async () => {
+  it('passes with only a warning if allowUnsealed is set and the newest events are removed', async () => {
     const bare = alter(room, (parts) => (parts.rows.splice(5), tidy(parts)))
     const { ok, events, notes } = await ledger.verify(bare, { allowUnsealed: true })
     expect([ok, events, notes[0]]).toEqual([true, 5, { code: 'unsealed-filtered' }])
-    // Of one room alone a hole is seen all the same.
+    // In a single-room export, a gap in the revisions is still detected.
     const holed = alter(room, (parts) => (parts.rows.splice(4, 1), tidy(parts)))
     expect((await ledger.verify(holed, { allowUnsealed: true })).findings).toMatchObject([{ kind: 'revision' }])
     const none = alter(room, (parts) => (parts.rows.splice(0), tidy(parts)))
@@ -97,7 +97,7 @@ describe('a sealed filtered export that was altered on purpose', () => {
   })
 })
 
-describe('a file that is not an export', () => {
+describe('export detection', () => {
   it.each([
     'index,eventId,stream\r\n0,a,room-x\r\n',
     '%PDF-1.7\n',
@@ -105,10 +105,10 @@ describe('a file that is not an export', () => {
     '[]',
     '\n',
     'ledger.example/1\n30\nAAAA\n\n— ledger.example/1 AAAA\n',
-  ])('given %j, then it is not taken for an altered export', async (text) => {
+  ])('does not treat %j as an altered export', async (text) => {
     expect(await ledger.verify(text)).toMatchObject({ ok: false, isExport: false })
   })
-  it('given part of an export, then it is taken for one', async () => {
+  it('treats a fragment of an export as an export', async () => {
     const lines = room.split('\n')
     for (const text of ['', '{"ro', lines[0]!, `x\n${lines[1]}\n`, room.slice(0, 50), `x${room}`]) {
       expect(await ledger.verify(text)).toMatchObject({ ok: false, isExport: true })

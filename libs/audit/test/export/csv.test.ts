@@ -8,13 +8,13 @@ const csvOf = async (data: object, bom = false): Promise<string> => {
   return (await Array.fromAsync(writeCsv(ledger, request, bom))).join('')
 }
 
-describe('csv', () => {
-  it('given ids of digits, then they are texts in a spreadsheet, and numbers of the ledger stay numbers', async () => {
+describe('a CSV export', () => {
+  it('keeps numeric IDs as text in spreadsheets, and writes real numbers as numbers', async () => {
     const [head, row] = (await csvOf({ owner: '0042' })).split('\r\n').map((line) => line.split(','))
     expect([row![head!.indexOf('owner')], row![head!.indexOf('index')]]).toEqual(['"=""0042"""', '0'])
   })
 
-  it('given that a byte order mark is wanted, then the file begins with it', async () => {
+  it('starts with a byte order mark if requested', async () => {
     expect(await csvOf({}, true)).toBe(`\ufeff${await csvOf({})}`)
   })
 })

@@ -24,7 +24,7 @@ const isEven = ({ revision }: RecordedEvent): boolean => revision % 2 === 0
 const events = withErasure(before, isEven)
 const ledger = createFakeLedger(events, signer)
 
-const said = async (of: FakeLedger, filter: ExportFilter = {}): Promise<readonly string[]> => {
+const readVerdictLines = async (of: FakeLedger, filter: ExportFilter = {}): Promise<readonly string[]> => {
   const verdict = await of.verify(await of.export(filter))
   return describeVerdict(verdict).map((sentence) => formatVerifierMessage(sentence))
 }
@@ -37,12 +37,12 @@ const rowsIn = (text: string): ExportRow[] =>
     .map((line) => JSON.parse(line) as ExportRow)
 
 describe('an export of a ledger with erased events', () => {
-  it('given checkpoints signed before, then they hold, and the verdict says how many events were erased, and when', async () => {
+  it('verifies against earlier checkpoints, and reports how many events were erased and when', async () => {
     const old = createFakeLedger(before, signer).checkpoint()
     const text = await ledger.export()
     expect(text).toMatch(/^\{"roomLedgerExport":2,/)
     expect(await ledger.verify(text, { old })).toMatchObject({ ok: true, findings: [] })
-    expect(await said(ledger)).toContain('12 events were erased on 2026-03-01.')
+    expect(await readVerdictLines(ledger)).toContain('12 events were erased on 2026-03-01.')
     const { salt, erasure, content, leaf } = rowsIn(text)[0]!
     expect([salt, erasure, JSON.parse(leaf).commitment]).toEqual([
       undefined,
@@ -51,7 +51,7 @@ describe('an export of a ledger with erased events', () => {
     ])
   })
 
-  it('given a checkpoint before the first erasure, then the export is that of a ledger without one', async () => {
+  it('is unaffected by erasures after its checkpoint that changed none of its events', async () => {
     const size = before.length
     const earlier = createFakeLedger(
       withErasure(before, () => false),
@@ -61,34 +61,34 @@ describe('an export of a ledger with erased events', () => {
   })
 
   it.each<[string, ExportFilter]>([
-    ['types', { types: ['OwnerChanged'] }],
-    ['an account', { account: 'erased:1' }],
-    ['a time', { to: '2024-01-01T00:00:00.000Z' }],
-    ['a room and a type', { roomId: 'r1', types: ['OwnerChanged'] }],
-  ])('given a filter by %s, then it holds the records of the events that it holds', async (_, filter) => {
+    ['type', { types: ['OwnerChanged'] }],
+    ['account', { account: 'erased:1' }],
+    ['time', { to: '2024-01-01T00:00:00.000Z' }],
+    ['room and type', { roomId: 'r1', types: ['OwnerChanged'] }],
+  ])('includes the required erasure records when filtered by %s', async (_, filter) => {
     const text = await ledger.export(filter)
     expect(typesIn(text)).toContain('SubjectErased')
     expect(await ledger.verify(text)).toMatchObject({ ok: true, findings: [] })
-    expect((await said(ledger, filter)).join()).toMatch(/\d+ events were erased on 2026-03-01/)
+    expect((await readVerdictLines(ledger, filter)).join()).toMatch(/\d+ events were erased on 2026-03-01/)
   })
 
-  it('given a filter that leaves out all erased events, then it holds no record, and says nothing of them', async () => {
+  it('omits the erasure records if the filter matches no erased event', async () => {
     const filter = { account: 'account-4' }
     expect(typesIn(await ledger.export(filter))).not.toContain('SubjectErased')
-    expect((await said(ledger, filter)).join()).not.toMatch('erased')
+    expect((await readVerdictLines(ledger, filter)).join()).not.toMatch('erased')
   })
 
-  it('given events that were erased again, records too, then both erasures are on record', async () => {
+  it('reports both erasures when events and their erasure records are erased again', async () => {
     const again = withErasure(events, isOfRoom('room-r1'), 2)
     expect(again.some(({ type, metadata }) => type === 'SubjectErased' && metadata['salt'] === undefined)).toBe(true)
-    const notes = await said(createFakeLedger(again, signer))
+    const notes = await readVerdictLines(createFakeLedger(again, signer))
     expect(notes).toContain('8 events were erased on 2026-03-01.')
     expect(notes).toContain('9 events were erased on 2026-03-02.')
     const narrow = { roomId: 'r1', types: ['OwnerChanged'] }
-    expect((await said(createFakeLedger(again, signer), narrow))[0]).toMatch(/^Verified/)
+    expect((await readVerdictLines(createFakeLedger(again, signer), narrow))[0]).toMatch(/^Verified/)
   })
 
-  it('given erasures on many days, then the last ten have a sentence each', async () => {
+  it('reports the ten most recent erasure days separately', async () => {
     let many: readonly RecordedEvent[] = buildEvents(36)
     for (let n = 1; n <= 12; n += 1) {
       many = withErasure(
@@ -98,7 +98,7 @@ describe('an export of a ledger with erased events', () => {
         new Date(Date.UTC(2026, 0, n)).toISOString(),
       )
     }
-    const notes = (await said(createFakeLedger(many))).filter((note) => note.includes('erased'))
+    const notes = (await readVerdictLines(createFakeLedger(many))).filter((note) => note.includes('erased'))
     expect([notes.length, notes[0], notes[1]]).toEqual([
       11,
       '6 events were erased before 2026-01-03.',
@@ -106,22 +106,24 @@ describe('an export of a ledger with erased events', () => {
     ])
   })
 
-  it('given an event that was emptied by hand, then its line is named, in every export that holds it', async () => {
+  it('identifies the line of an event that was redacted without an erasure', async () => {
     const forged = createFakeLedger(events.with(3, redactEvent(events[3]!, buildNumberedEvent(-1, '', 0).id)), signer)
     for (const filter of [{}, { roomId: 'r0' }, { types: ['OwnerChanged'] }]) {
       const { findings } = await forged.verify(await forged.export(filter))
-      expect(findings).toMatchObject([{ kind: 'altered', message: expect.stringContaining('emptied without an erasure on record') }])
+      expect(findings).toMatchObject([
+        { kind: 'altered', message: expect.stringContaining('content was removed without a recorded erasure') },
+      ])
       expect(rowsIn(await forged.export(filter))[findings[0]!.line! - 2]!.content.id).toBe(events[3]!.id)
     }
   })
 
-  it('given an erasure after its checkpoint, then no export ends as if it were whole', async () => {
+  it('fails if its events were erased after its checkpoint', async () => {
     for (const filter of [{}, { roomId: 'r1' }, { types: ['OwnerChanged'] }]) {
       await expect(ledger.export(filter, { size: before.length })).rejects.toThrow(ErasedAfterCheckpoint)
     }
   })
 
-  it('given an erasure that is under way, whose record is still to come, then no export accuses anybody of it', async () => {
+  it('fails instead of implying tampering while an erasure is in progress', async () => {
     const erasureId = buildNumberedEvent(-3, '', 0).id
     const halfway = createFakeLedger(events.with(3, redactEvent(events[3]!, erasureId)), signer)
     const readStream: FakeLedger['store']['readStream'] = (stream, options) =>
@@ -134,7 +136,7 @@ describe('an export of a ledger with erased events', () => {
     await expect(Array.fromAsync(writeNdjson(source, request))).rejects.toThrow(ErasedAfterCheckpoint)
   })
 
-  it('given a room whose erased events are not found in the tree yet, then its export does not end as if there were none', async () => {
+  it('fails instead of omitting erased events that the tree cannot look up yet', async () => {
     const source = {
       ...ledger,
       log: { ...ledger.log, indexOf: (id: string) => (id === events[7]!.id ? undefined : ledger.log.indexOf(id)) },
@@ -145,7 +147,7 @@ describe('an export of a ledger with erased events', () => {
     }
   })
 
-  it('given thousands of erased events, then each is found again, once, and the others stay in order', () => {
+  it('matches each of thousands of erased events once, and lists the unmatched lines in order', () => {
     const lines = createErasedLineTable()
     const hashes = Array.from({ length: 5_000 }, (_, n) => hash('sha256', String(n), 'buffer'))
     for (const [n, hash] of hashes.entries()) {
@@ -169,7 +171,7 @@ describe('an export of a ledger with erased events', () => {
     expect([...lines.unsettled()]).toEqual([8, 9])
   })
 
-  it('given csv, then it has what the filter says, and names the erasure of each event', async () => {
+  it('includes only matching events in CSV, with a note on each erased event', async () => {
     const request = { filter: { types: ['OwnerChanged'] }, checkpoint: { size: events.length, origin, note: '' } }
     const lines = (await Array.fromAsync(writeCsv(ledger, request))).join('').trimEnd().split('\r\n')
     expect(lines).toHaveLength(1 + before.length)

@@ -21,7 +21,7 @@ const sha256 = (...parts: (Buffer | string)[]): Buffer => {
   }
   return sum.digest()
 }
-/** RFC 6962, §2.1, word for word. */
+/** A literal implementation of RFC 6962 §2.1. */
 const rootOf = (leaves: readonly Buffer[]): Buffer => {
   if (leaves.length === 0) {
     return sha256('')
@@ -42,7 +42,7 @@ const linesOfText = (text: string) =>
     .map((line) => JSON.parse(line))
 
 describe('an export', () => {
-  it('given events, then it has a first line, a line for each event, and a last line whose root follows from the leaves with SHA-256 alone', async () => {
+  it('has a header, one line per event, and a footer whose root can be recomputed with SHA-256 alone', async () => {
     const ledger = createFakeLedger(buildEvents(13))
     const [head, ...rows] = linesOfText(await ledger.export())
     const end = rows.pop()
@@ -58,7 +58,7 @@ describe('an export', () => {
     }
   })
 
-  it('given a filter, then each event has its place and its proof', async () => {
+  it('includes an index and inclusion proof for each event when filtered', async () => {
     const ledger = createFakeLedger(buildEvents(20))
     const [head, ...rows] = linesOfText(await ledger.export({ roomId: 'r1' }))
     const { checkpoint, events } = rows.pop()
@@ -77,16 +77,16 @@ describe('an export', () => {
 
   it.each([
     ['an account as owner', { account: 'ann' }, { data: { owner: 'ann' } }],
-    ['an account as the owner before', { account: 'ann' }, { data: { from: 'ann', to: 'x' } }],
-    ['an account as the owner after', { account: 'ann' }, { data: { from: 'x', to: 'ann' } }],
+    ['an account as the previous owner', { account: 'ann' }, { data: { from: 'ann', to: 'x' } }],
+    ['an account as the new owner', { account: 'ann' }, { data: { from: 'x', to: 'ann' } }],
     ['an account as administrator', { account: 'ann' }, { data: { admins: ['x', 'ann'] } }],
     ['an account as actor', { account: 'ann' }, { metadata: { actor: { kind: 'account', id: 'ann' } } }],
-    ['an account asked for', { account: 'ann' }, { data: { parameters: { newOwner: 'ann' } } }],
-    ['an account at the end', { account: 'ann' }, { data: { lastInfo: { owner: 'ann' } } }],
+    ['an account as the requested owner', { account: 'ann' }, { data: { parameters: { newOwner: 'ann' } } }],
+    ['an account as the last known owner', { account: 'ann' }, { data: { lastInfo: { owner: 'ann' } } }],
     ['a type', { types: ['RoomDestroyed'] }, { type: 'RoomDestroyed' }],
-    ['a beginning', { from: '2030-01-01T00:00:00.000Z' }, { metadata: { occurredAt: '2030-01-01T00:00:00.000Z' } }],
-    ['an end', { to: '2010-01-01T00:00:00.000Z' }, { metadata: { occurredAt: '2009-12-31T23:59:59.999Z' } }],
-  ])('given a filter for %s, then only that event is exported', async (_, filter, more) => {
+    ['a start time', { from: '2030-01-01T00:00:00.000Z' }, { metadata: { occurredAt: '2030-01-01T00:00:00.000Z' } }],
+    ['an end time', { to: '2010-01-01T00:00:00.000Z' }, { metadata: { occurredAt: '2009-12-31T23:59:59.999Z' } }],
+  ])('contains only the matching event when filtered by %s', async (_, filter, more) => {
     const ledger = createFakeLedger([
       ...buildEvents(4),
       buildNumberedEvent(4, 'room-x', 0, more as never),
@@ -101,13 +101,13 @@ describe('an export', () => {
     expect(await ledger.verify(text)).toMatchObject({ ok: true, events: 1 })
   })
 
-  it('given an earlier checkpoint, then only the events under it are exported', async () => {
+  it('contains only the events that its checkpoint covers', async () => {
     const ledger = createFakeLedger(buildEvents(9))
     expect(linesOfText(await ledger.export({}, { size: 5 }))).toHaveLength(7)
     expect(linesOfText(await ledger.export({ roomId: 'r0' }, { size: 5 })).slice(1, -1)).toHaveLength(2)
   })
 
-  it('given events of streams that the tree does not cover, then they are left out', async () => {
+  it('omits events from streams that the tree does not cover', async () => {
     const ledger = createFakeLedger(buildEvents(3))
     const readAll = async function* () {
       for (const event of buildEvents(3)) {
@@ -119,7 +119,7 @@ describe('an export', () => {
     expect(lines.join('')).toBe(await ledger.export({}, { sealed: false }))
   })
 
-  it('given an event to continue after, then both parts together are the whole export', async () => {
+  it('can be resumed after an event, producing the rest of the same file', async () => {
     const ledger = createFakeLedger(buildEvents(12))
     for (const filter of [{}, { roomId: 'r2' }]) {
       const whole = await ledger.export(filter)
@@ -131,7 +131,7 @@ describe('an export', () => {
     await expect(ledger.export({ roomId: 'r2' }, { after: buildEvents(1)[0]!.id })).rejects.toThrow(ResumePointNotFound)
   })
 
-  it('given a store that does not match the tree, then the export ends before its last line', async () => {
+  it('stops before its last line if the store does not match the tree', async () => {
     const ledger = createFakeLedger(buildEvents(6))
     const altered = buildEvents(6).with(3, buildNumberedEvent(3, 'room-r0', 1, { data: { to: 'somebody else' } }))
     const source = { ...ledger, store: createFakeLedger(altered).store }
@@ -147,7 +147,7 @@ describe('an export', () => {
     await expect(Array.fromAsync(writeNdjson(shorter, request))).rejects.toThrow(LedgerAltered)
   })
 
-  it('given events with any content, then it is verified', async () => {
+  it('verifies with unusual event content', async () => {
     const odd = [
       buildNumberedEvent(0, 'room-ü 💥', 0, {
         data: { '10': 1, '9': 2, __proto__x: '\u2028\u0000\ud800', deep: [[[{}]]], n: 1e21, m: -1.5e-7 },

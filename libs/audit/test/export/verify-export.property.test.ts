@@ -17,7 +17,7 @@ const texts = await Promise.all([ledger, erased].flatMap((one) => filters.map((f
 const aText = fc.constantFrom(...texts)
 const pick = fc.nat({ max: 1_000_000 })
 
-/** One alteration of the events, and the kinds of finding that name it, one of them at such a line. */
+/** Alters the rows and returns the acceptable findings. The verifier must report one of the kinds on one of the lines. */
 type Change = (
   rows: string[],
   at: number,
@@ -27,7 +27,7 @@ const lineOf = (place: number): number => place + 2
 const changes: Readonly<Record<string, Change>> = {
   remove: (rows, at) => {
     rows.splice(at, 1)
-    // Without any event there is no line to name.
+    // If no events remain, the finding can be on any line.
     return { kinds: ['removed'], lines: rows.length === 0 ? [] : [lineOf(at)] }
   },
   copy: (rows, at, other) => {
@@ -60,8 +60,8 @@ const changes: Readonly<Record<string, Change>> = {
   },
 }
 
-describe('any alteration of an export', () => {
-  it('given one alteration, then it is named at its line', async () => {
+describe('export verification under random changes', () => {
+  it('reports a single alteration on the correct line', async () => {
     await fc.assert(
       fc.asyncProperty(aText, fc.constantFrom(...Object.keys(changes)), pick, pick, async (text, name, a, b) => {
         const [head, ...rows] = text.trimEnd().split('\n')
@@ -81,7 +81,7 @@ describe('any alteration of an export', () => {
     )
   })
 
-  it('given lines in any other order, number or number of times, then it is not verified', async () => {
+  it('fails if lines are reordered, removed, or repeated', async () => {
     await fc.assert(
       fc.asyncProperty(aText, fc.array(pick, { maxLength: 40 }), async (text, places) => {
         const lines = text.split(/(?<=\n)/)
@@ -92,11 +92,11 @@ describe('any alteration of an export', () => {
     )
   })
 
-  it('given one byte altered, then it is not verified', async () => {
+  it('fails if any byte is altered', async () => {
     await fc.assert(
       fc.asyncProperty(aText, pick, fc.integer({ min: 1, max: 255 }), async (text, at, flip) => {
         const bytes = Buffer.from(text)
-        // Line ends are no part of the record.
+        // Skip line breaks, because the verifier tolerates different line endings.
         fc.pre(bytes[at % bytes.length] !== 10)
         bytes[at % bytes.length]! ^= flip
         expect((await ledger.verify(bytes)).ok).toBe(false)
@@ -105,10 +105,10 @@ describe('any alteration of an export', () => {
     )
   })
 
-  it('given any part from its beginning, then it is reported as cut off', async () => {
+  it('reports any proper prefix as truncated', async () => {
     await fc.assert(
       fc.asyncProperty(aText, pick, async (text, at) => {
-        // The line end after the last line is no part of the record.
+        // The final line break is optional, so removing only that is not a truncation.
         const { findings } = await ledger.verify(text.slice(0, at % text.trimEnd().length))
         expect(findings.map(({ kind }) => kind)).toContain('truncated')
       }),
@@ -117,7 +117,7 @@ describe('any alteration of an export', () => {
   })
 })
 
-/** Alterations of events that were erased, of their records, and of others; each gives what then stands in place of the row. */
+/** Ways to alter an erased event, an erasure record, or an ordinary event. Each returns the new line, or undefined if it does not apply. */
 const erasures: Readonly<Record<string, (row: ExportRow, n: number) => string | undefined>> = {
   'a byte': ({ content, ...row }, n) => {
     const text = toCanonicalJson(content)
@@ -145,7 +145,7 @@ const erasures: Readonly<Record<string, (row: ExportRow, n: number) => string | 
   },
 }
 
-describe('any alteration of an export with erased events, without seal and list of leaves', () => {
+describe('verification of an export with erased events but no seal or leaf list', () => {
   const bare = filters.map(async (filter) => {
     const [head, ...rows] = (await erased.export(filter, { sealed: false })).trimEnd().split('\n')
     const { checkpoint, events } = JSON.parse(rows.pop()!) as ExportFooter
@@ -153,7 +153,7 @@ describe('any alteration of an export with erased events, without seal and list 
   })
   const verify = (lines: readonly string[]) => erased.verify(lines.join('\n'), { allowUnsealed: true })
 
-  it('given one line altered, then it is named', async () => {
+  it('identifies an altered line', async () => {
     const change = fc.constantFrom(...Object.keys(erasures))
     await fc.assert(
       fc.asyncProperty(fc.constantFrom(...bare), change, pick, pick, async (text, name, a, n) => {
@@ -168,7 +168,7 @@ describe('any alteration of an export with erased events, without seal and list 
     )
   })
 
-  it('given a record removed, then the events that it is about are named', async () => {
+  it('identifies the erased events whose erasure record was removed', async () => {
     for (const text of bare) {
       const { head, rows, end } = await text
       expect(await verify([head, ...rows, end(0)])).toMatchObject({ ok: true })
@@ -187,17 +187,17 @@ describe('any alteration of an export with erased events, without seal and list 
   })
 })
 
-describe('the first difference of two lists of leaves', () => {
+describe('findFirstLeafDifference', () => {
   const numbers = fc.uint32Array({ max: 12, maxLength: 14 })
   const hints = (list: Uint32Array): Buffer => Buffer.from(list.buffer)
 
-  it('given any two, then it is the first place at which they differ', () => {
+  it('returns the first index at which two lists differ', () => {
     fc.assert(
       fc.property(numbers, numbers, (listed, found) => {
         const difference = findFirstLeafDifference(hints(listed), hints(found))
         const length = Math.max(listed.length, found.length)
         const place = Array.from({ length }, (_, place) => place).find((place) => listed[place] !== found[place])
-        expect(difference?.place).toBe(place)
+        expect(difference?.index).toBe(place)
       }),
       { numRuns: casesOf(2_000) },
     )
@@ -211,15 +211,15 @@ describe('the first difference of two lists of leaves', () => {
     ['inserted', [1, 4, 2, 3, 4, 5]],
     ['moved', [1, 4, 3, 2, 5]],
     ['moved', [1, 3, 4, 5, 2]],
-  ])('given that one was %s, then it says so (%j)', (kind, found) => {
-    expect(findFirstLeafDifference(hints(Uint32Array.of(1, 2, 3, 4, 5)), hints(Uint32Array.from(found)))).toEqual({ place: 1, kind })
+  ])('reports a leaf as %s in %j', (kind, found) => {
+    expect(findFirstLeafDifference(hints(Uint32Array.of(1, 2, 3, 4, 5)), hints(Uint32Array.from(found)))).toEqual({ index: 1, kind })
   })
 
-  it('given one more or one less at the end, then it says so', () => {
+  it('reports an extra or missing leaf at the end', () => {
     const [some, more] = [hints(Uint32Array.of(1, 2)), hints(Uint32Array.of(1, 2, 3))]
     expect([findFirstLeafDifference(some, more), findFirstLeafDifference(more, some)]).toEqual([
-      { place: 2, kind: 'inserted' },
-      { place: 2, kind: 'removed' },
+      { index: 2, kind: 'inserted' },
+      { index: 2, kind: 'removed' },
     ])
   })
 })

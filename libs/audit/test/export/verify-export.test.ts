@@ -19,7 +19,7 @@ const room = await ledger.export({ roomId: 'r1' })
 const idOf = (n: number): string => buildEvents(30)[n]!.id
 
 type Lines = string[]
-/** Lines, counted from 1 as the findings do. */
+/** Applies a change to the lines of an export. The array is indexed from 1, to match the line numbers in findings. */
 const alter = (text: string, change: (lines: Lines) => void): string => {
   const lines = ['', ...text.trimEnd().split('\n')]
   change(lines)
@@ -28,17 +28,17 @@ const alter = (text: string, change: (lines: Lines) => void): string => {
 const alterEnd = (text: string, change: (end: { checkpoint: string; events: number; leaves: string; seal?: string }) => object): string =>
   alter(text, (lines) => void (lines[lines.length - 1] = JSON.stringify(change(JSON.parse(lines.at(-1)!)))))
 
-/** A row of an invented event, with a valid commitment and leaf. */
+/** Builds the line for a forged event, with a valid commitment and leaf. */
 const invented = (n: number, revision = 0): string => formatExportRow(toMerkleLeaf(buildNumberedEvent(1000 + n, 'room-r1', revision)))
 
-const found = async (text: string | Buffer, options = {}) => {
+const getFindings = async (text: string | Buffer, options = {}) => {
   const { ok, findings } = await ledger.verify(text, options)
   expect(ok).toBe(findings.length === 0)
   return findings.map(({ kind, line, eventId }) => [kind, line, ...(eventId ? [eventId] : [])])
 }
 
-describe('verifying an export', () => {
-  it('given what the ledger wrote, then there is nothing to find', async () => {
+describe('export verification', () => {
+  it('accepts an unaltered export', async () => {
     expect(await ledger.verify(whole)).toMatchObject({ ok: true, count: 0, events: 30, filtered: false, checkpoint: { size: 30, origin } })
     expect(await ledger.verify(room)).toMatchObject({ ok: true, count: 0, events: 10, filtered: true })
     const empty = createFakeLedger([])
@@ -46,20 +46,20 @@ describe('verifying an export', () => {
     expect(await ledger.verify(await ledger.export({ account: 'nobody' }))).toMatchObject({ ok: true, events: 0 })
   })
 
-  it('given an altered content, then its line is named with the event', async () => {
+  it('identifies the line and event ID of altered content', async () => {
     const text = alter(whole, (lines) => void (lines[7] = lines[7]!.replace('account-6', 'account-7')))
-    expect(await found(text)).toEqual([['altered', 7, idOf(5)]])
+    expect(await getFindings(text)).toEqual([['altered', 7, idOf(5)]])
   })
 
-  it('given an altered content whose commitment and leaf were computed again, then its line is named', async () => {
+  it('identifies altered content even if its commitment and leaf were recomputed', async () => {
     const event = buildNumberedEvent(5, 'room-r2', 1, { data: { to: 'mallory' } })
-    expect(await found(alter(whole, (lines) => void (lines[7] = formatExportRow(toMerkleLeaf(event)))))).toEqual([
+    expect(await getFindings(alter(whole, (lines) => void (lines[7] = formatExportRow(toMerkleLeaf(event)))))).toEqual([
       ['altered', 7],
       ['root', undefined],
     ])
   })
 
-  it('given a list of leaves that was altered to match an altered event, then the root still shows it', async () => {
+  it('detects an altered event by the root hash even if the leaf list was updated to match', async () => {
     const event = buildNumberedEvent(5, 'room-r2', 1, { data: { to: 'mallory' } })
     const text = alterEnd(
       alter(whole, (lines) => void (lines[7] = formatExportRow(toMerkleLeaf(event)))),
@@ -69,55 +69,55 @@ describe('verifying an export', () => {
         return { ...end, leaves: list.toString('base64') }
       },
     )
-    expect(await found(text)).toEqual([
+    expect(await getFindings(text)).toEqual([
       ['altered', 32],
       ['root', undefined],
     ])
   })
 
-  it('given a line that was removed, then its place and the missing revision are named', async () => {
+  it('reports the position and missing revision of a removed line', async () => {
     const findings = (await ledger.verify(alter(whole, (lines) => void lines.splice(9, 1)))).findings
     expect(findings).toMatchObject([
-      { kind: 'removed', line: 9, message: 'Before line 9 an event was removed: event 8 of the export.' },
-      { kind: 'revision', line: 11, message: expect.stringContaining('revision 3 of room-r1, where revision 2 is expected') },
+      { kind: 'removed', line: 9, message: 'An event was removed before line 9 (event 8 of the export).' },
+      { kind: 'revision', line: 11, message: expect.stringContaining('revision 3 of room-r1, but revision 2 was expected') },
       { kind: 'contradiction' },
       { kind: 'root' },
     ])
   })
 
-  it('given a copy or an invented event, then the line that was inserted is named', async () => {
-    expect(await found(alter(whole, (lines) => void lines.splice(9, 0, lines[20]!)))).toContainEqual(['inserted', 9])
-    expect(await found(alter(whole, (lines) => void lines.splice(9, 0, lines[8]!)))).toContainEqual(['inserted', 9])
-    expect(await found(alter(whole, (lines) => void lines.splice(9, 0, invented(0))))).toContainEqual(['inserted', 9])
+  it('identifies an inserted line, whether it is copied or forged', async () => {
+    expect(await getFindings(alter(whole, (lines) => void lines.splice(9, 0, lines[20]!)))).toContainEqual(['inserted', 9])
+    expect(await getFindings(alter(whole, (lines) => void lines.splice(9, 0, lines[8]!)))).toContainEqual(['inserted', 9])
+    expect(await getFindings(alter(whole, (lines) => void lines.splice(9, 0, invented(0))))).toContainEqual(['inserted', 9])
   })
 
-  it('given a line that was moved, then the first line that is not in its place is named', async () => {
+  it('identifies the first line that is out of order', async () => {
     const text = alter(whole, (lines) => void lines.splice(25, 0, ...lines.splice(5, 1)))
-    expect(await found(text)).toContainEqual(['moved', 5])
+    expect(await getFindings(text)).toContainEqual(['moved', 5])
   })
 
-  it('given no list of leaves and no seal, then root and revisions still show alterations', async () => {
+  it('detects alterations by the root hash and revisions when there is no seal or leaf list', async () => {
     const bare = alter(await ledger.export({}, { sealed: false }), (lines) => {
       const { checkpoint, events } = JSON.parse(lines.at(-1)!)
       lines[lines.length - 1] = JSON.stringify({ checkpoint, events })
       lines[1] = '{"roomLedgerExport":1,"filtered":false,"filter":{}}'
     })
     const allowUnsealed = true
-    expect(await found(bare)).toEqual([['unsealed', 32]])
-    expect(await found(bare, { allowUnsealed })).toEqual([])
+    expect(await getFindings(bare)).toEqual([['unsealed', 32]])
+    expect(await getFindings(bare, { allowUnsealed })).toEqual([])
     expect((await ledger.verify(bare, { allowUnsealed })).notes).toEqual([{ code: 'unsealed' }])
-    expect(await found(alter(bare, (lines) => void lines.splice(9, 1)))).toContainEqual(['revision', 11, idOf(10)])
+    expect(await getFindings(alter(bare, (lines) => void lines.splice(9, 1)))).toContainEqual(['revision', 11, idOf(10)])
     expect(
-      await found(
+      await getFindings(
         alter(bare, (lines) => void lines.splice(9, 1)),
         { allowUnsealed },
       ),
     ).toContainEqual(['root', undefined])
   })
 
-  it.each([...Array(12).keys()])('given a file that was cut off (%i), then it is reported', async (n) => {
+  it.each([...Array(12).keys()])('reports a truncated file (cut point %i)', async (n) => {
     const at = n === 0 ? 1 : n === 1 ? whole.length - 2 : Math.floor((whole.length * n) / 12)
-    expect((await found(whole.slice(0, at))).map(([kind]) => kind)).toContain('truncated')
+    expect((await getFindings(whole.slice(0, at))).map(([kind]) => kind)).toContain('truncated')
   })
 
   const ending = (end: string) => (text: string) => text.replaceAll('\n', end)
@@ -129,56 +129,53 @@ describe('verifying an export', () => {
     ['no line break at the end', (text) => text.trimEnd()],
     ['blank lines at the end', (text) => `${text}\n \t\n\r\n`],
     ['UTF-16, as PowerShell saves it', (text) => Buffer.from(`\uFEFF${ending('\r\n')(text)}`, 'utf16le')],
-    ['UTF-16 with the high byte first', (text) => Buffer.from(`\uFEFF${text}`, 'utf16le').swap16()],
-  ])(
-    'given an export that was saved with %s, then it is as the ledger wrote it, and an alteration is found as ever',
-    async (_how, save) => {
-      expect(await found(save(whole))).toEqual([])
-      expect(await found(save(room))).toEqual([])
-      const older = save(ledger.checkpoint(4))
-      const old = typeof older === 'string' ? older : new TextDecoder(older[0] === 0xff ? 'utf-16le' : 'utf-16be').decode(older)
-      expect(await found(whole, { old })).toEqual([])
-      const altered = alter(whole, (lines) => void (lines[9] = lines[9]!.replace(/"revision":\d+/, '"revision":77')))
-      expect(await found(save(altered))).toEqual(await found(altered))
-      expect(await found(altered)).toContainEqual(['altered', 9, idOf(7)])
-    },
-  )
+    ['big-endian UTF-16', (text) => Buffer.from(`\uFEFF${text}`, 'utf16le').swap16()],
+  ])('accepts an export saved with %s, and still detects alterations', async (_how, save) => {
+    expect(await getFindings(save(whole))).toEqual([])
+    expect(await getFindings(save(room))).toEqual([])
+    const older = save(ledger.checkpoint(4))
+    const old = typeof older === 'string' ? older : new TextDecoder(older[0] === 0xff ? 'utf-16le' : 'utf-16be').decode(older)
+    expect(await getFindings(whole, { old })).toEqual([])
+    const altered = alter(whole, (lines) => void (lines[9] = lines[9]!.replace(/"revision":\d+/, '"revision":77')))
+    expect(await getFindings(save(altered))).toEqual(await getFindings(altered))
+    expect(await getFindings(altered)).toContainEqual(['altered', 9, idOf(7)])
+  })
 
-  it('given an empty file, or another one, then it is refused', async () => {
-    expect(await found('')).toEqual([['truncated', undefined]])
-    expect(await found('hello\n')).toContainEqual(['altered', 1])
-    expect(await found(alter(whole, (lines) => void lines.splice(1, 1)))).toContainEqual(['removed', 1])
+  it('rejects an empty file, an unrelated file, a missing header, and an unknown version', async () => {
+    expect(await getFindings('')).toEqual([['truncated', undefined]])
+    expect(await getFindings('hello\n')).toContainEqual(['altered', 1])
+    expect(await getFindings(alter(whole, (lines) => void lines.splice(1, 1)))).toContainEqual(['removed', 1])
     const next = alter(whole, (lines) => void (lines[1] = lines[1]!.replace('Export":1', 'Export":3')))
-    expect(await found(next)).toContainEqual(['not-an-export', 1])
+    expect(await getFindings(next)).toContainEqual(['not-an-export', 1])
   })
 
-  it('given lines after the last one, then the first of them is named', async () => {
-    expect(await found(`${whole}${invented(1)}\n\n`)).toEqual([['trailing', 33]])
-    expect(await found(`${whole}x`)).toEqual([['trailing', 33]])
+  it('reports the first line after the footer', async () => {
+    expect(await getFindings(`${whole}${invented(1)}\n\n`)).toEqual([['trailing', 33]])
+    expect(await getFindings(`${whole}x`)).toEqual([['trailing', 33]])
   })
 
-  it('given a checkpoint of another key, another ledger, or an altered one, then each has its own sentence', async () => {
+  it('distinguishes a checkpoint from another key, a checkpoint from another ledger, and an altered checkpoint', async () => {
     const other = createFakeLedger(buildEvents(30), createSigner(generateKey()))
     const elsewhere = createFakeLedger(buildEvents(30), createSigner(generateKey(), 'other.example/1'))
     const message = async (text: string, options = {}) => (await ledger.verify(text, options)).findings[0]!
     expect(await message(await other.export())).toMatchObject({
       kind: 'key',
-      message: expect.stringContaining('is not signed by the key given'),
+      message: expect.stringContaining('is not signed by the provided key'),
     })
     expect(await message(await elsewhere.export())).toMatchObject({
       kind: 'origin',
-      message: `The checkpoint in line 32 is of the ledger other.example/1; the key given is that of ${origin}.`,
+      message: `The checkpoint on line 32 belongs to the ledger other.example/1, but the provided key belongs to ${origin}.`,
     })
     const altered = alterEnd(whole, (end) => ({ ...end, checkpoint: end.checkpoint.replace('\n30\n', '\n31\n') }))
-    expect(await found(altered)).toContainEqual(['key', 32])
+    expect(await getFindings(altered)).toContainEqual(['key', 32])
     const resigned = alterEnd(whole, (end) => ({
       ...end,
       checkpoint: signNote(end.checkpoint.slice(0, end.checkpoint.lastIndexOf('\n\n') + 1), other.signer),
     }))
-    expect(await found(resigned)).toEqual([['key', 32]])
+    expect(await getFindings(resigned)).toEqual([['key', 32]])
   })
 
-  it('given a public key without a name, then it is taken for the key of the ledger in the export', async () => {
+  it("uses the export's origin as the name of a PEM key", async () => {
     const pem = createPublicKey(ledger.signer.privateKey).export({ type: 'spki', format: 'pem' }) as string
     const trustIn = (name?: string) => {
       const read = createTrustedKeyLookup(pem, [], name)
@@ -187,80 +184,80 @@ describe('verifying an export', () => {
       }
       return read.trust
     }
-    expect(await found(whole, { trust: trustIn() })).toEqual([])
-    expect(await found(whole, { trust: trustIn('other.example/1') })).toContainEqual(['origin', 32])
+    expect(await getFindings(whole, { trust: trustIn() })).toEqual([])
+    expect(await getFindings(whole, { trust: trustIn('other.example/1') })).toContainEqual(['origin', 32])
     expect(createTrustedKeyLookup('nonsense').ok).toBe(false)
     expect(createTrustedKeyLookup('-----BEGIN nonsense').ok).toBe(false)
   })
 
-  it('given an old key and the statements of rotation, then what the newest one signed is verified', async () => {
+  it('trusts the current key through rotation statements from an old key', async () => {
     const keys = [createSigner(generateKey()), createSigner(generateKey()), ledger.signer]
     const at = '2026-01-01T00:00:00.000Z'
     const statements = [1, 0].map((n) =>
       signRotationStatement({ origin, from: getVerifierString(keys[n]!), to: getVerifierString(keys[n + 1]!), at }, keys[n]!),
     )
-    expect(await found(whole, { trust: trustSigner(keys[0]!, statements) })).toEqual([])
-    expect(await found(whole, { trust: trustSigner(keys[0]!, statements.slice(1)) })).toContainEqual(['key', 32])
+    expect(await getFindings(whole, { trust: trustSigner(keys[0]!, statements) })).toEqual([])
+    expect(await getFindings(whole, { trust: trustSigner(keys[0]!, statements.slice(1)) })).toContainEqual(['key', 32])
     const forged = statements.map((note) =>
       note.replace(createNoteVerifier(origin, createPublicKey(keys[1]!.privateKey)).vkey, getVerifierString(createSigner(generateKey()))),
     )
-    expect(await found(whole, { trust: trustSigner(keys[0]!, forged) })).toContainEqual(['key', 32])
+    expect(await getFindings(whole, { trust: trustSigner(keys[0]!, forged) })).toContainEqual(['key', 32])
   })
 
-  it('given an older checkpoint, then the export must be its continuation', async () => {
+  it('requires the export to extend an older checkpoint', async () => {
     for (const size of [0, 1, 16, 17, 30]) {
-      expect(await found(whole, { old: ledger.checkpoint(size) })).toEqual([])
+      expect(await getFindings(whole, { old: ledger.checkpoint(size) })).toEqual([])
     }
     const other = createFakeLedger(buildEvents(40).with(3, buildNumberedEvent(77, 'room-r0', 1)), ledger.signer)
-    expect(await found(whole, { old: other.checkpoint(3) })).toEqual([])
+    expect(await getFindings(whole, { old: other.checkpoint(3) })).toEqual([])
     for (const size of [4, 29, 30]) {
-      expect(await found(whole, { old: other.checkpoint(size) })).toEqual([['inconsistent', undefined]])
+      expect(await getFindings(whole, { old: other.checkpoint(size) })).toEqual([['inconsistent', undefined]])
     }
-    expect(await found(whole, { old: other.checkpoint(31) })).toEqual([['inconsistent', undefined]])
-    expect(await found(whole, { old: 'nonsense' })).toEqual([['key', undefined]])
-    expect(await found(whole, { old: createFakeLedger(buildEvents(30)).checkpoint(4) })).toEqual([['key', undefined]])
+    expect(await getFindings(whole, { old: other.checkpoint(31) })).toEqual([['inconsistent', undefined]])
+    expect(await getFindings(whole, { old: 'nonsense' })).toEqual([['key', undefined]])
+    expect(await getFindings(whole, { old: createFakeLedger(buildEvents(30)).checkpoint(4) })).toEqual([['key', undefined]])
   })
 
-  it('given a filtered export, then the notes say what it does not prove', async () => {
+  it('explains what a filtered export does not prove', async () => {
     const { notes } = await ledger.verify(room, { old: ledger.checkpoint(4) })
     expect(notes.map((note) => formatVerifierMessage(note)).join('\n')).toMatch(
-      /not that no other event fits[^]*from 0 to 9 without a hole[^]*sealed[^]*cannot show/,
+      /no proof that all matching events are included[^]*from 0 to 9 without gaps[^]*sealed[^]*cannot prove/,
     )
     const some = await ledger.verify(await ledger.export({ roomId: 'r1', types: ['OwnerChanged'] }))
     expect(some.notes.map(({ code }) => code)).toEqual(['filtered', 'sealed'])
-    expect(await found(room, { old: createFakeLedger(buildEvents(40), ledger.signer).checkpoint(31) })).toEqual([
+    expect(await getFindings(room, { old: createFakeLedger(buildEvents(40), ledger.signer).checkpoint(31) })).toEqual([
       ['inconsistent', undefined],
     ])
   })
 
-  it('given a filtered export that was altered, then the line is named', async () => {
+  it('identifies the altered line in a filtered export', async () => {
     const field = alter(room, (lines) => void (lines[5] = lines[5]!.replace('account-10', 'account-11')))
-    expect(await found(field)).toEqual([['altered', 5, idOf(10)]])
+    expect(await getFindings(field)).toEqual([['altered', 5, idOf(10)]])
     const place = alter(room, (lines) => void (lines[5] = lines[5]!.replace('"index":10', '"index":9')))
-    expect(await found(place)).toEqual([['proof', 5, idOf(10)]])
+    expect(await getFindings(place)).toEqual([['proof', 5, idOf(10)]])
     const proof = alter(room, (lines) => void (lines[5] = lines[5]!.replace(/"proof":\["./, (start) => `${start.slice(0, -1)}+`)))
-    expect(await found(proof)).toEqual([['proof', 5, idOf(10)]])
+    expect(await getFindings(proof)).toEqual([['proof', 5, idOf(10)]])
     const removed = alter(room, (lines) => void lines.splice(5, 1))
-    expect(await found(removed)).toContainEqual(['removed', 5])
-    expect(await found(removed)).toContainEqual(['revision', 5, idOf(13)])
-    expect(await found(alter(room, (lines) => void lines.splice(5, 0, ...lines.splice(8, 1))))).toContainEqual(['moved', 5])
-    expect(await found(alter(room, (lines) => void lines.splice(5, 0, invented(0))))).toContainEqual([
+    expect(await getFindings(removed)).toContainEqual(['removed', 5])
+    expect(await getFindings(removed)).toContainEqual(['revision', 5, idOf(13)])
+    expect(await getFindings(alter(room, (lines) => void lines.splice(5, 0, ...lines.splice(8, 1))))).toContainEqual(['moved', 5])
+    expect(await getFindings(alter(room, (lines) => void lines.splice(5, 0, invented(0))))).toContainEqual([
       'altered',
       5,
       buildNumberedEvent(1000, '', 0).id,
     ])
   })
 
-  it('given another filter in the first line, or rows of another one, then it is found', async () => {
+  it('detects a changed filter or a removed seal', async () => {
     const filter = (name: string) => alter(room, (lines) => void (lines[1] = lines[1]!.replace('"roomId":"r1"', name)))
-    expect(await found(filter('"roomId":"r2"'))).toContainEqual(['filter', 2, idOf(1)])
-    expect(await found(filter('"account":"x"'))).toContainEqual(['filter', 2, idOf(1)])
-    // Each of its events matches: only the seal shows it.
-    expect(await found(filter('"types":["OwnerChanged"]'))).toEqual([['altered', undefined]])
+    expect(await getFindings(filter('"roomId":"r2"'))).toContainEqual(['filter', 2, idOf(1)])
+    expect(await getFindings(filter('"account":"x"'))).toContainEqual(['filter', 2, idOf(1)])
+    // Every event matches the new filter, so only the seal reveals the change.
+    expect(await getFindings(filter('"types":["OwnerChanged"]'))).toEqual([['altered', undefined]])
     const none = await ledger.export({ account: 'nobody' })
-    expect(await found(none.replace('nobody', 'anybody'))).toEqual([['altered', undefined]])
+    expect(await getFindings(none.replace('nobody', 'anybody'))).toEqual([['altered', undefined]])
     const unsealed = alterEnd(room, ({ checkpoint, events, leaves }) => ({ checkpoint, events, leaves }))
-    expect(await found(unsealed)).toEqual([['unsealed', 12]])
+    expect(await getFindings(unsealed)).toEqual([['unsealed', 12]])
     for (const bare of [unsealed, await ledger.export({ roomId: 'r1' }, { sealed: false })]) {
       const { ok, notes } = await ledger.verify(bare, { allowUnsealed: true })
       expect([ok, notes[0]]).toEqual([true, { code: 'unsealed-filtered' }])
@@ -273,29 +270,29 @@ describe('verifying an export', () => {
     ['filtered', 1, '"filtered":false', '"filtered":true'],
     ['events', 32, '"events":30', '"events":31'],
     ['an unknown field', 1, '{"', '{"more":1,"'],
-    ['a blank', 32, ',"events"', ', "events"'],
+    ['extra whitespace', 32, ',"events"', ', "events"'],
     ['an unknown field', 32, ',"events"', ',"more":1,"events"'],
-  ])('given an altered first or last line (%s), then line %i is named', async (_, line, from, to) => {
-    expect(await found(alter(whole, (lines) => void (lines[line] = lines[line]!.replace(from, to))))).toContainEqual([
+  ])('reports an alteration (%s) on line %i', async (_, line, from, to) => {
+    expect(await getFindings(alter(whole, (lines) => void (lines[line] = lines[line]!.replace(from, to))))).toContainEqual([
       expect.stringMatching(/altered|contradiction/),
       line,
     ])
   })
 
-  it('given a character of which base64 does not use all bits, then its alteration is found', async () => {
+  it('detects a change to the unused bits of a base64 character', async () => {
     const salt = alter(
       whole,
       (lines) => void (lines[4] = lines[4]!.replace(/"salt":"([^"]{42})(.)=/, (_, rest, last) => `"salt":"${rest}${next(last)}=`)),
     )
-    expect(await found(salt)).toEqual([['altered', 4, idOf(2)]])
+    expect(await getFindings(salt)).toEqual([['altered', 4, idOf(2)]])
     const end = alterEnd(whole, ({ checkpoint, ...rest }) => ({
       checkpoint: checkpoint.replace(/(.)=\n$/, (_: string, last: string) => `${next(last)}=\n`),
       ...rest,
     }))
-    expect(await found(end)).toContainEqual(['key', 32])
+    expect(await getFindings(end)).toContainEqual(['key', 32])
   })
 
-  it('given a field that was added where the leaf does not cover it, then its line is named', async () => {
+  it('identifies an added field that the leaf does not cover', async () => {
     const added = (line: string, path: 'row' | 'content' | 'metadata'): string => {
       const row = JSON.parse(line)
       Object.assign({ row, content: row.content, metadata: row.content.metadata }[path], {
@@ -310,7 +307,7 @@ describe('verifying an export', () => {
     const bare = await ledger.export({}, { sealed: false })
     for (const path of ['row', 'content', 'metadata'] as const) {
       expect(
-        await found(
+        await getFindings(
           alter(bare, (lines) => void (lines[4] = added(lines[4]!, path))),
           { allowUnsealed: true },
         ),
@@ -318,16 +315,16 @@ describe('verifying an export', () => {
     }
   })
 
-  it('given a byte that is not UTF-8, then its line is named', async () => {
+  it('identifies a line with invalid UTF-8', async () => {
     const odd = createFakeLedger([buildNumberedEvent(0, 'room-\ufffd', 0)])
     const bytes = Buffer.from(await odd.export())
     bytes[bytes.indexOf(Buffer.from('\ufffd'))] = 0xff
     expect((await odd.verify(bytes)).findings[0]).toMatchObject({ kind: 'altered', line: 2 })
   })
 
-  it('given lines of any other content, then each is named, and nothing is thrown', async () => {
+  it('reports lines with arbitrary content without throwing', async () => {
     for (const junk of ['', 'null', '[]', '{}', '{"leaf":1}', '{"leaf":"x","salt":"","content":null}', '\ufeff{}', whole.split('\n')[0]!]) {
-      expect(await found(alter(whole, (lines) => void (lines[6] = junk)))).toContainEqual(['altered', 6])
+      expect(await getFindings(alter(whole, (lines) => void (lines[6] = junk)))).toContainEqual(['altered', 6])
     }
     for (const junk of ['{"checkpoint":"x","events":1}', JSON.stringify({ checkpoint: '\n\n', events: 30 })]) {
       expect((await ledger.verify(alter(whole, (lines) => void (lines[32] = junk)))).ok).toBe(false)

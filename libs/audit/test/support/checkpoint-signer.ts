@@ -7,11 +7,11 @@ import { collectMessages } from '../../../../test/support/test-logger.js'
 
 export type TestSigningKey = Awaited<ReturnType<typeof adoptTestKey>>
 
-/** An auditor of the store, with a tree of its own. */
+/** Creates a checkpoint signer for the store, with its own audit log. */
 export const createTestSigner = async (store: EventStore, key: TestSigningKey, options: Partial<CheckpointSignerOptions> = {}) => {
   const auditLog = await startAuditLog(store)
   const messages: string[] = []
-  const auditor = createCheckpointSigner({
+  const signer = createCheckpointSigner({
     auditLog,
     store,
     ...key,
@@ -20,14 +20,14 @@ export const createTestSigner = async (store: EventStore, key: TestSigningKey, o
     logger: collectMessages(messages),
     ...options,
   })
-  onTestFinished(() => auditor.stop())
-  return Object.assign(auditor, { messages, auditLog })
+  onTestFinished(() => signer.stop())
+  return Object.assign(signer, { messages, auditLog })
 }
 export const readSignedCheckpoints = (store: EventStore) => openCheckpointStream(store).page(500)
 export const readCheckpointSizes = async (store: EventStore): Promise<number[]> =>
   (await readSignedCheckpoints(store)).map(({ size }) => size).toReversed()
-export const captureRefusal = (auditor: CheckpointSigner) =>
-  auditor.checkpointNow().then(
+export const captureRefusal = (signer: CheckpointSigner) =>
+  signer.checkpointNow().then(
     () => undefined,
     (error: unknown) => error,
   )

@@ -13,13 +13,13 @@ import { collectMessages } from '../../../../test/support/test-logger.js'
 
 export const origin = 'ledger.test/1'
 
-/** What the trees of these tests cover. */
+/** The streams that the audit logs in these tests cover. */
 export const streams = ['room-', 'callbackQuarantine-', 'callbackKept-', 'auditAccess', 'erasures']
 
 export const createTestDirectory = (): string => {
-  const folder = mkdtempSync(join(tmpdir(), 'room-ledger-audit-log-'))
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
-  return folder
+  const directory = mkdtempSync(join(tmpdir(), 'room-ledger-audit-log-'))
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }))
+  return directory
 }
 
 export const openTestStore = async (path = join(createTestDirectory(), 'store.db')): Promise<EventStore> => {
@@ -35,7 +35,7 @@ export const buildEvent = (n: number, id: string = randomUUID()): EventToAppend 
   metadata: { schema: 1, recordedAt: new Date(1_770_000_000_000 + n).toISOString(), salt: Buffer.alloc(32, n).toString('base64') },
 })
 
-/** Appends as many events as there are streams named, one after another. */
+/** Appends one event to each of the given streams, in order, and returns the event IDs. */
 export const appendToStreams = async (store: EventStore, ...streams: string[]): Promise<string[]> => {
   const ids: string[] = []
   for (const [n, stream] of streams.entries()) {
@@ -46,7 +46,7 @@ export const appendToStreams = async (store: EventStore, ...streams: string[]): 
   return ids
 }
 
-/** The root by hand: of what a plain reading of the whole log gives. */
+/** Computes the root from a plain read of the whole log, independently of the stored tree. */
 export const computeExpectedRoot = async (store: EventStore): Promise<{ size: number; root: Buffer }> => {
   const events = (await Array.fromAsync(store.readAll())).filter(({ stream }) => isStreamCovered(streams, stream))
   return { size: events.length, root: buildTree(events.map((event) => Buffer.from(toMerkleLeaf(event).leaf))).tree.root() }
@@ -57,7 +57,7 @@ export const computeExpectedLeafHashes = async (store: EventStore): Promise<Buff
     .filter(({ stream }) => isStreamCovered(streams, stream))
     .map((event) => hashLeaf(toMerkleLeaf(event).leaf))
 
-/** A tree that follows the store; it stops when the test is over. */
+/** Starts an audit log for the store, and stops it when the test finishes. */
 export const startAuditLog = async (
   store: EventStore,
   options: Partial<AuditLogOptions> = {},
@@ -72,7 +72,7 @@ export const startAuditLog = async (
 
 export const expectCaughtUp = async (auditLog: AuditLog): Promise<void> => expect(await auditLog.catchUp(10_000)).toBe(true)
 
-/** A key that the ledger has adopted as its first. */
+/** Generates a key and adopts it as the ledger's first key. */
 export const adoptTestKey = async (store: EventStore) => {
   const { privateKey } = generateKeyPairSync('ed25519')
   const verifier = createNoteVerifier(origin, createPublicKey(privateKey))

@@ -8,6 +8,6 @@ export interface InclusionClaim {
   readonly root: Buffer
 }
 
-/** Whether the proof leads from the leaf to the root (RFC 6962 §2.1.1). A malformed one does not. */
+/** Returns true if the proof links the leaf to the root (RFC 6962 §2.1.1). Returns false for a malformed proof. */
 export const verifyInclusion = ({ index, size, leafHash, proof, root }: InclusionClaim): boolean =>
   computeRootFromProof(index, size, leafHash, proof)?.equals(root) ?? false

@@ -5,14 +5,16 @@ import type { FindingCollector } from './findings.js'
 import type { ScannedExport } from './scan-export.js'
 import { verifyTrustedCheckpoint, type TrustedKeyLookup } from './trust.js'
 
-/** Checks what was read against the last line. @returns the checkpoint in it, trusted or not; undefined when there is none */
+/**
+ * Checks the scanned export against its last line. Returns that line's checkpoint, even if it is untrusted, or undefined if there is none.
+ */
 export const checkExportFooter = (
   findings: FindingCollector,
-  read: ScannedExport,
+  scan: ScannedExport,
   trust: TrustedKeyLookup,
   allowUnsealed: boolean,
 ): Checkpoint | undefined => {
-  const { head, end, lastLine, events } = read
+  const { head, end, lastLine, events } = scan
   if (!end) {
     findings.add('truncated', { code: 'cut-off', values: { line: lastLine } })
     return undefined
@@ -35,30 +37,30 @@ export const checkExportFooter = (
       findings.addLine('contradiction', 1, `other-${name}`, { last: lastLine })
     }
   }
-  if (!head?.filtered && !areBytesEqual(read.root, checkpoint.root)) {
+  if (!head?.filtered && !areBytesEqual(scan.root, checkpoint.root)) {
     findings.add('root', { code: 'other-root' })
   }
-  // No proof can be read with the wrong size, for which the first line is named.
-  const wrong = head?.filtered && head.size === checkpoint.size && read.proofs.firstNotUnder(checkpoint.root)
-  if (wrong && !findings.hasLine(wrong.line)) {
-    findings.addLine('proof', wrong.line, 'proof-altered', {}, wrong.eventId)
+  // Proofs cannot be checked against the wrong tree size. A size mismatch has already been reported for line 1.
+  const unproven = head?.filtered && head.size === checkpoint.size && scan.proofs.findFirstUnproven(checkpoint.root)
+  if (unproven && !findings.hasLine(unproven.line)) {
+    findings.addLine('proof', unproven.line, 'proof-altered', {}, unproven.eventId)
   }
-  const isAsSealed = checkSeal(findings, { ...read, end }, checkpoint, trust(checkpoint.origin))
-  for (const line of read.erasures.withoutRecord()) {
+  const matchesSeal = checkSeal(findings, { ...scan, end }, checkpoint, trust(checkpoint.origin))
+  for (const line of scan.erasures.withoutRecord()) {
     if (!findings.hasLine(line)) {
       findings.addLine('altered', line, 'emptied')
     }
   }
-  if (!isAsSealed && findings.count() === 0) {
+  if (!matchesSeal && findings.count() === 0) {
     findings.add('altered', { code: 'not-as-sealed' })
   }
   return checkpoint
 }
 
 /**
- * Checks the seal, if there is one, and names the first event that is not the one that the last line lists there.
- * @param trusted the keys that can seal
- * @returns false when a valid seal is of other lines
+ * Checks the seal, if there is one, and reports the first event that differs from the list of leaves in the last line.
+ * @param trusted The keys that may sign the seal.
+ * @returns False if the seal has a valid signature but covers different content.
  */
 const checkSeal = (
   findings: FindingCollector,
@@ -72,18 +74,18 @@ const checkSeal = (
     const what = { code: 'seal-in-line', values: { line: lastLine } } as const
     findings.add('key', { code, values: { what, keys: trusted.map(({ keyId }) => keyId).join(', ') } }, { line: lastLine })
   }
-  // Any other spelling of the same bytes is an alteration too.
+  // Decode strictly, because a different encoding of the same bytes is also an alteration.
   const listed = decodeStrictBase64(end.leaves ?? '')
   const difference = end.leaves === undefined || !listed ? undefined : findFirstLeafDifference(listed, hints)
-  const isProved = !head?.filtered && areBytesEqual(root, checkpoint.root)
-  const isListAltered = !listed || (seal?.ok ? !seal.body.endsWith(formatLeavesLine(listed)) : difference !== undefined && isProved)
+  const matchesRoot = !head?.filtered && areBytesEqual(root, checkpoint.root)
+  const isListAltered = !listed || (seal?.ok ? !seal.body.endsWith(formatLeavesLine(listed)) : difference !== undefined && matchesRoot)
   if (isListAltered) {
     findings.addLine('altered', lastLine, 'list-altered')
   } else if (difference) {
-    const { kind, place } = difference
-    const line = lastLine - events + place
+    const { kind, index } = difference
+    const line = lastLine - events + index
     if (kind === 'removed') {
-      findings.add(kind, { code: 'event-removed', values: { line, number: place + 1 } }, { line })
+      findings.add(kind, { code: 'event-removed', values: { line, number: index + 1 } }, { line })
     } else if (kind !== 'altered' || !findings.hasLine(line)) {
       findings.addLine(kind, line, `event-${kind}`)
     }

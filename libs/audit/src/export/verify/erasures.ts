@@ -3,16 +3,16 @@ import { parseErasureRecord } from '../filter.js'
 import type { ExportRow } from '../format.js'
 import type { VerifierMessage } from './messages.js'
 
-/** Days that have a sentence of their own in a verdict. */
+/** A verdict lists erasures separately for this many of the most recent days that have any. Earlier erasures are summed up. */
 const maxDays = 10
 
-/** Finds the record of each erased event. It comes later in the log, and commits to what is left of the event. */
+/** Matches each erased event to its erasure record. The record comes later in the log and commits to the event's remaining content. */
 export const createErasureTracker = () => {
   const lines = createErasedLineTable()
-  /** Erased events by the day on which the erasure was recorded. */
-  const days = new Map<string, number>()
+  /** The number of erased events, by the day on which the erasure was recorded. */
+  const countsByDay = new Map<string, number>()
   return {
-    /** @param hash SHA-256 of the content, as canonical JSON */
+    /** @param hash The SHA-256 hash of the event's content in canonical JSON. */
     addErased: (line: number, hash: Uint8Array): void => lines.add(hash, line),
     addRecord: (content: ExportRow['content']): void => {
       const record = parseErasureRecord(content)
@@ -23,14 +23,14 @@ export const createErasureTracker = () => {
       const count = hashes.filter((hash) => hash?.length === hashSize && lines.settle(hash)).length
       const day = String(content.metadata['recordedAt']).slice(0, 10)
       if (count > 0) {
-        days.set(day, (days.get(day) ?? 0) + count)
+        countsByDay.set(day, (countsByDay.get(day) ?? 0) + count)
       }
     },
-    /** Lines of erased events that no record names, in order. */
+    /** Returns the line numbers of erased events that have no erasure record, in ascending order. */
     withoutRecord: () => lines.unsettled(),
-    /** How many events were erased, and when. */
+    /** Returns messages that say how many events were erased, and when. */
     notes: (): VerifierMessage[] => {
-      const all = [...days].toSorted(([a], [b]) => (a < b ? -1 : 1))
+      const all = [...countsByDay].toSorted(([a], [b]) => (a < b ? -1 : 1))
       const [before, recent] = [all.slice(0, -maxDays), all.slice(-maxDays)]
       const countBefore = before.reduce((sum, [, count]) => sum + count, 0)
       return [
@@ -41,69 +41,69 @@ export const createErasureTracker = () => {
   }
 }
 
-/** Numbers of 32 bits in a SHA-256. */
-const words = 8
-/** How full the table may be before it grows by half. */
-const maxFilled = 0.8
+/** A SHA-256 hash has eight 32-bit words. */
+const wordsPerHash = 8
+/** When the table is fuller than this, it grows by 50%. */
+const maxLoadFactor = 0.8
 
 /**
- * Remembers the lines of erased events by the hash of what is left of them, until a record is found that names it. Each takes 45
- * to 68 bytes, where a `Map` takes over 200: retention may have emptied most of a ledger.
+ * Maps the content hash of each erased event to its line number, so that erasure records can be matched later. An entry takes 45 to 68
+ * bytes, compared to over 200 in a `Map`. This matters because retention may have erased most of a ledger's events.
  */
 export const createErasedLineTable = () => {
-  // An open hash table. 0 is a free place; a line is negative once its record was found.
+  // This is a hash table with linear probing. 0 marks a free slot, and a line number is negated once its erasure record is found.
   let lines = new Int32Array(1024)
-  let hashes = new Uint32Array(lines.length * words)
+  let hashes = new Uint32Array(lines.length * wordsPerHash)
   let count = 0
 
-  /** The slot of the hash that begins at `from`, or the free slot for it. */
-  const placeOf = (hash: Uint32Array, from = 0): number => {
-    const isAt = (place: number): boolean => {
-      for (let word = 0; word < words; word += 1) {
-        if (hashes[place * words + word] !== hash[from + word]) {
+  /** Returns the slot that contains the hash starting at offset `from`, or the free slot where that hash belongs. */
+  const findSlot = (hash: Uint32Array, from = 0): number => {
+    const isAt = (slot: number): boolean => {
+      for (let word = 0; word < wordsPerHash; word += 1) {
+        if (hashes[slot * wordsPerHash + word] !== hash[from + word]) {
           return false
         }
       }
       return true
     }
-    let place = hash[from]! % lines.length
-    while (lines[place] !== 0 && !isAt(place)) {
-      place = (place + 1) % lines.length
+    let slot = hash[from]! % lines.length
+    while (lines[slot] !== 0 && !isAt(slot)) {
+      slot = (slot + 1) % lines.length
     }
-    return place
+    return slot
   }
   const put = (line: number, hash: Uint32Array, from = 0): void => {
-    const place = placeOf(hash, from)
-    hashes.set(hash.subarray(from, from + words), place * words)
-    lines[place] = line
+    const slot = findSlot(hash, from)
+    hashes.set(hash.subarray(from, from + wordsPerHash), slot * wordsPerHash)
+    lines[slot] = line
   }
   return {
     add: (hash: Uint8Array, line: number): void => {
       count += 1
-      if (count > lines.length * maxFilled) {
+      if (count > lines.length * maxLoadFactor) {
         const [oldLines, oldHashes] = [lines, hashes]
         lines = new Int32Array(Math.ceil(oldLines.length * 1.5))
-        hashes = new Uint32Array(lines.length * words)
-        for (let place = 0; place < oldLines.length; place += 1) {
-          if (oldLines[place] !== 0) {
-            put(oldLines[place]!, oldHashes, place * words)
+        hashes = new Uint32Array(lines.length * wordsPerHash)
+        for (let slot = 0; slot < oldLines.length; slot += 1) {
+          if (oldLines[slot] !== 0) {
+            put(oldLines[slot]!, oldHashes, slot * wordsPerHash)
           }
         }
       }
-      put(line, wordsOf(hash))
+      put(line, toWords(hash))
     },
-    /** @returns whether it is the hash of an event that was added, and no record was found before */
+    /** Marks an event as having an erasure record. Returns false if the hash is unknown or was already marked. */
     settle: (hash: Uint8Array): boolean => {
-      const place = placeOf(wordsOf(hash))
-      if (lines[place]! <= 0) {
+      const slot = findSlot(toWords(hash))
+      if (lines[slot]! <= 0) {
         return false
       }
-      lines[place]! *= -1
+      lines[slot]! *= -1
       return true
     },
-    /** Lines without a record, in order. */
+    /** Returns the line numbers that have no erasure record, in ascending order. */
     unsettled: (): Int32Array => lines.filter((line) => line > 0).toSorted(),
   }
 }
 
-const wordsOf = (hash: Uint8Array): Uint32Array => new Uint32Array(new Uint8Array(hash).buffer)
+const toWords = (hash: Uint8Array): Uint32Array => new Uint32Array(new Uint8Array(hash).buffer)

@@ -1,7 +1,7 @@
 import { formatVerifierMessage, type VerifierMessageCode, type VerifierMessage } from './messages.js'
 
 export type ExportFindingKind =
-  /** Of single lines; `filter`: it does not fit the filter of the export; `proof`: its proof does not lead to the signed root. */
+  /** Problems with one line. `filter`: the event does not match the filter. `proof`: its proof does not match the signed root. */
   | 'altered'
   | 'removed'
   | 'inserted'
@@ -9,43 +9,43 @@ export type ExportFindingKind =
   | 'revision'
   | 'filter'
   | 'proof'
-  /** Of the whole file; `contradiction`: two lines do not agree; `root`: the events do not lead to the signed root. */
+  /** Problems with the whole file. `contradiction`: two lines disagree. `root`: the events do not match the signed root. */
   | 'truncated'
   | 'trailing'
   | 'contradiction'
   | 'root'
   | 'unsealed'
   | 'not-an-export'
-  /** Of the ledger; `key`: not signed by the key given; `inconsistent`: not the continuation of the older checkpoint. */
+  /** Problems with the ledger. `key`: the provided key did not sign it. `inconsistent`: it does not extend the older checkpoint. */
   | 'key'
   | 'origin'
   | 'inconsistent'
 
 export interface ExportFinding {
   readonly kind: ExportFindingKind
-  /** From 1, as an editor counts. */
+  /** The line number, starting at 1. */
   readonly line?: number | undefined
   readonly eventId?: string | undefined
   readonly sentence: VerifierMessage
-  /** The sentence in English. */
+  /** `sentence`, formatted in English. */
   readonly message: string
 }
 
-/** Findings that are kept; more are only counted. */
+/** Findings beyond this limit are counted but not stored. */
 const maxFindings = 100
 
 export const createFindingCollector = () => {
-  const kept: ExportFinding[] = []
+  const findings: ExportFinding[] = []
   let count = 0
-  const add = (kind: ExportFindingKind, sentence: VerifierMessage, place: Pick<ExportFinding, 'line' | 'eventId'> = {}): void => {
+  const add = (kind: ExportFindingKind, sentence: VerifierMessage, location: Pick<ExportFinding, 'line' | 'eventId'> = {}): void => {
     count += 1
-    if (kept.length < maxFindings) {
-      kept.push({ kind, ...place, sentence, message: formatVerifierMessage(sentence) })
+    if (findings.length < maxFindings) {
+      findings.push({ kind, ...location, sentence, message: formatVerifierMessage(sentence) })
     }
   }
   return {
     add,
-    /** @param code of a sentence about `{where}` */
+    /** @param code The code of a message that has a `{where}` placeholder. */
     addLine: (
       kind: ExportFindingKind,
       line: number,
@@ -57,10 +57,10 @@ export const createFindingCollector = () => {
         eventId === undefined ? { code: 'line', values: { line } } : { code: 'line-of-event', values: { line, eventId } }
       add(kind, { code, values: { ...values, where } }, { line, eventId })
     },
-    hasLine: (line: number): boolean => kept.some((finding) => finding.line === line),
+    hasLine: (line: number): boolean => findings.some((finding) => finding.line === line),
     count: (): number => count,
-    /** In the order of lines; those about the whole file come last. */
-    list: (): readonly ExportFinding[] => kept.toSorted((a, b) => (a.line ?? Infinity) - (b.line ?? Infinity) || 0),
+    /** Returns the findings sorted by line number. Findings about the whole file come last. */
+    list: (): readonly ExportFinding[] => findings.toSorted((a, b) => (a.line ?? Infinity) - (b.line ?? Infinity) || 0),
   }
 }
 export type FindingCollector = ReturnType<typeof createFindingCollector>

@@ -1,4 +1,4 @@
-// Verifying an export. It runs in a browser too: no file that this leads to imports Node's modules.
+// Verifies an export. Start reading at `verify-export.ts`. This code also runs in browsers, so it must not import Node's built-in modules.
 export { splitLines, transcodeToUtf8, readExportLines } from './lines.js'
 export { describeVerdict, verifyExport, type ExportVerdict } from './verify-export.js'
 export { createTrustedKeyLookup, parseRotationStatements, type TrustedKeyLookup } from './trust.js'

@@ -3,51 +3,51 @@ import { encodeUtf8, joinBytes, asBytes, type Bytes } from '#audit/crypto'
 /** A line of a file, without the line break. */
 export interface RawLine {
   readonly bytes: Bytes
-  /** False only for what stands after the last line break of a file. */
+  /** True if the line ended with a line break. Only the last line of a file can lack one. */
   readonly ended: boolean
 }
 
-/** Bytes. No line of an export is longer; one that is longer is not held in memory. */
-const maxLine = 256 * 1024 * 1024
+/** No valid export has a longer line. Reading stops at this limit to bound memory use. */
+const maxLineBytes = 256 * 1024 * 1024
 
 /**
- * The lines of an export, as the ledger wrote them: other line ends, a byte order mark, UTF-16 and blank lines at the end are what
- * editors, shells and mail make of a file, not its content.
+ * Reads an export's lines as the ledger wrote them. It undoes the harmless changes that editors, shells, and email make to a file:
+ * different line endings, a byte order mark, UTF-16 encoding, and trailing blank lines.
  */
-export async function* readExportLines(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<RawLine> {
-  let blank: RawLine[] = []
-  let isBegun = false
-  for await (const line of splitLines(withLineFeeds(transcodeToUtf8(pieces)))) {
+export async function* readExportLines(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<RawLine> {
+  let blankLines: RawLine[] = []
+  let hasContent = false
+  for await (const line of splitLines(normalizeLineEndings(transcodeToUtf8(chunks)))) {
     if (line.bytes.every((byte) => byte === space || byte === tab)) {
-      if (blank.length < maxBlank) {
-        blank.push(line)
+      if (blankLines.length < maxBlankLines) {
+        blankLines.push(line)
       }
       continue
     }
-    yield* blank
-    blank = []
-    isBegun = true
+    yield* blankLines
+    blankLines = []
+    hasContent = true
     yield line
   }
-  if (!isBegun) {
-    yield* blank
+  if (!hasContent) {
+    yield* blankLines
   }
 }
 
 const [tab, lineFeed, carriageReturn, space] = [0x09, 0x0a, 0x0d, 0x20]
-/** Lines that are held in memory. More of them between others are a finding anyway. */
-const maxBlank = 1_000
+/** Limits the consecutive blank lines kept in memory. Even one blank line between other lines is reported, so dropping more is safe. */
+const maxBlankLines = 1_000
 
-/** Without a byte order mark, and in UTF-8 where the mark says UTF-16. */
-export async function* transcodeToUtf8(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Bytes> {
+/** Removes a byte order mark, and converts the content to UTF-8 if the mark indicates UTF-16. */
+export async function* transcodeToUtf8(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Bytes> {
   let decoder: InstanceType<typeof TextDecoder> | undefined
-  let beginning: Bytes | undefined = asBytes(new Uint8Array())
-  for await (const piece of pieces) {
-    let bytes = asBytes(piece)
-    if (beginning) {
-      bytes = joinBytes([beginning, bytes])
-      beginning = bytes.length < 3 ? bytes : undefined
-      if (beginning) {
+  let prefix: Bytes | undefined = asBytes(new Uint8Array())
+  for await (const chunk of chunks) {
+    let bytes = asBytes(chunk)
+    if (prefix) {
+      bytes = joinBytes([prefix, bytes])
+      prefix = bytes.length < 3 ? bytes : undefined
+      if (prefix) {
         continue
       }
       const [first, second, third] = bytes
@@ -61,25 +61,25 @@ export async function* transcodeToUtf8(pieces: AsyncIterable<Uint8Array>): Async
     }
     yield decoder ? encodeUtf8(decoder.decode(bytes, { stream: true })) : bytes
   }
-  if (beginning) {
-    yield beginning
+  if (prefix) {
+    yield prefix
   }
   if (decoder) {
     yield encodeUtf8(decoder.decode())
   }
 }
 
-/** With a line feed for each carriage return, or several, and the line feed behind them. JSON holds none but at the end of a line. */
-async function* withLineFeeds(pieces: AsyncIterable<Bytes>): AsyncGenerator<Bytes> {
+/** Converts CR and CRLF to LF, and also a run of CRs followed by LF. In an export, a raw CR can only be part of a line ending. */
+async function* normalizeLineEndings(chunks: AsyncIterable<Bytes>): AsyncGenerator<Bytes> {
   let isAfterReturn = false
-  for await (const piece of pieces) {
-    if (!isAfterReturn && !piece.includes(carriageReturn)) {
-      yield piece
+  for await (const chunk of chunks) {
+    if (!isAfterReturn && !chunk.includes(carriageReturn)) {
+      yield chunk
       continue
     }
-    const bytes = new Uint8Array(piece.length)
+    const bytes = new Uint8Array(chunk.length)
     let length = 0
-    for (const byte of piece) {
+    for (const byte of chunk) {
       const isEnd = byte === carriageReturn || byte === lineFeed
       if (!isEnd || !isAfterReturn) {
         bytes[length++] = isEnd ? lineFeed : byte
@@ -90,29 +90,29 @@ async function* withLineFeeds(pieces: AsyncIterable<Bytes>): AsyncGenerator<Byte
   }
 }
 
-/** Cuts bytes into lines, with no more in memory than the line and the piece that it is in. Reading ends in a line that is too long. */
-export async function* splitLines(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<RawLine> {
-  let begun: Bytes[] = []
+/** Splits bytes into lines, keeping only the current line and chunk in memory. Reading stops at a line that is too long. */
+export async function* splitLines(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<RawLine> {
+  let partialLine: Bytes[] = []
   let length = 0
-  for await (const piece of pieces) {
-    const bytes = asBytes(piece)
+  for await (const chunk of chunks) {
+    const bytes = asBytes(chunk)
     let from = 0
     for (let at; (at = bytes.indexOf(lineFeed, from)) >= 0; from = at + 1) {
       const rest = bytes.subarray(from, at)
-      yield { bytes: begun.length === 0 ? rest : joinBytes([...begun, rest]), ended: true }
-      begun = []
+      yield { bytes: partialLine.length === 0 ? rest : joinBytes([...partialLine, rest]), ended: true }
+      partialLine = []
       length = 0
     }
-    // The source may use the memory of a piece again.
+    // Copy the bytes, because the source may reuse the chunk's memory.
     if (from < bytes.length) {
-      begun.push(joinBytes([bytes.subarray(from)]))
+      partialLine.push(joinBytes([bytes.subarray(from)]))
     }
     length += bytes.length - from
-    if (length > maxLine) {
+    if (length > maxLineBytes) {
       break
     }
   }
   if (length > 0) {
-    yield { bytes: joinBytes(begun), ended: false }
+    yield { bytes: joinBytes(partialLine), ended: false }
   }
 }

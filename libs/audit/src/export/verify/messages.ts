@@ -1,98 +1,100 @@
 /**
- * All that the verifier says, in English. `{name}` stands for a value. Another language has the same codes, and of the values
- * those that it needs.
+ * The verifier's messages in English. `{name}` is a placeholder for a value. A translation has the same codes, but does not have to use
+ * every placeholder.
  */
 export const englishMessages = {
-  // The subject of a sentence.
+  // Subjects for the `{where}` and `{what}` placeholders.
   line: 'Line {line}',
   'line-of-event': 'Line {line} (event {eventId})',
-  'checkpoint-in-line': 'The checkpoint in line {line}',
+  'checkpoint-in-line': 'The checkpoint on line {line}',
   'older-checkpoint': 'The older checkpoint',
-  'seal-in-line': 'The seal in line {line}',
+  'seal-in-line': 'The seal on line {line}',
 
-  // Of single lines.
-  'content-altered': '{where} was altered: its content is not what its leaf commits to.',
-  'spelling-altered': '{where} was altered: it is not written as the ledger writes it.',
-  emptied: '{where} was altered: it was emptied without an erasure on record.',
-  'event-altered': '{where} was altered: it is not the event that the ledger has there.',
-  'event-inserted': '{where} was inserted: it is not the event that the ledger has there.',
-  'event-moved': '{where} was moved: it is not the event that the ledger has there.',
-  'event-removed': 'Before line {line} an event was removed: event {number} of the export.',
-  'place-altered': '{where} was moved: its place in the ledger is not behind that of the line before.',
-  'other-revision': '{where} is revision {revision} of {stream}, where revision {expected} is expected.',
-  'other-filter': '{where} does not belong in an export with this filter: it was altered, or the filter in line 1 was.',
-  'proof-altered': '{where} was altered: its leaf, its place or its proof does not lead to the signed root.',
-  'proof-missing': '{where} has lost its place or its proof.',
-  'proof-added': '{where} has a place or a proof, as only a filtered export has.',
+  // Problems with a single line.
+  'content-altered': '{where} was altered: its content does not match its hash.',
+  'spelling-altered': "{where} was altered: its formatting differs from the ledger's.",
+  emptied: '{where} was altered: its content was removed without a recorded erasure.',
+  'event-altered': '{where} was altered: the ledger has a different event at this position.',
+  'event-inserted': '{where} was inserted: the ledger has a different event at this position.',
+  'event-moved': '{where} was moved: the ledger has a different event at this position.',
+  'event-removed': 'An event was removed before line {line} (event {number} of the export).',
+  'place-altered': "{where} was moved: its index is not greater than the previous line's.",
+  'other-revision': '{where} is revision {revision} of {stream}, but revision {expected} was expected.',
+  'other-filter': "{where} does not match the export's filter: either this line or the filter on line 1 was altered.",
+  'proof-altered': '{where} was altered: its leaf, index, and proof do not match the signed root hash.',
+  'proof-missing': '{where} is missing its index or proof.',
+  'proof-added': '{where} has an index or proof, which only a filtered export should have.',
   'no-event': '{where} cannot be read as an event: {why}.',
-  'no-first-line': '{where} cannot be read as the first line of an export: {why}.',
-  'is-first-line': 'it is a first line',
+  'no-first-line': '{where} cannot be read as an export header: {why}.',
+  'is-first-line': 'it is an export header',
   'is-no-json': 'it is not a JSON object in UTF-8',
-  'is-invalid': 'it is invalid at the field {field}',
-  'is-unusual': 'it is not written as the ledger writes it',
+  'is-invalid': 'the field {field} is invalid',
+  'is-unusual': "its formatting differs from the ledger's",
 
-  // Of the whole file.
+  // Problems with the file as a whole.
   'first-line-removed': '{where} is an event: the first line of the export was removed.',
-  'first-line-altered': '{where} was altered: its fields do not agree on whether the export is filtered.',
-  'other-version': '{where} says that this is an export of version {version}; this program reads version {readable}.',
+  'first-line-altered': '{where} was altered: its fields disagree about whether the export is filtered.',
+  'other-version': '{where} declares export format version {version}, but this verifier supports only versions {readable}.',
   'cut-off': 'The last line is missing: the file was cut off after line {line}, or that line was altered.',
-  'lines-after-the-last': '{where} stands after the last line of the export.',
-  'other-number': '{where} says that there are {said} events, but there are {events}.',
-  'other-size': '{where} says another size than the checkpoint in line {last}: one of them was altered.',
-  'other-origin': '{where} says another origin than the checkpoint in line {last}: one of them was altered.',
-  'other-root': 'The events do not lead to the root that the checkpoint has.',
-  'list-altered': '{where} was altered: its list of leaves is not what the ledger wrote.',
-  'seal-missing': '{where} has no seal: nobody vouches that this is all that was exported.',
-  'seal-lost': '{where} has lost its seal: nobody vouches that this is all that was exported.',
-  'not-as-sealed': 'Something before the last line is not as it was sealed, such as the filter in line 1.',
+  'lines-after-the-last': '{where} appears after the last line of the export.',
+  'other-number': '{where} declares {said} events, but the file contains {events}.',
+  'other-size': '{where} and the checkpoint on line {last} have different sizes: one of them was altered.',
+  'other-origin': '{where} and the checkpoint on line {last} have different origins: one of them was altered.',
+  'other-root': "The events do not match the checkpoint's root hash.",
+  'list-altered': '{where} was altered: its list of leaf hashes differs from the list that the ledger wrote.',
+  'seal-missing': '{where} has no seal, so events may have been removed from the export.',
+  'seal-lost': '{where} has lost its seal, so events may have been removed from the export.',
+  'not-as-sealed': 'The file does not match its seal: something before the last line was altered, such as the filter on line 1.',
 
-  // Of keys and checkpoints.
-  'no-checkpoint': '{what} is not a checkpoint as a ledger writes it.',
-  'other-ledger': '{what} is of the ledger {origin}; the key given is that of {given}.',
+  // Problems with keys and checkpoints.
+  'no-checkpoint': '{what} is not a valid checkpoint.',
+  'other-ledger': '{what} belongs to the ledger {origin}, but the provided key belongs to {given}.',
   'signature-altered': '{what} was altered: its signature does not match.',
-  'other-key': '{what} is not signed by the key given ({keys}), but by another.',
-  'older-of-another': 'The older checkpoint is of another ledger: {origin}.',
-  'events-lost': 'The older checkpoint has {older} events, this export was made at {size}: the ledger has lost some.',
-  'events-rewritten': 'The first {older} events are not those of the older checkpoint.',
+  'other-key': '{what} is not signed by the provided key ({keys}).',
+  'older-of-another': 'The older checkpoint belongs to another ledger: {origin}.',
+  'events-lost': 'The older checkpoint covers {older} events, but the ledger had only {size} when this export was made: events were lost.',
+  'events-rewritten': 'The first {older} events do not match the older checkpoint.',
 
-  // Notes on the scope of a good verdict.
-  verified: 'Verified: {events} events, all of the ledger {origin} at {size} events.',
-  'verified-filtered': 'Verified: {events} events of the ledger {origin} at {size} events.',
-  root: 'Root {root}',
-  filter: 'Filter {filter}',
-  unsealed: 'Warning: it is not sealed. Its events are proved by the root all the same.',
-  'unsealed-filtered': 'Warning: it is not sealed. Nobody vouches for its filter, nor that nothing was taken out of it since.',
-  filtered: 'It is filtered: each of its events is proved to be in the ledger, but not that no other event fits the filter.',
-  'whole-room': 'The revisions of the room run from 0 to {last} without a hole; that none came after them is not proved.',
-  sealed: 'It is sealed: the ledger vouches that these are all the events that it found by this filter.',
-  'of-this-room': 'Of this room: {note}',
+  // A successful verdict, and notes on what it proves.
+  verified: 'Verified: {events} events. This is the complete ledger {origin}, which had {size} events at the time of the export.',
+  'verified-filtered': 'Verified: {events} events from the ledger {origin}, which had {size} events at the time of the export.',
+  root: 'Root hash: {root}',
+  filter: 'Filter: {filter}',
+  unsealed: 'Warning: the export is not sealed. The root hash still proves its events.',
+  'unsealed-filtered': 'Warning: the export is not sealed. Its filter may have been changed, and events may have been removed.',
+  filtered:
+    'The export is filtered. Each event is proven to be in the ledger, but there is no proof that all matching events are included.',
+  'whole-room': "The room's revisions run from 0 to {last} without gaps. There is no proof that the room has no later revisions.",
+  sealed: 'The export is sealed: the ledger attests that these are all the events that it found for this filter.',
+  'of-this-room': 'Note about this room: {note}',
   erased: '{count} events were erased on {date}.',
   'erased-before': '{count} events were erased before {date}.',
-  continues: 'It continues the older checkpoint of {older} events.',
-  'continuation-open': 'A filtered export cannot show that the ledger continues the older checkpoint: ask for a proof of consistency.',
+  continues: 'The export extends the older checkpoint of {older} events.',
+  'continuation-open':
+    'A filtered export cannot prove that the ledger extends the older checkpoint. Request a consistency proof to check this.',
 
-  // Beginning and end of a bad verdict, and reasons for none.
-  'one-wrong': 'NOT VERIFIED: 1 thing is not as the ledger wrote it.',
-  'not-verified': 'NOT VERIFIED: {count} things are not as the ledger wrote them.',
+  // The first and last lines of a failed verdict, and reasons why verification could not run.
+  'one-wrong': 'NOT VERIFIED: 1 problem was found.',
+  'not-verified': 'NOT VERIFIED: {count} problems were found.',
   more: '… and {count} more.',
   'invalid-key': 'The key cannot be used: {why}.',
-  'invalid-rotations': 'The statements of rotation are not what GET /v1/audit/public-keys answers.',
+  'invalid-rotations': 'The rotation statements are invalid. Use the response of GET /v1/audit/public-keys.',
   unreadable: '{file} cannot be read. Choose it again.',
-  'not-an-export': '{file} is no NDJSON export, which alone can be verified. A CSV proves nothing: export it again as NDJSON.',
+  'not-an-export': '{file} is not an NDJSON export. Other formats, such as CSV, cannot be verified. Export the events again as NDJSON.',
 } as const
 
 export type VerifierMessageCode = keyof typeof englishMessages
 export type VerifierMessageCatalog = Readonly<Record<VerifierMessageCode, string>>
 
-/** Something that the verifier says, in no language yet. */
+/** A message from the verifier, before it is formatted in a particular language. */
 export interface VerifierMessage {
   readonly code: VerifierMessageCode
   readonly values?: Readonly<Record<string, string | number | VerifierMessage>> | undefined
 }
 
-/** @param words of the language. Default: English */
-export const formatVerifierMessage = ({ code, values = {} }: VerifierMessage, words: VerifierMessageCatalog = englishMessages): string =>
-  words[code].replaceAll(/\{(\w+)\}/g, (_, name: string) => {
+/** @param catalog The messages of the target language. Defaults to English. */
+export const formatVerifierMessage = ({ code, values = {} }: VerifierMessage, catalog: VerifierMessageCatalog = englishMessages): string =>
+  catalog[code].replaceAll(/\{(\w+)\}/g, (_, name: string) => {
     const value = values[name]
-    return typeof value === 'object' ? formatVerifierMessage(value, words) : String(value)
+    return typeof value === 'object' ? formatVerifierMessage(value, catalog) : String(value)
   })

@@ -7,14 +7,14 @@ import type { VerifierMessageCode, VerifierMessage } from './messages.js'
 
 export type ParsedExportLine =
   | { readonly is: 'head'; readonly head: ExportHeader }
-  /** `content`: as canonical JSON. `flaw`: how the line differs from what the ledger writes for this event. */
+  /** `content` is the event as canonical JSON. `flaw` describes how the line differs from what the ledger would write for this event. */
   | { readonly is: 'row'; readonly row: ExportRow; readonly content: string; readonly flaw: VerifierMessageCode | undefined }
   | { readonly is: 'end'; readonly end: ExportFooter }
   | { readonly is: 'unreadable'; readonly why: VerifierMessage }
 
 /**
- * Reads a line. It must be spelled as the ledger spells it, or as a program does that has parsed and written the JSON
- * again: otherwise a byte could be altered without altering what the line says.
+ * Parses one line of an export. The line must be formatted exactly as the ledger writes it, or as `JSON.stringify` writes it after
+ * parsing. Otherwise, bytes could be changed without changing the parsed value.
  */
 export const parseExportLine = (bytes: Uint8Array): ParsedExportLine => {
   const text = decodeUtf8(bytes) ?? ''
@@ -23,47 +23,47 @@ export const parseExportLine = (bytes: Uint8Array): ParsedExportLine => {
     return { is: 'unreadable', why: { code: 'is-no-json' } }
   }
   const is = 'roomLedgerExport' in fields ? 'head' : 'checkpoint' in fields ? 'end' : 'row'
-  const invalid = invalidFieldOf(fields, { head: headFields, row: rowFields, end: endFields }[is])
+  const invalid = findInvalidField(fields, { head: headFields, row: rowFields, end: endFields }[is])
   if (invalid !== undefined) {
     return { is: 'unreadable', why: { code: 'is-invalid', values: { field: JSON.stringify(invalid) } } }
   }
   if (is === 'row') {
     const row = fields as unknown as ExportRow
-    const written = toMerkleLeaf({ ...row.content, metadata: { ...row.content.metadata, ...(row.salt && { salt: row.salt }) } })
-    return { is, row, content: written.content, flaw: flawOf(row, written, text) }
+    const expected = toMerkleLeaf({ ...row.content, metadata: { ...row.content.metadata, ...(row.salt && { salt: row.salt }) } })
+    return { is, row, content: expected.content, flaw: findRowFlaw(row, expected, text) }
   }
-  if (!isRewritten(fields, text)) {
+  if (!matchesStringified(fields, text)) {
     return { is: 'unreadable', why: { code: 'is-unusual' } }
   }
   return is === 'head' ? { is, head: fields as unknown as ExportHeader } : { is, end: fields as unknown as ExportFooter }
 }
 
-const beginnings = ['{"roomLedgerExport":', '{"leaf":', '{"checkpoint":']
+const linePrefixes = ['{"roomLedgerExport":', '{"leaf":', '{"checkpoint":']
 
-/** True if a line begins as those of an export do, even if it is cut off within that beginning. */
+/** Returns true if a line starts like a line of an export, even if it is truncated within that prefix. */
 export const looksLikeExportLine = (bytes: Uint8Array): boolean => {
   const text = String.fromCharCode(...bytes.subarray(0, 20))
-  return text !== '' && beginnings.some((beginning) => text.startsWith(beginning) || beginning.startsWith(text))
+  return text !== '' && linePrefixes.some((prefix) => text.startsWith(prefix) || prefix.startsWith(text))
 }
 
-/** @param written what the ledger writes for the content and salt of this row */
-const flawOf = (row: ExportRow, written: MerkleLeaf, text: string): VerifierMessageCode | undefined => {
+/** @param expected The leaf computed from this row's content and salt. */
+const findRowFlaw = (row: ExportRow, expected: MerkleLeaf, text: string): VerifierMessageCode | undefined => {
   const { leaf, salt, erasure, content, index, proof } = row
-  if (text === formatExportRow({ ...written, index, proof })) {
+  if (text === formatExportRow({ ...expected, index, proof })) {
     return undefined
   }
-  const saltWritten = written.erasure === undefined ? written.salt : undefined
-  if (written.leaf !== leaf || written.erasure !== erasure || saltWritten !== salt) {
+  const expectedSalt = expected.erasure === undefined ? expected.salt : undefined
+  if (expected.leaf !== leaf || expected.erasure !== erasure || expectedSalt !== salt) {
     return 'content-altered'
   }
-  return written.content === toCanonicalJson(content) && isRewritten(row, text) ? undefined : 'spelling-altered'
+  return expected.content === toCanonicalJson(content) && matchesStringified(row, text) ? undefined : 'spelling-altered'
 }
 
-const isRewritten = (fields: object, text: string): boolean => {
+const matchesStringified = (fields: object, text: string): boolean => {
   try {
     return JSON.stringify(fields) === text
   } catch {
-    // Nested too deep for it.
+    // The value is nested too deeply for JSON.stringify.
     return false
   }
 }
@@ -73,48 +73,48 @@ type Fields = Readonly<Record<string, unknown>>
 type Check = (value: unknown) => boolean
 type Checks<Shape = Fields> = { readonly [Name in keyof Required<Shape>]: Check }
 
-/** The name of the first field that is missing, unknown or of another kind. */
-const invalidFieldOf = (fields: Fields, checks: Checks): string | undefined =>
+/** Returns the name of the first field that is missing, is unknown, or has the wrong type. */
+const findInvalidField = (fields: Fields, checks: Checks): string | undefined =>
   [...Object.keys(checks), ...Object.keys(fields)].find((name) => !Object.hasOwn(checks, name) || !checks[name]!(fields[name]))
 
 export const isObject = (value: unknown): value is Fields => typeof value === 'object' && value !== null && !Array.isArray(value)
-const isText: Check = (value) => typeof value === 'string'
+const isString: Check = (value) => typeof value === 'string'
 const isCount: Check = (value) => Number.isSafeInteger(value) && (value as number) >= 0
-const isFlag: Check = (value) => typeof value === 'boolean'
+const isBoolean: Check = (value) => typeof value === 'boolean'
 const optional = (check: Check) => (value: unknown) => value === undefined || check(value)
-const optionalText = optional(isText)
-const optionalTexts = optional((value) => Array.isArray(value) && value.every(isText))
+const optionalString = optional(isString)
+const optionalStrings = optional((value) => Array.isArray(value) && value.every(isString))
 
-const filter: Checks<ExportFilter> = {
-  roomId: optionalText,
-  account: optionalText,
-  from: optionalText,
-  to: optionalText,
-  types: optionalTexts,
+const filterFields: Checks<ExportFilter> = {
+  roomId: optionalString,
+  account: optionalString,
+  from: optionalString,
+  to: optionalString,
+  types: optionalStrings,
 }
-const event: Checks<ExportRow['content']> = {
-  id: isText,
-  stream: isText,
+const eventFields: Checks<ExportRow['content']> = {
+  id: isString,
+  stream: isString,
   revision: isCount,
-  type: isText,
+  type: isString,
   data: isObject,
   metadata: isObject,
 }
 const headFields: Checks<ExportHeader> = {
   roomLedgerExport: isCount,
-  filtered: isFlag,
-  filter: (value) => isObject(value) && invalidFieldOf(value, filter) === undefined,
+  filtered: isBoolean,
+  filter: (value) => isObject(value) && findInvalidField(value, filterFields) === undefined,
   size: optional(isCount),
-  origin: optionalText,
-  sealed: optional(isFlag),
-  notes: optionalTexts,
+  origin: optionalString,
+  sealed: optional(isBoolean),
+  notes: optionalStrings,
 }
 const rowFields: Checks<ExportRow> = {
-  leaf: isText,
-  salt: optionalText,
-  erasure: optionalText,
-  content: (value) => isObject(value) && invalidFieldOf(value, event) === undefined,
+  leaf: isString,
+  salt: optionalString,
+  erasure: optionalString,
+  content: (value) => isObject(value) && findInvalidField(value, eventFields) === undefined,
   index: optional(isCount),
-  proof: optionalTexts,
+  proof: optionalStrings,
 }
-const endFields: Checks<ExportFooter> = { checkpoint: isText, events: isCount, leaves: optionalText, seal: optionalText }
+const endFields: Checks<ExportFooter> = { checkpoint: isString, events: isCount, leaves: optionalString, seal: optionalString }

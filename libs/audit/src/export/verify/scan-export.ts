@@ -8,13 +8,16 @@ import type { RawLine } from './lines.js'
 import { looksLikeExportLine, parseExportLine, type ParsedExportLine } from './parse-line.js'
 import type { VerifierMessageCode, VerifierMessage } from './messages.js'
 
-/** The content of the file, for checks that need all of it. */
+/** A summary of the whole file, for the checks that cannot be done line by line. */
 export type ScannedExport = Awaited<ReturnType<typeof scanExport>>
 
-/** Reads all lines once, and finds what each line shows by itself. @param olderSize events under the older checkpoint, if there is one */
+/**
+ * Reads every line once, and reports the problems that can be detected in a single line.
+ * @param olderSize The size of the older checkpoint, if one was provided.
+ */
 export const scanExport = async (lines: AsyncIterable<RawLine>, findings: FindingCollector, olderSize?: number) => {
-  const sum = createSha256Hasher()
-  const proofs = createProofs()
+  const hasher = createSha256Hasher()
+  const proofs = createProofTracker()
   const erasures = createErasureTracker()
   const hints = createLeafHintList()
   const tree = createIncrementalTree()
@@ -36,9 +39,9 @@ export const scanExport = async (lines: AsyncIterable<RawLine>, findings: Findin
       end = line.end
       continue
     }
-    sum.update(bytes).update('\n')
+    hasher.update(bytes).update('\n')
     if (lastLine === 1) {
-      head = headOf(line, findings)
+      head = checkHeader(line, findings)
       checkRow = createRowCheck(head)
       if (line.is !== 'row') {
         continue
@@ -53,7 +56,7 @@ export const scanExport = async (lines: AsyncIterable<RawLine>, findings: Findin
         findings.addLine(flaw.kind, lastLine, flaw.code, flaw.values, row.content.id)
       }
       if (head?.filtered) {
-        proofs.follow(lastLine, row, head.size!)
+        proofs.add(lastLine, row, head.size!)
       }
       if (row.erasure !== undefined) {
         erasures.addErased(lastLine, sha256(line.content))
@@ -62,7 +65,7 @@ export const scanExport = async (lines: AsyncIterable<RawLine>, findings: Findin
     } else {
       findings.addLine('altered', lastLine, 'no-event', { why: line.is === 'head' ? { code: 'is-first-line' } : line.why })
     }
-    const leafHash = line.is === 'row' ? hashLeaf(line.row.leaf) : noLeaf
+    const leafHash = line.is === 'row' ? hashLeaf(line.row.leaf) : placeholderLeafHash
     hints.add(leafHash)
     tree.append(leafHash)
     if (tree.size() === olderSize) {
@@ -70,14 +73,14 @@ export const scanExport = async (lines: AsyncIterable<RawLine>, findings: Findin
     }
   }
   return {
-    /** Undefined when the first line is missing or was altered. */
+    /** Undefined if the first line is missing or is not a valid header. */
     head,
     end,
     lastLine,
-    /** Some line is, or was once, one of an export; an empty file may be the beginning of one. */
+    /** True if any line looks like part of an export. An empty file also counts, because it could be a truncated export. */
     isExport: isExport || lastLine === 0,
-    /** SHA-256 over every byte before the last line. */
-    lines: sum.digest(),
+    /** The SHA-256 hash of every byte before the last line. */
+    lines: hasher.digest(),
     events: hints.count(),
     hints: hints.bytes(),
     root: tree.root(),
@@ -87,7 +90,7 @@ export const scanExport = async (lines: AsyncIterable<RawLine>, findings: Findin
   }
 }
 
-const headOf = (line: Exclude<ParsedExportLine, { is: 'end' }>, findings: FindingCollector): ExportHeader | undefined => {
+const checkHeader = (line: Exclude<ParsedExportLine, { is: 'end' }>, findings: FindingCollector): ExportHeader | undefined => {
   if (line.is === 'row') {
     findings.addLine('removed', 1, 'first-line-removed')
   }
@@ -98,7 +101,7 @@ const headOf = (line: Exclude<ParsedExportLine, { is: 'end' }>, findings: Findin
     return undefined
   }
   const { roomLedgerExport: version, filtered, filter, size } = line.head
-  // No proof can be read without the size of the tree.
+  // A filtered export must declare the tree size, because its proofs cannot be checked without it.
   if (filtered !== hasExportFilter(filter) || (filtered && size === undefined)) {
     findings.addLine('contradiction', 1, 'first-line-altered')
   }
@@ -108,32 +111,32 @@ const headOf = (line: Exclude<ParsedExportLine, { is: 'end' }>, findings: Findin
   return line.head
 }
 
-/** Stands for the leaf of a line that cannot be read, so that the others keep their places. */
-const noLeaf = asBytes(new Uint8Array(hashSize).fill(0xff))
+/** Stands in for the leaf hash of an unreadable line, so that later leaves keep their indexes. */
+const placeholderLeafHash = asBytes(new Uint8Array(hashSize).fill(0xff))
 
 /**
- * Follows the proofs of a filtered export. The right root is known only at the end; until then it is enough to remember the
- * first event, and the first one whose proof leads elsewhere.
+ * Tracks the inclusion proofs of a filtered export. The trusted root is not known until the last line. Until then, it is enough to
+ * remember the first event, and the first event whose proof yields a different root.
  */
-const createProofs = () => {
+const createProofTracker = () => {
   let first: { readonly line: number; readonly eventId: string; readonly root: Bytes | undefined } | undefined
-  let other: typeof first
+  let firstMismatch: typeof first
   return {
-    /** @param size of the tree that the proof is for */
-    follow: (line: number, { leaf, content, index = -1, proof = [] }: ExportRow, size: number): void => {
+    /** @param size The size of the tree that the proof refers to. */
+    add: (line: number, { leaf, content, index = -1, proof = [] }: ExportRow, size: number): void => {
       const nodes = proof.map((node) => decodeStrictBase64(node) ?? asBytes(new Uint8Array()))
       const proven = { line, eventId: content.id, root: computeRootFromProof(index, size, hashLeaf(leaf), nodes) }
       first ??= proven
       if (!proven.root || !first.root || !areBytesEqual(first.root, proven.root)) {
-        other ??= proven
+        firstMismatch ??= proven
       }
     },
-    /** The first event that is not proved to be under this root; undefined when all are. */
-    firstNotUnder: (root: Uint8Array) => (first?.root && areBytesEqual(first.root, root) ? other : first),
+    /** Returns the first event whose proof does not yield this root, or undefined if every proof does. */
+    findFirstUnproven: (root: Uint8Array) => (first?.root && areBytesEqual(first.root, root) ? firstMismatch : first),
   }
 }
 
-/** A fault of a line, as `Findings.addLine` takes it. */
+/** A problem with a line, in the form that `FindingCollector.addLine` expects. */
 interface Flaw {
   readonly kind: ExportFindingKind
   readonly code: VerifierMessageCode
@@ -141,12 +144,11 @@ interface Flaw {
 }
 
 /**
- * Finds what is wrong with an event, by itself or after those before it.
- * @param head undefined when the first line is missing or was altered
- * @returns a function that is given each event in turn
+ * Returns a function that checks each event, both on its own and against the events before it. Call it with the events in order.
+ * @param head Undefined if the first line is missing or is not a valid header.
  */
 const createRowCheck = (head: ExportHeader | undefined): ((row: ExportRow) => Flaw | undefined) => {
-  const selection = createExportSelector(head?.filter ?? {})
+  const selector = createExportSelector(head?.filter ?? {})
   const hasWholeStreams = !head?.filtered || selectsWholeRoom(head.filter)
   const nextRevisions = new Map<string, number>()
   let lastIndex = -1
@@ -164,7 +166,7 @@ const createRowCheck = (head: ExportHeader | undefined): ((row: ExportRow) => Fl
     if ((index !== undefined) !== head.filtered || (proof !== undefined) !== head.filtered) {
       return { kind: 'altered', code: head.filtered ? 'proof-missing' : 'proof-added' }
     }
-    if (!selection.takes(content)) {
+    if (!selector.select(content)) {
       return { kind: 'filter', code: 'other-filter' }
     }
     const isMoved = index !== undefined && index <= lastIndex

@@ -4,31 +4,31 @@ import { collectTrustedKeys, verifyCheckpoint, parseCheckpoint, parseNoteVerifie
 import { isObject } from './parse-line.js'
 import type { VerifierMessageCode, VerifierMessage } from './messages.js'
 
-/** The keys that are trusted in a ledger of this origin. */
+/** Returns the keys that are trusted for the ledger with this origin. */
 export type TrustedKeyLookup = (origin: string) => readonly NoteVerifier[]
 
 /**
- * Trust begins with one key, and extends to those that it leads to by statements of rotation.
- * @param key verifier string or PEM; PEM has no name, so without `name` it is taken for the key of any ledger that is asked about
- * @param statements notes in which an old key names the new one, in any order; those of other keys are ignored
+ * Trusts one key, and every key that can be reached from it through rotation statements.
+ * @param key A verifier string or PEM. PEM has no key name, so without `name`, the key is trusted for any origin.
+ * @param statements Signed rotation statements, in any order. Statements by untrusted keys are ignored.
  */
 export const createTrustedKeyLookup = (key: string, statements: readonly string[] = [], name?: string) => {
   const isNameless = name === undefined && key.trim().startsWith('-----BEGIN')
-  // The check of the key itself does not depend on a name.
-  const read = parseNoteVerifier(key, isNameless ? 'any' : name)
-  if (!read.ok) {
-    return read
+  // Any placeholder name works here, because this call only validates the key itself.
+  const parsed = parseNoteVerifier(key, isNameless ? 'any' : name)
+  if (!parsed.ok) {
+    return parsed
   }
   const trust: TrustedKeyLookup = (origin) => {
-    const first = isNameless ? parseNoteVerifier(key, origin) : read
+    const first = isNameless ? parseNoteVerifier(key, origin) : parsed
     return first.ok ? collectTrustedKeys(first.verifier, statements).map(({ verifier }) => verifier) : []
   }
   return { ok: true, trust } as const
 }
 
-/** The statements of rotation in an answer of `GET /v1/audit/public-keys`; undefined for another text. */
-export const parseRotationStatements = (answer: string): readonly string[] | undefined => {
-  const parsed = tryParseJson(answer)
+/** Extracts the rotation statements from a `GET /v1/audit/public-keys` response. Returns undefined for any other text. */
+export const parseRotationStatements = (response: string): readonly string[] | undefined => {
+  const parsed = tryParseJson(response)
   const items: unknown = isObject(parsed) ? parsed['items'] : undefined
   if (!Array.isArray(items) || !items.every(isObject)) {
     return undefined
@@ -37,31 +37,31 @@ export const parseRotationStatements = (answer: string): readonly string[] | und
 }
 
 /**
- * Opens a checkpoint with the trusted keys.
- * @param what the sentence that says why it is not one of theirs is about
- * @returns what it says, whether or not it can be trusted: with it, more can be found; and the flaw, if there is one
+ * Verifies a checkpoint against the trusted keys.
+ * @param what Names the checkpoint in error messages.
+ * @returns The flaw, if there is one, and the parsed checkpoint. An untrusted checkpoint is returned too, so that other checks can run.
  */
 export const verifyTrustedCheckpoint = (note: string, trust: TrustedKeyLookup, what: VerifierMessage) => {
   const checkpoint = parseCheckpoint(note.slice(0, note.lastIndexOf('\n\n') + 1))
-  const flawed = (kind: 'key' | 'origin', code: VerifierMessageCode, values?: VerifierMessage['values']) => ({
+  const withFlaw = (kind: 'key' | 'origin', code: VerifierMessageCode, values?: VerifierMessage['values']) => ({
     checkpoint,
     flaw: { kind, sentence: { code, values: { ...values, what } } },
   })
   if (!checkpoint) {
-    return flawed('key', 'no-checkpoint')
+    return withFlaw('key', 'no-checkpoint')
   }
   const { origin } = checkpoint
   const trusted = trust(origin)
-  const own = trusted.filter(({ name }) => name === origin)
-  if (own.length === 0) {
-    return flawed('origin', 'other-ledger', { origin, given: trusted[0]?.name ?? '?' })
+  const ledgerKeys = trusted.filter(({ name }) => name === origin)
+  if (ledgerKeys.length === 0) {
+    return withFlaw('origin', 'other-ledger', { origin, given: trusted[0]?.name ?? '?' })
   }
-  const opened = verifyCheckpoint(note, own)
-  if (opened.ok) {
+  const verified = verifyCheckpoint(note, ledgerKeys)
+  if (verified.ok) {
     return { checkpoint, flaw: undefined }
   }
-  if (opened.problem !== 'no-known-key') {
-    return flawed('key', 'signature-altered')
+  if (verified.problem !== 'no-known-key') {
+    return withFlaw('key', 'signature-altered')
   }
-  return flawed('key', 'other-key', { keys: own.map(({ keyId }) => keyId).join(', ') })
+  return withFlaw('key', 'other-key', { keys: ledgerKeys.map(({ keyId }) => keyId).join(', ') })
 }

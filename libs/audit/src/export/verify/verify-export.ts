@@ -10,67 +10,72 @@ import type { VerifierMessage } from './messages.js'
 
 export interface VerifyExportOptions {
   readonly trust: TrustedKeyLookup
-  /** An older checkpoint (signed note), of which the export must be the continuation. */
+  /** An older checkpoint, as a signed note, that the export must extend. */
   readonly old?: string | undefined
-  /** Accepts an export without a seal, from which lines may have been removed unnoticed. Default: no. */
+  /** Accepts an export without a seal, even though lines may have been removed from it undetected. Defaults to false. */
   readonly allowUnsealed?: boolean | undefined
 }
 
-/** A note with its own line ends: files and clipboards change them, and lose the last. */
-const asWritten = (note: string): string => `${note.replace(/\r{0,9}\n|\r/g, '\n').trim()}\n`
+/** Restores a note's line endings. Files and clipboards often convert them, or drop the final newline. */
+const normalizeNote = (note: string): string => `${note.replace(/\r{0,9}\n|\r/g, '\n').trim()}\n`
 
 export type ExportVerdict = Awaited<ReturnType<typeof verifyExport>>
 
 /**
- * Verifies an export line by line, in memory that grows by four bytes an event, more for an erased one, and a little for each stream. The verdict
- * rests on SHA-256 and on the signatures of root and seal; the list of leaves in the last line only shows where a file was
- * altered.
+ * Verifies an export line by line. Memory use grows by four bytes per event, by more for each erased event, and slightly for each stream.
+ * The verdict depends only on SHA-256 and on the signatures of the checkpoint and the seal. The list of leaves in the last line serves
+ * only to locate an alteration.
  */
 export const verifyExport = async (lines: AsyncIterable<RawLine>, { trust, old, allowUnsealed = false }: VerifyExportOptions) => {
   const findings = createFindingCollector()
-  const opened = old === undefined ? undefined : verifyTrustedCheckpoint(asWritten(old), trust, { code: 'older-checkpoint' })
-  if (opened?.flaw) {
-    findings.add(opened.flaw.kind, opened.flaw.sentence)
+  const olderResult = old === undefined ? undefined : verifyTrustedCheckpoint(normalizeNote(old), trust, { code: 'older-checkpoint' })
+  if (olderResult?.flaw) {
+    findings.add(olderResult.flaw.kind, olderResult.flaw.sentence)
   }
-  const older = opened?.flaw ? undefined : opened?.checkpoint
+  const older = olderResult?.flaw ? undefined : olderResult?.checkpoint
 
-  const read = await scanExport(lines, findings, older?.size)
-  const checkpoint = checkExportFooter(findings, read, trust, allowUnsealed)
+  const scan = await scanExport(lines, findings, older?.size)
+  const checkpoint = checkExportFooter(findings, scan, trust, allowUnsealed)
   if (checkpoint && older) {
-    checkContinuation(findings, read, checkpoint, older)
+    checkContinuation(findings, scan, checkpoint, older)
   }
   return {
     ok: findings.count() === 0,
-    /** False for a file that has nothing of an export in it: then there was nothing to verify. */
-    isExport: read.isExport,
-    /** Faults by line, a hundred at the most. `count`: how many there are. */
+    /** False if nothing in the file looks like an export, so there was nothing to verify. */
+    isExport: scan.isExport,
+    /** Up to 100 findings, sorted by line. `count` is the total number of findings. */
     findings: findings.list(),
     count: findings.count(),
-    events: read.events,
-    filter: read.head?.filter ?? {},
-    filtered: read.head?.filtered ?? false,
+    events: scan.events,
+    filter: scan.head?.filter ?? {},
+    filtered: scan.head?.filtered ?? false,
     checkpoint,
-    notes: [...notesOn(read, older), ...read.erasures.notes()],
+    notes: [...buildNotes(scan, older), ...scan.erasures.notes()],
   }
 }
 
-const checkContinuation = (findings: FindingCollector, { head, olderRoot }: ScannedExport, now: Checkpoint, older: Checkpoint): void => {
+const checkContinuation = (
+  findings: FindingCollector,
+  { head, olderRoot }: ScannedExport,
+  current: Checkpoint,
+  older: Checkpoint,
+): void => {
   const { origin, size, root } = older
-  if (now.origin !== origin) {
+  if (current.origin !== origin) {
     return findings.add('origin', { code: 'older-of-another', values: { origin } })
   }
-  if (now.size < size) {
-    return findings.add('inconsistent', { code: 'events-lost', values: { older: size, size: now.size } })
+  if (current.size < size) {
+    return findings.add('inconsistent', { code: 'events-lost', values: { older: size, size: current.size } })
   }
-  // A filtered export does not show what the tree was before.
-  const found = now.size === size ? now.root : head?.filtered ? root : olderRoot
-  if (!found || !areBytesEqual(found, root)) {
+  // The earlier root cannot be recomputed from a filtered export, so that comparison is skipped.
+  const rootAtOlderSize = current.size === size ? current.root : head?.filtered ? root : olderRoot
+  if (!rootAtOlderSize || !areBytesEqual(rootAtOlderSize, root)) {
     findings.add('inconsistent', { code: 'events-rewritten', values: { older: size } })
   }
 }
 
-/** Notes on the scope of a good verdict. */
-const notesOn = ({ head, end, events }: ScannedExport, older: Checkpoint | undefined): VerifierMessage[] => {
+/** Builds the notes that explain what a successful verification does and does not prove. */
+const buildNotes = ({ head, end, events }: ScannedExport, older: Checkpoint | undefined): VerifierMessage[] => {
   const isSealed = end?.seal !== undefined
   const notes: VerifierMessage[] = isSealed ? [] : [{ code: head?.filtered ? 'unsealed-filtered' : 'unsealed' }]
   if (!head?.filtered) {
@@ -92,7 +97,7 @@ const notesOn = ({ head, end, events }: ScannedExport, older: Checkpoint | undef
   return notes
 }
 
-/** A verdict in sentences: the first says whether the export is verified. */
+/** Converts a verdict to messages. The first message says whether the export is verified. */
 export const describeVerdict = ({
   ok,
   findings,

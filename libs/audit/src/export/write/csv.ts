@@ -31,8 +31,8 @@ const columns: Readonly<Record<string, readonly string[]>> = {
 export const csvColumns: readonly string[] = Object.keys(columns)
 
 /**
- * Writes an export as CSV, a line at a time. It proves nothing: that is what NDJSON is for.
- * @param bom for programs that take a file without a byte order mark for something other than UTF-8
+ * Writes an export as CSV, one line at a time. Unlike NDJSON, a CSV export cannot be verified.
+ * @param bom Adds a byte order mark, for programs that otherwise do not recognize UTF-8.
  */
 export async function* writeCsv(source: ExportSource, request: ExportRequest, bom = false): AsyncGenerator<string> {
   yield `${bom ? '\uFEFF' : ''}${formatCsvRow(csvColumns)}`

@@ -1,4 +1,4 @@
-import { setImmediate as pause } from 'node:timers/promises'
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import type { EventStore, RecordedEvent } from '#store'
 import { toRoomStreamName } from '#room'
 import { hashLeaf, isStreamCovered, toMerkleLeaf, type AuditLog, type NoteSigner } from '#audit'
@@ -11,87 +11,92 @@ export interface ExportSource {
 
 export interface ExportRequest {
   readonly filter: ExportFilter
-  /** The tree that the export is made at, and that its last line proves it against. */
+  /** The checkpoint that the export is based on. It goes into the last line, and the events are proven against it. */
   readonly checkpoint: { readonly size: number; readonly note: string; readonly origin: string }
-  /** Seals the export; without a seal, the ledger does not vouch for the filter. */
+  /** Signs the export's seal. Without a seal, the ledger does not vouch for the filter. */
   readonly signer?: NoteSigner | undefined
-  /** Gaps in the knowledge about the room of this export, each with the event that shows it. */
+  /** Descriptions of gaps in the exported room's history, each with the event that reveals the gap. */
   readonly notes?: readonly { readonly eventId: string; readonly text: string }[] | undefined
-  /** Id of an event of this export: only what comes after it is given, without the first line. */
+  /** Resumes an export after the event with this ID. The header and all earlier events are omitted. */
   readonly after?: string | undefined
 }
 
-/** The store does not return what was put into the tree: it was altered since, or the tree is of another log. */
+/** The store's events do not match the Merkle tree. Either the store was altered, or the tree was built from another log. */
 export class LedgerAltered extends Error {
   override readonly name = 'LedgerAltered'
 }
 
-/** Events of the export were erased after its checkpoint, so it cannot hold the record of that. A new export does. */
+/** Events in the export were erased after its checkpoint, so the export cannot include the erasure record. A new export can. */
 export class ErasedAfterCheckpoint extends Error {
-  override readonly name = 'ErasedSince'
+  override readonly name = 'ErasedAfterCheckpoint'
   constructor() {
-    super('events of this export were erased after its checkpoint: ask for it again')
+    super('Events in this export were erased after its checkpoint was signed. Request the export again.')
   }
 }
 
-/** Events between two pauses, in which the process serves others. */
-const eventsPerTurn = 100
+/** How many events to process before yielding to the event loop, so that other requests are served. */
+const eventsPerYield = 100
 
 /**
- * The events of an export in recorded order, each with its leaf, which is compared with that in the tree.
- * @param isProof with the records that show who erased events
- * @throws LedgerAltered, ErasedSince
+ * Yields an export's events in recording order, each with its leaf. Every leaf is checked against the Merkle tree.
+ * @param includeErasureRecords Also yields the erasure records that are needed to verify erased events.
+ * @throws LedgerAltered
+ * @throws ErasedAfterCheckpoint
  */
-export async function* selectLeaves({ store, log }: ExportSource, { filter, checkpoint: { size } }: ExportRequest, isProof: boolean) {
+export async function* selectLeaves(
+  { store, log }: ExportSource,
+  { filter, checkpoint: { size } }: ExportRequest,
+  includeErasureRecords: boolean,
+) {
   const stream = filter.roomId === undefined ? undefined : toRoomStreamName(filter.roomId)
   const readAfter = (last?: RecordedEvent) =>
     stream === undefined
       ? store.readAll({ after: last?.position, prefixes: log.streams })
       : store.readStream(stream, { from: last && last.revision + 1 })
-  const selection = createExportSelector(filter)
-  let looked = 0
+  const selector = createExportSelector(filter)
+  let scanned = 0
   let last: RecordedEvent | undefined
   for await (const event of readAfter()) {
     if (stream === undefined && !isStreamCovered(log.streams, event.stream)) {
       continue
     }
-    const index = stream === undefined ? looked : log.indexOf(event.id)
-    // While an erasure is under way, the tree does not know the new ids.
+    const index = stream === undefined ? scanned : log.indexOf(event.id)
+    // While an erasure is in progress, the tree does not know the new event IDs yet.
     if (index === undefined && getFieldAtPath(event.metadata, 'erasure') !== undefined) {
       throw new ErasedAfterCheckpoint()
     }
-    // Any other that it does not have yet is behind any checkpoint.
+    // Any other event that is not in the tree yet is newer than every checkpoint.
     if (index === undefined || index >= size) {
       break
     }
     last = event
-    if (isProof ? selection.takes(event) : matchesExportFilter(filter, event)) {
+    if (includeErasureRecords ? selector.select(event) : matchesExportFilter(filter, event)) {
       const leaf = toMerkleLeaf(event)
       const leafHash = hashLeaf(leaf.leaf)
       if (!leafHash.equals(log.leafHash(index))) {
-        throw new LedgerAltered(`event ${event.id} is not what was put into the tree at place ${index}`)
+        throw new LedgerAltered(`Event ${event.id} does not match leaf ${index} of the Merkle tree`)
       }
       yield { index, event, leaf, leafHash }
     }
-    looked += 1
-    if (looked % eventsPerTurn === 0) {
-      await pause()
+    scanned += 1
+    if (scanned % eventsPerYield === 0) {
+      await yieldToEventLoop()
     }
   }
-  if (selection.hasErased()) {
+  if (selector.hasErasedEvents()) {
     for await (const event of readAfter(last)) {
-      if (selection.isNeeded(event)) {
+      if (selector.isRequiredErasureRecord(event)) {
         throw new ErasedAfterCheckpoint()
       }
     }
-    // An erasure is noted in this stream before any event is emptied; its records follow.
+    // An erasure is announced in this stream before any event is changed. Its records are written afterward.
     for await (const { data } of store.readStream('erasing')) {
-      if (selection.lacksRecordOf(data['erasureId'])) {
+      if (selector.lacksRecordOf(data['erasureId'])) {
         throw new ErasedAfterCheckpoint()
       }
     }
   }
-  if (!hasExportFilter(filter) && looked !== size) {
-    throw new LedgerAltered(`the log has ${looked} events where the tree has ${size}`)
+  if (!hasExportFilter(filter) && scanned !== size) {
+    throw new LedgerAltered(`The log has ${scanned} events, but the Merkle tree has ${size}`)
   }
 }

@@ -30,7 +30,7 @@ export const generateKey = (): KeyObject =>
 export const createSigner = (privateKey: KeyObject, name = origin): NoteSigner => ({ name, privateKey })
 export const getVerifierString = ({ name, privateKey }: NoteSigner): string => createNoteVerifier(name, createPublicKey(privateKey)).vkey
 
-/** An event as the service writes it; its id and salt follow from its number. */
+/** Builds an event as the service would write it. Its ID and salt are derived from `n`. */
 export const buildNumberedEvent = (n: number, stream: string, revision: number, more: Partial<RecordedEvent> = {}): RecordedEvent => {
   const digits = hash('sha256', `event ${n}`, 'hex')
   const at = new Date(1_700_000_000_000 + n * 1000).toISOString()
@@ -55,11 +55,11 @@ export const buildNumberedEvent = (n: number, stream: string, revision: number, 
   }
 }
 
-/** So many events of so many rooms, in turn. */
+/** Builds `count` events, assigned to the rooms in round-robin order. */
 export const buildEvents = (count: number, rooms = 3): RecordedEvent[] =>
   Array.from({ length: count }, (_, n) => buildNumberedEvent(n, `room-r${n % rooms}`, Math.floor(n / rooms)))
 
-/** What an erasure leaves of an event. */
+/** Returns the event as it looks after an erasure. */
 export const redactEvent = (event: RecordedEvent, erasureId: string, data: JsonObject = {}): RecordedEvent => {
   const { commitment } = JSON.parse(toMerkleLeaf(event).leaf) as { commitment: string }
   const { salt: _, ...metadata } = event.metadata
@@ -67,9 +67,9 @@ export const redactEvent = (event: RecordedEvent, erasureId: string, data: JsonO
 }
 
 /**
- * These events after an erasure of some, as a store returns them, with its records behind them. An event can be erased again.
- * @param n of the erasure; its account is the alias `erased:n`
- * @param at time of the records
+ * Returns the events as a store would after an erasure, followed by the erasure's records. An event can be erased more than once.
+ * @param n The number of the erasure. The account is replaced with the alias `erased:n`.
+ * @param at The recording time of the erasure's records.
  */
 export const withErasure = (
   events: readonly RecordedEvent[],
@@ -106,12 +106,12 @@ export const withErasure = (
   return after
 }
 
-/** A ledger that holds these events, all under its tree. */
+/** An in-memory ledger whose Merkle tree covers all of its events. */
 export interface FakeLedger extends ExportSource {
   readonly signer: NoteSigner
   readonly size: number
   checkpoint(size?: number): string
-  /** Its export as text. @param options `sealed: false` leaves the seal away */
+  /** Returns the export as a string. Pass `sealed: false` to omit the seal. */
   export(filter?: ExportFilter, options?: { readonly size?: number; readonly sealed?: boolean; readonly after?: string }): Promise<string>
   verify(text: string | Buffer, options?: Partial<VerifyExportOptions>): Promise<ExportVerdict>
 }
@@ -166,7 +166,7 @@ export const trustSigner = (signer: NoteSigner, statements: readonly string[] = 
   return read.trust
 }
 
-/** In pieces of odd sizes, as a file or a connection may give them. */
+/** Splits the content into chunks that ignore line boundaries, as a file or network stream would. */
 export async function* toChunks(text: string | Buffer, size = 1000): AsyncGenerator<Buffer> {
   const bytes = Buffer.from(text as string)
   for (let from = 0; from < bytes.length; from += size) {
