@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { settingsFor, writeKey } from '../../../test/support/settings-for.js'
-import { checkedSettings } from '../src/startup/verify-settings.js'
+import { loadAndVerifySettings } from '../src/startup/verify-settings.js'
 
 /** On Linux, even the superuser cannot write to the first file or read the second. */
 const [unwritable, unreadable] = ['/proc/sys/kernel/osrelease', '/proc/sys/vm/compact_memory']
@@ -31,12 +31,12 @@ describe.runIf(process.platform === 'linux')('file permission checks at startup'
     await symlink(inaccessibleFile, join(directory, name))
     const settings = { ...settingsFor(directory), ...(name === 'key.pem' && { AUDIT_SIGNING_KEY_FILE: join(directory, name) }) }
     const problem = { variable, message: expect.stringMatching(/\(EACCES\): .*Run ch(mod|own) -R /) }
-    await expect(checkedSettings(settings)).rejects.toMatchObject({ problems: [problem] })
+    await expect(loadAndVerifySettings(settings)).rejects.toMatchObject({ problems: [problem] })
   })
 
   it('reports no problem if all files are accessible', async () => {
     await writeKey(directory)
     await writeFile(join(directory, 'directory.db'), '')
-    expect(await checkedSettings(settingsFor(directory))).toMatchObject({ dataDir: directory })
+    expect(await loadAndVerifySettings(settingsFor(directory))).toMatchObject({ dataDir: directory })
   })
 })

@@ -12,7 +12,7 @@ import { reportFailure, print } from '../run-command.js'
  */
 const serviceEntry = new URL('../../../service/src/startup/run.js', import.meta.url).href
 interface ServiceProgram {
-  checkedSettings: CheckSettings
+  loadAndVerifySettings: CheckSettings
   run(env: Environment): Promise<{ url: string }>
 }
 
@@ -57,8 +57,8 @@ const start = async (onServiceStart: () => void): Promise<void> => {
   // If `bin/room-ledger.js` had to launch another Node version, it stays connected as the parent. Shut down when that parent exits.
   process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'))
   const env = readEnv()
-  const { run, checkedSettings } = (await import(serviceEntry)) as ServiceProgram
-  const sandbox = isVendorConfigured(env) ? undefined : await enterSandboxMode(env, checkedSettings)
+  const { run, loadAndVerifySettings } = (await import(serviceEntry)) as ServiceProgram
+  const sandbox = isVendorConfigured(env) ? undefined : await enterSandboxMode(env, loadAndVerifySettings)
   onServiceStart()
   const [{ url }] = await Promise.all([run(sandbox?.env ?? env), sandbox?.ready])
   if (!sandbox) {

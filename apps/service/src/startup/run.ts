@@ -1,8 +1,8 @@
 import { makeOutputNonBlocking, escapeControlCharacters, SettingsError, type Environment } from '#platform/settings'
-import { checkedSettings } from './verify-settings.js'
+import { loadAndVerifySettings } from './verify-settings.js'
 import type { RunningService } from './start.js'
 
-export { checkedSettings } from './verify-settings.js'
+export { loadAndVerifySettings } from './verify-settings.js'
 
 /** EX_CONFIG from sysexits.h. */
 const invalidSettingsExitCode = 78
@@ -41,7 +41,7 @@ export const run = async (env: Environment): Promise<RunningService> => {
 
 /** Validates the settings before loading the framework, which takes a second, so that mistakes are reported immediately. */
 const start = async (env: Environment): Promise<RunningService> => {
-  const settings = await checkedSettings(env)
+  const settings = await loadAndVerifySettings(env)
   const { startWithSettings } = await import('./start.js')
   return startWithSettings(settings)
 }

@@ -2,7 +2,7 @@ import { withStoreSettingHint } from '#ledger/open'
 import { createLogger, type Logger } from '#platform/logging'
 import { openApiKeys, type ApiKeys, type Environment, type Settings } from '#platform/settings'
 import { openResources } from '../infrastructure/resources.js'
-import { checkedSettings } from './verify-settings.js'
+import { loadAndVerifySettings } from './verify-settings.js'
 import { restrictFilePermissions } from './file-permissions.js'
 
 export interface RunningService {
@@ -20,9 +20,9 @@ const importApp = () => import('./create-app.js')
  * Starts the service with the variables described in docs/reference/settings.md.
  * @throws SettingsError that lists all invalid settings, or an Error if the store cannot be opened.
  */
-export const startService = async (env: Environment): Promise<RunningService> => startWithSettings(await checkedSettings(env))
+export const startService = async (env: Environment): Promise<RunningService> => startWithSettings(await loadAndVerifySettings(env))
 
-/** Starts the service with settings that `checkedSettings` has validated. `LifecycleService` has the order of the remaining steps. */
+/** Starts the service with settings that `loadAndVerifySettings` has validated. `LifecycleService` has the order of the remaining steps. */
 export const startWithSettings = async (settings: Settings): Promise<RunningService> => {
   const logger = createLogger(settings.logLevel)
   const apiKeys = settings.apiKeysFile === undefined ? undefined : openApiKeys(settings.apiKeysFile, { isSandbox: settings.sandbox })

@@ -22,7 +22,7 @@ type CheckResult = string | undefined
  * @param createdLater Variables to skip, because the caller creates their files later.
  * @throws SettingsError that lists all problems.
  */
-export const checkedSettings = async (env: Environment, createdLater: readonly string[] = []): Promise<Settings> => {
+export const loadAndVerifySettings = async (env: Environment, createdLater: readonly string[] = []): Promise<Settings> => {
   const { settings, problems } = readSettings(env)
   const skipped = new Set([...createdLater, ...problems.map(({ variable }) => variable)])
   const allProblems = [...problems]
