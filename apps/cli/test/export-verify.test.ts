@@ -258,7 +258,7 @@ describe('export and verify', () => {
   it('creates no file for an unknown room or a wrong key', async () => {
     expect(await runExport('x.ndjson', '--room', 'nobody-knows')).toMatchObject({
       code: 2,
-      stderr: expect.stringContaining('does not know'),
+      stderr: expect.stringContaining('was not found in the ledger'),
     })
     writeFileSync(pathTo('secret-2'), 'wrong')
     const wrong = await run(['export', '--url', url, '--key-file', 'secret-2', '--out', 'x.ndjson'])
