@@ -71,22 +71,21 @@ var printError = (message) => void process.stderr.write(`${escapeControlCharacte
 /** Collapses line breaks, control characters, and repeated whitespace, so that untrusted text fits on one line. */
 var toSingleLine = (text) => text.replace(/[\p{Cc}\s]+/gu, " ").trim();
 // libs/audit/src/crypto/index.ts
-/** The same memory as `Bytes`. */
+/** Wraps the same memory as `Bytes`, without copying it. */
 var asBytes = ({ buffer, byteOffset, byteLength }) => Buffer.from(buffer, byteOffset, byteLength);
-/** The bytes of all, copied. */
+/** Concatenates the parts into a new copy. */
 var joinBytes = (parts) => Buffer.concat(parts);
 var areBytesEqual = (a, b) => Buffer.compare(a, b) === 0;
-/** UTF-8. */
 var encodeUtf8 = (text) => Buffer.from(text);
-/** The text of bytes in UTF-8, with its byte order mark; undefined where they are something else. */
+/** Decodes UTF-8 and keeps any byte order mark. Returns undefined if the bytes are not valid UTF-8. */
 var decodeUtf8 = (bytes) => isUtf8(bytes) ? asBytes(bytes).toString() : void 0;
 var toBase64 = (bytes) => asBytes(bytes).toString("base64");
-/** Takes more than one spelling of the same bytes. @returns undefined, or some other bytes, for a text that is not base64 */
+/** A lenient decoder that accepts several encodings of the same bytes. For invalid base64, it may return undefined or arbitrary bytes. */
 var decodeBase64 = (text) => Buffer.from(text, "base64");
-/** SHA-256; a text counts as UTF-8. The bytes lie in Node's pool: memory of their own would cost more than the hash. */
+/** Hashes strings as UTF-8. The result uses Node's buffer pool, because a separate allocation would cost more than the hash. */
 var sha256 = (data) => Buffer.from(hash("sha256", data, "binary"), "binary");
 var createSha256Hasher = () => createHash("sha256");
-/** @param raw 32 bytes */
+/** @param raw The 32 bytes of an Ed25519 public key. */
 var importPublicKey = (raw) => createPublicKey({
 	key: {
 		kty: "OKP",
@@ -95,30 +94,30 @@ var importPublicKey = (raw) => createPublicKey({
 	},
 	format: "jwk"
 });
-/** The 32 bytes of a key; undefined for a private one, and one of another kind. */
+/** Returns the 32 bytes of an Ed25519 public key, or undefined for a private key or a key of another type. */
 var exportRawPublicKey = (key) => key.type === "public" && key.asymmetricKeyType === "ed25519" ? Buffer.from(key.export({ format: "jwk" }).x, "base64url") : void 0;
 var verifySignature = (key, body, signature) => verify(null, body, key, signature);
 // libs/audit/src/export/verify/lines.ts
-/** Bytes. No line of an export is longer; one that is longer is not held in memory. */
-var maxLine = 268435456;
+/** No valid export has a longer line. Reading stops at this limit to bound memory use. */
+var maxLineBytes = 268435456;
 /**
-* The lines of an export, as the ledger wrote them: other line ends, a byte order mark, UTF-16 and blank lines at the end are what
-* editors, shells and mail make of a file, not its content.
+* Reads an export's lines as the ledger wrote them. It undoes the harmless changes that editors, shells, and email make to a file:
+* different line endings, a byte order mark, UTF-16 encoding, and trailing blank lines.
 */
-async function* readExportLines(pieces) {
-	let blank = [];
-	let isBegun = false;
-	for await (const line of splitLines(withLineFeeds(transcodeToUtf8(pieces)))) {
+async function* readExportLines(chunks) {
+	let blankLines = [];
+	let hasContent = false;
+	for await (const line of splitLines(normalizeLineEndings(transcodeToUtf8(chunks)))) {
 		if (line.bytes.every((byte) => byte === space || byte === tab)) {
-			if (blank.length < maxBlank) blank.push(line);
+			if (blankLines.length < maxBlankLines) blankLines.push(line);
 			continue;
 		}
-		yield* blank;
-		blank = [];
-		isBegun = true;
+		yield* blankLines;
+		blankLines = [];
+		hasContent = true;
 		yield line;
 	}
-	if (!isBegun) yield* blank;
+	if (!hasContent) yield* blankLines;
 }
 var [tab, lineFeed, carriageReturn, space] = [
 	9,
@@ -126,18 +125,18 @@ var [tab, lineFeed, carriageReturn, space] = [
 	13,
 	32
 ];
-/** Lines that are held in memory. More of them between others are a finding anyway. */
-var maxBlank = 1e3;
-/** Without a byte order mark, and in UTF-8 where the mark says UTF-16. */
-async function* transcodeToUtf8(pieces) {
+/** Limits the consecutive blank lines kept in memory. Even one blank line between other lines is reported, so dropping more is safe. */
+var maxBlankLines = 1e3;
+/** Removes a byte order mark, and converts the content to UTF-8 if the mark indicates UTF-16. */
+async function* transcodeToUtf8(chunks) {
 	let decoder;
-	let beginning = asBytes(/* @__PURE__ */ new Uint8Array());
-	for await (const piece of pieces) {
-		let bytes = asBytes(piece);
-		if (beginning) {
-			bytes = joinBytes([beginning, bytes]);
-			beginning = bytes.length < 3 ? bytes : void 0;
-			if (beginning) continue;
+	let prefix = asBytes(/* @__PURE__ */ new Uint8Array());
+	for await (const chunk of chunks) {
+		let bytes = asBytes(chunk);
+		if (prefix) {
+			bytes = joinBytes([prefix, bytes]);
+			prefix = bytes.length < 3 ? bytes : void 0;
+			if (prefix) continue;
 			const [first, second, third] = bytes;
 			if (first === 255 && second === 254) decoder = new TextDecoder("utf-16le");
 			else if (first === 254 && second === 255) decoder = new TextDecoder("utf-16be");
@@ -145,20 +144,20 @@ async function* transcodeToUtf8(pieces) {
 		}
 		yield decoder ? encodeUtf8(decoder.decode(bytes, { stream: true })) : bytes;
 	}
-	if (beginning) yield beginning;
+	if (prefix) yield prefix;
 	if (decoder) yield encodeUtf8(decoder.decode());
 }
-/** With a line feed for each carriage return, or several, and the line feed behind them. JSON holds none but at the end of a line. */
-async function* withLineFeeds(pieces) {
+/** Converts CR and CRLF to LF, and also a run of CRs followed by LF. In an export, a raw CR can only be part of a line ending. */
+async function* normalizeLineEndings(chunks) {
 	let isAfterReturn = false;
-	for await (const piece of pieces) {
-		if (!isAfterReturn && !piece.includes(carriageReturn)) {
-			yield piece;
+	for await (const chunk of chunks) {
+		if (!isAfterReturn && !chunk.includes(carriageReturn)) {
+			yield chunk;
 			continue;
 		}
-		const bytes = new Uint8Array(piece.length);
+		const bytes = new Uint8Array(chunk.length);
 		let length = 0;
-		for (const byte of piece) {
+		for (const byte of chunk) {
 			const isEnd = byte === carriageReturn || byte === lineFeed;
 			if (!isEnd || !isAfterReturn) bytes[length++] = isEnd ? lineFeed : byte;
 			isAfterReturn = byte === carriageReturn;
@@ -166,28 +165,28 @@ async function* withLineFeeds(pieces) {
 		yield asBytes(bytes.subarray(0, length));
 	}
 }
-/** Cuts bytes into lines, with no more in memory than the line and the piece that it is in. Reading ends in a line that is too long. */
-async function* splitLines(pieces) {
-	let begun = [];
+/** Splits bytes into lines, keeping only the current line and chunk in memory. Reading stops at a line that is too long. */
+async function* splitLines(chunks) {
+	let partialLine = [];
 	let length = 0;
-	for await (const piece of pieces) {
-		const bytes = asBytes(piece);
+	for await (const chunk of chunks) {
+		const bytes = asBytes(chunk);
 		let from = 0;
 		for (let at; (at = bytes.indexOf(lineFeed, from)) >= 0; from = at + 1) {
 			const rest = bytes.subarray(from, at);
 			yield {
-				bytes: begun.length === 0 ? rest : joinBytes([...begun, rest]),
+				bytes: partialLine.length === 0 ? rest : joinBytes([...partialLine, rest]),
 				ended: true
 			};
-			begun = [];
+			partialLine = [];
 			length = 0;
 		}
-		if (from < bytes.length) begun.push(joinBytes([bytes.subarray(from)]));
+		if (from < bytes.length) partialLine.push(joinBytes([bytes.subarray(from)]));
 		length += bytes.length - from;
-		if (length > maxLine) break;
+		if (length > maxLineBytes) break;
 	}
 	if (length > 0) yield {
-		bytes: joinBytes(begun),
+		bytes: joinBytes(partialLine),
 		ended: false
 	};
 }
@@ -195,15 +194,15 @@ var roomStreamPrefix = `room-`;
 var toRoomStreamName = (roomId) => `${roomStreamPrefix}${roomId}`;
 // libs/audit/src/export/filter.ts
 var hasExportFilter = (filter) => Object.values(filter).some((value) => value !== void 0);
-/** One room without any other filter: then a hole in the revisions of its stream is a hole in the export. */
+/** Returns true if the filter selects one room and nothing else. A missing revision then means that the export is incomplete. */
 var selectsWholeRoom = ({ roomId, ...others }) => roomId !== void 0 && !hasExportFilter(others);
-/** Tests an event against the filter. An event without a time is in no export that asks for a time. */
+/** Tests an event against the filter. An event without `occurredAt` never matches a filter that has a time range. */
 var matchesExportFilter = ({ roomId, account, from, to, types }, { stream, type, data, metadata }) => {
 	if (roomId !== void 0 && stream !== toRoomStreamName(roomId)) return false;
 	if (types && !types.includes(type)) return false;
-	const at = metadata["occurredAt"];
-	if (from !== void 0 && !(typeof at === "string" && at >= from)) return false;
-	if (to !== void 0 && !(typeof at === "string" && at < to)) return false;
+	const occurredAt = metadata["occurredAt"];
+	if (from !== void 0 && !(typeof occurredAt === "string" && occurredAt >= from)) return false;
+	if (to !== void 0 && !(typeof occurredAt === "string" && occurredAt < to)) return false;
 	if (account === void 0) return true;
 	const paths = [
 		"owner",
@@ -220,11 +219,11 @@ var matchesExportFilter = ({ roomId, account, from, to, types }, { stream, type,
 		...Array.isArray(admins) ? admins : []
 	].includes(account);
 };
-/** A field of a JSON value by its path, such as `actor.id`; undefined where there is none. */
+/** Reads a nested field by a dotted path, such as `actor.id`. Returns undefined if the field does not exist. */
 var getFieldAtPath = (value, path) => path.split(".").reduce((inner, name) => inner?.[name], value);
 /**
-* The commitments in the record of an erasure (docs/reference/audit-format.md); undefined for any other event. `remains`: base64 of the
-* SHA-256 of what is left of each event.
+* Extracts the commitments from an erasure record (docs/reference/audit-format.md), or returns undefined for any other event. `remains`
+* lists the base64 SHA-256 hash of each erased event's remaining content.
 */
 var parseErasureRecord = ({ data, metadata }) => {
 	const [erasureId, remains] = [getFieldAtPath(data, "erasureId"), getFieldAtPath(metadata, "remains")];
@@ -234,36 +233,36 @@ var parseErasureRecord = ({ data, metadata }) => {
 	} : void 0;
 };
 /**
-* Chooses the events of an export, given each in recorded order. An export that holds an erased event also holds the records of
-* that erasure that come later, whatever its types, times and account: only they show that nobody emptied the event by hand.
+* Selects the events for an export. Pass each event to `select` in recording order. An export that contains an erased event also includes
+* the later records of that erasure, regardless of its type, time, and account filters. Only those records prove that it was not tampering.
 */
 var createExportSelector = (filter) => {
-	/** Erasures of events that were taken, and whether a record of each was. */
-	const erasures = /* @__PURE__ */ new Map();
-	const isNeeded = (event) => {
+	/** For each erasure that affected a selected event, tracks whether one of the erasure's records has also been selected. */
+	const hasRecordByErasureId = /* @__PURE__ */ new Map();
+	const isRequiredErasureRecord = (event) => {
 		const record = parseErasureRecord(event);
-		return record !== void 0 && erasures.has(record.erasureId) && matchesExportFilter({ roomId: filter.roomId }, event);
+		return record !== void 0 && hasRecordByErasureId.has(record.erasureId) && matchesExportFilter({ roomId: filter.roomId }, event);
 	};
 	return {
-		takes: (event) => {
-			const isRecord = isNeeded(event);
+		select: (event) => {
+			const isRecord = isRequiredErasureRecord(event);
 			if (!isRecord && !matchesExportFilter(filter, event)) return false;
-			if (isRecord) erasures.set(getFieldAtPath(event.data, "erasureId"), true);
+			if (isRecord) hasRecordByErasureId.set(getFieldAtPath(event.data, "erasureId"), true);
 			const erasure = getFieldAtPath(event.metadata, "erasure.id");
-			if (typeof erasure === "string" && !erasures.has(erasure)) erasures.set(erasure, false);
+			if (typeof erasure === "string" && !hasRecordByErasureId.has(erasure)) hasRecordByErasureId.set(erasure, false);
 			return true;
 		},
-		/** True if an event records an erasure whose events are in the export. */
-		isNeeded,
-		hasErased: () => erasures.size > 0,
-		/** True if the export holds events of an erasure, but no record of it. */
-		lacksRecordOf: (erasureId) => erasures.get(erasureId) === false
+		/** Returns true if the event is the record of an erasure that affected an event in the export. */
+		isRequiredErasureRecord,
+		hasErasedEvents: () => hasRecordByErasureId.size > 0,
+		/** Returns true if the export contains events affected by this erasure, but no record of the erasure. */
+		lacksRecordOf: (erasureId) => hasRecordByErasureId.get(erasureId) === false
 	};
 };
 // libs/audit/src/base64.ts
 /**
-* Reads base64 as RFC 4648 §4 writes it, and nothing else: padded, no line breaks, no bits left over. A lenient decoder
-* would take two texts for the same bytes, and so let a character be altered unseen.
+* Decodes only canonical base64 (RFC 4648 §4): padded, without line breaks, and with no stray trailing bits. A lenient decoder maps
+* different strings to the same bytes, so a character could be changed without detection.
 */
 var decodeStrictBase64 = (text) => {
 	const bytes = decodeBase64(text);
@@ -681,10 +680,10 @@ var configure = (/* @__PURE__ */ __toESM((/* @__PURE__ */ __commonJSMin(((export
 // libs/audit/src/canonical-json.ts
 var stringify = configure({ circularValue: Error });
 /**
-* The one text that RFC 8785 gives a JSON value. A lone surrogate, which that RFC refuses, is written as an escape, as
-* JSON.stringify does: events that others wrote into the store must have a leaf too.
+* Serializes a JSON value in the canonical form of RFC 8785. The RFC rejects lone surrogates, but this function escapes them as
+* JSON.stringify does, because events that other programs wrote to the store also need a leaf.
 *
-* @param value JSON as it is parsed, of any depth
+* @param value A parsed JSON value of any depth.
 */
 var toCanonicalJson = (value) => {
 	try {
@@ -694,17 +693,16 @@ var toCanonicalJson = (value) => {
 		throw error;
 	}
 };
-/** The same text without recursion: slower. */
+/** Produces the same output as `toCanonicalJson`. It is slower, but does not use recursion. */
 var toCanonicalJsonIteratively = (value) => {
 	let text = "";
-	/** Pieces that are left to write, the next one last: finished text, or a value. */
-	const rest = [{ value }];
-	for (let next = rest.pop(); next !== void 0; next = rest.pop()) if (typeof next === "string") text += next;
+	const stack = [{ value }];
+	for (let next = stack.pop(); next !== void 0; next = stack.pop()) if (typeof next === "string") text += next;
 	else if (typeof next.value !== "object" || next.value === null) text += JSON.stringify(next.value);
-	else for (const piece of piecesOf(next.value).toReversed()) rest.push(piece);
+	else for (const token of tokenize(next.value).toReversed()) stack.push(token);
 	return text;
 };
-var piecesOf = (value) => {
+var tokenize = (value) => {
 	if (Array.isArray(value)) return [
 		"[",
 		...value.flatMap((item, n) => [n === 0 ? "" : ",", { value: item }]),
@@ -720,35 +718,37 @@ var piecesOf = (value) => {
 var leafPrefix = Uint8Array.of(0);
 var nodePrefix = Uint8Array.of(1);
 var emptyRoot = sha256("");
-/** SHA-256 of 0x00 and the leaf's bytes; a text counts as UTF-8. */
+/** Computes SHA-256(0x00 ‖ leaf). Strings are hashed as UTF-8. */
 var hashLeaf = (leaf) => sha256(typeof leaf === "string" ? `\0${leaf}` : joinBytes([leafPrefix, leaf]));
-/** SHA-256 of 0x01 and both children. */
+/** Computes SHA-256(0x01 ‖ left ‖ right). */
 var hashNode = (left, right) => sha256(joinBytes([
 	nodePrefix,
 	left,
 	right
 ]));
-/** How many nodes a tree of this size has stored: every leaf, and a parent for each complete pair. */
-var countStoredNodes = (size) => 2 * size - ones(size);
+/** Returns the number of stored nodes in a tree of this size: every leaf, plus a parent for each complete pair. */
+var countStoredNodes = (size) => 2 * size - countOneBits(size);
 /**
-* The index of a stored node. @param level 0 for leaves @param n its number in the level, from 0: it covers the leaves from n × 2^level on
+* Returns a node's index in the stored list.
+* @param level The node's height, which is 0 for leaves.
+* @param n The node's zero-based index within its level. The first leaf under the node is leaf n × 2^level.
 */
 var getStoredNodeIndex = (level, n) => countStoredNodes((n + 1) * 2 ** level - 1) + level;
-/** The largest power of two below the size: so many leaves are to the left. */
+/** Returns the largest power of two that is less than the size. This is the number of leaves in the left subtree. */
 var getSplitPoint = (size) => 2 ** ((size - 1).toString(2).length - 1);
-var ones = (size) => size.toString(2).replaceAll("0", "").length;
-/** True if a number can be the size of a tree, or the place of a leaf. */
+var countOneBits = (size) => size.toString(2).replaceAll("0", "").length;
+/** Returns true if the number is a valid tree size or leaf index. */
 var isNonNegativeInteger = (n) => Number.isSafeInteger(n) && n >= 0;
 /**
-* A tree that grows by one leaf at a time in O(log n). It holds only the roots of its complete subtrees, at most 53.
-* @param size leaves that are stored already. Default: none
-* @param readNode needed when there are some
+* Creates a tree that appends a leaf in O(log n). It keeps only its peaks in memory: the roots of its complete subtrees, at most 53.
+* @param size The number of leaves that are already stored. Defaults to 0.
+* @param readNode Required if `size` is greater than 0.
 */
 var createIncrementalTree = (size = 0, readNode) => {
-	const peaks = peakPlaces(size).map((place) => readNode(place));
+	const peaks = getPeakIndexes(size).map((index) => readNode(index));
 	return {
 		size: () => size,
-		/** @returns the nodes that this leaf completes, in the order in which they are stored: the leaf, then each parent */
+		/** Returns the nodes that this leaf completes, in storage order: the leaf, then each parent. */
 		append: (leafHash) => {
 			const nodes = [leafHash];
 			for (let rest = size; rest % 2 === 1; rest = (rest - 1) / 2) nodes.push(hashNode(peaks.pop(), nodes.at(-1)));
@@ -759,23 +759,24 @@ var createIncrementalTree = (size = 0, readNode) => {
 		root: () => size === 0 ? emptyRoot : peaks.reduceRight((right, left) => hashNode(left, right))
 	};
 };
-/** The complete subtrees of a tree, the largest first: one for each binary digit of its size that is 1. */
-var peakPlaces = (size) => {
-	const places = [];
-	for (let level = 0, rest = size; rest > 0; level += 1, rest = Math.floor(rest / 2)) if (rest % 2 === 1) places.unshift(getStoredNodeIndex(level, rest - 1));
-	return places;
+/** Returns the stored indexes of a tree's peaks, largest subtree first. There is one peak for each 1 bit in the size. */
+var getPeakIndexes = (size) => {
+	const indexes = [];
+	for (let level = 0, rest = size; rest > 0; level += 1, rest = Math.floor(rest / 2)) if (rest % 2 === 1) indexes.unshift(getStoredNodeIndex(level, rest - 1));
+	return indexes;
 };
 // libs/audit/src/leaf.ts
 /**
-* The leaf of an event (docs/reference/audit-format.md). Its commitment is SHA-256(salt bytes ‖ content): without the salt,
-* trying every likely content does not reveal the right one. Events that others wrote have a leaf too: a salt that is not
-* base64 stays in the metadata and the salt is empty, and a `recordedAt` that is not text becomes null. An erased event has
-* the leaf that it had before, so that every root and proof stays valid.
+* Builds an event's Merkle leaf, as specified in docs/reference/audit-format.md. The commitment is SHA-256(salt bytes ‖ content), so the
+* content cannot be found by brute force without the salt. An erased event keeps its original leaf, so all roots and proofs stay valid.
+*
+* Events written by other programs also get a leaf. A salt that is not base64 is treated as ordinary metadata, and a `recordedAt` that
+* is not a string becomes null.
 */
 var toMerkleLeaf = ({ id, stream, revision, type, data, metadata }) => {
-	const { salt: given, ...rest } = typeof metadata === "object" && metadata !== null ? metadata : {};
-	const saltBytes = typeof given === "string" ? decodeStrictBase64(given) : void 0;
-	const salt = saltBytes && given;
+	const { salt: rawSalt, ...rest } = typeof metadata === "object" && metadata !== null ? metadata : {};
+	const saltBytes = typeof rawSalt === "string" ? decodeStrictBase64(rawSalt) : void 0;
+	const salt = saltBytes && rawSalt;
 	const content = toCanonicalJson({
 		id,
 		stream,
@@ -784,7 +785,7 @@ var toMerkleLeaf = ({ id, stream, revision, type, data, metadata }) => {
 		data,
 		metadata: salt === void 0 ? metadata : rest
 	});
-	const erasure = given === void 0 ? readErasure(rest["erasure"]) : void 0;
+	const erasure = rawSalt === void 0 ? parseErasureMarker(rest["erasure"]) : void 0;
 	const commitment = erasure?.commitment ?? toBase64(sha256(joinBytes([saltBytes ?? encodeUtf8(""), encodeUtf8(content)])));
 	const recordedAt = typeof rest["recordedAt"] === "string" ? rest["recordedAt"] : null;
 	return {
@@ -798,8 +799,8 @@ var toMerkleLeaf = ({ id, stream, revision, type, data, metadata }) => {
 		...erasure && { erasure: erasure.id }
 	};
 };
-/** `metadata.erasure`, when it has the form of one; others may write anything there. */
-var readErasure = (value) => {
+/** Returns undefined unless the value is a well-formed marker. Other programs can write anything to `metadata.erasure`. */
+var parseErasureMarker = (value) => {
 	const { id, commitment } = value ?? {};
 	if (typeof id !== "string" || typeof commitment !== "string") return;
 	return decodeStrictBase64(commitment)?.length === 32 ? {
@@ -808,29 +809,29 @@ var readErasure = (value) => {
 	} : void 0;
 };
 // libs/audit/src/merkle/proofs.ts
-/** The root that a proof of inclusion leads to, for a verifier that learns the right one later; undefined for a malformed proof. */
+/** Computes the root implied by an inclusion proof, to compare with a trusted root later. Returns undefined for a malformed proof. */
 var computeRootFromProof = (index, size, leafHash, proof) => {
 	if (!isNonNegativeInteger(index) || !isNonNegativeInteger(size) || index >= size || [leafHash, ...proof].some(({ length }) => length !== 32)) return;
-	const rootOf = (index, size, depth) => {
+	const computeSubtreeRoot = (index, size, depth) => {
 		if (size === 1) return depth === 0 ? leafHash : void 0;
 		const sibling = proof[depth - 1];
 		const left = getSplitPoint(size);
 		const isLeft = index < left;
-		const node = isLeft ? rootOf(index, left, depth - 1) : rootOf(index - left, size - left, depth - 1);
+		const node = isLeft ? computeSubtreeRoot(index, left, depth - 1) : computeSubtreeRoot(index - left, size - left, depth - 1);
 		return sibling && node && (isLeft ? hashNode(node, sibling) : hashNode(sibling, node));
 	};
-	return rootOf(index, size, proof.length);
+	return computeSubtreeRoot(index, size, proof.length);
 };
 // libs/audit/src/notes/verifier.ts
-/** The C2SP signature type of Ed25519. */
+/** The C2SP signature type identifier for Ed25519. */
 var ed25519 = Uint8Array.of(1);
-/** The first bytes of an Ed25519 public key in DER (RFC 8410 §4): its 32 bytes follow. */
-var derStart = Uint8Array.of(48, 42, 48, 5, 6, 3, 43, 101, 112, 3, 33, 0);
-/** The id of a key, from the bytes that begin with it: 8 hex digits. */
+/** The DER prefix of an Ed25519 public key (RFC 8410 §4). The 32 key bytes follow it. */
+var derPrefix = Uint8Array.of(48, 42, 48, 5, 6, 3, 43, 101, 112, 3, 33, 0);
+/** Formats the first 4 bytes as a key ID of 8 hex digits. */
 var readKeyId = (bytes) => Array.from(bytes.subarray(0, 4), (byte) => byte.toString(16).padStart(2, "0")).join("");
-/** @throws TypeError when the key is not Ed25519, or the name is empty, or holds white space or a plus */
+/** @throws TypeError if the key is not an Ed25519 public key, or the name is empty or contains whitespace or a plus sign. */
 var createNoteVerifier = (name, publicKey) => {
-	if (!isValidKeyName(name)) throw new TypeError(`a key cannot have the name ${JSON.stringify(name)}`);
+	if (!isValidKeyName(name)) throw new TypeError(`${JSON.stringify(name)} is not a valid key name`);
 	const raw = exportRawPublicKey(publicKey);
 	if (!raw) throw new TypeError("not an Ed25519 public key");
 	const encoded = joinBytes([ed25519, raw]);
@@ -843,58 +844,58 @@ var createNoteVerifier = (name, publicKey) => {
 	};
 };
 /**
-* Reads a public key: a verifier string, or PEM.
+* Parses a public key from a verifier string or PEM.
 *
-* @param name of the key, needed with PEM, which has none; a verifier string must then be of that name
+* @param name The key's name. It is required for PEM, which has no name. If it is given with a verifier string, the two must match.
 */
 var parseNoteVerifier = (text, name) => {
 	const trimmed = text.trim();
-	if (trimmed.startsWith("-----BEGIN")) return readPem(trimmed, name);
-	const read = readVkey(trimmed);
-	return read.ok && name !== void 0 && read.verifier.name !== name ? no(`the key is named ${read.verifier.name}, not ${name}`) : read;
+	if (trimmed.startsWith("-----BEGIN")) return parsePem(trimmed, name);
+	const result = parseVkey(trimmed);
+	return result.ok && name !== void 0 && result.verifier.name !== name ? invalid(`the key is named ${result.verifier.name}, not ${name}`) : result;
 };
-var readVkey = (text) => {
+var parseVkey = (text) => {
 	const [, name = "", keyId, key = ""] = /^([^+]+)\+([\da-f]{8})\+(.+)$/u.exec(text) ?? [];
-	if (!isValidKeyName(name)) return no("neither PEM nor a verifier string (name+id+key)");
+	if (!isValidKeyName(name)) return invalid("it is neither PEM nor a verifier string (name+id+key)");
 	const encoded = decodeStrictBase64(key);
-	if (encoded?.length !== 33 || encoded[0] !== ed25519[0]) return no("the verifier string holds no Ed25519 key");
+	if (encoded?.length !== 33 || encoded[0] !== ed25519[0]) return invalid("the verifier string does not contain an Ed25519 key");
 	const verifier = createNoteVerifier(name, importPublicKey(encoded.subarray(1)));
 	return verifier.keyId === keyId ? {
 		ok: true,
 		verifier
-	} : no("the verifier string is damaged: its id is not that of its key");
+	} : invalid("the verifier string is corrupt: its key ID does not match its key");
 };
-var readPem = (text, name) => {
-	if (name === void 0) return no("PEM has no name of the key");
-	if (!isValidKeyName(name)) return no(`a key cannot have the name ${JSON.stringify(name)}`);
-	if (text.includes("PRIVATE KEY")) return no("this is a private key; give the public one");
+var parsePem = (text, name) => {
+	if (name === void 0) return invalid("a PEM key has no name, so a name must be provided");
+	if (!isValidKeyName(name)) return invalid(`${JSON.stringify(name)} is not a valid key name`);
+	if (text.includes("PRIVATE KEY")) return invalid("this is a private key; provide the public key instead");
 	const [, body = ""] = /^-----BEGIN PUBLIC KEY-----([^-]+)-----END PUBLIC KEY-----/.exec(text) ?? [];
 	const der = decodeStrictBase64(body.replaceAll(/\s/g, ""));
-	if (der?.length !== derStart.length + 32 || !areBytesEqual(der.subarray(0, derStart.length), derStart)) return no("not an Ed25519 public key");
+	if (der?.length !== derPrefix.length + 32 || !areBytesEqual(der.subarray(0, derPrefix.length), derPrefix)) return invalid("it is not an Ed25519 public key");
 	return {
 		ok: true,
-		verifier: createNoteVerifier(name, importPublicKey(der.subarray(derStart.length)))
+		verifier: createNoteVerifier(name, importPublicKey(der.subarray(derPrefix.length)))
 	};
 };
-/** Not empty, no Unicode space, no plus, no control characters. */
+/** A key name must not be empty, and must not contain whitespace, plus signs, or control characters. */
 var isValidKeyName = (name) => /^[^+\s\p{Cc}]+$/u.test(name) && name.isWellFormed();
-var no = (why) => ({
+var invalid = (why) => ({
 	ok: false,
 	why
 });
 // libs/audit/src/notes/note.ts
-/** Bytes. The notes of a log are far smaller; a larger text is not read. */
+/** Real notes are far smaller. Anything larger is rejected as malformed. */
 var maxBytes = 1e6;
 var maxSignatures = 100;
 /**
-* Opens a note with the keys that are trusted. Signatures of other keys are ignored; one of a trusted key that does not match
-* spoils the note.
+* Verifies a signed note against the trusted keys and returns its body. Signatures by other keys are ignored. One invalid signature by
+* a trusted key makes the whole note invalid.
 */
 var verifyNote = (text, verifiers) => {
-	const divide = text.lastIndexOf("\n\n");
-	const body = text.slice(0, divide + 1);
-	const rows = text.slice(divide + 2, -1).split("\n");
-	const signatures = encodeUtf8(text).length <= maxBytes && divide >= 0 && isValidNoteBody(text) && rows.length <= maxSignatures ? rows.map(signatureIn) : [];
+	const separatorIndex = text.lastIndexOf("\n\n");
+	const body = text.slice(0, separatorIndex + 1);
+	const signatureLines = text.slice(separatorIndex + 2, -1).split("\n");
+	const signatures = encodeUtf8(text).length <= maxBytes && separatorIndex >= 0 && isValidNoteBody(text) && signatureLines.length <= maxSignatures ? signatureLines.map(parseSignatureLine) : [];
 	if (signatures.length === 0 || signatures.includes(void 0)) return {
 		ok: false,
 		problem: "malformed"
@@ -912,8 +913,8 @@ var verifyNote = (text, verifiers) => {
 		body
 	};
 };
-var signatureIn = (row) => {
-	const [, name, encoded] = /^\u2014 ([^ ]+) ([^ ]+)$/u.exec(row) ?? [];
+var parseSignatureLine = (line) => {
+	const [, name, encoded] = /^\u2014 ([^ ]+) ([^ ]+)$/u.exec(line) ?? [];
 	const bytes = decodeStrictBase64(encoded ?? "");
 	if (name === void 0 || !isValidKeyName(name) || !bytes || bytes.length < 5) return;
 	return {
@@ -922,10 +923,10 @@ var signatureIn = (row) => {
 		bytes: bytes.subarray(4)
 	};
 };
-/** True if a text can be that of a note: it ends with a newline, and has no other control characters. */
+/** Returns true if the text is well-formed Unicode, ends with a newline, and contains no other control characters. */
 var isValidNoteBody = (text) => text.endsWith("\n") && text.isWellFormed() && encodeUtf8(text).every((byte) => byte >= 32 || byte === 10);
 // libs/audit/src/notes/checkpoint.ts
-/** @returns undefined for any other text. Lines after the third, which others may add, are ignored. */
+/** Returns undefined if the text is not a checkpoint. Extension lines after the third line are ignored. */
 var parseCheckpoint = (body) => {
 	const [, origin, digits, encoded] = /^([^\n]+)\n(0|[1-9]\d{0,15})\n([^\n]+)\n(?:[^\n]+\n)*$/.exec(body) ?? [];
 	const [size, root] = [Number(digits), decodeStrictBase64(encoded ?? "")];
@@ -935,11 +936,11 @@ var parseCheckpoint = (body) => {
 		root
 	} : void 0;
 };
-/** Opens a note and reads the checkpoint in it. `no-checkpoint`: it is signed, but says something else. */
+/** Verifies a signed note and parses its checkpoint. `no-checkpoint` means that the signature is valid but the body is something else. */
 var verifyCheckpoint = (note, verifiers) => {
-	const opened = verifyNote(note, verifiers);
-	if (!opened.ok) return opened;
-	const checkpoint = parseCheckpoint(opened.body);
+	const verified = verifyNote(note, verifiers);
+	if (!verified.ok) return verified;
+	const checkpoint = parseCheckpoint(verified.body);
 	return checkpoint ? {
 		ok: true,
 		checkpoint
@@ -948,11 +949,11 @@ var verifyCheckpoint = (note, verifiers) => {
 		problem: "no-checkpoint"
 	};
 };
-/** Reads a statement that the old key must have signed, and gives the new key. `other-key`: it is not about the key given. */
+/** Verifies that the old key signed a rotation statement, and returns the new key. `other-key` means that it rotates a different key. */
 var verifyRotation = (note, old) => {
-	const opened = verifyNote(note, [old]);
-	if (!opened.ok) return opened;
-	const parsed = parseRotation(opened.body);
+	const verified = verifyNote(note, [old]);
+	if (!verified.ok) return verified;
+	const parsed = parseRotation(verified.body);
 	if (!parsed) return {
 		ok: false,
 		problem: "malformed"
@@ -965,12 +966,12 @@ var verifyRotation = (note, old) => {
 		problem: "other-key"
 	};
 };
-/** Reads the text of a statement, signed or not. */
+/** Parses the body of a rotation statement. It does not check any signature. */
 var parseRotation = (body) => {
 	const [first, origin, from, to, at, end, ...more] = body.split("\n");
 	if (first !== "room-ledger key rotation v1" || !origin || !from || !to || !at || end !== "" || more.length > 0) return;
-	const read = parseNoteVerifier(to);
-	if (!read.ok || !parseNoteVerifier(from).ok || !/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/.test(at)) return;
+	const result = parseNoteVerifier(to);
+	if (!result.ok || !parseNoteVerifier(from).ok || !/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/.test(at)) return;
 	return {
 		rotation: {
 			origin,
@@ -978,19 +979,19 @@ var parseRotation = (body) => {
 			to,
 			at
 		},
-		to: read.verifier
+		to: result.verifier
 	};
 };
 /**
-* The keys that a key leads to: itself, those that it vouches for, those that they vouch for, and so on.
-* @param statements notes in which an old key names the new one, in any order; those of other keys are ignored
+* Returns the first key, followed by every key that can be reached from it through a chain of rotation statements.
+* @param statements Signed rotation statements, in any order. Statements by untrusted keys are ignored.
 */
 var collectTrustedKeys = (first, statements) => {
 	const keys = /* @__PURE__ */ new Map([[first.vkey, { verifier: first }]]);
 	for (const by of keys.values()) for (const statement of statements) {
-		const read = verifyRotation(statement, by.verifier);
-		if (read.ok && read.rotation.origin === first.name && !keys.has(read.to.vkey)) keys.set(read.to.vkey, {
-			verifier: read.to,
+		const result = verifyRotation(statement, by.verifier);
+		if (result.ok && result.rotation.origin === first.name && !keys.has(result.to.vkey)) keys.set(result.to.vkey, {
+			verifier: result.to,
 			by,
 			statement
 		});
@@ -998,74 +999,74 @@ var collectTrustedKeys = (first, statements) => {
 	return [...keys.values()];
 };
 // libs/audit/src/export/format.ts
-/** Versions of the format that the verifier reads. The second can hold erased events; ledgers without erasures write the first. */
+/** The format versions that the verifier supports. Version 2 can contain erased events. A ledger without erasures writes version 1. */
 var supportedExportVersions = [1, 2];
-/** The text of an event's line, without its line break. It has one spelling only, so that no byte can be altered unnoticed. */
+/** Formats an event's line, without the line break. The output is deterministic, so a change to any byte can be detected. */
 var formatExportRow = (row) => {
 	const { leaf, salt, erasure, content, index, proof } = row;
-	const opening = erasure === void 0 ? `"salt":${JSON.stringify(salt)}` : `"erasure":${JSON.stringify(erasure)}`;
-	const place = index === void 0 ? "" : `,"index":${index},"proof":${JSON.stringify(proof)}`;
-	return `{"leaf":${JSON.stringify(leaf)},${opening},"content":${content}${place}}`;
+	const saltOrErasure = erasure === void 0 ? `"salt":${JSON.stringify(salt)}` : `"erasure":${JSON.stringify(erasure)}`;
+	const indexAndProof = index === void 0 ? "" : `,"index":${index},"proof":${JSON.stringify(proof)}`;
+	return `{"leaf":${JSON.stringify(leaf)},${saltOrErasure},"content":${content}${indexAndProof}}`;
 };
 /**
-* The text of the note that seals an export: the ledger vouches for the whole file, its filter included. The second line is
-* not a number, so it cannot be taken for a checkpoint.
+* Formats the body of the note that seals an export. With the seal, the ledger vouches for the whole file, including its filter. The
+* second line is not a number, so a seal cannot be mistaken for a checkpoint.
 *
-* @param lines SHA-256 over every byte before the last line
-* @param hints what `leaves` in the last line holds
+* @param linesHash The SHA-256 hash of every byte before the last line.
+* @param hints The decoded `leaves` field of the last line.
 */
-var formatSealBody = ({ origin, size }, events, lines, hints) => [
+var formatSealBody = ({ origin, size }, events, linesHash, hints) => [
 	origin,
 	`export 1 of ${size} leaves`,
 	`events ${events}`,
-	`sha256 ${toBase64(lines)}`,
+	`sha256 ${toBase64(linesHash)}`,
 	formatLeavesLine(hints)
 ].join("\n");
 var formatLeavesLine = (hints) => `leaves ${toBase64(sha256(hints))}\n`;
-/** Bytes of each leaf's hash that an export lists in its last line. */
+/** A hint is the first bytes of a leaf hash. The last line of an export lists one hint per event. */
 var hintSize = 4;
-/** Collects the first bytes of the hash of each leaf. They are all that is held in memory for each event. */
+/** Collects the hint for each leaf. The list needs only four bytes of memory per event. */
 var createLeafHintList = () => {
-	let held = new Uint8Array(1024 * hintSize);
+	let buffer = new Uint8Array(1024 * hintSize);
 	let length = 0;
 	return {
 		add: (leafHash) => {
-			if (length === held.length) {
-				const more = new Uint8Array(held.length * 2);
-				more.set(held);
-				held = more;
+			if (length === buffer.length) {
+				const larger = new Uint8Array(buffer.length * 2);
+				larger.set(buffer);
+				buffer = larger;
 			}
-			held.set(leafHash.subarray(0, hintSize), length);
+			buffer.set(leafHash.subarray(0, hintSize), length);
 			length += hintSize;
 		},
 		count: () => length / hintSize,
-		bytes: () => held.subarray(0, length)
+		bytes: () => buffer.subarray(0, length)
 	};
 };
 /**
-* Names the first difference between the leaves that an export lists and those that it holds; later leaves are not
-* compared. Both are the first bytes of each leaf's hash.
-* @returns its place, from 0, and what was done there; undefined when there is none
+* Finds the first difference between the hints listed in an export's last line and the hints computed from its events. It does not
+* report later differences.
+* @returns The zero-based index and the kind of change, or undefined if the lists are equal.
 */
 var findFirstLeafDifference = (listed, found) => {
 	if (areBytesEqual(listed, found)) return;
-	const [expected, actual] = [numbersIn(listed), numbersIn(found)];
-	const differs = expected.findIndex((hint, place) => hint !== actual[place]);
-	const place = differs < 0 ? expected.length : differs;
-	const [missing, extra] = [expected[place], actual[place]];
+	const [expected, actual] = [toUint32Array(listed), toUint32Array(found)];
+	const mismatchIndex = expected.findIndex((hint, index) => hint !== actual[index]);
+	const index = mismatchIndex < 0 ? expected.length : mismatchIndex;
+	const [missing, extra] = [expected[index], actual[index]];
 	const isMissing = missing !== void 0 && !actual.includes(missing);
 	const isExtra = extra !== void 0 && (!expected.includes(extra) || actual.indexOf(extra) !== actual.lastIndexOf(extra));
 	if (isMissing) return {
-		place,
+		index,
 		kind: isExtra ? "altered" : "removed"
 	};
 	return {
-		place,
+		index,
 		kind: isExtra ? "inserted" : "moved"
 	};
 };
-/** A number for each, to compare them. */
-var numbersIn = (hints) => new Uint32Array(new Uint8Array(hints).buffer, 0, Math.floor(hints.length / hintSize));
+/** Converts each hint to a number for easy comparison. */
+var toUint32Array = (hints) => new Uint32Array(new Uint8Array(hints).buffer, 0, Math.floor(hints.length / hintSize));
 // libs/formats/src/try-parse-json.ts
 /** Parses JSON, or returns undefined if the text is not valid JSON. */
 var tryParseJson = (text) => {
@@ -1077,8 +1078,8 @@ var tryParseJson = (text) => {
 };
 // libs/audit/src/export/verify/parse-line.ts
 /**
-* Reads a line. It must be spelled as the ledger spells it, or as a program does that has parsed and written the JSON
-* again: otherwise a byte could be altered without altering what the line says.
+* Parses one line of an export. The line must be formatted exactly as the ledger writes it, or as `JSON.stringify` writes it after
+* parsing. Otherwise, bytes could be changed without changing the parsed value.
 */
 var parseExportLine = (bytes) => {
 	const text = decodeUtf8(bytes) ?? "";
@@ -1088,7 +1089,7 @@ var parseExportLine = (bytes) => {
 		why: { code: "is-no-json" }
 	};
 	const is = "roomLedgerExport" in fields ? "head" : "checkpoint" in fields ? "end" : "row";
-	const invalid = invalidFieldOf(fields, {
+	const invalid = findInvalidField(fields, {
 		head: headFields,
 		row: rowFields,
 		end: endFields
@@ -1102,7 +1103,7 @@ var parseExportLine = (bytes) => {
 	};
 	if (is === "row") {
 		const row = fields;
-		const written = toMerkleLeaf({
+		const expected = toMerkleLeaf({
 			...row.content,
 			metadata: {
 				...row.content.metadata,
@@ -1112,11 +1113,11 @@ var parseExportLine = (bytes) => {
 		return {
 			is,
 			row,
-			content: written.content,
-			flaw: flawOf(row, written, text)
+			content: expected.content,
+			flaw: findRowFlaw(row, expected, text)
 		};
 	}
-	if (!isRewritten(fields, text)) return {
+	if (!matchesStringified(fields, text)) return {
 		is: "unreadable",
 		why: { code: "is-unusual" }
 	};
@@ -1128,94 +1129,94 @@ var parseExportLine = (bytes) => {
 		end: fields
 	};
 };
-var beginnings = [
+var linePrefixes = [
 	"{\"roomLedgerExport\":",
 	"{\"leaf\":",
 	"{\"checkpoint\":"
 ];
-/** True if a line begins as those of an export do, even if it is cut off within that beginning. */
+/** Returns true if a line starts like a line of an export, even if it is truncated within that prefix. */
 var looksLikeExportLine = (bytes) => {
 	const text = String.fromCharCode(...bytes.subarray(0, 20));
-	return text !== "" && beginnings.some((beginning) => text.startsWith(beginning) || beginning.startsWith(text));
+	return text !== "" && linePrefixes.some((prefix) => text.startsWith(prefix) || prefix.startsWith(text));
 };
-/** @param written what the ledger writes for the content and salt of this row */
-var flawOf = (row, written, text) => {
+/** @param expected The leaf computed from this row's content and salt. */
+var findRowFlaw = (row, expected, text) => {
 	const { leaf, salt, erasure, content, index, proof } = row;
 	if (text === formatExportRow({
-		...written,
+		...expected,
 		index,
 		proof
 	})) return;
-	const saltWritten = written.erasure === void 0 ? written.salt : void 0;
-	if (written.leaf !== leaf || written.erasure !== erasure || saltWritten !== salt) return "content-altered";
-	return written.content === toCanonicalJson(content) && isRewritten(row, text) ? void 0 : "spelling-altered";
+	const expectedSalt = expected.erasure === void 0 ? expected.salt : void 0;
+	if (expected.leaf !== leaf || expected.erasure !== erasure || expectedSalt !== salt) return "content-altered";
+	return expected.content === toCanonicalJson(content) && matchesStringified(row, text) ? void 0 : "spelling-altered";
 };
-var isRewritten = (fields, text) => {
+var matchesStringified = (fields, text) => {
 	try {
 		return JSON.stringify(fields) === text;
 	} catch {
 		return false;
 	}
 };
-/** The name of the first field that is missing, unknown or of another kind. */
-var invalidFieldOf = (fields, checks) => [...Object.keys(checks), ...Object.keys(fields)].find((name) => !Object.hasOwn(checks, name) || !checks[name](fields[name]));
+/** Returns the name of the first field that is missing, is unknown, or has the wrong type. */
+var findInvalidField = (fields, checks) => [...Object.keys(checks), ...Object.keys(fields)].find((name) => !Object.hasOwn(checks, name) || !checks[name](fields[name]));
 var isObject = (value) => typeof value === "object" && value !== null && !Array.isArray(value);
-var isText = (value) => typeof value === "string";
+var isString = (value) => typeof value === "string";
 var isCount = (value) => Number.isSafeInteger(value) && value >= 0;
-var isFlag = (value) => typeof value === "boolean";
+var isBoolean = (value) => typeof value === "boolean";
 var optional = (check) => (value) => value === void 0 || check(value);
-var optionalText = optional(isText);
-var optionalTexts = optional((value) => Array.isArray(value) && value.every(isText));
-var filter = {
-	roomId: optionalText,
-	account: optionalText,
-	from: optionalText,
-	to: optionalText,
-	types: optionalTexts
+var optionalString = optional(isString);
+var optionalStrings = optional((value) => Array.isArray(value) && value.every(isString));
+var filterFields = {
+	roomId: optionalString,
+	account: optionalString,
+	from: optionalString,
+	to: optionalString,
+	types: optionalStrings
 };
-var event = {
-	id: isText,
-	stream: isText,
+var eventFields = {
+	id: isString,
+	stream: isString,
 	revision: isCount,
-	type: isText,
+	type: isString,
 	data: isObject,
 	metadata: isObject
 };
 var headFields = {
 	roomLedgerExport: isCount,
-	filtered: isFlag,
-	filter: (value) => isObject(value) && invalidFieldOf(value, filter) === void 0,
+	filtered: isBoolean,
+	filter: (value) => isObject(value) && findInvalidField(value, filterFields) === void 0,
 	size: optional(isCount),
-	origin: optionalText,
-	sealed: optional(isFlag),
-	notes: optionalTexts
+	origin: optionalString,
+	sealed: optional(isBoolean),
+	notes: optionalStrings
 };
 var rowFields = {
-	leaf: isText,
-	salt: optionalText,
-	erasure: optionalText,
-	content: (value) => isObject(value) && invalidFieldOf(value, event) === void 0,
+	leaf: isString,
+	salt: optionalString,
+	erasure: optionalString,
+	content: (value) => isObject(value) && findInvalidField(value, eventFields) === void 0,
 	index: optional(isCount),
-	proof: optionalTexts
+	proof: optionalStrings
 };
 var endFields = {
-	checkpoint: isText,
+	checkpoint: isString,
 	events: isCount,
-	leaves: optionalText,
-	seal: optionalText
+	leaves: optionalString,
+	seal: optionalString
 };
 // libs/audit/src/export/verify/trust.ts
 /**
-* Trust begins with one key, and extends to those that it leads to by statements of rotation.
-* @param key verifier string or PEM; PEM has no name, so without `name` it is taken for the key of any ledger that is asked about
-* @param statements notes in which an old key names the new one, in any order; those of other keys are ignored
+* Trusts one key, and every key that can be reached from it through rotation statements.
+* @param key A verifier string or PEM. PEM has no key name, so without `name`, the key is trusted for any origin.
+* @param statements Signed rotation statements, in any order. Statements by untrusted keys are ignored.
 */
 var createTrustedKeyLookup = (key, statements = [], name) => {
 	const isNameless = name === void 0 && key.trim().startsWith("-----BEGIN");
-	const read = parseNoteVerifier(key, isNameless ? "any" : name);
-	if (!read.ok) return read;
+	const parsed = parseNoteVerifier(key, isNameless ? "any" : name);
+	if (!parsed.ok) return parsed;
 	const trust = (origin) => {
-		const first = isNameless ? parseNoteVerifier(key, origin) : read;
+		const first = isNameless ? parseNoteVerifier(key, origin) : parsed;
 		return first.ok ? collectTrustedKeys(first.verifier, statements).map(({ verifier }) => verifier) : [];
 	};
 	return {
@@ -1223,21 +1224,21 @@ var createTrustedKeyLookup = (key, statements = [], name) => {
 		trust
 	};
 };
-/** The statements of rotation in an answer of `GET /v1/audit/public-keys`; undefined for another text. */
-var parseRotationStatements = (answer) => {
-	const parsed = tryParseJson(answer);
+/** Extracts the rotation statements from a `GET /v1/audit/public-keys` response. Returns undefined for any other text. */
+var parseRotationStatements = (response) => {
+	const parsed = tryParseJson(response);
 	const items = isObject(parsed) ? parsed["items"] : void 0;
 	if (!Array.isArray(items) || !items.every(isObject)) return;
 	return items.map(({ statement }) => statement).filter((statement) => typeof statement === "string");
 };
 /**
-* Opens a checkpoint with the trusted keys.
-* @param what the sentence that says why it is not one of theirs is about
-* @returns what it says, whether or not it can be trusted: with it, more can be found; and the flaw, if there is one
+* Verifies a checkpoint against the trusted keys.
+* @param what Names the checkpoint in error messages.
+* @returns The flaw, if there is one, and the parsed checkpoint. An untrusted checkpoint is returned too, so that other checks can run.
 */
 var verifyTrustedCheckpoint = (note, trust, what) => {
 	const checkpoint = parseCheckpoint(note.slice(0, note.lastIndexOf("\n\n") + 1));
-	const flawed = (kind, code, values) => ({
+	const withFlaw = (kind, code, values) => ({
 		checkpoint,
 		flaw: {
 			kind,
@@ -1250,26 +1251,28 @@ var verifyTrustedCheckpoint = (note, trust, what) => {
 			}
 		}
 	});
-	if (!checkpoint) return flawed("key", "no-checkpoint");
+	if (!checkpoint) return withFlaw("key", "no-checkpoint");
 	const { origin } = checkpoint;
 	const trusted = trust(origin);
-	const own = trusted.filter(({ name }) => name === origin);
-	if (own.length === 0) return flawed("origin", "other-ledger", {
+	const ledgerKeys = trusted.filter(({ name }) => name === origin);
+	if (ledgerKeys.length === 0) return withFlaw("origin", "other-ledger", {
 		origin,
 		given: trusted[0]?.name ?? "?"
 	});
-	const opened = verifyCheckpoint(note, own);
-	if (opened.ok) return {
+	const verified = verifyCheckpoint(note, ledgerKeys);
+	if (verified.ok) return {
 		checkpoint,
 		flaw: void 0
 	};
-	if (opened.problem !== "no-known-key") return flawed("key", "signature-altered");
-	return flawed("key", "other-key", { keys: own.map(({ keyId }) => keyId).join(", ") });
+	if (verified.problem !== "no-known-key") return withFlaw("key", "signature-altered");
+	return withFlaw("key", "other-key", { keys: ledgerKeys.map(({ keyId }) => keyId).join(", ") });
 };
 // libs/audit/src/export/verify/check-footer.ts
-/** Checks what was read against the last line. @returns the checkpoint in it, trusted or not; undefined when there is none */
-var checkExportFooter = (findings, read, trust, allowUnsealed) => {
-	const { head, end, lastLine, events } = read;
+/**
+* Checks the scanned export against its last line. Returns that line's checkpoint, even if it is untrusted, or undefined if there is none.
+*/
+var checkExportFooter = (findings, scan, trust, allowUnsealed) => {
+	const { head, end, lastLine, events } = scan;
 	if (!end) {
 		findings.add("truncated", {
 			code: "cut-off",
@@ -1289,21 +1292,21 @@ var checkExportFooter = (findings, read, trust, allowUnsealed) => {
 	if (flaw) findings.add(flaw.kind, flaw.sentence, { line: lastLine });
 	if (!checkpoint) return;
 	for (const name of ["size", "origin"]) if (head?.[name] !== void 0 && head[name] !== checkpoint[name]) findings.addLine("contradiction", 1, `other-${name}`, { last: lastLine });
-	if (!head?.filtered && !areBytesEqual(read.root, checkpoint.root)) findings.add("root", { code: "other-root" });
-	const wrong = head?.filtered && head.size === checkpoint.size && read.proofs.firstNotUnder(checkpoint.root);
-	if (wrong && !findings.hasLine(wrong.line)) findings.addLine("proof", wrong.line, "proof-altered", {}, wrong.eventId);
-	const isAsSealed = checkSeal(findings, {
-		...read,
+	if (!head?.filtered && !areBytesEqual(scan.root, checkpoint.root)) findings.add("root", { code: "other-root" });
+	const unproven = head?.filtered && head.size === checkpoint.size && scan.proofs.findFirstUnproven(checkpoint.root);
+	if (unproven && !findings.hasLine(unproven.line)) findings.addLine("proof", unproven.line, "proof-altered", {}, unproven.eventId);
+	const matchesSeal = checkSeal(findings, {
+		...scan,
 		end
 	}, checkpoint, trust(checkpoint.origin));
-	for (const line of read.erasures.withoutRecord()) if (!findings.hasLine(line)) findings.addLine("altered", line, "emptied");
-	if (!isAsSealed && findings.count() === 0) findings.add("altered", { code: "not-as-sealed" });
+	for (const line of scan.erasures.withoutRecord()) if (!findings.hasLine(line)) findings.addLine("altered", line, "emptied");
+	if (!matchesSeal && findings.count() === 0) findings.add("altered", { code: "not-as-sealed" });
 	return checkpoint;
 };
 /**
-* Checks the seal, if there is one, and names the first event that is not the one that the last line lists there.
-* @param trusted the keys that can seal
-* @returns false when a valid seal is of other lines
+* Checks the seal, if there is one, and reports the first event that differs from the list of leaves in the last line.
+* @param trusted The keys that may sign the seal.
+* @returns False if the seal has a valid signature but covers different content.
 */
 var checkSeal = (findings, { head, end, lastLine, events, lines, hints, root }, checkpoint, trusted) => {
 	const seal = end.seal === void 0 ? void 0 : verifyNote(end.seal, trusted);
@@ -1323,16 +1326,16 @@ var checkSeal = (findings, { head, end, lastLine, events, lines, hints, root }, 
 	}
 	const listed = decodeStrictBase64(end.leaves ?? "");
 	const difference = end.leaves === void 0 || !listed ? void 0 : findFirstLeafDifference(listed, hints);
-	const isProved = !head?.filtered && areBytesEqual(root, checkpoint.root);
-	if (!listed || (seal?.ok ? !seal.body.endsWith(formatLeavesLine(listed)) : difference !== void 0 && isProved)) findings.addLine("altered", lastLine, "list-altered");
+	const matchesRoot = !head?.filtered && areBytesEqual(root, checkpoint.root);
+	if (!listed || (seal?.ok ? !seal.body.endsWith(formatLeavesLine(listed)) : difference !== void 0 && matchesRoot)) findings.addLine("altered", lastLine, "list-altered");
 	else if (difference) {
-		const { kind, place } = difference;
-		const line = lastLine - events + place;
+		const { kind, index } = difference;
+		const line = lastLine - events + index;
 		if (kind === "removed") findings.add(kind, {
 			code: "event-removed",
 			values: {
 				line,
-				number: place + 1
+				number: index + 1
 			}
 		}, { line });
 		else if (kind !== "altered" || !findings.hasLine(line)) findings.addLine(kind, line, `event-${kind}`);
@@ -1341,99 +1344,99 @@ var checkSeal = (findings, { head, end, lastLine, events, lines, hints, root }, 
 };
 // libs/audit/src/export/verify/messages.ts
 /**
-* All that the verifier says, in English. `{name}` stands for a value. Another language has the same codes, and of the values
-* those that it needs.
+* The verifier's messages in English. `{name}` is a placeholder for a value. A translation has the same codes, but does not have to use
+* every placeholder.
 */
 var englishMessages = {
 	line: "Line {line}",
 	"line-of-event": "Line {line} (event {eventId})",
-	"checkpoint-in-line": "The checkpoint in line {line}",
+	"checkpoint-in-line": "The checkpoint on line {line}",
 	"older-checkpoint": "The older checkpoint",
-	"seal-in-line": "The seal in line {line}",
-	"content-altered": "{where} was altered: its content is not what its leaf commits to.",
-	"spelling-altered": "{where} was altered: it is not written as the ledger writes it.",
-	emptied: "{where} was altered: it was emptied without an erasure on record.",
-	"event-altered": "{where} was altered: it is not the event that the ledger has there.",
-	"event-inserted": "{where} was inserted: it is not the event that the ledger has there.",
-	"event-moved": "{where} was moved: it is not the event that the ledger has there.",
-	"event-removed": "Before line {line} an event was removed: event {number} of the export.",
-	"place-altered": "{where} was moved: its place in the ledger is not behind that of the line before.",
-	"other-revision": "{where} is revision {revision} of {stream}, where revision {expected} is expected.",
-	"other-filter": "{where} does not belong in an export with this filter: it was altered, or the filter in line 1 was.",
-	"proof-altered": "{where} was altered: its leaf, its place or its proof does not lead to the signed root.",
-	"proof-missing": "{where} has lost its place or its proof.",
-	"proof-added": "{where} has a place or a proof, as only a filtered export has.",
+	"seal-in-line": "The seal on line {line}",
+	"content-altered": "{where} was altered: its content does not match its hash.",
+	"spelling-altered": "{where} was altered: its formatting differs from the ledger's.",
+	emptied: "{where} was altered: its content was removed without a recorded erasure.",
+	"event-altered": "{where} was altered: the ledger has a different event at this position.",
+	"event-inserted": "{where} was inserted: the ledger has a different event at this position.",
+	"event-moved": "{where} was moved: the ledger has a different event at this position.",
+	"event-removed": "An event was removed before line {line} (event {number} of the export).",
+	"place-altered": "{where} was moved: its index is not greater than the previous line's.",
+	"other-revision": "{where} is revision {revision} of {stream}, but revision {expected} was expected.",
+	"other-filter": "{where} does not match the export's filter: either this line or the filter on line 1 was altered.",
+	"proof-altered": "{where} was altered: its leaf, index, and proof do not match the signed root hash.",
+	"proof-missing": "{where} is missing its index or proof.",
+	"proof-added": "{where} has an index or proof, which only a filtered export should have.",
 	"no-event": "{where} cannot be read as an event: {why}.",
-	"no-first-line": "{where} cannot be read as the first line of an export: {why}.",
-	"is-first-line": "it is a first line",
+	"no-first-line": "{where} cannot be read as an export header: {why}.",
+	"is-first-line": "it is an export header",
 	"is-no-json": "it is not a JSON object in UTF-8",
-	"is-invalid": "it is invalid at the field {field}",
-	"is-unusual": "it is not written as the ledger writes it",
+	"is-invalid": "the field {field} is invalid",
+	"is-unusual": "its formatting differs from the ledger's",
 	"first-line-removed": "{where} is an event: the first line of the export was removed.",
-	"first-line-altered": "{where} was altered: its fields do not agree on whether the export is filtered.",
-	"other-version": "{where} says that this is an export of version {version}; this program reads version {readable}.",
+	"first-line-altered": "{where} was altered: its fields disagree about whether the export is filtered.",
+	"other-version": "{where} declares export format version {version}, but this verifier supports only versions {readable}.",
 	"cut-off": "The last line is missing: the file was cut off after line {line}, or that line was altered.",
-	"lines-after-the-last": "{where} stands after the last line of the export.",
-	"other-number": "{where} says that there are {said} events, but there are {events}.",
-	"other-size": "{where} says another size than the checkpoint in line {last}: one of them was altered.",
-	"other-origin": "{where} says another origin than the checkpoint in line {last}: one of them was altered.",
-	"other-root": "The events do not lead to the root that the checkpoint has.",
-	"list-altered": "{where} was altered: its list of leaves is not what the ledger wrote.",
-	"seal-missing": "{where} has no seal: nobody vouches that this is all that was exported.",
-	"seal-lost": "{where} has lost its seal: nobody vouches that this is all that was exported.",
-	"not-as-sealed": "Something before the last line is not as it was sealed, such as the filter in line 1.",
-	"no-checkpoint": "{what} is not a checkpoint as a ledger writes it.",
-	"other-ledger": "{what} is of the ledger {origin}; the key given is that of {given}.",
+	"lines-after-the-last": "{where} appears after the last line of the export.",
+	"other-number": "{where} declares {said} events, but the file contains {events}.",
+	"other-size": "{where} and the checkpoint on line {last} have different sizes: one of them was altered.",
+	"other-origin": "{where} and the checkpoint on line {last} have different origins: one of them was altered.",
+	"other-root": "The events do not match the checkpoint's root hash.",
+	"list-altered": "{where} was altered: its list of leaf hashes differs from the list that the ledger wrote.",
+	"seal-missing": "{where} has no seal, so events may have been removed from the export.",
+	"seal-lost": "{where} has lost its seal, so events may have been removed from the export.",
+	"not-as-sealed": "The file does not match its seal: something before the last line was altered, such as the filter on line 1.",
+	"no-checkpoint": "{what} is not a valid checkpoint.",
+	"other-ledger": "{what} belongs to the ledger {origin}, but the provided key belongs to {given}.",
 	"signature-altered": "{what} was altered: its signature does not match.",
-	"other-key": "{what} is not signed by the key given ({keys}), but by another.",
-	"older-of-another": "The older checkpoint is of another ledger: {origin}.",
-	"events-lost": "The older checkpoint has {older} events, this export was made at {size}: the ledger has lost some.",
-	"events-rewritten": "The first {older} events are not those of the older checkpoint.",
-	verified: "Verified: {events} events, all of the ledger {origin} at {size} events.",
-	"verified-filtered": "Verified: {events} events of the ledger {origin} at {size} events.",
-	root: "Root {root}",
-	filter: "Filter {filter}",
-	unsealed: "Warning: it is not sealed. Its events are proved by the root all the same.",
-	"unsealed-filtered": "Warning: it is not sealed. Nobody vouches for its filter, nor that nothing was taken out of it since.",
-	filtered: "It is filtered: each of its events is proved to be in the ledger, but not that no other event fits the filter.",
-	"whole-room": "The revisions of the room run from 0 to {last} without a hole; that none came after them is not proved.",
-	sealed: "It is sealed: the ledger vouches that these are all the events that it found by this filter.",
-	"of-this-room": "Of this room: {note}",
+	"other-key": "{what} is not signed by the provided key ({keys}).",
+	"older-of-another": "The older checkpoint belongs to another ledger: {origin}.",
+	"events-lost": "The older checkpoint covers {older} events, but the ledger had only {size} when this export was made: events were lost.",
+	"events-rewritten": "The first {older} events do not match the older checkpoint.",
+	verified: "Verified: {events} events. This is the complete ledger {origin}, which had {size} events at the time of the export.",
+	"verified-filtered": "Verified: {events} events from the ledger {origin}, which had {size} events at the time of the export.",
+	root: "Root hash: {root}",
+	filter: "Filter: {filter}",
+	unsealed: "Warning: the export is not sealed. The root hash still proves its events.",
+	"unsealed-filtered": "Warning: the export is not sealed. Its filter may have been changed, and events may have been removed.",
+	filtered: "The export is filtered. Each event is proven to be in the ledger, but there is no proof that all matching events are included.",
+	"whole-room": "The room's revisions run from 0 to {last} without gaps. There is no proof that the room has no later revisions.",
+	sealed: "The export is sealed: the ledger attests that these are all the events that it found for this filter.",
+	"of-this-room": "Note about this room: {note}",
 	erased: "{count} events were erased on {date}.",
 	"erased-before": "{count} events were erased before {date}.",
-	continues: "It continues the older checkpoint of {older} events.",
-	"continuation-open": "A filtered export cannot show that the ledger continues the older checkpoint: ask for a proof of consistency.",
-	"one-wrong": "NOT VERIFIED: 1 thing is not as the ledger wrote it.",
-	"not-verified": "NOT VERIFIED: {count} things are not as the ledger wrote them.",
+	continues: "The export extends the older checkpoint of {older} events.",
+	"continuation-open": "A filtered export cannot prove that the ledger extends the older checkpoint. Request a consistency proof to check this.",
+	"one-wrong": "NOT VERIFIED: 1 problem was found.",
+	"not-verified": "NOT VERIFIED: {count} problems were found.",
 	more: "… and {count} more.",
 	"invalid-key": "The key cannot be used: {why}.",
-	"invalid-rotations": "The statements of rotation are not what GET /v1/audit/public-keys answers.",
+	"invalid-rotations": "The rotation statements are invalid. Use the response of GET /v1/audit/public-keys.",
 	unreadable: "{file} cannot be read. Choose it again.",
-	"not-an-export": "{file} is no NDJSON export, which alone can be verified. A CSV proves nothing: export it again as NDJSON."
+	"not-an-export": "{file} is not an NDJSON export. Other formats, such as CSV, cannot be verified. Export the events again as NDJSON."
 };
-/** @param words of the language. Default: English */
-var formatVerifierMessage = ({ code, values = {} }, words = englishMessages) => words[code].replaceAll(/\{(\w+)\}/g, (_, name) => {
+/** @param catalog The messages of the target language. Defaults to English. */
+var formatVerifierMessage = ({ code, values = {} }, catalog = englishMessages) => catalog[code].replaceAll(/\{(\w+)\}/g, (_, name) => {
 	const value = values[name];
-	return typeof value === "object" ? formatVerifierMessage(value, words) : String(value);
+	return typeof value === "object" ? formatVerifierMessage(value, catalog) : String(value);
 });
 // libs/audit/src/export/verify/findings.ts
-/** Findings that are kept; more are only counted. */
+/** Findings beyond this limit are counted but not stored. */
 var maxFindings = 100;
 var createFindingCollector = () => {
-	const kept = [];
+	const findings = [];
 	let count = 0;
-	const add = (kind, sentence, place = {}) => {
+	const add = (kind, sentence, location = {}) => {
 		count += 1;
-		if (kept.length < maxFindings) kept.push({
+		if (findings.length < maxFindings) findings.push({
 			kind,
-			...place,
+			...location,
 			sentence,
 			message: formatVerifierMessage(sentence)
 		});
 	};
 	return {
 		add,
-		/** @param code of a sentence about `{where}` */
+		/** @param code The code of a message that has a `{where}` placeholder. */
 		addLine: (kind, line, code, values, eventId) => {
 			const where = eventId === void 0 ? {
 				code: "line",
@@ -1456,33 +1459,33 @@ var createFindingCollector = () => {
 				eventId
 			});
 		},
-		hasLine: (line) => kept.some((finding) => finding.line === line),
+		hasLine: (line) => findings.some((finding) => finding.line === line),
 		count: () => count,
-		/** In the order of lines; those about the whole file come last. */
-		list: () => kept.toSorted((a, b) => (a.line ?? Infinity) - (b.line ?? Infinity) || 0)
+		/** Returns the findings sorted by line number. Findings about the whole file come last. */
+		list: () => findings.toSorted((a, b) => (a.line ?? Infinity) - (b.line ?? Infinity) || 0)
 	};
 };
 // libs/audit/src/export/verify/erasures.ts
-/** Finds the record of each erased event. It comes later in the log, and commits to what is left of the event. */
+/** Matches each erased event to its erasure record. The record comes later in the log and commits to the event's remaining content. */
 var createErasureTracker = () => {
 	const lines = createErasedLineTable();
-	/** Erased events by the day on which the erasure was recorded. */
-	const days = /* @__PURE__ */ new Map();
+	/** The number of erased events, by the day on which the erasure was recorded. */
+	const countsByDay = /* @__PURE__ */ new Map();
 	return {
-		/** @param hash SHA-256 of the content, as canonical JSON */
+		/** @param hash The SHA-256 hash of the event's content in canonical JSON. */
 		addErased: (line, hash) => lines.add(hash, line),
 		addRecord: (content) => {
 			const record = parseErasureRecord(content);
 			if (!record) return;
 			const count = record.remains.map((hash) => decodeStrictBase64(String(hash))).filter((hash) => hash?.length === 32 && lines.settle(hash)).length;
 			const day = String(content.metadata["recordedAt"]).slice(0, 10);
-			if (count > 0) days.set(day, (days.get(day) ?? 0) + count);
+			if (count > 0) countsByDay.set(day, (countsByDay.get(day) ?? 0) + count);
 		},
-		/** Lines of erased events that no record names, in order. */
+		/** Returns the line numbers of erased events that have no erasure record, in ascending order. */
 		withoutRecord: () => lines.unsettled(),
-		/** How many events were erased, and when. */
+		/** Returns messages that say how many events were erased, and when. */
 		notes: () => {
-			const all = [...days].toSorted(([a], [b]) => a < b ? -1 : 1);
+			const all = [...countsByDay].toSorted(([a], [b]) => a < b ? -1 : 1);
 			const [before, recent] = [all.slice(0, -10), all.slice(-10)];
 			const countBefore = before.reduce((sum, [, count]) => sum + count, 0);
 			return [...countBefore > 0 ? [{
@@ -1501,61 +1504,64 @@ var createErasureTracker = () => {
 		}
 	};
 };
-/** Numbers of 32 bits in a SHA-256. */
-var words = 8;
-/** How full the table may be before it grows by half. */
-var maxFilled = .8;
+/** A SHA-256 hash has eight 32-bit words. */
+var wordsPerHash = 8;
+/** When the table is fuller than this, it grows by 50%. */
+var maxLoadFactor = .8;
 /**
-* Remembers the lines of erased events by the hash of what is left of them, until a record is found that names it. Each takes 45
-* to 68 bytes, where a `Map` takes over 200: retention may have emptied most of a ledger.
+* Maps the content hash of each erased event to its line number, so that erasure records can be matched later. An entry takes 45 to 68
+* bytes, compared to over 200 in a `Map`. This matters because retention may have erased most of a ledger's events.
 */
 var createErasedLineTable = () => {
 	let lines = /* @__PURE__ */ new Int32Array(1024);
-	let hashes = new Uint32Array(lines.length * words);
+	let hashes = new Uint32Array(lines.length * wordsPerHash);
 	let count = 0;
-	/** The slot of the hash that begins at `from`, or the free slot for it. */
-	const placeOf = (hash, from = 0) => {
-		const isAt = (place) => {
-			for (let word = 0; word < words; word += 1) if (hashes[place * words + word] !== hash[from + word]) return false;
+	/** Returns the slot that contains the hash starting at offset `from`, or the free slot where that hash belongs. */
+	const findSlot = (hash, from = 0) => {
+		const isAt = (slot) => {
+			for (let word = 0; word < wordsPerHash; word += 1) if (hashes[slot * wordsPerHash + word] !== hash[from + word]) return false;
 			return true;
 		};
-		let place = hash[from] % lines.length;
-		while (lines[place] !== 0 && !isAt(place)) place = (place + 1) % lines.length;
-		return place;
+		let slot = hash[from] % lines.length;
+		while (lines[slot] !== 0 && !isAt(slot)) slot = (slot + 1) % lines.length;
+		return slot;
 	};
 	const put = (line, hash, from = 0) => {
-		const place = placeOf(hash, from);
-		hashes.set(hash.subarray(from, from + words), place * words);
-		lines[place] = line;
+		const slot = findSlot(hash, from);
+		hashes.set(hash.subarray(from, from + wordsPerHash), slot * wordsPerHash);
+		lines[slot] = line;
 	};
 	return {
 		add: (hash, line) => {
 			count += 1;
-			if (count > lines.length * maxFilled) {
+			if (count > lines.length * maxLoadFactor) {
 				const [oldLines, oldHashes] = [lines, hashes];
 				lines = new Int32Array(Math.ceil(oldLines.length * 1.5));
-				hashes = new Uint32Array(lines.length * words);
-				for (let place = 0; place < oldLines.length; place += 1) if (oldLines[place] !== 0) put(oldLines[place], oldHashes, place * words);
+				hashes = new Uint32Array(lines.length * wordsPerHash);
+				for (let slot = 0; slot < oldLines.length; slot += 1) if (oldLines[slot] !== 0) put(oldLines[slot], oldHashes, slot * wordsPerHash);
 			}
-			put(line, wordsOf(hash));
+			put(line, toWords(hash));
 		},
-		/** @returns whether it is the hash of an event that was added, and no record was found before */
+		/** Marks an event as having an erasure record. Returns false if the hash is unknown or was already marked. */
 		settle: (hash) => {
-			const place = placeOf(wordsOf(hash));
-			if (lines[place] <= 0) return false;
-			lines[place] *= -1;
+			const slot = findSlot(toWords(hash));
+			if (lines[slot] <= 0) return false;
+			lines[slot] *= -1;
 			return true;
 		},
-		/** Lines without a record, in order. */
+		/** Returns the line numbers that have no erasure record, in ascending order. */
 		unsettled: () => lines.filter((line) => line > 0).toSorted()
 	};
 };
-var wordsOf = (hash) => new Uint32Array(new Uint8Array(hash).buffer);
+var toWords = (hash) => new Uint32Array(new Uint8Array(hash).buffer);
 // libs/audit/src/export/verify/scan-export.ts
-/** Reads all lines once, and finds what each line shows by itself. @param olderSize events under the older checkpoint, if there is one */
+/**
+* Reads every line once, and reports the problems that can be detected in a single line.
+* @param olderSize The size of the older checkpoint, if one was provided.
+*/
 var scanExport = async (lines, findings, olderSize) => {
-	const sum = createSha256Hasher();
-	const proofs = createProofs();
+	const hasher = createSha256Hasher();
+	const proofs = createProofTracker();
 	const erasures = createErasureTracker();
 	const hints = createLeafHintList();
 	const tree = createIncrementalTree();
@@ -1577,9 +1583,9 @@ var scanExport = async (lines, findings, olderSize) => {
 			end = line.end;
 			continue;
 		}
-		sum.update(bytes).update("\n");
+		hasher.update(bytes).update("\n");
 		if (lastLine === 1) {
-			head = headOf(line, findings);
+			head = checkHeader(line, findings);
 			checkRow = createRowCheck(head);
 			if (line.is !== "row") continue;
 		}
@@ -1588,24 +1594,24 @@ var scanExport = async (lines, findings, olderSize) => {
 			const flaw = checkRow(row);
 			if (line.flaw !== void 0) findings.addLine("altered", lastLine, line.flaw, {}, row.content.id);
 			else if (flaw) findings.addLine(flaw.kind, lastLine, flaw.code, flaw.values, row.content.id);
-			if (head?.filtered) proofs.follow(lastLine, row, head.size);
+			if (head?.filtered) proofs.add(lastLine, row, head.size);
 			if (row.erasure !== void 0) erasures.addErased(lastLine, sha256(line.content));
 			erasures.addRecord(row.content);
 		} else findings.addLine("altered", lastLine, "no-event", { why: line.is === "head" ? { code: "is-first-line" } : line.why });
-		const leafHash = line.is === "row" ? hashLeaf(line.row.leaf) : noLeaf;
+		const leafHash = line.is === "row" ? hashLeaf(line.row.leaf) : placeholderLeafHash;
 		hints.add(leafHash);
 		tree.append(leafHash);
 		if (tree.size() === olderSize) olderRoot = tree.root();
 	}
 	return {
-		/** Undefined when the first line is missing or was altered. */
+		/** Undefined if the first line is missing or is not a valid header. */
 		head,
 		end,
 		lastLine,
-		/** Some line is, or was once, one of an export; an empty file may be the beginning of one. */
+		/** True if any line looks like part of an export. An empty file also counts, because it could be a truncated export. */
 		isExport: isExport || lastLine === 0,
-		/** SHA-256 over every byte before the last line. */
-		lines: sum.digest(),
+		/** The SHA-256 hash of every byte before the last line. */
+		lines: hasher.digest(),
 		events: hints.count(),
 		hints: hints.bytes(),
 		root: tree.root(),
@@ -1614,7 +1620,7 @@ var scanExport = async (lines, findings, olderSize) => {
 		erasures
 	};
 };
-var headOf = (line, findings) => {
+var checkHeader = (line, findings) => {
 	if (line.is === "row") findings.addLine("removed", 1, "first-line-removed");
 	if (line.is === "unreadable") findings.addLine("altered", 1, "no-first-line", { why: line.why });
 	if (line.is !== "head") return;
@@ -1626,18 +1632,18 @@ var headOf = (line, findings) => {
 	});
 	return line.head;
 };
-/** Stands for the leaf of a line that cannot be read, so that the others keep their places. */
-var noLeaf = asBytes((/* @__PURE__ */ new Uint8Array(32)).fill(255));
+/** Stands in for the leaf hash of an unreadable line, so that later leaves keep their indexes. */
+var placeholderLeafHash = asBytes((/* @__PURE__ */ new Uint8Array(32)).fill(255));
 /**
-* Follows the proofs of a filtered export. The right root is known only at the end; until then it is enough to remember the
-* first event, and the first one whose proof leads elsewhere.
+* Tracks the inclusion proofs of a filtered export. The trusted root is not known until the last line. Until then, it is enough to
+* remember the first event, and the first event whose proof yields a different root.
 */
-var createProofs = () => {
+var createProofTracker = () => {
 	let first;
-	let other;
+	let firstMismatch;
 	return {
-		/** @param size of the tree that the proof is for */
-		follow: (line, { leaf, content, index = -1, proof = [] }, size) => {
+		/** @param size The size of the tree that the proof refers to. */
+		add: (line, { leaf, content, index = -1, proof = [] }, size) => {
 			const nodes = proof.map((node) => decodeStrictBase64(node) ?? asBytes(/* @__PURE__ */ new Uint8Array()));
 			const proven = {
 				line,
@@ -1645,19 +1651,18 @@ var createProofs = () => {
 				root: computeRootFromProof(index, size, hashLeaf(leaf), nodes)
 			};
 			first ??= proven;
-			if (!proven.root || !first.root || !areBytesEqual(first.root, proven.root)) other ??= proven;
+			if (!proven.root || !first.root || !areBytesEqual(first.root, proven.root)) firstMismatch ??= proven;
 		},
-		/** The first event that is not proved to be under this root; undefined when all are. */
-		firstNotUnder: (root) => first?.root && areBytesEqual(first.root, root) ? other : first
+		/** Returns the first event whose proof does not yield this root, or undefined if every proof does. */
+		findFirstUnproven: (root) => first?.root && areBytesEqual(first.root, root) ? firstMismatch : first
 	};
 };
 /**
-* Finds what is wrong with an event, by itself or after those before it.
-* @param head undefined when the first line is missing or was altered
-* @returns a function that is given each event in turn
+* Returns a function that checks each event, both on its own and against the events before it. Call it with the events in order.
+* @param head Undefined if the first line is missing or is not a valid header.
 */
 var createRowCheck = (head) => {
-	const selection = createExportSelector(head?.filter ?? {});
+	const selector = createExportSelector(head?.filter ?? {});
 	const hasWholeStreams = !head?.filtered || selectsWholeRoom(head.filter);
 	const nextRevisions = /* @__PURE__ */ new Map();
 	let lastIndex = -1;
@@ -1679,7 +1684,7 @@ var createRowCheck = (head) => {
 			kind: "altered",
 			code: head.filtered ? "proof-missing" : "proof-added"
 		};
-		if (!selection.takes(content)) return {
+		if (!selector.select(content)) return {
 			kind: "filter",
 			code: "other-filter"
 		};
@@ -1692,56 +1697,56 @@ var createRowCheck = (head) => {
 	};
 };
 // libs/audit/src/export/verify/verify-export.ts
-/** A note with its own line ends: files and clipboards change them, and lose the last. */
-var asWritten = (note) => `${note.replace(/\r{0,9}\n|\r/g, "\n").trim()}\n`;
+/** Restores a note's line endings. Files and clipboards often convert them, or drop the final newline. */
+var normalizeNote = (note) => `${note.replace(/\r{0,9}\n|\r/g, "\n").trim()}\n`;
 /**
-* Verifies an export line by line, in memory that grows by four bytes an event, more for an erased one, and a little for each stream. The verdict
-* rests on SHA-256 and on the signatures of root and seal; the list of leaves in the last line only shows where a file was
-* altered.
+* Verifies an export line by line. Memory use grows by four bytes per event, by more for each erased event, and slightly for each stream.
+* The verdict depends only on SHA-256 and on the signatures of the checkpoint and the seal. The list of leaves in the last line serves
+* only to locate an alteration.
 */
 var verifyExport = async (lines, { trust, old, allowUnsealed = false }) => {
 	const findings = createFindingCollector();
-	const opened = old === void 0 ? void 0 : verifyTrustedCheckpoint(asWritten(old), trust, { code: "older-checkpoint" });
-	if (opened?.flaw) findings.add(opened.flaw.kind, opened.flaw.sentence);
-	const older = opened?.flaw ? void 0 : opened?.checkpoint;
-	const read = await scanExport(lines, findings, older?.size);
-	const checkpoint = checkExportFooter(findings, read, trust, allowUnsealed);
-	if (checkpoint && older) checkContinuation(findings, read, checkpoint, older);
+	const olderResult = old === void 0 ? void 0 : verifyTrustedCheckpoint(normalizeNote(old), trust, { code: "older-checkpoint" });
+	if (olderResult?.flaw) findings.add(olderResult.flaw.kind, olderResult.flaw.sentence);
+	const older = olderResult?.flaw ? void 0 : olderResult?.checkpoint;
+	const scan = await scanExport(lines, findings, older?.size);
+	const checkpoint = checkExportFooter(findings, scan, trust, allowUnsealed);
+	if (checkpoint && older) checkContinuation(findings, scan, checkpoint, older);
 	return {
 		ok: findings.count() === 0,
-		/** False for a file that has nothing of an export in it: then there was nothing to verify. */
-		isExport: read.isExport,
-		/** Faults by line, a hundred at the most. `count`: how many there are. */
+		/** False if nothing in the file looks like an export, so there was nothing to verify. */
+		isExport: scan.isExport,
+		/** Up to 100 findings, sorted by line. `count` is the total number of findings. */
 		findings: findings.list(),
 		count: findings.count(),
-		events: read.events,
-		filter: read.head?.filter ?? {},
-		filtered: read.head?.filtered ?? false,
+		events: scan.events,
+		filter: scan.head?.filter ?? {},
+		filtered: scan.head?.filtered ?? false,
 		checkpoint,
-		notes: [...notesOn(read, older), ...read.erasures.notes()]
+		notes: [...buildNotes(scan, older), ...scan.erasures.notes()]
 	};
 };
-var checkContinuation = (findings, { head, olderRoot }, now, older) => {
+var checkContinuation = (findings, { head, olderRoot }, current, older) => {
 	const { origin, size, root } = older;
-	if (now.origin !== origin) return findings.add("origin", {
+	if (current.origin !== origin) return findings.add("origin", {
 		code: "older-of-another",
 		values: { origin }
 	});
-	if (now.size < size) return findings.add("inconsistent", {
+	if (current.size < size) return findings.add("inconsistent", {
 		code: "events-lost",
 		values: {
 			older: size,
-			size: now.size
+			size: current.size
 		}
 	});
-	const found = now.size === size ? now.root : head?.filtered ? root : olderRoot;
-	if (!found || !areBytesEqual(found, root)) findings.add("inconsistent", {
+	const rootAtOlderSize = current.size === size ? current.root : head?.filtered ? root : olderRoot;
+	if (!rootAtOlderSize || !areBytesEqual(rootAtOlderSize, root)) findings.add("inconsistent", {
 		code: "events-rewritten",
 		values: { older: size }
 	});
 };
-/** Notes on the scope of a good verdict. */
-var notesOn = ({ head, end, events }, older) => {
+/** Builds the notes that explain what a successful verification does and does not prove. */
+var buildNotes = ({ head, end, events }, older) => {
 	const isSealed = end?.seal !== void 0;
 	const notes = isSealed ? [] : [{ code: head?.filtered ? "unsealed-filtered" : "unsealed" }];
 	if (!head?.filtered) return older ? [...notes, {
@@ -1763,7 +1768,7 @@ var notesOn = ({ head, end, events }, older) => {
 	if (older) notes.push({ code: "continuation-open" });
 	return notes;
 };
-/** A verdict in sentences: the first says whether the export is verified. */
+/** Converts a verdict to messages. The first message says whether the export is verified. */
 var describeVerdict = ({ ok, findings, count, events, filtered, filter, checkpoint, notes }) => {
 	if (ok && checkpoint) return [
 		{
