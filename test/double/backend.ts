@@ -5,10 +5,10 @@ import type { Manager } from './projections/managed.js'
 import { createManager } from './projections/manager.js'
 import { runsByCategory, systemProjections } from './projections/system.js'
 
-/** `standard-stopped`: the server's own projections are there, but nobody started them. `none`: it serves no projections at all. */
+/** `all` runs projections. `standard-stopped` lists the system projections but leaves them stopped. `none` disables the projections API. */
 export type ProjectionsMode = 'all' | 'standard-stopped' | 'none'
 
-/** What the doubles of one cluster share: the log, and the projections that run on it. */
+/** The state that all doubles in a cluster share: the log and its projections. */
 export interface Backend {
   readonly log: Log
   readonly manager: Manager | undefined

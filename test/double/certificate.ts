@@ -6,12 +6,16 @@ import { generate } from 'selfsigned'
 export interface Certificate {
   readonly cert: Buffer
   readonly key: Buffer
-  /** Where a client finds the authority to trust: the certificate itself. */
+  /** The path of the CA file for clients to trust. It contains this self-signed certificate. */
   readonly caFile: string
   remove(): void
 }
 
-/** A certificate for this machine's loopback address, made for each test run and deleted with it. @param notAfterDate default: in a year @param name whom it is for, beside 127.0.0.1 */
+/**
+ * Generates a self-signed certificate for the loopback address. Call `remove` to delete its file.
+ * @param notAfterDate the expiration date. Defaults to one year from now.
+ * @param name the host name that the certificate covers, in addition to 127.0.0.1
+ */
 export const makeCertificate = async (notAfterDate?: Date, name = 'localhost'): Promise<Certificate> => {
   const { cert, private: key } = await generate([{ name: 'commonName', value: 'localhost' }], {
     keyType: 'ec',

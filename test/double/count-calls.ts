@@ -1,18 +1,18 @@
 import type { EventEmitter } from 'node:events'
 
-/** Calls of the streams service, by the name of the method. */
+/** Call counts for the gRPC streams service, by method name. */
 export interface Calls {
   made(method: string): number
-  /** How many are still being answered. */
+  /** Returns the number of calls that are still in flight. */
   open(method: string): number
 }
 
 export interface CallCounter extends Calls {
-  /** The same handler, counted. */
+  /** Wraps a handler so that its calls are counted. */
   counted<Handler extends (call: never, ...rest: never[]) => unknown>(method: string, handle: Handler): Handler
 }
 
-/** Tells tests by which way a client came, and whether it left calls behind. */
+/** Creates a counter that lets tests check which methods a client used and whether it leaked any calls. */
 export const countCalls = (): CallCounter => {
   const made = new Map<string, number>()
   const open = new Map<string, Set<EventEmitter>>()

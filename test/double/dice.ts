@@ -1,7 +1,7 @@
-/** Numbers from 0 to 1, the same ones for the same seed. */
+/** Returns pseudorandom numbers from 0 (inclusive) to 1 (exclusive). The same seed produces the same sequence. */
 export type Dice = () => number
 
-/** A small generator (mulberry32): good enough to spread faults, and repeatable. */
+/** Creates a seeded generator (mulberry32), which is repeatable and random enough for injecting faults. */
 export const rollDice = (seed: number): Dice => {
   let state = seed >>> 0
   return () => {

@@ -2,56 +2,56 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { Dice } from './dice.js'
 import { rollDice } from './dice.js'
 
-/** What the double does to one call. */
+/** The faults that the double can inject into a call. */
 export type FaultKind =
-  | 'drop-before' // the connection is cut, nothing was committed
-  | 'drop-after' // committed, then the connection is cut instead of an answer
-  | 'late' // waits, then goes on as ever
-  | 'late-answer' // committed, then waits with the answer
-  | 'not-leader' // names the leader; nothing was committed
-  | 'unavailable' // status 14; nothing was committed
-  | 'cancelled' // status 1; nothing was committed
-  | 'deadline' // status 4; nothing was committed
-  | 'timeout-after' // committed, but the server gave up waiting for its replicas: status 10
-  | 'denied' // no permission
-  | 'operation-failed' // of projections: the server was busy with another one
-  | 'slow' // a pause before each event of a read
-  | 'break' // a read or a subscription is cut in the middle
+  | 'drop-before' // Closes the connection before committing.
+  | 'drop-after' // Commits, then closes the connection without responding.
+  | 'late' // Waits, then handles the call normally.
+  | 'late-answer' // Commits, then delays the response.
+  | 'not-leader' // Redirects to the leader without committing.
+  | 'unavailable' // Fails with gRPC status 14 without committing.
+  | 'cancelled' // Fails with gRPC status 1 without committing.
+  | 'deadline' // Fails with gRPC status 4 without committing.
+  | 'timeout-after' // Commits, then fails with gRPC status 10, as if replication had timed out.
+  | 'denied' // Fails with an access denied error.
+  | 'operation-failed' // Fails a projection command, as if the server were busy with another one.
+  | 'slow' // Pauses before each event of a read.
+  | 'break' // Closes the connection in the middle of a read or subscription.
 
 export type Operation = 'append' | 'delete' | 'read' | 'subscribe' | 'features' | 'gossip' | 'projections'
 
 export interface Fault {
   readonly kind: FaultKind
-  /** Left out: any. */
+  /** The operation to affect. Defaults to any operation. */
   readonly on?: Operation
-  /** Milliseconds, for `late`, `late-answer` and `slow`. Default 50. */
+  /** The delay for `late`, `late-answer`, and `slow`, in milliseconds. Defaults to 50. */
   readonly ms?: number
-  /** Events that pass before a `break`. Default 1. */
+  /** The number of events to send before a `break`. Defaults to 1. */
   readonly after?: number
 }
 
 export interface RandomFaults {
   readonly seed: number
-  /** Which share of the calls meets a fault, 0 to 1. */
+  /** The fraction of calls that get a fault, from 0 to 1. */
   readonly share: number
   readonly faults: readonly Fault[]
-  /** No more than this many. */
+  /** The maximum number of faults to inject. */
   readonly atMost?: number
 }
 
 export interface Faults {
-  /** The next `times` calls of that operation meet it; several are met in the order in which they were asked for. */
+  /** Injects the fault into the next `times` matching calls. Queued faults are injected in the order they were added. */
   next(fault: Fault, times?: number): void
-  /** Every call of that operation meets it, until `clear`. */
+  /** Injects the fault into every matching call until `clear` is called. */
   always(fault: Fault): void
-  /** Strikes by dice: the same seed and the same order of calls, the same faults. */
+  /** Injects faults at random. The same seed and the same sequence of calls produce the same faults. */
   random(plan: RandomFaults): void
   clear(): void
-  /** What has been done so far. */
+  /** The faults injected so far. */
   readonly met: readonly (Fault & { readonly on: Operation })[]
 }
 
-/** The double's side of it: asked once for each call. */
+/** The double's view of the faults. It calls `take` once for each incoming call. */
 export interface FaultPlan extends Faults {
   take(operation: Operation): Fault | undefined
 }

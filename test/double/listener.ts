@@ -2,18 +2,18 @@ import { once } from 'node:events'
 import { createServer, type Socket } from 'node:net'
 import { freePort } from '../support/free-port.js'
 
-/** The double's door: takes connections at one port, can cut them, and can close and open again at the same port. */
+/** The double's TCP listener. It can drop connections, and it can close and reopen on the same port. */
 export interface Listener {
   readonly port: number
   open(): Promise<void>
-  /** Takes no more connections, and cuts those it has. */
+  /** Stops accepting connections and destroys the open ones. */
   close(): Promise<void>
   cutAll(): void
-  /** @param peer as gRPC names it: `127.0.0.1:40112` */
+  /** @param peer the client's address in gRPC's format, such as `127.0.0.1:40112` */
   cut(peer: string): void
 }
 
-/** @param port 0: any free one, and the same again after `close` */
+/** @param port the port to listen on. With 0, a free port is chosen once and reused after `close`. */
 export const createListener = (port: number, take: (socket: Socket) => void): Listener => {
   const sockets = new Map<string, Socket>()
   let bound = port

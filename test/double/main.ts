@@ -2,8 +2,8 @@ import { parseArgs } from 'node:util'
 import { startDouble } from './start-double.js'
 
 /**
- * Runs one double in a process of its own, so that several services can share it; prints its connection string, ends with
- * a signal, and forgets everything.
+ * Runs a double in its own process, so that several services can share it. It prints its connection string and runs until it
+ * receives SIGINT or SIGTERM. All data is lost on exit.
  *
  * @example
  * node --conditions=source --experimental-transform-types --import ./test/support/run-typescript.mjs test/double/main.ts --port 2113

@@ -3,16 +3,16 @@ import type { Member } from './services/node.js'
 import type { Double } from './start-double.js'
 import { startDouble } from './start-double.js'
 
-/** Several doubles on one log, of which one leads. A follower writes too, as servers do that hand writes on to the leader. */
+/** Several doubles that share one log, with one leader. Followers accept writes too, like real servers that forward them to the leader. */
 export interface Cluster {
-  /** `esdb://` with all members: the client asks them who leads. */
+  /** An `esdb://` URL that lists all members, from which the client discovers the leader. */
   readonly url: string
   readonly members: readonly Double[]
-  /** Makes another member the leader; the others send clients that require the leader there. */
+  /** Makes a member the leader. The others redirect clients that require the leader to it. */
   lead(index: number): void
-  /** Cuts a member off from the others, not from its clients: it knows of no leader, and they say that it is dead. */
+  /** Partitions a member from the others, but not from its clients. It sees no leader, and the others report it as dead. */
   isolate(index: number): void
-  /** Takes a member away: the others say that it is dead. */
+  /** Stops a member. The others report it as dead. */
   stop(index: number): Promise<void>
   start(index: number): Promise<void>
   close(): Promise<void>

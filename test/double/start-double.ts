@@ -24,49 +24,49 @@ import { failures } from './wire/failures.js'
 import { GossipService, ProjectionsService, ServerFeaturesService, StreamsService } from './wire/generated.js'
 
 export interface DoubleOptions {
-  /** Default: any free one. */
+  /** Defaults to any free port. */
   readonly port?: number
-  /** Shared by the doubles of a cluster. Default: one of its own. */
+  /** The backend that the doubles of a cluster share. By default, the double creates its own. */
   readonly backend?: Backend
-  /** Default `all`. Means nothing with a backend that is given. */
+  /** Defaults to `all`. Ignored if `backend` is set. */
   readonly projections?: ProjectionsMode
-  /** Default: a server without users, where everybody may do everything. */
+  /** By default, there are no users and every call is allowed. */
   readonly users?: Users
-  /** Events that may wait for a live subscriber before it is dropped. Default 64: twice the server's 32. */
+  /** The number of events that can queue up for a live subscriber before it is dropped. Defaults to 64, twice the server's 32. */
   readonly liveBuffer?: number
-  /** All members of the cluster, this double among them. Default: this one alone, and it leads. */
+  /** Returns all cluster members, including this double. By default, the double is the only member and the leader. */
   readonly members?: () => readonly Member[]
-  /** Default: false, as on a server that is started insecure. Clients send passwords over TLS only. */
+  /** Defaults to false, as on a server in insecure mode. Clients send passwords only over TLS. */
   readonly tls?: boolean
-  /** Default: a sound one. */
+  /** The TLS certificate. By default, a valid one is generated. */
   readonly certificate?: Certificate
 }
 
-/** A stand-in for an EventStoreDB server, in memory. A test tool: it keeps nothing and secures nothing. */
+/** An in-memory fake of an EventStoreDB server. It is for tests only, and is neither durable nor secure. */
 export interface Double {
-  /** Connection string; with TLS it names the authority to trust. */
+  /** The connection string. With TLS, it includes the CA file to trust. */
   readonly url: string
-  /** The same with a user's name and password. */
+  /** Returns the connection string with a user's credentials. */
   urlAs(user: string, password: string): string
   readonly port: number
   readonly id: string
   readonly log: Log
   readonly faults: Faults
   readonly calls: Calls
-  /** How many records of the log its readers made it look at, given or not. */
+  /** The number of records that reads of the whole log have scanned, including records that a filter excluded. */
   readonly looked: number
-  /** Ends all live subscriptions as the server ends those that fall behind. */
+  /** Ends all live subscriptions with the error that the server sends to slow subscribers. */
   dropSubscriptions(): void
-  /** Cuts every connection; new ones are taken at once. */
+  /** Destroys every connection. New connections are still accepted. */
   cutConnections(): void
   /**
-   * Goes away; the log stays. `graceful`: tells those who follow, as a server does that is shut down in order, and cuts their
-   * connections a moment later, or when they have `heard` it.
+   * Stops listening but keeps the log. With `graceful`, live subscribers are notified first, as in an orderly server shutdown.
+   * The connections are then destroyed when `heard` resolves, or after 20 ms by default.
    */
   stop(how?: { readonly graceful?: boolean; readonly heard?: Promise<unknown> }): Promise<void>
-  /** Copies what it holds. @returns what stops it, puts the copy in its place, and starts it again */
+  /** Takes a backup. Returns a function that stops the double, restores the backup, and starts it again. */
   backUp(): () => Promise<void>
-  /** Comes back at the same port. `forgetIds`: with the empty memory of ids that a restarted server has. Default true. */
+  /** Restarts on the same port. Unless `forgetIds` is false, the cache of event IDs is cleared, as on a restarted server. */
   start(how?: { readonly forgetIds?: boolean }): Promise<void>
   close(): Promise<void>
 }

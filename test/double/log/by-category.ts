@@ -4,29 +4,29 @@ import type { LogRecord } from './record.js'
 import { isTombstone, tombstoneRevision } from './record.js'
 import { deletedMark, isMetastream, originalOf, parseMetadata } from './stream-metadata.js'
 
-/** How long the server's `$by_category` takes for a link to stand, in milliseconds. */
+/** The simulated delay before `$by_category` writes a link, in milliseconds. */
 const lag = 3
 
-/** `room` of `room-1`; nothing for streams without a dash and for those of the server itself. */
+/** Returns a stream's category, such as `room` for `room-1`. System streams and streams without a dash have none. */
 export const categoryOf = (stream: string): string | undefined => {
   const dash = stream.indexOf('-')
   return dash > 0 && !stream.startsWith('$') ? stream.slice(0, dash) : undefined
 }
 
 /**
- * Links every event of `room-1` into `$ce-room`, a little later, as the server's projection `$by_category` does.
+ * Simulates the `$by_category` projection, which links each event of a stream such as `room-1` into `$ce-room` after a short delay.
  *
- * @param runs whether that projection is running just now
- * @returns what ends it
+ * @param runs returns whether the projection is currently running
+ * @returns a function that stops the linking
  */
 export const linkByCategory = (log: Log, runs: () => boolean): (() => void) => {
   let done = 0
   let timer: NodeJS.Timeout | undefined
   const link = () => {
     timer = undefined
-    // An older copy of the log may have come back.
+    // The log may have shrunk because a backup was restored.
     done = Math.min(done, log.records.length)
-    // Links are commits too: what is written here is looked at once more, and passed over.
+    // Links are appended to the log too, so this loop also visits them and skips them.
     for (; runs() && done < log.records.length; done += 1) {
       linkOne(log, log.records[done]!)
     }

@@ -1,14 +1,14 @@
-/** What a writer expects of a stream: as the protocol says it. */
+/** The stream state that a writer expects, as defined by the protocol. */
 export type Expected = 'any' | 'noStream' | 'streamExists' | number
 
 export interface StreamAsWritten {
-  /** Revision of the last event ever written, -1 for none. */
+  /** The revision of the last event ever written, or -1 if there is none. */
   readonly head: number
   readonly tombstoned: boolean
   readonly softDeleted: boolean
   readonly hasMetadata: boolean
   idAt(revision: number): string | undefined
-  /** Revision of an id of this stream, as far as the server's memory goes. */
+  /** Returns the revision of an event ID in this stream, if the ID is still in the server's cache. */
   remembered(id: string): number | undefined
 }
 
@@ -21,10 +21,10 @@ export type Check =
 const ok: Check = { kind: 'ok' }
 
 /**
- * The server's rule of expectations and repeated ids, in the order in which it asks (research: IndexWriter of 22.10).
+ * Applies the server's expected-revision and idempotency checks, in the same order as IndexWriter in EventStoreDB 22.10.
  *
- * With ANY or STREAM_EXISTS only its memory counts, which a restart empties. With a number, what stands behind the
- * expected revision is compared id by id. Only the head itself as expectation lets known ids in a second time.
+ * With ANY or STREAM_EXISTS, duplicates are detected only through the ID cache, which a restart clears. With an expected revision,
+ * the events after that revision are compared by ID. Known IDs are written again only if the expected revision is the current head.
  */
 export const checkAppend = (stream: StreamAsWritten, expected: Expected, ids: readonly string[]): Check => {
   const { head } = stream

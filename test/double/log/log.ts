@@ -10,21 +10,21 @@ export type Written =
   | Exclude<Check, { kind: 'ok' | 'idempotent' }>
 export type Deleted = { readonly kind: 'written'; readonly position: bigint } | Exclude<Check, { kind: 'ok' | 'idempotent' }>
 
-/** What the doubles of one cluster share: every event ever written, and the server's memory of ids. */
+/** The log that all doubles in a cluster share. It contains every event ever written and the server's cache of event IDs. */
 export interface Log {
   readonly records: readonly LogRecord[]
-  /** Events of a stream; the index is the revision. A tombstone is not among them. */
+  /** Returns a stream's events, indexed by revision. Tombstones are not included. */
   stream(name: string): readonly LogRecord[]
   metadata(name: string): StreamMetadata
   isTombstoned(name: string): boolean
   append(stream: string, events: readonly Proposed[], expected: Expected): Written
   delete(stream: string, expected: Expected): Deleted
   tombstone(stream: string, expected: Expected): Deleted
-  /** Calls back after each write. @returns what ends it */
+  /** Calls the listener after each commit. Returns a function that unsubscribes it. */
   onCommit(listener: () => void): () => void
-  /** What a restart does to the server's memory of ids. */
+  /** Clears the cache of event IDs, as a server restart does. */
   forgetIds(): void
-  /** Puts an older copy in its place, of so many records; what is written next stands where the gone ones stood. */
+  /** Truncates the log to `count` records, as restoring a backup would. New events reuse the positions of the removed ones. */
   cutTo(count: number): void
 }
 
@@ -33,7 +33,7 @@ interface Stream {
   tombstoned: boolean
 }
 
-/** Bytes that the server's log takes for an event besides its body; so positions grow with holes, as they do there. */
+/** The bytes that each event occupies in addition to its contents. This leaves gaps between positions, as on a real server. */
 const overhead = 100
 
 export const createLog = (): Log => {
@@ -105,7 +105,7 @@ export const createLog = (): Log => {
         position: streamOf(name).records[revision]?.position ?? -1n,
       })
       if (verdict.kind === 'idempotent') {
-        // Where the old event is truncated away, the server no longer knows its position.
+        // The server no longer knows the position of an event that has been truncated.
         const hidden = verdict.revision < firstVisible(metadata(name), streamOf(name).records.length - 1)
         return hidden ? { ...at(verdict.revision), position: -1n } : at(verdict.revision)
       }

@@ -2,16 +2,16 @@ import type { Log } from './log.js'
 import type { LogRecord } from './record.js'
 import { deletedMark, firstVisible } from './stream-metadata.js'
 
-/** An event as a reader gets it: itself, or a link with what it points at (nothing where that is gone). */
+/** A read result: an event, or a link together with its target. `event` is missing if the target no longer exists. */
 export interface Resolved {
   readonly event?: LogRecord
   readonly link?: LogRecord
 }
 
-/** The record that the reader asked for: the link where there is one. */
+/** Returns the record that was actually read, which is the link if there is one. */
 export const original = ({ event, link }: Resolved): LogRecord => link ?? event!
 
-/** A stream as a reader may see it. */
+/** The part of a stream that is visible to readers. */
 export type StreamView =
   | { readonly kind: 'missing' }
   | { readonly kind: 'deleted' }
@@ -36,7 +36,7 @@ export const viewStream = (log: Log, name: string): StreamView => {
   return { kind: 'there', first: young < 0 ? head + 1 : young, head, records }
 }
 
-/** Follows a `$>` link (`N@stream`); everything else is given as it is. */
+/** Resolves a `$>` link (`N@stream`). Other records are returned unchanged. */
 export const resolve = (log: Log, record: LogRecord): Resolved => {
   if (record.type !== '$>') {
     return { event: record }
@@ -50,7 +50,7 @@ export const resolve = (log: Log, record: LogRecord): Resolved => {
   return target ? { event: target, link: record } : { link: record }
 }
 
-/** Index of the first record at or behind a position. */
+/** Returns the index of the first record at or after a position. */
 export const indexAt = (records: readonly LogRecord[], position: bigint): number => {
   let low = 0
   let high = records.length

@@ -1,6 +1,6 @@
-/** One event as it stands in the log. */
+/** An event as it is stored in the log. */
 export interface LogRecord {
-  /** Commit and prepare position are the same number, as they are on a server without explicit transactions. */
+  /** Both the commit and the prepare position. They are equal on a server without explicit transactions. */
   readonly position: bigint
   readonly stream: string
   readonly revision: number
@@ -9,14 +9,14 @@ export interface LogRecord {
   readonly isJson: boolean
   readonly data: Uint8Array
   readonly metadata: Uint8Array
-  /** Unix milliseconds. */
+  /** Milliseconds since the Unix epoch. */
   readonly created: number
 }
 
-/** What a writer proposes. */
+/** An event that a client wants to append. */
 export type Proposed = Pick<LogRecord, 'id' | 'type' | 'isJson' | 'data' | 'metadata'>
 
-/** The revision that the server gives a tombstone: the greatest number it has. */
+/** The revision that the server assigns to a tombstone: the largest signed 64-bit integer. */
 export const tombstoneRevision = 9_223_372_036_854_775_807n
 
 export const isTombstone = ({ type }: LogRecord): boolean => type === '$streamDeleted'

@@ -1,23 +1,23 @@
 import type { LogRecord } from './record.js'
 
-/** What a `$$` stream says about its stream, as far as the double heeds it. */
+/** The settings in a `$$` metadata stream that the double supports. */
 export interface StreamMetadata {
   readonly maxCount?: number
-  /** Revisions below are gone for readers. */
+  /** Lower revisions are hidden from readers. */
   readonly truncateBefore?: bigint
-  /** Seconds. */
+  /** The maximum age of visible events, in seconds. */
   readonly maxAge?: number
   readonly acl?: Readonly<Record<string, string | readonly string[]>>
 }
 
-/** `$tb` of a soft-deleted stream. */
+/** The `$tb` (truncate before) value that marks a stream as soft-deleted. */
 export const deletedMark = 9_223_372_036_854_775_807n
 
 export const isMetastream = (stream: string): boolean => stream.startsWith('$$')
 export const metastreamOf = (stream: string): string => `$$${stream}`
 export const originalOf = (metastream: string): string => metastream.slice(2)
 
-/** Numbers are read without losing digits, since the mark of a deleted stream is greater than a JSON number can say. */
+/** Parses a metadata event. `$tb` is read from the raw text, because the soft-delete value is too large for a JavaScript number. */
 export const parseMetadata = (record: LogRecord | undefined): StreamMetadata => {
   if (!record) {
     return {}
@@ -38,12 +38,12 @@ export const parseMetadata = (record: LogRecord | undefined): StreamMetadata => 
   }
 }
 
-/** The same metadata with another `$tb`: what the server writes when a soft-deleted stream is written to again. */
+/** Returns the same metadata with a new `$tb`. The server writes this when a client appends to a soft-deleted stream. */
 export const withTruncateBefore = (record: LogRecord | undefined, truncateBefore: number): Uint8Array => {
   const kept = record ? (JSON.parse(Buffer.from(record.data).toString('utf8')) as object) : {}
   return Buffer.from(JSON.stringify({ ...kept, $tb: truncateBefore }))
 }
 
-/** First revision that a reader may see. */
+/** Returns the first revision that readers can see. */
 export const firstVisible = ({ maxCount, truncateBefore = 0n }: StreamMetadata, head: number): number =>
   Math.max(0, maxCount === undefined ? 0 : head - maxCount + 1, Number(truncateBefore))

@@ -3,7 +3,7 @@ import type { Log } from '../log/log.js'
 import { projections } from '../wire/generated.js'
 import type { Managed } from './managed.js'
 
-/** How the server describes a projection. */
+/** Builds the statistics that the server reports for a projection. */
 export const toDetails = (log: Log, { name, kept, progress, status, reason, running, ranAs }: Managed): StatisticsResp.Details => {
   const details = new projections.StatisticsResp.Details()
   const place = progress.place || (running?.beginning ?? '')
@@ -17,7 +17,7 @@ export const toDetails = (log: Log, { name, kept, progress, status, reason, runn
   details.setEpoch(String(kept.epoch))
   details.setPosition(place)
   details.setLastcheckpoint(place)
-  // Before the first event the server knows no progress either.
+  // Like the server, report a progress of -1 before the first event.
   details.setProgress(progress.place === '' ? -1 : done ? 100 : (100 * progress.next) / log.records.length)
   details.setPartitionscached(progress.partitions.size)
   details.setEventsprocessedafterrestart(String(progress.handled))

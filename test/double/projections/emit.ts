@@ -7,11 +7,11 @@ import type { Proposed } from '../log/record.js'
 import type { Fed } from './source.js'
 
 export interface Emitter {
-  /** @throws Error where somebody else has written into a stream that this projection emits to */
+  /** @throws Error if another writer has appended to a stream that this projection emits to */
   write(cause: Fed, emissions: readonly ResultEmission[]): void
 }
 
-/** Type, data and whether it is JSON; links are bare text on the server. */
+/** Encodes an emitted event. The server stores links as plain text instead of JSON. */
 const bodyOf = (log: Log, { type, data, linkToLast }: ResultEmission): Pick<Proposed, 'type' | 'data' | 'isJson'> => {
   if (linkToLast !== undefined) {
     return { type, data: Buffer.from(`${log.stream(linkToLast).length - 1}@${linkToLast}`), isJson: false }
@@ -21,10 +21,9 @@ const bodyOf = (log: Log, { type, data, linkToLast }: ResultEmission): Pick<Prop
 }
 
 /**
- * Writes what one epoch of a projection emits. The first event that it writes to a stream truncates what an earlier
- * epoch left there.
+ * Writes the events that one epoch of a projection emits. Its first write to a stream truncates the events of earlier epochs.
  *
- * @param mark `$v` of everything that is written: number, epoch and version of the projection
+ * @param mark the projection's ID, epoch, and version, which are written to the `$v` metadata of each event
  */
 export const createEmitter = (
   log: Log,

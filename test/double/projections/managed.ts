@@ -10,18 +10,18 @@ export interface Managed {
   progress: Progress
   status: Status
   reason: string
-  /** Nothing while it stands, or where its text does not compile. */
+  /** Undefined while the projection is stopped or if its source does not compile. */
   running: Running | undefined
-  /** `version` of what was last run, which is what the server shows. */
+  /** The version that last ran, which is the version that the server reports. */
   ranAs: number
-  /** Its text does not compile: the server cannot even describe it. */
+  /** True if the source does not compile. The server then cannot even report the projection's statistics. */
   broken: boolean
 }
 
-/** Why the server does not do it, in its own word. */
+/** The server's name for the reason that it rejected a command. */
 export type Refusal = 'NotFound' | 'Conflict' | 'OperationFailed'
 
-/** The projections of one server, and the engine that runs them. */
+/** Manages and runs the projections of one server. */
 export interface Manager {
   readonly all: ReadonlyMap<string, Managed>
   create(name: string, query: string, emitEnabled: boolean): Refusal | undefined
@@ -30,7 +30,7 @@ export interface Manager {
   disable(name: string, how: 'Stopped' | 'Aborted/Stopped'): Refusal | undefined
   reset(name: string): Refusal | undefined
   delete(name: string): Refusal | undefined
-  /** @returns what puts all of them back to where they are now */
+  /** Takes a snapshot of all projections, and returns a function that restores it. */
   save(): () => void
   close(): void
 }

@@ -5,10 +5,10 @@ import { writeCreated, writeInitialized, writeKept } from './records.js'
 import { FaultAt, noProgress, run } from './running.js'
 import { isSystemProjection } from './system.js'
 
-/** Milliseconds between an event and the projection that handles it. */
+/** The delay between a commit and the projections processing it, in milliseconds. */
 const lag = 4
 
-/** @param own the server's own projections, which are done elsewhere */
+/** @param own the system projections, which the manager lists but does not run */
 export const createManager = (log: Log, own: readonly Managed[]): Manager => {
   const all = new Map(own.map((managed) => [managed.name, managed]))
   writeInitialized(log)

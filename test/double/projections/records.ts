@@ -1,21 +1,21 @@
 import { randomUUID } from 'node:crypto'
 import type { Log } from '../log/log.js'
 
-/** What the server writes down about a projection each time that something of it changes. */
+/** The configuration that the server persists each time a projection changes. */
 export interface Kept {
   readonly query: string
   readonly emitEnabled: boolean
   readonly enabled: boolean
   readonly deleted: boolean
-  /** -1 until the first reset; then the version that the reset made. */
+  /** -1 until the first reset, and then the version that the latest reset created. */
   readonly epoch: number
-  /** One more with each change. */
+  /** Increases by one with each change. */
   readonly version: number
 }
 
 const json = (value: unknown): Buffer => Buffer.from(JSON.stringify(value))
 
-/** Fields that are false are left out, as the server does. */
+/** Appends a projection's configuration to its stream. Like the server, it omits fields that are false. */
 export const writeKept = (log: Log, name: string, { query, emitEnabled, enabled, deleted, epoch, version }: Kept): void => {
   const data = {
     handlerType: 'JS',
@@ -39,8 +39,8 @@ const addToList = (log: Log, type: string, text: string): number => {
   return written.kind === 'written' ? written.revision : -1
 }
 
-/** @returns the projection's number: the place of its name in the server's list */
+/** Adds a projection to the server's list and returns its ID, which is its revision in that list. */
 export const writeCreated = (log: Log, name: string): number => addToList(log, '$ProjectionCreated', name)
 
-/** How the server's list begins. */
+/** Writes the first event of the server's projection list. */
 export const writeInitialized = (log: Log): void => void addToList(log, '$ProjectionsInitialized', '')

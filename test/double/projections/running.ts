@@ -9,10 +9,10 @@ import type { Kept } from './records.js'
 import type { Fed } from './source.js'
 import { feedFrom } from './source.js'
 
-/** How far a projection is; what a reset empties. */
+/** A projection's position and state. A reset clears them. */
 export interface Progress {
   readonly partitions: Map<string, PartitionState>
-  /** Index in the log of the next record to look at. */
+  /** The log index of the next record to process. */
   next: number
   place: string
   handled: number
@@ -20,18 +20,21 @@ export interface Progress {
 
 export const noProgress = (): Progress => ({ partitions: new Map(), next: 0, place: '', handled: 0 })
 
-/** The engine runs a projection's text; this feeds it from the log and writes down what it emits. */
+/** A running projection. It feeds events from the log to the engine and appends the events that the engine emits. */
 export interface Running {
-  /** The place that stands for "nothing yet". */
+  /** The position to report before any event has been processed. */
   readonly beginning: string
-  /** Handles some of what is there. @returns whether there is more @throws Error where the projection is at fault */
+  /**
+   * Processes one batch, and returns whether more records remain.
+   * @throws Error if the projection faults
+   */
   step(): boolean
 }
 
-/** Events in one go, few enough that other work on this thread does not wait long. */
+/** The number of events per step. It is small, so that other work on this thread is not blocked for long. */
 const batchSize = 20
 
-/** @throws Error where the text cannot be compiled */
+/** @throws Error if the source does not compile */
 export const run = (log: Log, name: string, projectionId: number, kept: Kept, progress: Progress): Running => {
   const { query: source, emitEnabled, epoch, version } = kept
   const emitter = createEmitter(log, { projectionId, epoch, version })
@@ -61,7 +64,7 @@ export const run = (log: Log, name: string, projectionId: number, kept: Kept, pr
   return {
     beginning: query.source.kind === 'categories' ? `$ce-${query.source.names[0]}: -1` : 'C:0/P:-1',
     step: () => {
-      // One by one: what was kept and what was not is then never in doubt, whatever an event ends in.
+      // Process one event at a time, so that after a failure it is clear which events were persisted.
       for (let handled = 0; progress.next < log.records.length && handled < batchSize; progress.next += 1) {
         current = feedFrom(log, query.source, log.records[progress.next]!)
         if (!current) {
@@ -73,7 +76,7 @@ export const run = (log: Log, name: string, projectionId: number, kept: Kept, pr
           throw new FaultAt(current.place, error)
         }
         handled += 1
-        // As on the server: what has no handler is passed by without a word.
+        // As on the server, events without a handler do not count toward the reported progress.
         if (!wants(query, current.event.stream, current.event.type)) {
           continue
         }
@@ -85,7 +88,7 @@ export const run = (log: Log, name: string, projectionId: number, kept: Kept, pr
   }
 }
 
-/** Where a projection failed. */
+/** A projection fault, with the position at which it occurred. */
 export class FaultAt extends Error {
   constructor(place: string, cause: unknown) {
     super(cause instanceof Error ? cause.message : String(cause))

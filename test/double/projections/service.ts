@@ -10,16 +10,16 @@ import { toDetails } from './details.js'
 import type { Managed, Manager, Refusal } from './managed.js'
 import { isSystemProjection } from './system.js'
 
-/** The server's words: an answer that is another than the one expected. */
+/** Builds the server's exact error for a command or query that got an unexpected result. */
 const refused = (expected: string, refusal: Refusal) =>
   failures.unknown(`Envelope callback expected ${expected}, received ${refusal} instead`)
 
 /**
- * The service by which projections are managed; every call does what the server does, its texts of errors with it. The leader
- * manages them: on another member each call hangs until its client gives up, whether it requires the leader or not.
+ * Implements the gRPC projections service with the server's behavior and error messages. Only the leader manages projections.
+ * On other members, every call hangs until the client gives up, whether or not the call requires the leader.
  */
 export const projectionsService = (node: Node, manager: Manager): IProjectionsServer => {
-  /** Answers a command that changes something. */
+  /** Creates the handler for a command that changes a projection. */
   const command =
     <Request, Response>(make: () => Response, action: (request: Request) => Refusal | undefined, whom: 'anyUser' | 'admin' = 'anyUser') =>
     (call: ServerUnaryCall<Request, Response>, callback: sendUnaryData<Response>) => {
@@ -35,7 +35,7 @@ export const projectionsService = (node: Node, manager: Manager): IProjectionsSe
         return make()
       })
     }
-  /** Answers with something of a partition; of a text that does not compile, never. */
+  /** Handles a query for a partition's state or result. It never responds if the projection's source does not compile. */
   const query = <Response>(
     call: { readonly metadata: ServerUnaryCall<unknown, unknown>['metadata']; getPeer(): string },
     callback: sendUnaryData<Response>,
@@ -146,7 +146,7 @@ const statistics = async (node: Node, manager: Manager, call: ServerWritableStre
       if (name !== '' && all.length === 0) {
         throw refused('Statistics', 'NotFound')
       }
-      // One text that does not compile blinds the whole list.
+      // A single projection that does not compile makes the whole listing fail.
       if (all.some(({ broken }) => broken)) {
         throw failures.unknown('Exception was thrown by handler.')
       }

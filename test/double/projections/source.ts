@@ -4,16 +4,16 @@ import type { Log } from '../log/log.js'
 import { resolve } from '../log/read-log.js'
 import type { LogRecord } from '../log/record.js'
 
-/** An event as a projection is given it, with the server's text for the place where it stands. */
+/** An event to feed to a projection, with its position in the server's format. */
 export interface Fed {
   readonly event: RecordedEvent
-  /** `$ce-room: 12` in a category, `C:1200/P:1200` in the log. */
+  /** For example, `$ce-room: 12` for a category or `C:1200/P:1200` for the whole log. */
   readonly place: string
-  /** What an event that is emitted because of it carries as `$s` or `$c` and `$p`. */
+  /** The position metadata for events emitted in response to this one: either `$s`, or `$c` and `$p`. */
   readonly mark: JsonObject
 }
 
-/** Which record of the log means something to a projection: links of its categories, events of its streams, or all there is. */
+/** Converts a log record to a projection's input. Returns undefined if the record is not JSON or is outside the projection's source. */
 export const feedFrom = (log: Log, source: QuerySource, record: LogRecord): Fed | undefined => {
   const { stream, revision, position } = record
   if (source.kind === 'all') {

@@ -6,8 +6,8 @@ const names = ['$streams', '$stream_by_category', '$by_category', '$by_event_typ
 export const isSystemProjection = (name: string): boolean => names.includes(name)
 
 /**
- * The server's own projections: they are listed and can be switched, and `$by_category` is done elsewhere as long as it
- * runs. What the others would write is left out.
+ * Returns the system projections, which can be listed, enabled, and disabled. Only `$by_category` produces output, which
+ * `log/by-category.ts` writes while that projection is running.
  */
 export const systemProjections = (started: boolean): Managed[] =>
   names.map((name, id) => ({

@@ -8,22 +8,25 @@ export interface User {
   readonly groups: readonly string[]
 }
 
-/** Left out, as on a server that is started insecure: everybody may do everything. */
+/** Users by name. If no users are configured, every call is allowed, as on a server in insecure mode. */
 export type Users = Readonly<Record<string, User>>
 
 export type Right = '$r' | '$w' | '$d'
 
 export interface Access {
-  /** @throws Failure where who calls may not do that to the stream */
+  /** @throws Failure if the caller does not have that right on the stream */
   check(call: Metadata, stream: string, right: Right): void
-  /** Projections are for those who have logged in, or for admins alone. @throws Failure for everybody else */
+  /**
+   * Checks access to projections, which requires either any authenticated user or an admin.
+   * @throws Failure for any other caller
+   */
   checkUser(call: Metadata, whom: 'anyUser' | 'admin'): void
 }
 
 const everybody = '$all'
 const admins = '$admins'
 
-/** Users by name and password, and ACLs as they stand in the metadata of streams. */
+/** Authenticates users by name and password, and authorizes them against the ACLs in stream metadata. */
 export const createAccess = (log: Log, users: Users | undefined): Access => {
   const rolesOf = (call: Metadata): readonly string[] => {
     const header = call.get('authorization')[0]

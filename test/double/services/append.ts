@@ -12,7 +12,7 @@ import { answer } from './node.js'
 
 const { AppendResp } = streams
 
-/** One append a call: first the stream, then event by event. */
+/** Handles one append per call. The first message names the stream, and each later message carries one event. */
 export const append = (node: Node) => (call: ServerReadableStream<AppendReq, Response>, callback: sendUnaryData<Response>) => {
   const requests: AppendReq[] = []
   call.on('data', (request: AppendReq) => void requests.push(request))

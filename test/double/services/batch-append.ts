@@ -15,7 +15,7 @@ interface Pending {
   readonly events: Proposed[]
 }
 
-/** Many appends down one call; each is told apart by its correlation id and may come in several pieces. */
+/** Handles many appends on one call. Each append is identified by its correlation ID and may span several messages. */
 export const batchAppend = (node: Node) => (call: Call) => {
   const pending = new Map<string, Pending>()
   let underWay = 0
@@ -85,7 +85,7 @@ const write = async (node: Node, call: Call, request: BatchAppendReq, { options,
     await after(node, call, fault)
     say(batchAnswers.of(stream, expected, written))
   } catch (error) {
-    // As on the server: what is no answer to one append ends the whole call, and with it whatever else is pending.
+    // As on the server, an error that is not specific to one append ends the whole call, including all pending appends.
     const failure = endOf(error)
     if (failure) {
       call.emit('error', failure)

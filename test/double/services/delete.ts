@@ -28,7 +28,7 @@ const perform = (node: Node, call: Call, options: Options | undefined, hard: boo
   return deleted.position
 }
 
-/** Soft delete: the stream is missing to readers and may begin again where its numbers left off. */
+/** Soft-deletes a stream. Readers see it as missing, and a later append continues from its last revision. */
 export const deleteStream = (node: Node) => (call: ServerUnaryCall<DeleteReq, DeleteResp>, callback: sendUnaryData<DeleteResp>) =>
   void answer(node, call, 'delete', callback, () => {
     const position = perform(node, call, call.request.getOptions(), false)
@@ -37,7 +37,7 @@ export const deleteStream = (node: Node) => (call: ServerUnaryCall<DeleteReq, De
     return response
   })
 
-/** For good: nobody reads, writes or deletes this name any more. */
+/** Permanently deletes a stream. Its name can never be read, written, or deleted again. */
 export const tombstone = (node: Node) => (call: ServerUnaryCall<TombstoneReq, TombstoneResp>, callback: sendUnaryData<TombstoneResp>) =>
   void answer(node, call, 'delete', callback, () => {
     const position = perform(node, call, call.request.getOptions(), true)

@@ -4,7 +4,7 @@ import type { Node } from './node.js'
 import { answer } from './node.js'
 import type { GossipImplementation, ServerFeaturesImplementation } from './implementations.js'
 
-/** The line of servers whose behaviour the double copies. */
+/** The server version whose behavior the double reproduces. */
 const serverVersion = '22.10.5'
 
 const featuresOf: Readonly<Record<string, readonly string[]>> = {
@@ -13,7 +13,7 @@ const featuresOf: Readonly<Record<string, readonly string[]>> = {
   '/event_store.client.projections.projections/create': ['track_emitted_streams'],
 }
 
-/** @param paths of all methods that the double serves */
+/** @param paths the gRPC paths of all methods that the double serves */
 export const serverFeatures = (node: Node, paths: readonly string[]): ServerFeaturesImplementation => ({
   getSupportedMethods: (call, callback) =>
     void answer(node, call, 'features', callback, () => {

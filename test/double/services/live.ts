@@ -9,11 +9,11 @@ import type { Outlet } from './outlet.js'
 export const tooSlow = (): Failure => failures.timeout('Consumer too slow to handle event while live. Client resubscription required.')
 
 /**
- * Hands on what is committed from now on. A reader that lets more than the buffer wait is dropped, as the server does it.
+ * Streams new commits to a subscriber. As on the server, a subscriber is dropped when its backlog exceeds the live buffer.
  *
- * @param next index in the log from which on
- * @param toResponses what one record means to this subscriber
- * @throws Failure with which the subscription ends
+ * @param next the log index to start from
+ * @param toResponses converts a record to the messages for this subscriber
+ * @throws Failure when the server ends the subscription
  */
 export const goLive = async (
   node: Node,

@@ -6,19 +6,19 @@ import type { Failure } from '../wire/failures.js'
 import { failures, isFailure } from '../wire/failures.js'
 import type { Access } from './access.js'
 
-/** One double, as its services see it. */
+/** The state of one double, shared by its gRPC services. */
 export interface Node {
   readonly log: Log
   readonly faults: FaultPlan
   readonly access: Access
   readonly members: () => readonly Member[]
-  /** Events that may wait for a live subscriber before it is dropped as too slow. */
+  /** The number of events that can queue up for a live subscriber before it is dropped as too slow. */
   readonly liveBuffer: number
-  /** What ends each live subscription that is open. */
+  /** One function for each open live subscription, which ends that subscription. */
   readonly live: Set<(why: Failure) => void>
-  /** Records of the log that readings of it have looked at, given or not. */
+  /** The number of records that reads of the whole log have scanned, including records that a filter excluded. */
   looked: number
-  /** Cuts the connection that a call came by. */
+  /** Destroys the connection to a client. */
   cut(peer: string): void
 }
 
@@ -31,16 +31,16 @@ export interface Member {
   readonly isSelf: boolean
 }
 
-/** What every kind of call has. */
+/** The members that all kinds of gRPC calls have in common. */
 export interface Call {
   readonly metadata: Metadata
   getPeer(): string
 }
 
-/** The connection is gone: nobody is there to be answered. */
+/** Signals that the connection was destroyed, so no response can be sent. */
 class Cut extends Error {}
 
-/** Nothing while a new one is being elected. */
+/** Returns the leader, or undefined during an election. */
 export const leaderOf = (node: Node): Member | undefined => node.members().find(({ isLeader, isAlive }) => isLeader && isAlive)
 
 const notLeader = (node: Node): Failure => {
@@ -48,7 +48,7 @@ const notLeader = (node: Node): Failure => {
   return failures.notLeader(host, port)
 }
 
-/** @throws what a member answers that is asked for what only the leader does, and what all answer while there is none */
+/** @throws Failure if the cluster has no leader, or if the call requires the leader and this member is a follower */
 export const checkLeader = (node: Node, call: Call): void => {
   const leader = leaderOf(node)
   if (!leader) {
@@ -64,7 +64,7 @@ const dropped = (node: Node, call: Call): Cut => {
   return new Cut()
 }
 
-/** @throws what the fault says that the call ends with, before anything is done */
+/** Applies a fault that takes effect before the operation, by waiting or throwing. */
 export const before = async (node: Node, call: Call, fault: Fault | undefined): Promise<void> => {
   if (fault?.kind === 'late') {
     return wait(fault)
@@ -92,7 +92,7 @@ export const before = async (node: Node, call: Call, fault: Fault | undefined): 
   }
 }
 
-/** @throws what the fault says that the call ends with, after it was done */
+/** Applies a fault that takes effect after the operation, by waiting or throwing. */
 export const after = async (node: Node, call: Call, fault: Fault | undefined): Promise<void> => {
   if (fault?.kind === 'late-answer') {
     return wait(fault)
@@ -105,10 +105,10 @@ export const after = async (node: Node, call: Call, fault: Fault | undefined): P
   }
 }
 
-/** Cuts the call's connection in the middle of a read. */
+/** Destroys a call's connection in the middle of a read. */
 export const breakOff = (node: Node, call: Call): void => void dropped(node, call)
 
-/** @returns how a call ends that met this error; nothing where it has no end that anyone would see */
+/** Converts an error to the gRPC failure that ends the call. Returns undefined if the connection is already gone. */
 export const endOf = (error: unknown): Failure | undefined => {
   if (error instanceof Cut) {
     return undefined
@@ -116,7 +116,7 @@ export const endOf = (error: unknown): Failure | undefined => {
   return isFailure(error) ? error : failures.unknown(error instanceof Error ? error.message : 'Exception was thrown by handler.')
 }
 
-/** Answers one call, with the fault that it meets. */
+/** Handles one call and injects the next planned fault, if there is one. */
 export const answer = async <T>(
   node: Node,
   call: Call,

@@ -8,13 +8,13 @@ import { breakOff } from './node.js'
 
 export type ReadCall = ServerWritableStream<ReadReq, ReadResp>
 
-/** The way to one reader, no faster than it reads. */
+/** Sends responses to one reader, with backpressure. */
 export interface Outlet {
-  /** True once nobody reads any more. */
+  /** True once the reader has disconnected. */
   readonly gone: boolean
-  /** Aborts when nobody reads any more. */
+  /** Aborts when the reader disconnects. */
   readonly signal: AbortSignal
-  /** Returns when the reader has room for more. */
+  /** Resolves when the reader can accept more responses. */
   send(response: ReadResp): Promise<void>
 }
 

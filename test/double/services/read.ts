@@ -11,7 +11,7 @@ import type { Outlet, ReadCall } from './outlet.js'
 import { createOutlet } from './outlet.js'
 import { subscribe } from './subscribe.js'
 
-/** Everything that is read: streams and the log, either way, to an end or live. */
+/** Handles all reads and subscriptions, for one stream or the whole log, in either direction. */
 export const read = (node: Node) => async (call: ReadCall) => {
   try {
     const request = parseRead(call.request)
@@ -47,7 +47,7 @@ const readStream = async (node: Node, outlet: Outlet, request: ReadRequest, stre
   }
   let next = from === 'start' ? 0 : from === 'end' ? Number.MAX_SAFE_INTEGER : Number(from)
   let left = limit
-  // A page at a time, as the server does: what is written meanwhile is seen.
+  // Read one page at a time, as the server does, so that events written during the read are included.
   while (left > 0 && !outlet.gone) {
     const view = viewStream(node.log, stream)
     if (view.kind === 'deleted') {

@@ -11,12 +11,12 @@ import { goLive } from './live.js'
 import type { Node } from './node.js'
 import type { Outlet } from './outlet.js'
 
-/** Milliseconds after which the server looks again whether a stream has come into being. */
+/** How often the server checks whether a missing stream has been created, in milliseconds. */
 const lookAgain = 50
 
-/** Catches up page by page, at the reader's pace, then goes on live; ends only with an error or with its reader. */
+/** Catches up page by page at the reader's pace, and then switches to live events. Runs until an error occurs or the reader disconnects. */
 export const subscribe = async (node: Node, outlet: Outlet, request: ReadRequest): Promise<void> => {
-  // Taken before: what is written after the confirmation is shown.
+  // Capture the end of the log first, so that every event written after the confirmation is delivered.
   const end = node.log.records.length
   await outlet.send(toConfirmation(randomUUID()))
   if (request.stream === undefined) {
@@ -28,7 +28,7 @@ export const subscribe = async (node: Node, outlet: Outlet, request: ReadRequest
 
 const subscribeToAll = async (node: Node, outlet: Outlet, { from, filter, resolveLinks }: ReadRequest, end: number): Promise<void> => {
   const { records } = node.log
-  // A position that no event stands at makes the server skip the one behind it.
+  // If no event has exactly this position, the server skips the first event after it.
   let next = from === 'start' ? 0 : from === 'end' ? end : indexAt(records, from) + 1
   let looked = 0
   const toResponse = (record: LogRecord) => toReadEvent(resolveLinks ? resolve(node.log, record) : { event: record })
@@ -51,7 +51,7 @@ const subscribeToAll = async (node: Node, outlet: Outlet, { from, filter, resolv
     }
     await breathe()
   }
-  // As servers from 23.10 on do.
+  // Servers send this message starting with version 23.10.
   await outlet.send(toCaughtUp())
   await goLive(node, outlet, next, (record) => {
     if (!filter) {
@@ -83,7 +83,7 @@ const subscribeToStream = async (node: Node, outlet: Outlet, request: ReadReques
   })
 }
 
-/** @returns the revision behind the last that was sent, and where the log ended at that very moment */
+/** Sends the existing events. Returns the next revision to send and the length of the log at that same moment. */
 const catchUp = async (
   node: Node,
   outlet: Outlet,

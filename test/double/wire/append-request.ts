@@ -4,7 +4,7 @@ import type { Expected } from '../log/check-append.js'
 import type { Proposed } from '../log/record.js'
 import { failures } from './failures.js'
 
-/** Bytes of data that one append may carry. */
+/** The maximum size of the event data in one append, in bytes. */
 export const maxAppendSize = 1_048_576
 
 export const nameOf = (identifier: StreamIdentifier | undefined): string => {
@@ -41,7 +41,7 @@ export const expectedOf = (options: Expecting, revision: string | undefined): Ex
   return options.hasStreamExists() ? 'streamExists' : 'any'
 }
 
-/** The number by which the server's texts call an expectation. */
+/** Returns the number that represents an expected revision in the server's error messages. */
 export const numberOf = (expected: Expected): string => {
   if (typeof expected === 'number') {
     return String(expected)
@@ -68,7 +68,7 @@ export const proposedOf = (message: Message): Proposed => {
 }
 
 /**
- * What counts towards the limit: the data alone. The server's own sum was meant to hold type and metadata too, but a
- * question of operator precedence left them out (22.10, `Event.SizeOnDisk`).
+ * Returns the size that counts toward the append limit, which is the data only. The server was meant to count the type and
+ * metadata too, but an operator precedence bug leaves them out (22.10, `Event.SizeOnDisk`).
  */
 export const sizeOf = (events: readonly Proposed[]): number => events.reduce((sum, { data }) => sum + data.length, 0)

@@ -56,7 +56,7 @@ const succeeded = (revision: number, position: bigint): BatchAppendResp => {
   return response
 }
 
-/** Answers within the batch call; each belongs to one append. */
+/** Builds the responses for individual appends within a batch call. */
 export const batchAnswers = {
   of: (stream: string, expected: Expected, written: Written): BatchAppendResp => {
     if (written.kind === 'wrong') {
@@ -81,7 +81,7 @@ export const batchAnswers = {
   },
   denied: (): BatchAppendResp => failed(7, 'AccessDenied', new shared.AccessDenied()),
   late: (): BatchAppendResp => failed(4, 'Timeout', new shared.Timeout()),
-  /** Told within the call, which stays open; every other call ends with status 14. */
+  /** A batch call reports this per append and stays open, whereas other calls end with gRPC status 14. */
   notReady: (): BatchAppendResp => {
     const details = new any.Any()
     details.pack(new empty.Empty().serializeBinary(), 'google.protobuf.Empty')

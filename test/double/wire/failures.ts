@@ -1,7 +1,7 @@
 import type { ServiceError } from '@grpc/grpc-js'
 import { Metadata, status } from '@grpc/grpc-js'
 
-/** A call ends with this: the status and the trailers from which the client makes its error classes. */
+/** The gRPC status and trailers that end a failed call. The client maps them to its error classes. */
 export type Failure = ServiceError
 
 const failure = (code: status, details: string, trailers: Readonly<Record<string, string>> = {}): Failure => {

@@ -1,4 +1,4 @@
-/** The client's generated code, by the names the double uses: messages and service definitions of the protocol. */
+/** Re-exports the protocol's messages and service definitions from the client's generated code. */
 import gossip from '@eventstore/db-client/generated/gossip_pb.js'
 import gossipServices from '@eventstore/db-client/generated/gossip_grpc_pb.js'
 import features from '@eventstore/db-client/generated/serverfeatures_pb.js'

@@ -4,10 +4,10 @@ import { failures } from './failures.js'
 import { nameOf } from './append-request.js'
 
 export interface ReadRequest {
-  /** Left out: the whole log. */
+  /** Omitted when reading the whole log. */
   readonly stream?: string
   readonly backwards: boolean
-  /** A revision where a stream is read, a position where the log is. */
+  /** A revision when reading a stream, or a position when reading the whole log. */
   readonly from: 'start' | 'end' | bigint
   readonly limit: number
   readonly live: boolean
@@ -17,16 +17,16 @@ export interface ReadRequest {
 
 export interface Filter {
   matches(record: LogRecord): boolean
-  /** How many events are looked at in one go. */
+  /** The number of events to scan at a time. */
   readonly window: number
-  /** After how many events read a checkpoint is sent. */
+  /** The number of scanned events between checkpoints. */
   readonly checkpointEvery: number
 }
 
-/** How many events the server reads in one go. */
+/** The number of events that the server reads at a time. */
 export const page = 32
 
-/** @throws Failure for what the server does not take either */
+/** @throws Failure for requests that the server also rejects */
 export const parseRead = (request: ReadReq): ReadRequest => {
   const options = request.getOptions()
   if (!options) {

@@ -25,14 +25,14 @@ interface Positioned {
   setPreparePosition(value: string): void
 }
 
-/** Of a position in the log the double knows one number; the protocol has two. */
+/** Sets a message's commit and prepare positions. The double uses the same number for both. */
 export const at = <T extends Positioned>(position: bigint, message: T): T => {
   message.setCommitPosition(String(position))
   message.setPreparePosition(String(position))
   return message
 }
 
-/** The server counts time in units of 100 nanoseconds. */
+/** The server measures time in ticks of 100 nanoseconds. */
 const ticksAMillisecond = 10_000n
 
 const toRecordedEvent = (record: LogRecord): InstanceType<typeof ReadEvent.RecordedEvent> => {

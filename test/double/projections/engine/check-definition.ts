@@ -3,21 +3,21 @@ import { createInterpreter } from './interpreter.js'
 import type { Query } from './query.js'
 import type { ProjectionDefinition } from '#store/projections'
 
-/** The events that a text has handlers for. */
+/** The events that a projection has handlers for. */
 export interface Handles {
-  /** The one category of streams that it reads. */
+  /** The single stream category that the projection reads. */
   readonly category: string
-  /** Left out: of every type. */
+  /** The event types, or undefined if the projection handles every type. */
   readonly types: ReadonlySet<string> | undefined
 }
 
 /**
- * `checkDefinition` of `#store/projections` for texts in the whole language: compiles one and lets it define itself, without running
- * a handler.
+ * The equivalent of `checkDefinition` in `#store/projections` for the full projection language. Compiles the source and runs its
+ * definition phase without running any handler.
  *
- * @returns what of the log the text handles
- * @throws Error (`ProjectionFault`) that names the projection, when the text does not compile, asks for what is not
- *   supported, or reads anything but one category
+ * @returns the events that the projection handles
+ * @throws ProjectionFault with the projection's name if the source does not compile, uses an unsupported feature, or does not
+ *   read exactly one category
  */
 export const checkDefinition = (definition: ProjectionDefinition): Handles => {
   const { source, any, handlers } = define(definition)

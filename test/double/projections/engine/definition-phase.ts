@@ -14,7 +14,7 @@ type Step =
   | 'filterBy'
 type Chain = Record<string, (...args: unknown[]) => unknown>
 
-/** Which calls may follow which: EventStoreDB's chain. */
+/** The methods that EventStoreDB allows after each step of a definition chain. */
 const following: Record<Step, readonly string[]> = {
   fromAll: ['when', 'partitionBy', 'outputState', 'foreachStream'],
   fromCategory: ['when', 'partitionBy', 'outputState', 'foreachStream'],
@@ -27,16 +27,19 @@ const following: Record<Step, readonly string[]> = {
   filterBy: ['transformBy', 'filterBy', 'outputState', 'outputTo'],
 }
 
-/** The globals a projection's text sees while it defines itself, and the query that comes of it. */
+/** The globals that a projection script sees during its definition phase, and the resulting query. */
 export interface DefinitionPhase {
   readonly globals: Chain
-  /** Called when the script has run. @throws ProjectionFault where the text asks for what cannot be run. */
+  /**
+   * Returns the query. Call this after the script has run.
+   * @throws ProjectionFault if the definition is incomplete or unsupported
+   */
   finish(): Query
 }
 
 /**
- * Listens to a projection's text define itself. What this engine leaves out is refused by name, never ignored:
- * `options`, shared state, `outputTo`, system streams as a source, and projections without `when`.
+ * Records the definition calls of a projection script. Unsupported features are never ignored, but rejected with an error that
+ * names them: `options`, shared state, `outputTo`, system streams as a source, and projections without `when`.
  */
 export const createDefinitionPhase = (): DefinitionPhase => {
   const table = createHandlerTable()
@@ -112,7 +115,7 @@ export const createDefinitionPhase = (): DefinitionPhase => {
   }
   const fromCategories = (names: unknown[]): Chain => {
     const categories = nonEmpty('fromCategory', listOf(names))
-    // Several categories are several streams to EventStoreDB, hence no foreachStream.
+    // EventStoreDB treats multiple categories as multiple streams, so foreachStream is unavailable.
     return from(categories.length > 1 ? 'fromStream' : 'fromCategory', { kind: 'categories', names: categories })
   }
 
@@ -155,7 +158,7 @@ const streamNames = (names: unknown[]): string[] => {
   return streams
 }
 
-/** EventStoreDB's options, in lower case as it compares them; only a value that asks for nothing is let through. */
+/** EventStoreDB's options and their defaults, which are the only accepted values. Names are lowercase, because the server ignores case. */
 const inert: Record<string, unknown> = {
   $includelinks: false,
   reorderevents: false,

@@ -2,16 +2,16 @@ import type { Json } from '#store'
 import { messageOf, ProjectionFault } from './fault.js'
 import { toJson } from './state-json.js'
 
-/** An event that a handler asked for, before it has an id and a revision. */
+/** An event that a handler emitted, before it is assigned an ID and a revision. */
 export interface Emission {
   readonly stream: string
   readonly type: string
-  /** JSON text. */
+  /** The serialized JSON body. */
   readonly data: string
   readonly metadata: { readonly [key: string]: Json }
 }
 
-/** The globals of the run phase; what they get is collected until `take()`. */
+/** Creates the globals that handlers call, such as `emit`. Emitted events are buffered until `take()` is called. */
 export const createEmitter = (emits: boolean, log: (message: string) => void) => {
   let collected: Emission[] = []
 
@@ -28,7 +28,7 @@ export const createEmitter = (emits: boolean, log: (message: string) => void) =>
         throw new ProjectionFault('emit() takes stream, type and body')
       }
       const [stream, type, body, metadata] = args
-      // Where there are more than four, EventStoreDB passes over the metadata.
+      // EventStoreDB ignores the metadata if there are more than four arguments.
       const extra = args.length === 4 ? metadataOf(metadata) : {}
       put(stream, text('event type', type), toJson('emitted body', objectOf('emitted body', body)), extra)
     },

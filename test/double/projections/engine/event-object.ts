@@ -1,10 +1,10 @@
 import type { RecordedEvent } from '#store'
 import { ProjectionFault } from './fault.js'
 
-/** Turns JSON text into a value of the projection's own realm. */
+/** Parses JSON into a value that belongs to the projection's realm. */
 export type Parse = (json: string) => unknown
 
-/** The event as a handler sees it. Read-only; `body`/`data` and `metadata` are parsed when first asked for. */
+/** Creates the read-only event that a handler receives. `body`, `data`, and `metadata` are parsed on first access. */
 export const createEventObject = (event: RecordedEvent, category: string | null, partition: string, parse: Parse): object => {
   const bodyRaw = lazy(() => JSON.stringify(event.data))
   const metadataRaw = lazy(() => JSON.stringify(event.metadata))

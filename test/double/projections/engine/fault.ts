@@ -1,9 +1,9 @@
-/** What makes a projection stop until it is enabled again: its text is at fault, not the machine. */
+/** An error caused by a projection's source, not by the environment. It stops the projection until it is enabled again. */
 export class ProjectionFault extends Error {
   override readonly name = 'ProjectionFault'
 }
 
-/** The text of whatever a projection threw: its errors come from another realm, so `instanceof Error` does not hold. */
+/** Returns the message of a value that a projection threw. `instanceof Error` does not work on errors from another realm. */
 export const messageOf = (thrown: unknown): string => {
   if (typeof thrown !== 'object' || thrown === null) {
     return String(thrown)

@@ -3,7 +3,7 @@ import type { ProjectionFunction, Query } from './query.js'
 
 type Handlers = Pick<Query, 'handlers' | 'any' | 'init' | 'created'>
 
-/** Collects handlers by name and knows the names that begin with `$`. */
+/** Collects handlers by event type, and recognizes the special handlers such as `$init` and `$any`. */
 export const createHandlerTable = () => {
   const handlers = new Map<string, ProjectionFunction>()
   const created: ProjectionFunction[] = []
@@ -36,15 +36,15 @@ export const createHandlerTable = () => {
   }
 
   const finish = (foreachStream: boolean): Handlers => {
-    // EventStoreDB would run on every event then, and make its text the state.
+    // Without a handler, EventStoreDB would run on every event and use the event's body as the state.
     if (!any && handlers.size === 0) {
       throw new ProjectionFault('when() has no handler for any event')
     }
-    // EventStoreDB drops the $any silently or refuses to start, depending on the order they are written in.
+    // Depending on the order of the handlers, EventStoreDB either silently drops $any or refuses to start.
     if (any && handlers.size > 0) {
       throw new ProjectionFault('$any cannot stand beside named handlers')
     }
-    // The log that feeds it loses no stream, so an accepted $deleted never has anything to do.
+    // Stream deletions never reach this engine, so a valid $deleted handler is accepted but never called.
     if (deleted && !foreachStream) {
       throw new ProjectionFault('$deleted needs foreachStream()')
     }

@@ -1,6 +1,6 @@
 import type { JsonObject } from '#store'
 
-/** What an emitted event takes over from the event that caused it: `$correlationId`, as text, where there is one. */
+/** Returns the metadata that an emitted event inherits from its cause: `$correlationId` as a string, if the cause has one. */
 export const inheritedFrom = ({ $correlationId: given }: JsonObject): JsonObject => {
   if (given === undefined || given === null || given === '') {
     return {}

@@ -11,17 +11,17 @@ import { createRealm, patiently, RealmTimeout, type Limit, type Realm } from './
 import { partitionEmission, resultEmissions, resultOf, type ResultEmission } from './results.js'
 import { stateToJson } from './state-json.js'
 
-/** EventStoreDB's limits; here a thread's own work counts, so that a busy machine causes no fault. */
+/** EventStoreDB's time limits. Here they apply to the thread's CPU time, so that a busy machine does not cause faults. */
 const compileLimitMs = 500
 export const handlerLimitMs = 250
 
-/** A partition between two of its events: JSON text, `null` for the null state and for no result. */
+/** A partition's state and result, serialized as JSON. `null` means a null state or no result. */
 export interface PartitionState {
   readonly state: string | null
   readonly result: string | null
 }
 
-/** What a batch of events led to; nothing of it is kept before the caller has written it down. */
+/** The outcome of processing a batch of events. The caller is responsible for persisting it. */
 export interface BatchOutcome {
   readonly handled: number
   readonly emitted: readonly { readonly cause: RecordedEvent; readonly emissions: readonly ResultEmission[] }[]
@@ -30,31 +30,34 @@ export interface BatchOutcome {
 
 export interface InterpreterOptions {
   readonly definition: ProjectionDefinition
-  /** The stored state of a partition that is not at hand. */
+  /** Loads the stored state of a partition that is not cached. */
   readonly load: (partition: string) => PartitionState | undefined
   readonly log: (message: string) => void
-  /** Partitions kept in memory. Default 1,000. */
+  /** The number of partitions to cache in memory. Defaults to 1,000. */
   readonly hotPartitions?: number
 }
 
 export interface Interpreter {
   readonly query: Query
   /**
-   * Runs the events in order. After a throw the interpreter is spent: make another one.
-   * @throws RealmTimeout when all together took more than a single handler may; run them one by one then, and patiently.
-   * @throws ProjectionFault where the projection's text is at fault.
+   * Processes the events in order. After an error, the interpreter is unusable and must be replaced.
+   * @throws RealmTimeout if the whole batch exceeds the limit for one handler. Retry each event alone, and allow for a busy machine.
+   * @throws ProjectionFault if the projection's source is at fault
    */
   process(events: readonly RecordedEvent[], limit?: Limit): BatchOutcome
 }
 
-/** Compiles a projection's text. @throws ProjectionFault when it cannot be compiled or asks for what is not supported. */
+/**
+ * Compiles a projection's source.
+ * @throws ProjectionFault if the source does not compile or uses an unsupported feature
+ */
 export const createInterpreter = ({ definition, load, log, hotPartitions = 1000 }: InterpreterOptions): Interpreter => {
   const emitter = createEmitter(definition.emits, log)
   const { realm, query } = compile(definition, emitter.globals)
 
   const hot = new LRUCache<string, PartitionState>({ max: hotPartitions })
   let dirty = new Map<string, PartitionState>()
-  /** The live object of the partition in hand: only a change of partition sends a state through JSON. */
+  /** The live state object of the current partition. State makes a round trip through JSON only when the partition changes. */
   let current: { partition: string; state: unknown } | undefined
 
   const partitionOf = (event: RecordedEvent, category: string | null): string | null => {
@@ -70,7 +73,7 @@ export const createInterpreter = ({ definition, load, log, hotPartitions = 1000 
 
   const stored = (partition: string): PartitionState | undefined => dirty.get(partition) ?? hot.get(partition) ?? load(partition)
 
-  /** Makes `current` the partition of the event. Gives what that itself emitted. */
+  /** Switches `current` to the event's partition, and returns any events emitted while creating the partition. */
   const enter = (partition: string, event: RecordedEvent): ResultEmission[] => {
     if (current?.partition === partition) {
       return []
@@ -81,7 +84,7 @@ export const createInterpreter = ({ definition, load, log, hotPartitions = 1000 
       return []
     }
     const state = query.init ? query.init() : realm.parse('{}')
-    // EventStoreDB fails there, since it knows no place in the log yet.
+    // EventStoreDB also fails here, because it has no log position yet.
     if (emitter.take().length > 0) {
       throw new ProjectionFault('$init must not emit; $created may')
     }

@@ -1,8 +1,8 @@
 import { ProjectionFault } from './fault.js'
 
 /**
- * The partition that `partitionBy` gave; `null` skips the event, as anything does that is neither text nor number.
- * @throws ProjectionFault for an empty text, on which EventStoreDB faults
+ * Converts the result of `partitionBy` to a partition name. Anything but a string or number returns `null`, which skips the event.
+ * @throws ProjectionFault for an empty string, as EventStoreDB does
  */
 export const partitionName = (given: unknown): string | null => {
   if (typeof given === 'number') {
@@ -14,7 +14,7 @@ export const partitionName = (given: unknown): string | null => {
   return typeof given === 'string' ? given : null
 }
 
-/** As EventStoreDB's .NET writes a number: 1E+17, 1E-05. */
+/** Formats a number as .NET does in EventStoreDB, such as 1E+17 or 1E-05. */
 const numberText = (number: number): string => {
   if (Object.is(number, -0)) {
     return '-0'

@@ -3,13 +3,13 @@ import { handlerLimitMs, type BatchOutcome, type Interpreter } from './interpret
 import { patiently, RealmTimeout } from './realm.js'
 
 /**
- * Runs batches and hands over what they led to, to be kept before the next one.
+ * Processes batches of events, and passes each outcome to `keep` before starting the next batch.
  *
- * The time limit of a handler is set on the batch as a whole, since a limit has its price. Where a batch exceeds it,
- * only one by one shows whether a handler did.
+ * Setting a timeout is expensive, so the limit for one handler is applied to the whole batch. If the batch exceeds it, the
+ * events are rerun one at a time to find out whether a single handler did.
  *
- * @param begin makes an interpreter that goes on from what was kept
- * @param keep must keep all or nothing; what it throws goes to the caller, who then needs a new processor
+ * @param begin creates an interpreter that resumes from the persisted state
+ * @param keep persists an outcome atomically. Its errors propagate to the caller, which must then create a new processor.
  */
 export const createProcessor = (begin: () => Interpreter, keep: (events: readonly RecordedEvent[], outcome: BatchOutcome) => void) => {
   let interpreter = begin()

@@ -1,7 +1,7 @@
-/** A handler, transform or partition function out of a projection's text. */
+/** A handler, transform, or partition function defined in a projection's source. */
 export type ProjectionFunction = (...args: unknown[]) => unknown
 
-/** Where events come from. */
+/** The streams that a projection reads. */
 export type QuerySource =
   | { readonly kind: 'all' }
   | { readonly kind: 'categories'; readonly names: readonly string[] }
@@ -9,7 +9,7 @@ export type QuerySource =
 
 export type Transform = { readonly kind: 'transform' | 'filter'; readonly call: ProjectionFunction }
 
-/** What the definition phase of a projection's text asked for. */
+/** The result of a projection's definition phase. */
 export interface Query {
   readonly source: QuerySource
   readonly partitioning:
@@ -24,17 +24,17 @@ export interface Query {
   readonly transforms: readonly Transform[]
 }
 
-/** The category of a stream name: what stands before its first `-`; `null` when there is none. */
+/** Returns the part of a stream name before the first `-`, or `null` if there is no dash. */
 export const categoryOf = (stream: string): string | null => {
   const dash = stream.indexOf('-')
   return dash < 0 ? null : stream.slice(0, dash)
 }
 
-/** Prefixes for a subscription that misses nothing the query wants; `undefined` = the whole log. */
+/** Returns stream prefixes that cover every event of a source, or `undefined` for the whole log. */
 export const prefixesOf = (source: QuerySource): readonly string[] | undefined =>
   source.kind === 'all' ? undefined : source.kind === 'categories' ? source.names.map((name) => `${name}-`) : source.names
 
-/** Whether an event of this stream and type reaches a handler. System streams (`$…`) never do. */
+/** Returns whether an event with this stream and type reaches a handler. Events in system streams (`$…`) never do. */
 export const wants = (query: Query, stream: string, type: string): boolean => {
   if (stream.startsWith('$')) {
     return false

@@ -1,26 +1,33 @@
 import vm from 'node:vm'
 import { messageOf, ProjectionFault } from './fault.js'
 
-/** A realm of its own for one projection's text: plain ECMAScript, no modules, no timers, no eval. */
+/** A separate JavaScript realm for one projection: plain ECMAScript without modules, timers, or eval. */
 export interface Realm {
   readonly globals: Record<string, unknown>
   readonly parse: (json: string) => unknown
-  /** Runs the text as a script. @throws ProjectionFault when it does not parse or throws. @throws RealmTimeout as `run` does. */
+  /**
+   * Runs the source as a script.
+   * @throws ProjectionFault if the script does not parse or throws
+   * @throws RealmTimeout if the script exceeds the limit
+   */
   runScript(source: string, filename: string, limit: Limit): void
-  /** Runs host code that calls into the realm. @throws RealmTimeout when it takes longer than the limit; the realm is then spent. */
+  /**
+   * Runs host code that calls into the realm.
+   * @throws RealmTimeout if the code exceeds the limit, which leaves the realm unusable
+   */
   run(step: () => void, limit: Limit): void
 }
 
-/** `wallMs` of waiting at most, of which `cpuMs` of work are too much. */
+/** Execution is aborted after `wallMs` of elapsed time. That counts as a fault only if the code used about `cpuMs` of CPU time. */
 export interface Limit {
   readonly cpuMs: number
   readonly wallMs: number
 }
 
-/** Code in a realm was cut off in mid-run: nothing in that realm can be relied on any more. */
+/** Thrown when code in a realm is aborted while running. The realm's state can no longer be trusted. */
 export class RealmTimeout extends Error {
   override readonly name = 'RealmTimeout'
-  /** It waited for a busy machine rather than worked: that says nothing against the projection's text. */
+  /** True if the time was mostly spent waiting for a busy CPU, which is not the projection's fault. */
   readonly stalled: boolean
 
   constructor({ cpuMs }: Limit, workedMs: number) {
@@ -29,7 +36,7 @@ export class RealmTimeout extends Error {
   }
 }
 
-/** Tries again, with more time on the clock, as long as the machine was too busy to let the attempt have its share. */
+/** Retries with double the wall-clock limit for as long as attempts time out because the machine is busy. */
 export const patiently = <T>(cpuMs: number, attempt: (limit: Limit) => T): T => {
   for (let wallMs = cpuMs; ; wallMs *= 2) {
     try {
@@ -45,7 +52,7 @@ export const patiently = <T>(cpuMs: number, attempt: (limit: Limit) => T): T => 
 const hook = Symbol.for('room-ledger.projection.step')
 const callHook = new vm.Script("globalThis[Symbol.for('room-ledger.projection.step')]()")
 
-/** What a browser-less JavaScript engine of EventStoreDB's kind does not have either. */
+/** Globals that EventStoreDB's embedded JavaScript engine does not provide. */
 const unknownToProjections = ['console', 'WebAssembly', 'SharedArrayBuffer', 'Atomics']
 
 export const createRealm = (): Realm => {

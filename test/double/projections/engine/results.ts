@@ -2,14 +2,14 @@ import type { Emission } from './emitter.js'
 import type { Query } from './query.js'
 import { toJson } from './state-json.js'
 
-/** An emission whose data is a link to the newest event of a stream, known only when it is written. */
+/** An emission that may link to the newest event of a stream. The link's target is resolved when the emission is written. */
 export interface ResultEmission extends Emission {
   readonly linkToLast?: string
-  /** Its metadata names no cause. */
+  /** Set if the event's metadata must not refer to a causing event. */
   readonly causeless?: true
 }
 
-/** State to result: transforms in order, and only `true` passes a filter. `null` = no result. */
+/** Applies the transforms to a state in order. Only `true` passes a filter. Returns `null` if there is no result. */
 export const resultOf = (query: Query, state: unknown): string | null => {
   let result = state
   for (const { kind, call } of query.transforms) {
@@ -25,7 +25,7 @@ export const resultOf = (query: Query, state: unknown): string | null => {
   return result === null || result === undefined ? null : toJson('result', result)
 }
 
-/** What a changed result adds to the result streams: EventStoreDB's names and types. */
+/** Returns the events to emit when a result changes, using EventStoreDB's stream names and event types. */
 export const resultEmissions = (name: string, partition: string, result: string | null): ResultEmission[] => {
   const all = `$projections-${name}-result`
   const stream = partition === '' ? all : `$projections-${name}-${partition}-result`
@@ -33,7 +33,7 @@ export const resultEmissions = (name: string, partition: string, result: string 
   return partition === '' ? [written] : [written, { stream: all, type: '$>', data: '', metadata: {}, linkToLast: stream }]
 }
 
-/** Emitted once, when a partition is first seen. */
+/** Returns the event that is emitted once, when a partition is first seen. */
 export const partitionEmission = (name: string, partition: string): ResultEmission => ({
   stream: `$projections-${name}-partitions`,
   type: '$partition',

@@ -1,11 +1,11 @@
 import { ProjectionFault } from './fault.js'
 
 /**
- * The state (or an emitted body) as JSON text, as EventStoreDB would write it: it knows no `toJSON`, so a Date is `{}`, as
- * is a boxed number; -0 keeps its sign; BigInt becomes text; half a surrogate pair becomes U+FFFD; NaN and Infinity
- * fault.
- * Functions and symbols fault here, since they would not come back from the text: EventStoreDB faults on symbols, and
- * writes the length and the name of a function.
+ * Serializes a state or an emitted body as EventStoreDB does. `toJSON` is ignored, so a Date becomes `{}`, as does a boxed number.
+ * -0 keeps its sign, a BigInt becomes a string, and a lone surrogate becomes U+FFFD. NaN and Infinity cause a fault.
+ *
+ * Functions and symbols also cause a fault here, because they cannot be restored from JSON. EventStoreDB faults on symbols too,
+ * but serializes a function as its length and name.
  */
 export const toJson = (what: string, value: unknown): string => {
   const refuse = (found: string, key: string): never => {
@@ -32,17 +32,17 @@ export const toJson = (what: string, value: unknown): string => {
       case 'symbol':
         refuse(`a ${typeof part}`, key)
     }
-    // What it is itself, before a `toJSON` had its say.
+    // Use the original value, from before `toJSON` was applied.
     const own = this[key]
     return typeof own === 'object' && own !== null && isSpecial(own) ? ownProperties(own) : part
   })
 }
 
-/** Not yet among TypeScript's types (ES2026). */
+/** TypeScript has no type for `JSON.rawJSON` (ES2026) yet. */
 const { rawJSON } = JSON as typeof JSON & { rawJSON(text: string): unknown }
 const minusZero = rawJSON('-0')
 
-/** Neither a list nor a plain object: JSON.stringify does not treat all of these by their own properties. */
+/** Detects objects other than arrays and plain data, which JSON.stringify may not serialize by their own properties. */
 const isSpecial = (value: object): boolean => {
   if (Array.isArray(value)) {
     return false
@@ -51,13 +51,13 @@ const isSpecial = (value: object): boolean => {
   return (prototype !== null && Object.getPrototypeOf(prototype) !== null) || 'toJSON' in value
 }
 
-/** Hidden ones too, such as the message of an error; its stack is this engine's own. */
+/** Copies an object's own properties, including non-enumerable ones such as an error's message. Omits the engine-specific stack. */
 const ownProperties = (value: object): object => {
   const descriptors = Object.entries(Object.getOwnPropertyDescriptors(value)).filter(([name]) => name !== 'stack')
   return Object.fromEntries(descriptors.map(([name, { value: own }]) => [name, own as unknown]))
 }
 
-/** The text of a state; `null` for the null state, which EventStoreDB does not keep. */
+/** Serializes a state. Returns `null` for a null state, which EventStoreDB does not store. */
 export const stateToJson = (state: unknown): string | null => {
   if (state === null || state === undefined) {
     return null

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { project } from './run.js'
 
-describe('EventStoreDB rule: the definition phase', () => {
+describe('EventStoreDB compatibility: definition phase', () => {
   it('removes the definition functions once the script has run', () => {
     const run = project(`fromAll().when({ Happened: function (s, e) {
       s.types = [typeof fromAll, typeof fromStream, typeof fromStreams, typeof fromCategory, typeof fromCategories, typeof options, typeof on_event, typeof on_any]
@@ -10,7 +10,7 @@ describe('EventStoreDB rule: the definition phase', () => {
     expect(run.stateOf()).toEqual({ types: Array(8).fill('undefined') })
   })
 
-  it('has emit, linkTo, linkStreamTo and copyTo only from then on; log is there from the beginning', () => {
+  it('provides emit, linkTo, linkStreamTo, and copyTo only to handlers, and log in both phases', () => {
     const run = project(`var before = [typeof emit, typeof linkTo, typeof linkStreamTo, typeof copyTo, typeof log]
       fromAll().when({ Happened: function (s, e) {
         s.before = before
@@ -24,14 +24,14 @@ describe('EventStoreDB rule: the definition phase', () => {
     ['foreachStream after fromStream', `fromStream('a').foreachStream().when({ A: function () {} })`],
     ['foreachStream after fromStreams', `fromStreams(['a', 'b']).foreachStream().when({ A: function () {} })`],
     [
-      'foreachStream after several categories (they are several streams)',
+      'foreachStream after several categories (which count as several streams)',
       `fromCategory('a', 'b').foreachStream().when({ A: function () {} })`,
     ],
     ['outputState right after foreachStream', `fromAll().foreachStream().outputState()`],
     ['partitionBy after foreachStream', `fromAll().foreachStream().partitionBy(function () {})`],
     ['when after when', `fromAll().when({ A: function () {} }).when({ A: function () {} })`],
     ['transformBy before when', `fromAll().transformBy(function () {})`],
-  ])('offers no %s', (_, source) => {
+  ])('does not allow %s', (_, source) => {
     expect(() => project(source)).toThrow(/is not a function/)
   })
 
@@ -45,7 +45,7 @@ describe('EventStoreDB rule: the definition phase', () => {
     expect(() => project(source)).not.toThrow()
   })
 
-  it('takes handlers from on_event and on_any as from when', () => {
+  it('registers handlers with on_event and on_any just as with when', () => {
     const named = project(`fromAll(); on_event('Happened', function (s) { s.n = (s.n || 0) + 1 })`)
     named.feed({}, { type: 'Other' })
     expect(named.stateOf()).toEqual({ n: 1 })
@@ -54,12 +54,12 @@ describe('EventStoreDB rule: the definition phase', () => {
     expect(any.stateOf()).toEqual({ n: 2 })
   })
 
-  it('refuses $any beside named handlers, whichever comes first', () => {
+  it('rejects $any combined with named handlers, in either order', () => {
     expect(() => project(`fromAll().when({ $any: function () {}, A: function () {} })`)).toThrow(/\$any cannot stand beside/)
     expect(() => project(`fromAll().when({ A: function () {}, $any: function () {} })`)).toThrow(/\$any cannot stand beside/)
   })
 
-  it('accepts $init and $created beside $any', () => {
+  it('accepts $init and $created together with $any', () => {
     expect(() =>
       project(`fromAll().when({ $init: function () { return {} }, $created: function () {}, $any: function () {} })`),
     ).not.toThrow()
@@ -70,25 +70,25 @@ describe('EventStoreDB rule: the definition phase', () => {
     expect(() => project(`fromAll().when({ A: function () {}, $deleted: function () {} })`)).toThrow(/foreachStream/)
   })
 
-  it('refuses an unknown option as EventStoreDB does', () => {
+  it('rejects an unknown option, as EventStoreDB does', () => {
     expect(() => project(`options({ surprise: 1 }); fromAll().when({ A: function () {} })`)).toThrow('Unrecognized option: surprise')
   })
 
-  it('lets an option pass, in any case, that asks for what is the default', () => {
+  it('accepts an option that is set to its default, ignoring the case of its name', () => {
     expect(() => project(`options({ $INCLUDELINKS: false, biState: false }); fromAll().when({ A: function () {} })`)).not.toThrow()
   })
 
-  it('refuses a text that does not parse, names no source, or throws', () => {
+  it('rejects a script that does not parse, has no event source, or throws', () => {
     expect(() => project('fromAll(')).toThrow(/SyntaxError/)
     expect(() => project('var x = 1')).toThrow(/no source/)
     expect(() => project(`throw new Error('no luck')`)).toThrow('no luck')
   })
 
-  it('gives a text 500 ms to define itself', () => {
+  it('limits the definition phase to 500 ms', () => {
     expect(() => project('while (true) {}')).toThrow(/500 ms/)
   })
 
-  it('has no eval, no Function constructor, no require, no timers, no console', () => {
+  it('provides no eval, Function constructor, require, timers, or console', () => {
     expect(() => project(`eval('1')`)).toThrow(/EvalError/)
     expect(() => project(`new Function('return 1')()`)).toThrow(/EvalError/)
     const run = project(`var types = [typeof require, typeof process, typeof setTimeout, typeof console, typeof fetch]
@@ -98,7 +98,7 @@ describe('EventStoreDB rule: the definition phase', () => {
   })
 })
 
-describe('what the engine leaves out is refused by name', () => {
+describe('unsupported projection features', () => {
   it.each([
     ['options({ biState: true })', /biState/],
     ['options({ reorderEvents: true })', /reorderEvents/],
@@ -111,7 +111,7 @@ describe('what the engine leaves out is refused by name', () => {
     [`fromStream('$ce-room').when({ A: function () {} })`, /system streams/],
     ['fromAll().outputState()', /without when/],
     [`fromAll().when({ A: function () {} }); fromStream('x')`, /one source/],
-  ])('%s', (source, message) => {
+  ])('rejects %s with a specific error', (source, message) => {
     expect(() => project(source)).toThrow(message)
   })
 })

@@ -3,8 +3,8 @@ import { project } from './run.js'
 
 const counting = '.when({ $any: function (s, e) { s.seen = (s.seen || []).concat(e.eventType) } })'
 
-describe('EventStoreDB rule: which events a source delivers', () => {
-  it('fromCategory: what stands before the first dash, and nothing that merely begins so', () => {
+describe('EventStoreDB compatibility: event sources', () => {
+  it('matches fromCategory against the whole stream name before the first dash', () => {
     const run = project(`fromCategory('room')${counting}`)
     run.feed(
       { stream: 'room-a-b', type: 'A' },
@@ -15,7 +15,7 @@ describe('EventStoreDB rule: which events a source delivers', () => {
     expect(run.stateOf()).toEqual({ seen: ['A'] })
   })
 
-  it('fromStream and fromStreams: exactly these', () => {
+  it('delivers only the named streams with fromStream and fromStreams', () => {
     const one = project(`fromStream('room-a')${counting}`)
     one.feed({ stream: 'room-a', type: 'A' }, { stream: 'room-ab', type: 'B' })
     expect(one.stateOf()).toEqual({ seen: ['A'] })
@@ -24,7 +24,7 @@ describe('EventStoreDB rule: which events a source delivers', () => {
     expect(two.stateOf()).toEqual({ seen: ['A', 'B'] })
   })
 
-  it('several categories, as a list or as arguments', () => {
+  it('accepts multiple categories as an array or as separate arguments', () => {
     for (const names of [`['a', 'b']`, `'a', 'b'`]) {
       const run = project(`fromCategory(${names})${counting}`)
       run.feed({ stream: 'a-1', type: 'A' }, { stream: 'b-1', type: 'B' }, { stream: 'c-1', type: 'C' })
@@ -32,23 +32,23 @@ describe('EventStoreDB rule: which events a source delivers', () => {
     }
   })
 
-  it('fromAll: every stream but system streams', () => {
+  it('delivers every stream except system streams with fromAll', () => {
     const run = project(`fromAll()${counting}`)
     run.feed({ stream: 'a-1', type: 'A' }, { stream: '$settings', type: 'B' }, { stream: 'plain', type: 'C' })
     expect(run.stateOf()).toEqual({ seen: ['A', 'C'] })
   })
 
-  it('named handlers see their own types only, and other events begin no partition', () => {
+  it('calls named handlers only for their event type, and creates no partition for other events', () => {
     const run = project(`fromAll().foreachStream().when({ A: function (s) { s.a = 1 } })`)
     run.feed({ stream: 'x-1', type: 'B' }, { stream: 'x-2', type: 'A' })
     expect([...run.partitions.keys()]).toEqual(['x-2'])
   })
 })
 
-describe('EventStoreDB rule: the event object', () => {
+describe('EventStoreDB compatibility: the event object', () => {
   const event = { stream: 'room-1', type: 'A', id: 'e-1', data: { x: 1 }, metadata: { m: 2 } }
 
-  it('carries names, numbers, raw and parsed bodies', () => {
+  it("exposes the event's identifiers and its raw and parsed body and metadata", () => {
     const run = project(`fromCategory('room').foreachStream().when({ A: function (s, e) {
       return { partition: e.partition, streamId: e.streamId, eventId: e.eventId, eventType: e.eventType, sequenceNumber: e.sequenceNumber,
         isJson: e.isJson, category: e.category, bodyRaw: e.bodyRaw, metadataRaw: e.metadataRaw, body: e.body, same: e.body === e.data, metadata: e.metadata }
@@ -70,7 +70,7 @@ describe('EventStoreDB rule: the event object', () => {
     })
   })
 
-  it('has no category with several categories or fromAll', () => {
+  it('has a null category with multiple categories or fromAll', () => {
     for (const from of [`fromCategory('room', 'b')`, 'fromAll()']) {
       const run = project(`${from}.when({ A: function (s, e) { s.category = e.category } })`)
       run.feed(event)
@@ -86,13 +86,13 @@ describe('EventStoreDB rule: the event object', () => {
     expect(run.stateOf()).toEqual({ type: 'A', body: { x: 1 } })
   })
 
-  it('holds bodies of the projection’s own realm, so that instanceof holds', () => {
+  it("parses the body in the projection's realm, so that instanceof works", () => {
     const run = project(`fromAll().when({ A: function (s, e) { s.array = e.body.list instanceof Array } })`)
     run.feed({ ...event, data: { list: [1] } })
     expect(run.stateOf()).toEqual({ array: true })
   })
 
-  it.each(['created', 'linkMetadata', 'linkMetadataRaw'])('refuses %s, which this engine does not know', (name) => {
+  it.each(['created', 'linkMetadata', 'linkMetadataRaw'])('throws on access to the unsupported property %s', (name) => {
     const run = project(`fromAll().when({ A: function (s, e) { s.x = e.${name} } })`)
     expect(() => run.feed(event)).toThrow(`event.${name}`)
   })

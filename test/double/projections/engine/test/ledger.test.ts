@@ -5,7 +5,7 @@ import { createProjectionRunner as projectEmbedded } from '../../../../../libs/s
 import { project } from './run.js'
 
 it.each(projectionDefinitions.map(({ name, source }) => [name, source] as const))(
-  "given whatever a remote user can put into an event, then %s emits what it does on the service's engine, and keeps no state",
+  "%s emits the same events as on the service's engine and keeps no state, even for hostile input",
   (_, source) => {
     for (const { what, events } of hostileCases) {
       const [whole, embedded] = [project(source), projectEmbedded(source)]

@@ -3,8 +3,8 @@ import { project } from './run.js'
 
 const handling = (body: string, options = {}) => project(`fromAll().when({ Happened: function (s, e) { ${body} } })`, options)
 
-describe('EventStoreDB rule: emitting', () => {
-  it('emit writes stream, type, body and metadata', () => {
+describe('EventStoreDB compatibility: emitting events', () => {
+  it('writes the stream, type, body, and metadata passed to emit', () => {
     const run = handling(`emit('out', 'Said', { a: e.body.a }, { extra: 1 })`)
     run.feed({ data: { a: [1] } })
     expect(run.emitted).toEqual([{ stream: 'out', type: 'Said', data: { a: [1] }, metadata: { extra: 1 } }])
@@ -20,11 +20,11 @@ describe('EventStoreDB rule: emitting', () => {
     [`emit('out', 'Said', { n: NaN })`, /NaN/],
     [`linkTo('out')`, /linkTo/],
     [`linkTo('out', {})`, /Invalid link to event/],
-  ])('%s faults', (call, message) => {
+  ])('faults on %s', (call, message) => {
     expect(() => handling(call).feed({})).toThrow(message)
   })
 
-  it('linkTo writes $> with number@stream', () => {
+  it('writes a $> event containing revision@stream for linkTo', () => {
     const run = handling(`linkTo('out', e, { why: 'x' })`)
     run.feed({ stream: 'room-1' }, { stream: 'room-1' })
     expect(run.emitted.map(({ type, data, metadata }) => [type, data, metadata])).toEqual([
@@ -33,26 +33,26 @@ describe('EventStoreDB rule: emitting', () => {
     ])
   })
 
-  it('linkStreamTo writes $@, and throws with three arguments', () => {
+  it('writes a $@ event for linkStreamTo, and throws if it gets three arguments', () => {
     const run = handling(`linkStreamTo('out', e.streamId)`)
     run.feed({ stream: 'room-1' })
     expect(run.emitted).toMatchObject([{ stream: 'out', type: '$@', data: 'room-1' }])
     expect(() => handling(`linkStreamTo('out', 'x', {})`).feed({})).toThrow(/two arguments/)
   })
 
-  it('copyTo does nothing', () => {
+  it('ignores copyTo', () => {
     const run = handling(`copyTo('out', e)`)
     run.feed({})
     expect(run.emitted).toEqual([])
   })
 
-  it('log goes to the log', () => {
+  it('passes log messages to the logger', () => {
     const run = handling(`log('seen', { n: 1 })`)
     run.feed({})
     expect(run.logged).toEqual(['seen ,{"n":1}'])
   })
 
-  it('emitting without emitEnabled faults; results need none', () => {
+  it('faults on emit when emitting is disabled, but still writes results', () => {
     expect(() => handling(`emit('out', 'Said', {})`, { emits: false }).feed({})).toThrow(/not allowed/)
     const run = project(`fromAll().when({ Happened: function (s) { s.n = 1 } }).outputState()`, { emits: false })
     run.feed({})
@@ -60,8 +60,8 @@ describe('EventStoreDB rule: emitting', () => {
   })
 })
 
-describe('EventStoreDB rule: results', () => {
-  it('come only on a change, after the emits of the handler', () => {
+describe('EventStoreDB compatibility: results', () => {
+  it('writes a result only when it changes, after the events that the handler emitted', () => {
     const run = project(`fromAll().when({ Set: function (s, e) { s.v = e.body.v; emit('out', 'Said', {}) } }).outputState()`)
     run.feed({ type: 'Set', data: { v: 1 } }, { type: 'Set', data: { v: 1 } }, { type: 'Set', data: { v: 2 } })
     expect(run.emitted.map(({ stream, type, data }) => [stream, type, data])).toEqual([
@@ -73,7 +73,7 @@ describe('EventStoreDB rule: results', () => {
     ])
   })
 
-  it('of a partition: its own stream, a link in the common one, and its name in the list of partitions', () => {
+  it("writes a partition's result to its own stream, links it into the shared stream, and lists the partition", () => {
     const run = project(`fromAll().foreachStream().when({ Happened: function (s) { s.n = (s.n || 0) + 1 } }).outputState()`)
     run.feed({ stream: 'a' }, { stream: 'a' })
     expect(run.emitted.map(({ stream, type, data }) => [stream, type, data])).toEqual([
@@ -85,7 +85,7 @@ describe('EventStoreDB rule: results', () => {
     ])
   })
 
-  it('transformBy and filterBy imply outputState; only true passes a filter; a lost result is removed', () => {
+  it('outputs transformed results without outputState, and removes a result when its filter stops returning true', () => {
     const run = project(`fromAll().when({ Set: function (s, e) { s.v = e.body.v } })
       .transformBy(function (s) { return { doubled: s.v * 2 } }).filterBy(function (r) { return r.doubled > 2 ? true : 'almost' })`)
     run.feed(...[1, 2, 1, 1].map((v) => ({ type: 'Set', data: { v } })))

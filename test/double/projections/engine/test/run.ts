@@ -4,7 +4,7 @@ import { createProcessor } from '../processor.js'
 import type { ProjectionDefinition } from '#store/projections'
 import { createEventNumberer, type ProjectionInputEvent } from '../../../../../libs/store/test/projections/projection-runner.js'
 
-/** Runs a projection's text without a store: events in, states and emissions out. */
+/** Runs a projection's source without a store. Tests feed it events and inspect the resulting states and emitted events. */
 export const project = (source: string, options: Partial<ProjectionDefinition> & { hotPartitions?: number; onLog?: () => void } = {}) => {
   const partitions = new Map<string, PartitionState>()
   const emitted: { stream: string; type: string; data: Json; metadata: JsonObject }[] = []

@@ -5,32 +5,32 @@ const a = { stream: 'room-a' }
 const b = { stream: 'room-b' }
 const perStream = (handlers: string, options = {}) => project(`fromCategory('room').foreachStream().when(${handlers})`, options)
 
-describe('EventStoreDB rule: what becomes of the state', () => {
-  it('is {} without $init', () => {
+describe('EventStoreDB compatibility: state', () => {
+  it('starts as {} without $init', () => {
     const run = perStream('{ Happened: function (s) { s.was = JSON.stringify(s) } }')
     run.feed(a)
     expect(run.stateOf('room-a')).toEqual({ was: '{}' })
   })
 
-  it('begins as $init says, for each partition anew', () => {
+  it('starts with the result of $init in each partition', () => {
     const run = perStream('{ $init: function () { return { n: 10 } }, Happened: function (s) { s.n += 1 } }')
     run.feed(a, a, b)
     expect([run.stateOf('room-a'), run.stateOf('room-b')]).toEqual([{ n: 12 }, { n: 11 }])
   })
 
-  it('keeps the mutated state when the handler gives undefined', () => {
+  it('keeps the mutated state when the handler returns undefined', () => {
     const run = perStream('{ Happened: function (s) { s.n = 1 } }')
     run.feed(a)
     expect(run.stateOf('room-a')).toEqual({ n: 1 })
   })
 
-  it('is replaced by whatever else the handler gives', () => {
+  it('is replaced by any other value that the handler returns', () => {
     const run = perStream('{ Happened: function (s) { s.n = 1; return { other: 2 } } }')
     run.feed(a)
     expect(run.stateOf('room-a')).toEqual({ other: 2 })
   })
 
-  it('null is seen as null by the next event of the same partition, but begins again after a switch', () => {
+  it("passes a null state to the partition's next event, but reinitializes it after a partition switch", () => {
     const handlers = `{ $init: function () { return { fresh: true } }, ToNull: function () { return null }, Look: function (s) { return { saw: s } } }`
     const same = perStream(handlers)
     same.feed({ ...a, type: 'ToNull' }, { ...a, type: 'Look' })
@@ -41,19 +41,19 @@ describe('EventStoreDB rule: what becomes of the state', () => {
   })
 
   const dates = `{ Begin: function (s) { s.at = new Date(0); s.gone = undefined }, Look: function (s) { s.kind = typeof s.at; s.has = 'gone' in s } }`
-  it('is a live object between events of one partition', () => {
+  it('stays a live object between consecutive events of one partition', () => {
     const run = perStream(dates)
     run.feed({ ...a, type: 'Begin' }, { ...a, type: 'Look' })
     expect(run.stateOf('room-a')).toMatchObject({ kind: 'object', has: true })
   })
 
-  it('goes through JSON when the partition changes', () => {
+  it('is restored from JSON after a partition switch', () => {
     const run = perStream(dates)
     run.feed({ ...a, type: 'Begin' }, { ...b, type: 'Begin' }, { ...a, type: 'Look' })
     expect(run.stateOf('room-a')).toMatchObject({ kind: 'object', at: {}, has: false })
   })
 
-  it('goes through JSON at a restart, and survives it', () => {
+  it('is restored from JSON after a restart', () => {
     const run = perStream(dates)
     run.feed({ ...a, type: 'Begin' })
     run.restart()
@@ -61,13 +61,13 @@ describe('EventStoreDB rule: what becomes of the state', () => {
     expect(run.stateOf('room-a')).toMatchObject({ kind: 'object', at: {}, has: false })
   })
 
-  it('keeps a BigInt as text and makes {} of a Promise', () => {
+  it('stores a BigInt as a string and a Promise as {}', () => {
     const run = project(`fromAll().when({ Happened: function (s) { s.big = 12345678901234567890n; s.later = Promise.resolve(1) } })`)
     run.feed({})
     expect(run.stateOf()).toEqual({ big: '12345678901234567890', later: {} })
   })
 
-  it.each(['NaN', 'Infinity', '-Infinity'])('faults on %s, however deep', (value) => {
+  it.each(['NaN', 'Infinity', '-Infinity'])('faults on a nested %s', (value) => {
     const run = project(`fromAll().when({ Happened: function (s) { s.deep = [{ n: ${value} }] } })`)
     expect(() => run.feed({})).toThrow(`state holds ${value} at n`)
   })
@@ -75,12 +75,12 @@ describe('EventStoreDB rule: what becomes of the state', () => {
   it.each([
     ['function', 'function () {}'],
     ['symbol', 'Symbol()'],
-  ])('faults on a %s, which would not come back', (kind, value) => {
+  ])('faults on a %s, which cannot be restored from JSON', (kind, value) => {
     const run = project(`fromAll().when({ Happened: function (s) { s.x = ${value} } })`)
     expect(() => run.feed({})).toThrow(`state holds a ${kind} at x`)
   })
 
-  it('keeps partitions apart also when only few are held in memory', () => {
+  it('keeps partitions separate when only a few are cached', () => {
     const run = perStream('{ Happened: function (s) { s.n = (s.n || 0) + 1 } }', { hotPartitions: 2 })
     const streams = Array.from({ length: 10 }, (_, i) => ({ stream: `room-${i}` }))
     run.feed(...streams)
@@ -89,11 +89,11 @@ describe('EventStoreDB rule: what becomes of the state', () => {
   })
 })
 
-describe('EventStoreDB rule: $created', () => {
+describe('EventStoreDB compatibility: $created', () => {
   const handlers = `{ $init: function () { return {} }, $created: function (s, e) { s.by = e.eventId; emit('begun', 'Begun', { of: e.partition }); return { not: 'used' } },
     Happened: function (s) { emit('begun', 'Handled', {}) } }`
 
-  it('runs once when a partition is first seen; its emits come first, its return value counts for nothing', () => {
+  it('runs once per partition, emits before the event handler, and has its return value ignored', () => {
     const run = perStream(handlers)
     run.feed({ ...a, id: 'e-1' }, { ...a, id: 'e-2' }, { ...b, id: 'e-3' }, { ...a, id: 'e-4' })
     expect(run.stateOf('room-a')).toEqual({ by: 'e-1' })
@@ -109,8 +109,8 @@ describe('EventStoreDB rule: $created', () => {
   })
 })
 
-describe('EventStoreDB rule: partitionBy', () => {
-  it('takes a text or a number, and skips the event for anything else', () => {
+describe('EventStoreDB compatibility: partitioning', () => {
+  it('accepts a string or number from partitionBy, and skips the event for any other value', () => {
     const run = project(
       `fromAll().partitionBy(function (e) { return e.body.key }).when({ Happened: function (s, e) { s.partition = e.partition } })`,
     )
@@ -126,25 +126,25 @@ describe('EventStoreDB rule: partitionBy', () => {
     expect(run.stateOf('7')).toEqual({ partition: '7' })
   })
 
-  it('foreachStream: the stream, without the $$ of a metadata stream', () => {
+  it('uses the stream name as the partition with foreachStream', () => {
     const run = perStream('{ Happened: function (s, e) { s.partition = e.partition } }')
     run.feed({ stream: 'room-x-y' })
     expect(run.stateOf('room-x-y')).toEqual({ partition: 'room-x-y' })
   })
 })
 
-describe('EventStoreDB rule: faults', () => {
-  it('a handler that throws faults, naming the error and the event', () => {
+describe('EventStoreDB compatibility: faults', () => {
+  it('faults with the error and the event when a handler throws', () => {
     const run = project(`fromAll().when({ Happened: function () { null.x } })`)
     expect(() => run.feed({ stream: 'room-9' })).toThrow(/TypeError: .*event 0@room-9, Happened/)
   })
 
-  it('a handler has 250 ms', () => {
+  it('limits a handler to 250 ms', () => {
     const run = project(`fromAll().when({ Happened: function () { while (true) {} } })`)
     expect(() => run.feed({})).toThrow(/took more than 250 ms/)
   })
 
-  it('a handler that mostly waits for a busy machine does not fault', () => {
+  it('does not fault when a handler spends most of its time waiting on a busy machine', () => {
     const napping = new Int32Array(new SharedArrayBuffer(4))
     const nap = (): void => void Atomics.wait(napping, 0, 0, 150)
     const run = project(`fromAll().when({ Happened: function (s) { log('a'); log('b'); s.done = true } })`, { onLog: nap })
