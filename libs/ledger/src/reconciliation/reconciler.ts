@@ -48,7 +48,8 @@ export const createReconciler = (deps: ReconcilerDeps) => {
     confirmationMs: confirmationTimeoutMs,
     promptMs,
     callMs: maxCallMs + vendorTimeoutMs,
-    onError: (err, roomId) => logger.error({ roomId, err }, `Could not reconcile the operations of room ${roomId}`),
+    onError: (err, roomId) =>
+      logger.error({ roomId, err }, `Could not reconcile ${roomId ? `the operations of room ${roomId}` : 'pending operations'}`),
   })
   const driftScan = createDriftScan({
     ...backgroundDeps,
