@@ -1,16 +1,23 @@
 import { chmodSync } from 'node:fs'
-import type { Logger } from '#platform/logging'
 import { findExposedFiles, type Settings } from '#platform/settings'
 
-/** Restricts files that other users can access, because the ledger contains personal data and the key signs checkpoints. */
-export const restrictFilePermissions = (settings: Settings, logger: Logger): void => {
-  for (const { path, mode, wanted } of findExposedFiles(settings)) {
+interface PermissionWarning {
+  readonly path: string
+  readonly message: string
+  readonly err?: unknown
+}
+
+/**
+ * Restricts files that other users can access, because the ledger contains personal data and the key signs checkpoints.
+ * @returns a warning for each such file, for the caller to log.
+ */
+export const restrictFilePermissions = (settings: Settings): PermissionWarning[] =>
+  findExposedFiles(settings).map(({ path, mode, wanted }) => {
     const finding = `${path} was accessible to other users (mode ${mode.toString(8)})`
     try {
       chmodSync(path, wanted)
-      logger.warn({ path }, `${finding}. Its mode is now ${wanted.toString(8)}.`)
+      return { path, message: `${finding}. Its mode is now ${wanted.toString(8)}.` }
     } catch (err) {
-      logger.warn({ path, err }, `${finding}, and its mode could not be changed. Run: chmod ${wanted.toString(8)} ${path}`)
+      return { path, err, message: `${finding}, and its mode could not be changed. Run: chmod ${wanted.toString(8)} ${path}` }
     }
-  }
-}
+  })

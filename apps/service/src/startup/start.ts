@@ -26,8 +26,12 @@ export const startService = async (env: Environment): Promise<RunningService> =>
 export const startWithSettings = async (settings: Settings): Promise<RunningService> => {
   const logger = createLogger(settings.logLevel)
   const apiKeys = settings.apiKeysFile === undefined ? undefined : openApiKeys(settings.apiKeysFile, { isSandbox: settings.sandbox })
-  restrictFilePermissions(settings, logger)
+  const permissionWarnings = restrictFilePermissions(settings)
   const resources = await openResources(settings, logger, importApp)
+  // These are logged only now, so that a ledger that does not match the settings produces one error message and nothing else.
+  for (const { message, ...fields } of permissionWarnings) {
+    logger.warn(fields, message)
+  }
 
   try {
     const { createApp } = await importApp()
