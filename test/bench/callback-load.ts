@@ -1,4 +1,4 @@
-import { cpuMsOf } from '../support/process-figures.js'
+import { readCpuTimeMs } from '../support/process-stats.js'
 import type { Bench } from './bench.js'
 import type { Measurement, Target } from './measurement.js'
 import type { LoadResult, CallbackSeries } from './generator/index.js'
@@ -23,7 +23,7 @@ export const createCallbackSender = (bench: Bench, { url, pid }: Receiver, serie
   let sent = from
   let happenedBy = 0
   return async (options: { readonly connections: number; readonly seconds?: number; readonly count?: number }): Promise<CallbackLoad> => {
-    const cpu = cpuMsOf(pid)
+    const cpu = readCpuTimeMs(pid)
     const first = Math.max(Date.now() - headStartMs, happenedBy)
     const now = { ...series, startedAt: first - sent }
     const load = await generator.run({ url, series: now, from: sent, seconds: bench.seconds, ...options })
@@ -31,7 +31,7 @@ export const createCallbackSender = (bench: Bench, { url, pid }: Receiver, serie
     happenedBy = first + load.count
     // Let the derived data catch up, so that it does not slow down the next measurement.
     await waitUntilIdle(pid)
-    return { ...load, cpuMs: (cpuMsOf(pid) - cpu) / load.count }
+    return { ...load, cpuMs: (readCpuTimeMs(pid) - cpu) / load.count }
   }
 }
 

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { residentMb } from '../support/process-figures.js'
+import { residentMb } from '../support/process-stats.js'
 import { runProgram, urlOf } from '../support/program.js'
 import { settingsFor, writeKey } from '../support/settings-for.js'
 import { waitUntilIdle } from './idle.js'

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import { needing } from '../support/needing.js'
-import { callbackOf, openVendor } from '../support/vendor-load.js'
+import { buildLoadCallback, createCallbackClient } from '../support/vendor-load.js'
 import { openConsole, setUpBrowserAndService } from './console.js'
 
 const events = 300
 const startedAt = Date.now() - 3_600_000
-const { roomId } = callbackOf(1, 0, startedAt)
+const { roomId } = buildLoadCallback(1, 0, startedAt)
 
 needing(['chromium'], 'the console with a busy feed', () => {
   describe('the console with a busy feed', () => {
@@ -15,9 +15,9 @@ needing(['chromium'], 'the console with a busy feed', () => {
       ['the list of rooms', '/rooms', '/v1/rooms', 2_000],
       ['a room', `/rooms/${roomId}`, `/v1/rooms/${roomId}`, 1_000],
     ])('shows the latest change in %s without sending a request for every event', async (_, path, apiPath, minIntervalMs) => {
-      const vendor = openVendor(setup.world.url, 1)
+      const vendor = createCallbackClient(setup.world.url, 1)
       const begin = path === '/rooms' ? 0 : events
-      await vendor.send(callbackOf(1, begin, startedAt).body)
+      await vendor.send(buildLoadCallback(1, begin, startedAt).body)
       const page = await openConsole(setup.browser, setup.world, path)
       await page
         .getByRole('link', { name: `owner-${begin}`, exact: true })
@@ -27,7 +27,7 @@ needing(['chromium'], 'the console with a busy feed', () => {
       page.on('request', (request) => void (new URL(request.url()).pathname === apiPath && (requests += 1)))
       const sendingStartedAt = performance.now()
       for (let n = begin + 1; n < begin + events; n += 1) {
-        await vendor.send(callbackOf(1, n, startedAt).body)
+        await vendor.send(buildLoadCallback(1, n, startedAt).body)
       }
       await page
         .getByRole('link', { name: `owner-${begin + events - 1}`, exact: true })

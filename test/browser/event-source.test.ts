@@ -2,7 +2,7 @@ import type { Request } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { roomEventTypes } from '#room'
 import { codeOf } from '../support/how-to.js'
-import { openLine, type Line } from '../support/line.js'
+import { startTcpProxy, type TcpProxy } from '../support/tcp-proxy.js'
 import { needing, pathOf } from '../support/needing.js'
 import { createWorld, eventually, type World } from '../support/world.js'
 import { startBrowser, type TestBrowser } from './browser.js'
@@ -19,11 +19,11 @@ needing(['chromium'], "the feed in a browser's EventSource", () => {
   describe('the feed in a cross-origin EventSource', () => {
     let browser: TestBrowser
     let world: World
-    let line: Line
+    let line: TcpProxy
     beforeAll(async () => {
       browser = await startBrowser(pathOf('chromium')!)
       world = await createWorld({ CORS_ORIGINS: browser.origin, EVENTS_KEY_IN_QUERY: 'allow' })
-      line = await openLine(() => world.url)
+      line = await startTcpProxy(() => world.url)
     })
     afterAll(async () => {
       await browser.close()

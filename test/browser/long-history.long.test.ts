@@ -1,22 +1,22 @@
 import type { Page } from 'playwright-core'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { needing } from '../support/needing.js'
-import { callbackOf, openVendor } from '../support/vendor-load.js'
+import { buildLoadCallback, createCallbackClient } from '../support/vendor-load.js'
 import { openConsole, setUpBrowserAndService } from './console.js'
 
 /** More entries than fit in one API page. */
 const entries = 600
 const startedAt = Date.now() - 3_600_000
-const { roomId } = callbackOf(1, 0, startedAt)
+const { roomId } = buildLoadCallback(1, 0, startedAt)
 
 needing(['chromium'], 'a room with a long history', () => {
   describe(`a room with ${entries} successive owners`, () => {
     const setup = setUpBrowserAndService()
     let page: Page
     beforeAll(async () => {
-      const vendor = openVendor(setup.world.url, 1)
+      const vendor = createCallbackClient(setup.world.url, 1)
       for (let n = 0; n < entries; n += 1) {
-        await vendor.send(callbackOf(1, n, startedAt).body)
+        await vendor.send(buildLoadCallback(1, n, startedAt).body)
       }
       await vendor.close()
       page = await openConsole(setup.browser, setup.world, `/rooms/${roomId}`)
@@ -57,7 +57,7 @@ needing(['chromium'], 'a room with a long history', () => {
     })
 
     it('holds back a new event while scrolled down and shows it after scrolling back to the top', async () => {
-      await setup.world.callback(callbackOf(1, entries, startedAt).body).expect(200)
+      await setup.world.callback(buildLoadCallback(1, entries, startedAt).body).expect(200)
       await page.getByRole('button', { name: `Show all ${(entries + 1).toLocaleString('en')}` }).waitFor()
       expect(await table('History').getAttribute('aria-rowcount')).toBe(String(entries + 1))
       await page.keyboard.press('Home')

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { consumersKilled } from '../support/chaos/consumers-killed.js'
+import { runConsumerKillScenario } from '../support/chaos/consumers-killed.js'
 import { numberOf, seed } from '../support/chaos/size.js'
 import { isAll } from '../support/random-cases.js'
 
@@ -8,7 +8,7 @@ const kills = numberOf('CONSUMER_KILLS', isAll ? 3 : 2)
 it(
   `delivers every event to a named consumer at least once and in order while instances are killed (CHAOS_SEED=${seed})`,
   async () => {
-    const { violations, figures } = await consumersKilled({ seed, kills })
+    const { violations, figures } = await runConsumerKillScenario({ seed, kills })
     console.log(`a named consumer, CHAOS_SEED=${seed}:`, figures)
     expect(violations).toEqual([])
     expect(figures.events).toBeGreaterThan(2 * kills)

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { feedReconnect } from '../support/chaos/feed-reconnect.js'
+import { runFeedReconnectScenario } from '../support/chaos/feed-reconnect.js'
 import { seed, sized } from '../support/chaos/size.js'
 
 const { maxMs, ...size } = sized({
@@ -10,7 +10,7 @@ const { maxMs, ...size } = sized({
 it(
   `gives each reader every event once and in order across ${size.restarts} restarts and ${size.reconnects} reconnects (CHAOS_SEED=${seed})`,
   async () => {
-    const { violations, figures } = await feedReconnect({ seed, ...size })
+    const { violations, figures } = await runFeedReconnectScenario({ seed, ...size })
     console.log(`feed reconnect, CHAOS_SEED=${seed}:`, JSON.stringify(figures))
     expect(violations).toEqual([])
   },

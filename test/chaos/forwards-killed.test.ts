@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { forwardsKilled } from '../support/chaos/forwards-killed.js'
+import { runForwardingKillScenario } from '../support/chaos/forwards-killed.js'
 import { numberOf, seed, sized } from '../support/chaos/size.js'
 
 const callbacks = numberOf('FORWARDED_CALLBACKS', sized({ sample: 200, full: 2_000 }))
@@ -8,7 +8,7 @@ const kills = sized({ sample: 1, full: 10 })
 it(
   `forwards every recorded callback in order per room, although the backend fails and instances are killed (CHAOS_SEED=${seed})`,
   async () => {
-    const { violations, figures } = await forwardsKilled({ seed, callbacks, kills })
+    const { violations, figures } = await runForwardingKillScenario({ seed, callbacks, kills })
     console.log(`callbacks passed on, CHAOS_SEED=${seed}:`, figures)
     expect(violations).toEqual([])
     expect(figures.recorded).toBe(callbacks)

@@ -10,7 +10,7 @@ import type { EventStore } from '#store'
 import { openEsdbEventStore } from '#store/eventstoredb'
 import { openSqliteEventStore } from '#store/sqlite'
 import { startDouble } from '../double/index.js'
-import { fillLedger, logOf, runMigration } from '../support/migration.js'
+import { fillLedger, readLogWithoutPositions, runMigration } from '../support/migration.js'
 
 import { engineUnderTest, realServer } from '../support/test-store.js'
 
@@ -89,7 +89,7 @@ it(
     const target = await openTarget()
     const file = await fillLedger(folder, events, target.kind)
     const source = await openSqliteEventStore(file)
-    const log = await logOf(source, target.kind)
+    const log = await readLogWithoutPositions(source, target.kind)
     await source.close()
     expect(log).toHaveLength(events)
 
@@ -120,7 +120,7 @@ it(
     expect(copied).toBeGreaterThan(0)
     expect(stdout).toMatch(new RegExp(`${events} events  sha256 ([0-9a-f]{64})\\n.*${events} events  sha256 \\1\\nVerified`))
     const store = await target.open()
-    expect(await logOf(store, target.kind)).toEqual(log)
+    expect(await readLogWithoutPositions(store, target.kind)).toEqual(log)
     await store.close()
     await target.close()
     console.log(`migrate: ${events} events to ${target.name} in three runs, killed twice: ${seconds.toFixed(1)} s\n${stderr}${stdout}`)

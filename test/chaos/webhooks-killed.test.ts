@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { seed, sized } from '../support/chaos/size.js'
-import { webhooksKilled } from '../support/chaos/webhooks-killed.js'
+import { runWebhookKillScenario } from '../support/chaos/webhooks-killed.js'
 
 const size = sized({
   sample: { events: 200, receivers: 7, kills: 1, patienceMs: 100_000 },
@@ -12,7 +12,7 @@ const maxMemoryMb = 600
 it(
   `delivers every event in order to ${size.receivers} webhooks, five of them failing, across ${size.kills} crashes (CHAOS_SEED=${seed})`,
   async () => {
-    const { violations, figures } = await webhooksKilled({ seed, ...size })
+    const { violations, figures } = await runWebhookKillScenario({ seed, ...size })
     console.log(`webhooks, CHAOS_SEED=${seed}:`, figures)
     expect(violations).toEqual([])
     expect(figures.events).toBeGreaterThanOrEqual(size.events)

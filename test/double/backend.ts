@@ -1,8 +1,8 @@
 import { linkByCategory } from './log/by-category.js'
-import type { Log } from './log/log.js'
+import type { InMemoryLog } from './log/log.js'
 import { createLog } from './log/log.js'
-import type { Manager } from './projections/managed.js'
-import { createManager } from './projections/manager.js'
+import type { ProjectionManager } from './projections/managed.js'
+import { createProjectionManager } from './projections/manager.js'
 import { runsByCategory, systemProjections } from './projections/system.js'
 
 /** `all` runs projections. `standard-stopped` lists the system projections but leaves them stopped. `none` disables the projections API. */
@@ -10,14 +10,14 @@ export type ProjectionsMode = 'all' | 'standard-stopped' | 'none'
 
 /** The state that all doubles in a cluster share: the log and its projections. */
 export interface Backend {
-  readonly log: Log
-  readonly manager: Manager | undefined
+  readonly log: InMemoryLog
+  readonly manager: ProjectionManager | undefined
   close(): void
 }
 
 export const createBackend = (mode: ProjectionsMode = 'all'): Backend => {
   const log = createLog()
-  const manager = mode === 'none' ? undefined : createManager(log, systemProjections(mode === 'all'))
+  const manager = mode === 'none' ? undefined : createProjectionManager(log, systemProjections(mode === 'all'))
   const endLinks = linkByCategory(log, () => runsByCategory(manager))
   return {
     log,

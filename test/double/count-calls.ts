@@ -1,19 +1,19 @@
 import type { EventEmitter } from 'node:events'
 
 /** Call counts for the gRPC streams service, by method name. */
-export interface Calls {
+export interface CallCounts {
   made(method: string): number
   /** Returns the number of calls that are still in flight. */
   open(method: string): number
 }
 
-export interface CallCounter extends Calls {
+export interface CallCounter extends CallCounts {
   /** Wraps a handler so that its calls are counted. */
   counted<Handler extends (call: never, ...rest: never[]) => unknown>(method: string, handle: Handler): Handler
 }
 
 /** Creates a counter that lets tests check which methods a client used and whether it leaked any calls. */
-export const countCalls = (): CallCounter => {
+export const createCallCounter = (): CallCounter => {
   const made = new Map<string, number>()
   const open = new Map<string, Set<EventEmitter>>()
   const enter = (method: string, call: EventEmitter) => {

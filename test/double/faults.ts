@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Dice } from './dice.js'
-import { rollDice } from './dice.js'
+import type { SeededRandom } from './seeded-random.js'
+import { createSeededRandom } from './seeded-random.js'
 
 /** The faults that the double can inject into a call. */
 export type FaultKind =
@@ -58,7 +58,7 @@ export interface FaultPlan extends Faults {
 
 export const createFaults = (): FaultPlan => {
   let planned: { fault: Fault; left: number }[] = []
-  let dice: { roll: Dice; plan: RandomFaults; left: number } | undefined
+  let dice: { roll: SeededRandom; plan: RandomFaults; left: number } | undefined
   const met: (Fault & { on: Operation })[] = []
 
   const pick = (operation: Operation): Fault | undefined => {
@@ -87,7 +87,7 @@ export const createFaults = (): FaultPlan => {
     next: (fault, times = 1) => void planned.push({ fault, left: times }),
     always: (fault) => void planned.push({ fault, left: Infinity }),
     random: (plan) => {
-      dice = { roll: rollDice(plan.seed), plan, left: plan.atMost ?? Infinity }
+      dice = { roll: createSeededRandom(plan.seed), plan, left: plan.atMost ?? Infinity }
     },
     clear: () => {
       planned = []
@@ -103,4 +103,4 @@ export const createFaults = (): FaultPlan => {
   }
 }
 
-export const wait = async ({ ms = 50 }: Fault): Promise<void> => void (await delay(ms))
+export const waitForFaultDelay = async ({ ms = 50 }: Fault): Promise<void> => void (await delay(ms))

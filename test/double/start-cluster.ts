@@ -1,5 +1,5 @@
 import { createBackend } from './backend.js'
-import type { Member } from './services/node.js'
+import type { ClusterMember } from './services/node.js'
 import type { Double } from './start-double.js'
 import { startDouble } from './start-double.js'
 
@@ -25,7 +25,7 @@ export const startCluster = async (size = 3): Promise<Cluster> => {
   const isolated = new Set<number>()
   const sees = (self: number, index: number): boolean => self === index || !(isolated.has(self) || isolated.has(index))
   let leader = 0
-  const describe = (self: number): readonly Member[] =>
+  const describe = (self: number): readonly ClusterMember[] =>
     doubles.map(({ id, port }, index) => ({
       id,
       host: '127.0.0.1',

@@ -2,23 +2,23 @@ import { randomUUID } from 'node:crypto'
 import { Server, ServerCredentials } from '@grpc/grpc-js'
 import type { Backend, ProjectionsMode } from './backend.js'
 import { createBackend } from './backend.js'
-import type { Calls } from './count-calls.js'
-import { countCalls } from './count-calls.js'
+import type { CallCounts } from './count-calls.js'
+import { createCallCounter } from './count-calls.js'
 import { makeCertificate, type Certificate } from './certificate.js'
 import type { Faults } from './faults.js'
 import { createFaults } from './faults.js'
 import { createListener } from './listener.js'
-import type { Log } from './log/log.js'
+import type { InMemoryLog } from './log/log.js'
 import { projectionsService } from './projections/service.js'
 import type { Users } from './services/access.js'
-import { createAccess } from './services/access.js'
+import { createAccessControl } from './services/access.js'
 import { append } from './services/append.js'
 import { batchAppend } from './services/batch-append.js'
 import { deleteStream, tombstone } from './services/delete.js'
 import { gossipService, pathsOf, serverFeatures } from './services/features.js'
 import type { StreamsImplementation } from './services/implementations.js'
-import { tooSlow } from './services/live.js'
-import type { Member, Node } from './services/node.js'
+import { createSlowConsumerFailure } from './services/live.js'
+import type { ClusterMember, ServerNode } from './services/node.js'
 import { read } from './services/read.js'
 import { failures } from './wire/failures.js'
 import { GossipService, ProjectionsService, ServerFeaturesService, StreamsService } from './wire/generated.js'
@@ -35,7 +35,7 @@ export interface DoubleOptions {
   /** The number of events that can queue up for a live subscriber before it is dropped. Defaults to 64, twice the server's 32. */
   readonly liveBuffer?: number
   /** Returns all cluster members, including this double. By default, the double is the only member and the leader. */
-  readonly members?: () => readonly Member[]
+  readonly members?: () => readonly ClusterMember[]
   /** Defaults to false, as on a server in insecure mode. Clients send passwords only over TLS. */
   readonly tls?: boolean
   /** The TLS certificate. By default, a valid one is generated. */
@@ -50,9 +50,9 @@ export interface Double {
   urlAs(user: string, password: string): string
   readonly port: number
   readonly id: string
-  readonly log: Log
+  readonly log: InMemoryLog
   readonly faults: Faults
-  readonly calls: Calls
+  readonly calls: CallCounts
   /** The number of records that reads of the whole log have scanned, including records that a filter excluded. */
   readonly looked: number
   /** Ends all live subscriptions with the error that the server sends to slow subscribers. */
@@ -89,18 +89,20 @@ export const startDouble = async (options: DoubleOptions = {}): Promise<Double> 
     : ServerCredentials.createInsecure()
   const injector = server.createConnectionInjector(credentials)
   const listener = createListener(port, (socket) => injector.injectConnection(socket))
-  const alone = (): readonly Member[] => [{ id, host: '127.0.0.1', port: listener.port, isLeader: true, isAlive: true, isSelf: true }]
-  const node: Node = {
+  const alone = (): readonly ClusterMember[] => [
+    { id, host: '127.0.0.1', port: listener.port, isLeader: true, isAlive: true, isSelf: true },
+  ]
+  const node: ServerNode = {
     log,
     faults,
-    access: createAccess(log, users),
+    access: createAccessControl(log, users),
     members: options.members ?? alone,
     liveBuffer,
     live: new Set(),
     looked: 0,
     cut: (peer) => listener.cut(peer),
   }
-  const calls = countCalls()
+  const calls = createCallCounter()
   const streams: StreamsImplementation = {
     read: calls.counted('read', read(node)),
     append: calls.counted('append', append(node)),
@@ -117,7 +119,7 @@ export const startDouble = async (options: DoubleOptions = {}): Promise<Double> 
   server.addService(ServerFeaturesService, serverFeatures(node, pathsOf(...services)))
   await listener.open()
 
-  const endLive = (why: ReturnType<typeof tooSlow>) => {
+  const endLive = (why: ReturnType<typeof createSlowConsumerFailure>) => {
     for (const end of node.live) {
       end(why)
     }
@@ -135,7 +137,7 @@ export const startDouble = async (options: DoubleOptions = {}): Promise<Double> 
     get looked() {
       return node.looked
     },
-    dropSubscriptions: () => endLive(tooSlow()),
+    dropSubscriptions: () => endLive(createSlowConsumerFailure()),
     cutConnections: () => listener.cutAll(),
     stop: async ({ graceful = false, heard } = {}) => {
       if (graceful) {

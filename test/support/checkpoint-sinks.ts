@@ -7,14 +7,14 @@ import { join } from 'node:path'
 import { makeCertificate } from '../double/certificate.js'
 
 /** A checkpoint sink whose contents a test can inspect. */
-export interface SinkForTest {
+export interface TestCheckpointSink {
   /** The environment variables that point the service at this sink. */
   readonly env: Readonly<Record<string, string>>
   read(name: string): Promise<string | undefined>
   close(): Promise<void>
 }
 
-export const directoryForTest = async (): Promise<SinkForTest> => {
+export const createDirectoryTestSink = async (): Promise<TestCheckpointSink> => {
   const above = await mkdtemp(join(tmpdir(), 'room-ledger-sink-'))
   const folder = join(above, 'checkpoints')
   return {
@@ -27,7 +27,7 @@ export const directoryForTest = async (): Promise<SinkForTest> => {
 const authorization = `Basic ${Buffer.from('ledger:p@ss').toString('base64')}`
 
 /** Starts an HTTPS sink that stores and serves files under `/of/this`. It requires a password and a token in the query string. */
-export const httpsForTest = async (): Promise<SinkForTest & { readonly held: Map<string, string> }> => {
+export const startHttpsTestSink = async (): Promise<TestCheckpointSink & { readonly held: Map<string, string> }> => {
   const { cert, key, caFile, remove } = await makeCertificate()
   const held = new Map<string, string>()
   const server = createServer({ cert, key }, async (request, response) => {

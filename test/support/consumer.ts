@@ -20,7 +20,7 @@ export interface ConsumerOptions {
 }
 
 /** Creates a function that reads the event IDs from a consumer's SQLite database, in insertion order. */
-export const idsIn =
+export const createEventIdReader =
   (database: string) =>
   (folder: string): readonly string[] => {
     const file = join(folder, database)
@@ -45,7 +45,7 @@ export const idsIn =
  * Creates a room named after an account, erases the account, and waits until the consumer has deleted its copies of the room's events.
  * @param kept returns the IDs of all events that the consumer has a copy of
  */
-export const tryErasure = async (world: World, account: string, kept: () => readonly string[]): Promise<void> => {
+export const verifyConsumerErasure = async (world: World, account: string, kept: () => readonly string[]): Promise<void> => {
   const roomId = `live_${account}`
   const tell = (command: string, EventTime: number, more: object) =>
     world.callback({ CallbackCommand: `Live.${command}`, EventTime, Operator_Account: account, ...more }).expect(200)
@@ -87,7 +87,7 @@ const writer = (world: World, rooms: string) => {
  * @param world must listen on the same port after a restart
  * @param rooms a room ID prefix that no other test uses
  */
-export const tryConsumer = async (
+export const verifyDocumentedConsumer = async (
   world: World,
   rooms: string,
   { page, file, command, env, handled, keepsCopies = false }: ConsumerOptions,
@@ -134,7 +134,7 @@ export const tryConsumer = async (
     expect(all).toHaveLength(120)
     expect(handledOf(all)).toEqual(all)
     if (keepsCopies) {
-      await tryErasure(world, `owner-${rooms}`, () => handled(folder))
+      await verifyConsumerErasure(world, `owner-${rooms}`, () => handled(folder))
     }
   } catch (error) {
     throw new Error(`${(error as Error).message}\nThe consumer said:\n${started.map((one) => one.output()).join('\n--\n')}`, {

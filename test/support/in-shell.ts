@@ -22,7 +22,7 @@ process.stdout.write(await (await fetch(url, { method, headers, body })).text())
 `
 
 /** Runs a command line in a shell, as a user would, and returns its standard output. */
-export const inShell = async (line: string): Promise<string> => {
+export const runInShell = async (line: string): Promise<string> => {
   const folder = await mkdtemp(join(tmpdir(), 'room-ledger-curl-'))
   try {
     await writeFile(join(folder, 'package.json'), '{"type":"module"}')

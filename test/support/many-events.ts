@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { startService } from '../../apps/service/src/startup/start.js'
 import type { EventToAppend, RecordedEvent } from '#store'
 import { openSqliteEventStore } from '#store/sqlite'
-import { callbackOf, openVendor } from './vendor-load.js'
+import { buildLoadCallback, createCallbackClient } from './vendor-load.js'
 import { settingsFor } from './settings-for.js'
 import { readLogOf } from './test-store.js'
 
@@ -31,7 +31,7 @@ export const writeManyEvents = async (options: {
       const numbers = Array.from({ length: Math.min(atATime, count - from) }, (_, index) => from + index)
       await Promise.all(
         numbers.map((n) => {
-          const { roomId, body } = callbackOf(rooms, n, startedAt)
+          const { roomId, body } = buildLoadCallback(rooms, n, startedAt)
           const revision = Math.floor(n / rooms) - 1
           return store.append(`room-${roomId}`, [make(roomId, body, startedAt + n)], revision < 0 ? 'noStream' : revision)
         }),
@@ -49,9 +49,9 @@ const samplesIn = async (folder: string): Promise<readonly RecordedEvent[]> => {
   await writeFile(join(here, 'keys.json'), '[]')
   const url = `sqlite:${join(here, 'room-ledger.db')}`
   const service = await startService({ ...settingsFor(here), EVENT_STORE_URL: url, LOG_LEVEL: 'silent' })
-  const vendor = openVendor(service.url, 1)
+  const vendor = createCallbackClient(service.url, 1)
   for (let n = 0; n < 2; n += 1) {
-    await vendor.send(callbackOf(1, n, Date.now()).body)
+    await vendor.send(buildLoadCallback(1, n, Date.now()).body)
   }
   await vendor.close()
   await service.stop()
@@ -68,7 +68,7 @@ const makerOf = (samples: readonly RecordedEvent[]) => {
   }
   const roomOf = String(created.data['roomId'])
   const texts = [created, given].map(({ data }) => JSON.stringify(data))
-  return (roomId: string, body: ReturnType<typeof callbackOf>['body'], at: number): EventToAppend => {
+  return (roomId: string, body: ReturnType<typeof buildLoadCallback>['body'], at: number): EventToAppend => {
     const sample = 'RoomInfo' in body ? created : given
     const text = texts[sample === created ? 0 : 1]!.replaceAll(roomOf, roomId)
     const owners = 'RoomInfo' in body ? {} : { from: body.OriginalOwner_Account, to: body.CurrentOwner_Account }

@@ -81,7 +81,7 @@ export const runMigration = (from: string, to: string, env: Readonly<Record<stri
 }
 
 /** Reads the events of all streams with a prefix, in log order. Positions are omitted, because they differ between stores. */
-export const logOf = async (store: EventStore, kind: string): Promise<readonly Omit<RecordedEvent, 'position'>[]> => {
+export const readLogWithoutPositions = async (store: EventStore, kind: string): Promise<readonly Omit<RecordedEvent, 'position'>[]> => {
   const log: Omit<RecordedEvent, 'position'>[] = []
   for await (const { position: _, ...event } of store.readAll({ prefixes: [kind] })) {
     log.push(event)

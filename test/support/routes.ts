@@ -11,7 +11,7 @@ export interface Route {
  * Lists every route that the service registers during startup. A manually maintained list would miss some.
  * @param start starts the service, and may start other servers too
  */
-export const routesOf = async <Started>(start: () => Promise<Started>): Promise<{ started: Started; routes: readonly Route[] }> => {
+export const captureRoutes = async <Started>(start: () => Promise<Started>): Promise<{ started: Started; routes: readonly Route[] }> => {
   const instances: Route[][] = []
   const onStart = (message: unknown): void => {
     const routes: Route[] = []

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net'
 import fc from 'fast-check'
 import { afterEach, describe, expect, it } from 'vitest'
 import { eventually } from './eventually.js'
-import { openSse, SseRefused } from './sse-client.js'
+import { openSse, SseRejectedError } from './sse-client.js'
 import { createSseParser, type SseMessage } from './sse-parser.js'
 
 const readPieces = (pieces: readonly string[], lastEventId?: string) => {
@@ -121,6 +121,6 @@ describe('SSE client', () => {
     const line = await openSse(url, { onHeartbeat: (comment) => void beats.push(comment) })
     await eventually(() => beats.length === 1)
     line.cut()
-    await expect(openSse(`${url}/no`)).rejects.toEqual(new SseRefused(409, '{"status":409}'))
+    await expect(openSse(`${url}/no`)).rejects.toEqual(new SseRejectedError(409, '{"status":409}'))
   })
 })

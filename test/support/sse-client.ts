@@ -15,7 +15,7 @@ export interface SseOptions {
 }
 
 /** An open SSE connection. Pass its last event ID to the next connection to resume. */
-export interface SseLine {
+export interface SseConnection {
   lastEventId(): string | undefined
   /** Whether the connection ended in the middle of an event. */
   brokeWithin(): boolean
@@ -28,7 +28,7 @@ export interface SseLine {
 }
 
 /** Thrown when the response is not an event stream. */
-export class SseRefused extends Error {
+export class SseRejectedError extends Error {
   constructor(
     readonly status: number,
     readonly body: string,
@@ -39,9 +39,9 @@ export class SseRefused extends Error {
 
 /**
  * Opens a stream of server-sent events like a browser's EventSource, but does not reconnect.
- * @throws SseRefused if the response is not an event stream, or the connection error if there is no response
+ * @throws SseRejectedError if the response is not an event stream, or the connection error if there is no response
  */
-export const openSse = async (url: string, options: SseOptions = {}): Promise<SseLine> => {
+export const openSse = async (url: string, options: SseOptions = {}): Promise<SseConnection> => {
   const { headers = {}, lastEventId, cutAfterBytes = Infinity, onMessage = () => undefined, onHeartbeat } = options
   const answer = await new Promise<IncomingMessage>((resolve, reject) => {
     const sent = request(url, {
@@ -51,7 +51,7 @@ export const openSse = async (url: string, options: SseOptions = {}): Promise<Ss
     sent.once('response', resolve).once('error', reject).end()
   })
   if (answer.statusCode !== 200 || answer.headers['content-type']?.startsWith('text/event-stream') !== true) {
-    throw new SseRefused(answer.statusCode!, await text(answer))
+    throw new SseRejectedError(answer.statusCode!, await text(answer))
   }
 
   const parser = createSseParser({ lastEventId, onMessage, ...(onHeartbeat && { onComment: onHeartbeat }) })

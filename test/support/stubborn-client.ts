@@ -10,7 +10,7 @@ export interface StubbornClient {
 }
 
 /** @param drip the string to send every 100 ms while the connection is open */
-export const openStubborn = async (url: string, begin: string, drip: string): Promise<StubbornClient> => {
+export const connectStubbornClient = async (url: string, begin: string, drip: string): Promise<StubbornClient> => {
   const { hostname, port } = new URL(url)
   const socket = connect({ port: Number(port), host: hostname, allowHalfOpen: true }).on('error', () => undefined)
   await once(socket, 'connect')

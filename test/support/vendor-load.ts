@@ -4,7 +4,7 @@ import { signCallback } from '#live-engine/wire'
 import { sdkAppId, token } from './settings-for.js'
 
 /** Builds the nth callback of a run. Each room is created and then changes owner repeatedly. */
-export const callbackOf = (rooms: number, n: number, startedAt: number) => {
+export const buildLoadCallback = (rooms: number, n: number, startedAt: number) => {
   const roomId = `bench-${startedAt.toString(36)}-${n % rooms}`
   const round = Math.floor(n / rooms)
   const owner = `owner-${round}`
@@ -24,7 +24,7 @@ export const callbackOf = (rooms: number, n: number, startedAt: number) => {
 }
 
 /** Calls `work` `rate` times per second without waiting for earlier calls. Returns the sorted durations in milliseconds. */
-export const atRate = async (rate: number, seconds: number, work: () => Promise<void>): Promise<number[]> => {
+export const runAtRate = async (rate: number, seconds: number, work: () => Promise<void>): Promise<number[]> => {
   const took: number[] = []
   const pending: Promise<void>[] = []
   const begun = performance.now()
@@ -47,7 +47,7 @@ export const percentile = (sorted: readonly number[], share: number): number =>
   sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? 0
 
 /** Creates a client that sends signed callbacks over a pool of keep-alive connections, as the vendor does. */
-export const openVendor = (serviceUrl: string, connections: number) => {
+export const createCallbackClient = (serviceUrl: string, connections: number) => {
   const pool = new Pool(serviceUrl, { connections, pipelining: 1 })
   const requestTime = String(Math.floor(Date.now() / 1000))
   let sign = { requestTime, text: signCallback(token, requestTime) }

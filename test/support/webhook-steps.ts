@@ -5,7 +5,7 @@ import { keyEntry } from './keys-file.js'
 import { startReceiver, type Delivery } from './receiver.js'
 import { createWorld, eventually, type World } from './world.js'
 
-export interface Sent {
+export interface DeliveredEvent {
   readonly id: string
   readonly cursor: string
   readonly type: string
@@ -55,10 +55,10 @@ export const webhookSteps = () => {
         .expect(200)
     }
   }
-  const eventsOf = async (roomId: string): Promise<readonly Sent[]> =>
+  const eventsOf = async (roomId: string): Promise<readonly DeliveredEvent[]> =>
     (await world.anonymous.get(`/v1/events?limit=500&roomId=${roomId}`).set('Authorization', 'Bearer analytics').expect(200)).body.events
   const revisions = (deliveries: readonly Delivery[]): number[] =>
-    deliveries.flatMap(({ body }) => [JSON.parse(body)].flat()).map(({ revision }: Sent) => revision)
+    deliveries.flatMap(({ body }) => [JSON.parse(body)].flat()).map(({ revision }: DeliveredEvent) => revision)
   const arrived = (one: { readonly deliveries: readonly Delivery[] }, count: number) =>
     eventually(
       () => revisions(one.deliveries),

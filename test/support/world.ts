@@ -7,7 +7,7 @@ import { createSandbox, type Sandbox, type SandboxOptions } from '../../apps/san
 import { startService, type RunningService } from '../../apps/service/src/startup/start.js'
 import { signCallback } from '#live-engine/wire'
 import { metricsRegistry } from '../../libs/platform/src/observability/instruments.js'
-import { requestAsDescribed } from './as-described.js'
+import { createValidatingClient } from './openapi-validation.js'
 import { allScopes, keyEntry } from './keys-file.js'
 import { adminAccount, sdkAppId, secretKey, settingsFor, token } from './settings-for.js'
 import { engineUnderTest, openTestStore, type TestStore } from './test-store.js'
@@ -80,10 +80,10 @@ export const createWorld = async (
     get url() {
       return service.url
     },
-    api: (method, path) => requestAsDescribed(service.url)[method](path).set('Authorization', `Bearer ${secret}`),
-    reader: (method, path) => requestAsDescribed(service.url)[method](path).set('Authorization', `Bearer ${weak}`),
+    api: (method, path) => createValidatingClient(service.url)[method](path).set('Authorization', `Bearer ${secret}`),
+    reader: (method, path) => createValidatingClient(service.url)[method](path).set('Authorization', `Bearer ${weak}`),
     get anonymous() {
-      return requestAsDescribed(service.url)
+      return createValidatingClient(service.url)
     },
     callback: (body, { command, query = {}, path = '/callbacks/live' } = {}) => {
       const requestTime = String(Math.floor(Date.now() / 1000))
@@ -99,7 +99,7 @@ export const createWorld = async (
         ...query,
       })
       const text = typeof body === 'string' ? body : JSON.stringify(body)
-      return requestAsDescribed(service.url).post(`${path}?${search}`).set('Content-Type', 'application/json').send(text)
+      return createValidatingClient(service.url).post(`${path}?${search}`).set('Content-Type', 'application/json').send(text)
     },
     restart: async (again, change) => {
       await service.stop()

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { getCACertificates, setDefaultCACertificates } from 'node:tls'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
-import { httpsForTest } from '../../../test/support/checkpoint-sinks.js'
+import { startHttpsTestSink } from '../../../test/support/checkpoint-sinks.js'
 import { makeCertificate, type Certificate } from '../../../test/double/certificate.js'
 import { openCheckpointSink } from '../src/index.js'
 import { createTestDirectory } from './support/ledger.js'
@@ -60,7 +60,7 @@ describe('an HTTPS sink', () => {
   }
 
   it('stores notes and returns the most recent note', async () => {
-    const place = await httpsForTest()
+    const place = await startHttpsTestSink()
     setDefaultCACertificates([...defaultCertificates, readFileSync(place.env['NODE_EXTRA_CA_CERTS']!, 'utf8')])
     try {
       const sink = openCheckpointSink(place.env['AUDIT_CHECKPOINT_SINK']!)

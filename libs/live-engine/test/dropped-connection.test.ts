@@ -5,7 +5,7 @@ import { getCACertificates, setDefaultCACertificates } from 'node:tls'
 import { expect, it, onTestFinished } from 'vitest'
 import { createLiveEngine } from '#live-engine'
 import { makeCertificate } from '../../../test/double/certificate.js'
-import { openLine } from '../../../test/support/line.js'
+import { startTcpProxy } from '../../../test/support/tcp-proxy.js'
 import { clientSettings } from './support/client.js'
 import { ok } from './support/vendor-server.js'
 
@@ -18,7 +18,7 @@ const startGateway = async () => {
     request.resume().on('end', () => response.end(JSON.stringify(ok())))
   }).listen(0, '127.0.0.1')
   await once(server, 'listening')
-  const line = await openLine(() => `https://127.0.0.1:${(server.address() as AddressInfo).port}`)
+  const line = await startTcpProxy(() => `https://127.0.0.1:${(server.address() as AddressInfo).port}`)
   const live = createLiveEngine({ baseUrl: line.url.replace('http:', 'https:'), timeoutMs: 2000, ...clientSettings })
   onTestFinished(async () => {
     await line.close()

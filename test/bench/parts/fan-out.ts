@@ -1,11 +1,11 @@
-import { feedFanOut } from '../../support/chaos/feed-fan-out.js'
+import { runFeedFanOutScenario } from '../../support/chaos/feed-fan-out.js'
 import type { Bench } from '../bench.js'
 import type { Measurement } from '../measurement.js'
 
 /** Measures delivering every event to 1,000 subscribers, and the effect on callbacks. */
 export const measureFanOut = async ({ rounds, isQuick }: Bench): Promise<readonly Measurement[]> => {
   const seconds = isQuick ? 2 : 5
-  const { figures, violations } = await feedFanOut({ subscribers: 1000, rate: 200, seconds, rounds, warmSeconds: 2 * seconds })
+  const { figures, violations } = await runFeedFanOutScenario({ subscribers: 1000, rate: 200, seconds, rounds, warmSeconds: 2 * seconds })
   if (violations.length > 0) {
     throw new Error(violations.join('\n'))
   }

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { oneOfTwoKilled, sameKeyToBoth } from '../../support/chaos/two-instances.js'
+import { runInstanceKillScenario, runSharedKeyScenario } from '../../support/chaos/two-instances.js'
 import { realServer } from '../../support/test-store.js'
 import { startDouble, type Double } from '../../double/index.js'
 import { seed } from '../../support/chaos/size.js'
@@ -16,13 +16,13 @@ describe(`two service instances that share a store (CHAOS_SEED=${seed})`, () => 
   afterAll(() => double?.close())
 
   it('completes every operation on the surviving instance when the other is killed under load, without losses or duplicates', async () => {
-    const { violations, figures } = await oneOfTwoKilled({ eventStoreUrl, seed, actions: 300 })
+    const { violations, figures } = await runInstanceKillScenario({ eventStoreUrl, seed, actions: 300 })
     console.log(`two instances, CHAOS_SEED=${seed}:`, figures)
     expect(violations).toEqual([])
     expect(figures['lines cut']).toBeGreaterThan(0)
   })
 
   it('runs one operation and one vendor call when both instances receive the same idempotency key at once', async () => {
-    expect(await sameKeyToBoth({ eventStoreUrl, keys: 30 })).toEqual([])
+    expect(await runSharedKeyScenario({ eventStoreUrl, keys: 30 })).toEqual([])
   })
 })

@@ -2,8 +2,8 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { leaderKilled } from '../../support/chaos/leader-killed.js'
-import { ownCluster } from '../../support/chaos/own-cluster.js'
+import { runLeaderKillScenario } from '../../support/chaos/leader-killed.js'
+import { createKillableCluster } from '../../support/chaos/killable-cluster.js'
 import { numberOf, seed } from '../../support/chaos/size.js'
 
 const { TEST_EVENTSTORE_CLUSTER_COMMAND: command, TEST_EVENTSTORE_CLUSTER_KILL_COMMAND: killCommand } = process.env
@@ -19,10 +19,10 @@ if (command === undefined)
 } else {
   it(`loses and duplicates nothing, and both instances are ready within 10 s, when the cluster leader is killed ${times} times under load (CHAOS_SEED=${seed})`, async () => {
     const data = await mkdtemp(join(tmpdir(), 'room-ledger-cluster-'))
-    const cluster = ownCluster({ command, killCommand, port, data })
+    const cluster = createKillableCluster({ command, killCommand, port, data })
     try {
       await cluster.start()
-      const { violations, figures, failovers } = await leaderKilled({ cluster, seed, times })
+      const { violations, figures, failovers } = await runLeaderKillScenario({ cluster, seed, times })
       console.log(`leader killed, CHAOS_SEED=${seed}: lost ${figures['lost']}, doubled ${figures['doubled']}`, figures)
       expect(violations).toEqual([])
       expect(failovers).toHaveLength(times)

@@ -2,8 +2,8 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { ownServer } from '../../support/chaos/own-server.js'
-import { serverKilled } from '../../support/chaos/server-killed.js'
+import { createKillableServer } from '../../support/chaos/killable-server.js'
+import { runServerKillScenario } from '../../support/chaos/server-killed.js'
 import { seed } from '../../support/chaos/size.js'
 
 const { TEST_EVENTSTORE_COMMAND: command, TEST_EVENTSTORE_KILL_COMMAND: killCommand, TEST_EVENTSTORE_PORT } = process.env
@@ -17,10 +17,10 @@ if (command === undefined)
 } else {
   it(`keeps every guarantee, and both instances are ready within 10 s, when the server is killed and restarted five times under load (CHAOS_SEED=${seed})`, async () => {
     const data = await mkdtemp(join(tmpdir(), 'room-ledger-server-'))
-    const server = ownServer({ command, killCommand, port: Number(TEST_EVENTSTORE_PORT ?? 2133), data })
+    const server = createKillableServer({ command, killCommand, port: Number(TEST_EVENTSTORE_PORT ?? 2133), data })
     try {
       console.log(`the server answers after ${Math.round(await server.start())} ms`)
-      const { violations, figures, returns } = await serverKilled({ server, seed, times: 5 })
+      const { violations, figures, returns } = await runServerKillScenario({ server, seed, times: 5 })
       console.log(`server killed, CHAOS_SEED=${seed}:`, figures)
       expect(violations).toEqual([])
       expect(returns).toHaveLength(5)

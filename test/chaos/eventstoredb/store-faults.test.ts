@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { seed, sized } from '../../support/chaos/size.js'
-import { storeFaults } from '../../support/chaos/store-faults.js'
+import { runStoreFaultScenario } from '../../support/chaos/store-faults.js'
 
 const { maxMs, ...size } = sized({
   sample: { actions: 200, faults: 20, maxMs: 300_000 },
@@ -10,7 +10,7 @@ const { maxMs, ...size } = sized({
 it(
   `stores each acknowledged event once and in order despite ${size.faults} random store failures (CHAOS_SEED=${seed})`,
   async () => {
-    const { violations, figures, met } = await storeFaults({ seed, ...size })
+    const { violations, figures, met } = await runStoreFaultScenario({ seed, ...size })
     console.log(`store faults, CHAOS_SEED=${seed}:`, figures)
     expect(violations).toEqual([])
     expect(met).toBe(size.faults)

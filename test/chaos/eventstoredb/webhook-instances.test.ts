@@ -1,18 +1,18 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { startDouble } from '../../double/index.js'
-import { clientsOf } from '../../support/chaos/clients.js'
-import { createField, type Field } from '../../support/chaos/field.js'
-import { spawnInstance, type Spawned } from '../../support/chaos/spawned.js'
+import { createChaosClients } from '../../support/chaos/clients.js'
+import { createChaosEnvironment, type ChaosEnvironment } from '../../support/chaos/environment.js'
+import { spawnInstance, type ServiceInstance } from '../../support/chaos/service-instance.js'
 import { eventually } from '../../support/eventually.js'
 import { startReceiver } from '../../support/receiver.js'
 import { realServer } from '../../support/test-store.js'
 
-let field: Field
+let field: ChaosEnvironment
 let receiver: Awaited<ReturnType<typeof startReceiver>>
 let double: Awaited<ReturnType<typeof startDouble>> | undefined
-let instances: readonly Spawned[]
+let instances: readonly ServiceInstance[]
 beforeAll(async () => {
-  field = await createField()
+  field = await createChaosEnvironment()
   receiver = await startReceiver()
   if (realServer === undefined) {
     double = await startDouble()
@@ -29,7 +29,7 @@ afterAll(async () => {
 })
 
 it('delivers from one of two instances, and fails over within 10 s without losing events', async () => {
-  const { callback } = clientsOf(field)
+  const { callback } = createChaosClients(field)
   const roomId = `${field.run}-followed`
   const arrived = (): number[] => receiver.deliveries.map(({ body }) => (JSON.parse(body) as { revision: number }).revision)
   const tell = async (times: number): Promise<void> => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { alteredExport } from '../../support/chaos/altered-export.js'
+import { runAlteredExportScenario } from '../../support/chaos/altered-export.js'
 import { isFull, numberOf, seed, sized } from '../../support/chaos/size.js'
 
 const size = sized({ sample: { events: 2_000, times: 24 }, full: { events: 200_000, times: 100 } })
@@ -9,7 +9,7 @@ const times = numberOf('ALTERED_EXPORT_TIMES', size.times)
 it(
   `detects and locates each of ${times} alterations to an export of ${events} events (CHAOS_SEED=${seed})`,
   async () => {
-    const { violations, figures, peakMb } = await alteredExport({ seed, events, times })
+    const { violations, figures, peakMb } = await runAlteredExportScenario({ seed, events, times })
     console.log(`altered export, CHAOS_SEED=${seed}:`, figures)
     expect(violations).toEqual([])
     expect(peakMb).toBeGreaterThan(20)

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { crash } from '../../support/chaos/crash.js'
+import { runCrashScenario } from '../../support/chaos/crash.js'
 import { numberOf, seed, sized } from '../../support/chaos/size.js'
 
 const { livesMs, maxMs, ...size } = sized({
@@ -11,7 +11,7 @@ const kills = numberOf('CRASH_KILLS', size.kills)
 it(
   `keeps each acknowledged event once and matches the vendor after ${kills} crashes under load, with unreliable callbacks and a hanging vendor (CHAOS_SEED=${seed})`,
   async () => {
-    const { violations, figures } = await crash({ seed, kills, livesMs })
+    const { violations, figures } = await runCrashScenario({ seed, kills, livesMs })
     console.log(`crash, CHAOS_SEED=${seed}:`, JSON.stringify(figures))
     expect(violations).toEqual([])
   },

@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { callbackOf, openVendor } from '../../support/vendor-load.js'
+import { buildLoadCallback, createCallbackClient } from '../../support/vendor-load.js'
 import { eventually } from '../../support/eventually.js'
 import { callWith, settingsFor, writeKey } from '../../support/settings-for.js'
 import { serve, urlOf, type Program } from '../../support/program.js'
@@ -34,14 +34,14 @@ describe('starting the service with damaged files', () => {
   /** @returns the ID of one room in the generated ledger */
   const fill = async (): Promise<string> => {
     const program = start()
-    const vendor = openVendor(await urlOf(program), 4)
+    const vendor = createCallbackClient(await urlOf(program), 4)
     for (let n = 0; n < 20; n += 1) {
-      await vendor.send(callbackOf(4, n, 1_700_000_000_000).body)
+      await vendor.send(buildLoadCallback(4, n, 1_700_000_000_000).body)
     }
     await vendor.close()
     program.kill('SIGTERM')
     expect(await program.ended).toMatchObject({ code: 0 })
-    return callbackOf(4, 0, 1_700_000_000_000).roomId
+    return buildLoadCallback(4, 0, 1_700_000_000_000).roomId
   }
   /** Flips one bit in the middle of the most recently written data. */
   const flipIn = async (name: string): Promise<void> => {

@@ -5,18 +5,18 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createSandbox, type Sandbox } from '../../../apps/sandbox/src/index.js'
 import { openSqliteEventStore } from '#store/sqlite'
 import { signCallback } from '#live-engine/wire'
-import { callbackOf } from '../../support/vendor-load.js'
+import { buildLoadCallback } from '../../support/vendor-load.js'
 import { eventually } from '../../support/eventually.js'
 import { callWith, settingsFor, writeKey } from '../../support/settings-for.js'
 import { serve, urlOf, type Program } from '../../support/program.js'
-import { scarcities, type ScarceDisk, type Scarcity } from '../../support/scarce-disk.js'
+import { listFullDiskSimulations, type FillableDisk, type FullDiskSimulation } from '../../support/full-disk.js'
 import { adminAccount, sdkAppId, secretKey, token } from '../../support/world.js'
 
 const rooms = 5
 
-describe.each(scarcities())('on $name', ({ make }: Scarcity) => {
+describe.each(listFullDiskSimulations())('on $name', ({ make }: FullDiskSimulation) => {
   let above: string
-  let disk: ScarceDisk
+  let disk: FillableDisk
   let sandbox: Sandbox
   let program: Program
   let url: string
@@ -47,7 +47,7 @@ describe.each(scarcities())('on $name', ({ make }: Scarcity) => {
   const call = (method: string, path: string, body?: object) => callWith(secret)(`${url}${path}`, method, body)
   const ready = async (): Promise<number> => (await call('GET', '/health/ready')).status
   const send = async (n: number) => {
-    const { body } = callbackOf(rooms, n, startedAt)
+    const { body } = buildLoadCallback(rooms, n, startedAt)
     const RequestTime = String(Math.floor(Date.now() / 1000))
     const query = new URLSearchParams({
       SdkAppid: String(sdkAppId),
@@ -58,7 +58,7 @@ describe.each(scarcities())('on $name', ({ make }: Scarcity) => {
     const answer = await fetch(`${url}/callbacks/live?${query}`, { method: 'POST', body: JSON.stringify(body) })
     return { status: answer.status, retryAfter: answer.headers.get('retry-after'), body: await answer.json() }
   }
-  const roomId = callbackOf(rooms, 0, startedAt).roomId
+  const roomId = buildLoadCallback(rooms, 0, startedAt).roomId
 
   it('rejects callbacks and commands with 503 and Retry-After, keeps serving reads, and recovers once space is freed', async () => {
     const acknowledged: number[] = []
@@ -119,4 +119,4 @@ describe.each(scarcities())('on $name', ({ make }: Scarcity) => {
   })
 })
 
-it('has at least one way to simulate a full disk on this machine', () => expect(scarcities().length).toBeGreaterThan(0))
+it('has at least one way to simulate a full disk on this machine', () => expect(listFullDiskSimulations().length).toBeGreaterThan(0))

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { feedNeverReads } from '../../support/chaos/feed-never-reads.js'
+import { runStalledSubscriberScenario } from '../../support/chaos/feed-never-reads.js'
 import { sized } from '../../support/chaos/size.js'
 
 // The ledger's JSON is three times the memory limit, because socket buffers absorb part of it.
@@ -11,7 +11,7 @@ const { maxMb, maxMs, ...size } = sized({
 it(
   `uses less than ${maxMb} MB for each of ${size.still} subscribers that never read, and keeps serving the others`,
   async () => {
-    const { violations, figures, eachMb, droppedAfter, p99 } = await feedNeverReads({ ...size })
+    const { violations, figures, eachMb, droppedAfter, p99 } = await runStalledSubscriberScenario({ ...size })
     console.log('feed, never read:', JSON.stringify(figures))
     expect(violations).toEqual([])
     expect(eachMb).toBeLessThan(maxMb)

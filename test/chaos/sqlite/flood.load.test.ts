@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { flood } from '../../support/chaos/flood.js'
+import { runFloodScenario } from '../../support/chaos/flood.js'
 import { isFull, numberOf } from '../../support/chaos/size.js'
 
 if (isFull) {
@@ -7,7 +7,7 @@ if (isFull) {
   it(
     `keeps memory stable and stores exactly the accepted callbacks under twice the maximum load for ${minutes} minutes`,
     async () => {
-      const { violations, figures, p99, slope } = await flood({ seconds: minutes * 60, measureSeconds: 10, times: 2 })
+      const { violations, figures, p99, slope } = await runFloodScenario({ seconds: minutes * 60, measureSeconds: 10, times: 2 })
       console.log(`flood, ${minutes} minutes:`, figures)
       expect(violations).toEqual([])
       expect(figures.refused).toBeGreaterThan(0)
@@ -18,7 +18,7 @@ if (isFull) {
   )
 } else {
   it('accepts or rejects every callback under overload, and stores exactly the accepted ones', async () => {
-    const { violations, figures, p99, memory } = await flood({ seconds: 5, measureSeconds: 1, times: 3 })
+    const { violations, figures, p99, memory } = await runFloodScenario({ seconds: 5, measureSeconds: 1, times: 3 })
     console.log('flood:', figures)
     expect(violations).toEqual([])
     expect(p99).toBeLessThan(20_000)

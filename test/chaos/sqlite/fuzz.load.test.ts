@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { fuzz } from '../../support/chaos/fuzz/fuzz.js'
+import { runFuzzScenario } from '../../support/chaos/fuzz/fuzz.js'
 import { numberOf, seed, sized } from '../../support/chaos/size.js'
 
 const { quietMs, maxMs, ...size } = sized({
@@ -11,7 +11,7 @@ const requests = numberOf('FUZZ_REQUESTS', size.requests)
 it(
   `answers ${requests} generated requests without an internal error and stores only acknowledged ones (CHAOS_SEED=${seed})`,
   async () => {
-    const { violations, figures, grownMb } = await fuzz({ seed, requests, warmUp: requests / 2, quietMs })
+    const { violations, figures, grownMb } = await runFuzzScenario({ seed, requests, warmUp: requests / 2, quietMs })
     console.log(`fuzz, CHAOS_SEED=${seed}:`, JSON.stringify(figures))
     expect(violations).toEqual([])
     expect(grownMb).toBeLessThan(50)

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { callbackOf, openVendor } from '../../support/vendor-load.js'
+import { buildLoadCallback, createCallbackClient } from '../../support/vendor-load.js'
 import { eventually } from '../../support/eventually.js'
 import { serve, urlOf, type Program } from '../../support/program.js'
 import { callWith, settingsFor, writeKey } from '../../support/settings-for.js'
@@ -41,11 +41,11 @@ it('restarts the read-side thread after repeated crashes without missing an even
   await writeFile(join(folder, 'planted.mjs'), planted)
   program = serve(folder, { ...settingsFor(folder), NODE_OPTIONS: `--import ${pathToFileURL(join(folder, 'planted.mjs')).href}` })
   const url = await urlOf(program)
-  const vendor = openVendor(url, 4)
+  const vendor = createCallbackClient(url, 4)
   let sent = 0
   const send = async (): Promise<void> => {
     for (const end = sent + perRound; sent < end; sent += 1) {
-      await vendor.send(callbackOf(rooms, sent, startedAt).body)
+      await vendor.send(buildLoadCallback(rooms, sent, startedAt).body)
     }
   }
   for (let round = 0; round < 3; round += 1) {
@@ -68,7 +68,7 @@ it('restarts the read-side thread after repeated crashes without missing an even
     ({ body }) => body.items?.length === rooms,
   )
   const { body: trail } = await eventually(
-    () => call(`${url}/v1/rooms/${callbackOf(rooms, 0, startedAt).roomId}/owners`, 'GET'),
+    () => call(`${url}/v1/rooms/${buildLoadCallback(rooms, 0, startedAt).roomId}/owners`, 'GET'),
     ({ body }) => body.items?.length === rounds,
   )
   expect(trail.items.map(({ to }: { to: string }) => to)).toEqual(Array.from({ length: rounds }, (_, round) => `owner-${round}`))

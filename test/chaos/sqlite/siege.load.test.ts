@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { siege } from '../../support/chaos/siege.js'
+import { runSiegeScenario } from '../../support/chaos/siege.js'
 import { isFull, numberOf, sized } from '../../support/chaos/size.js'
 
 const seconds = isFull ? numberOf('SIEGE_MINUTES', 5) * 60 : 10
@@ -11,7 +11,7 @@ const { maxMb, spareMs, ...size } = sized({
 it(
   `serves callbacks and health checks and loses nothing while ${size.connections} abusive connections run for ${seconds} seconds`,
   async () => {
-    const { violations, figures, peakMb } = await siege({ seconds, ...size })
+    const { violations, figures, peakMb } = await runSiegeScenario({ seconds, ...size })
     console.log(`siege, ${seconds} seconds:`, JSON.stringify(figures))
     expect(violations).toEqual([])
     expect(peakMb).toBeLessThan(maxMb)

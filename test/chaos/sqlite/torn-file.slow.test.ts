@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { numberOf, seed, sized } from '../../support/chaos/size.js'
-import { tornFile } from '../../support/chaos/torn-file.js'
+import { runTornFileScenario } from '../../support/chaos/torn-file.js'
 
 const { wholeServiceEvery, maxMs, ...size } = sized({
   sample: { places: 100, wholeServiceEvery: 20, maxMs: 300_000 },
@@ -11,7 +11,7 @@ const places = numberOf('TORN_FILE_PLACES', size.places)
 it(
   `either rejects a ledger file or opens it intact after it is truncated or altered at ${places} offsets (CHAOS_SEED=${seed})`,
   async () => {
-    const { figures, violations, tellings } = await tornFile({ seed, places, wholeServiceEvery })
+    const { figures, violations, tellings } = await runTornFileScenario({ seed, places, wholeServiceEvery })
     console.log(`torn file, ${places} places, CHAOS_SEED=${seed}:`, figures, `\n${tellings.join('\n')}`)
     expect(violations).toEqual([])
     expect(figures.refused).toBeGreaterThan(20)

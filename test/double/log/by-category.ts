@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto'
-import type { Log } from './log.js'
+import type { InMemoryLog } from './log.js'
 import type { LogRecord } from './record.js'
 import { isTombstone, tombstoneRevision } from './record.js'
-import { deletedMark, isMetastream, originalOf, parseMetadata } from './stream-metadata.js'
+import { softDeleteMarker, isMetastream, originalOf, parseMetadata } from './stream-metadata.js'
 
 /** The simulated delay before `$by_category` writes a link, in milliseconds. */
 const lag = 3
@@ -19,7 +19,7 @@ export const categoryOf = (stream: string): string | undefined => {
  * @param runs returns whether the projection is currently running
  * @returns a function that stops the linking
  */
-export const linkByCategory = (log: Log, runs: () => boolean): (() => void) => {
+export const linkByCategory = (log: InMemoryLog, runs: () => boolean): (() => void) => {
   let done = 0
   let timer: NodeJS.Timeout | undefined
   const link = () => {
@@ -38,7 +38,7 @@ export const linkByCategory = (log: Log, runs: () => boolean): (() => void) => {
   }
 }
 
-const linkOne = (log: Log, record: LogRecord): void => {
+const linkOne = (log: InMemoryLog, record: LogRecord): void => {
   const deleted = isTombstone(record) || isSoftDeletion(record)
   const stream = isSoftDeletion(record) ? originalOf(record.stream) : record.stream
   const category = categoryOf(stream)
@@ -61,4 +61,4 @@ const linkOne = (log: Log, record: LogRecord): void => {
 }
 
 const isSoftDeletion = (record: LogRecord): boolean =>
-  record.type === '$metadata' && isMetastream(record.stream) && parseMetadata(record).truncateBefore === deletedMark
+  record.type === '$metadata' && isMetastream(record.stream) && parseMetadata(record).truncateBefore === softDeleteMarker

@@ -1,7 +1,7 @@
 /** The stream state that a writer expects, as defined by the protocol. */
-export type Expected = 'any' | 'noStream' | 'streamExists' | number
+export type ExpectedStreamState = 'any' | 'noStream' | 'streamExists' | number
 
-export interface StreamAsWritten {
+export interface StreamWriteState {
   /** The revision of the last event ever written, or -1 if there is none. */
   readonly head: number
   readonly tombstoned: boolean
@@ -12,13 +12,13 @@ export interface StreamAsWritten {
   remembered(id: string): number | undefined
 }
 
-export type Check =
+export type AppendCheckResult =
   | { readonly kind: 'ok' }
   | { readonly kind: 'idempotent'; readonly revision: number }
   | { readonly kind: 'wrong'; readonly actual: number }
   | { readonly kind: 'deleted' }
 
-const ok: Check = { kind: 'ok' }
+const ok: AppendCheckResult = { kind: 'ok' }
 
 /**
  * Applies the server's expected-revision and idempotency checks, in the same order as IndexWriter in EventStoreDB 22.10.
@@ -26,9 +26,9 @@ const ok: Check = { kind: 'ok' }
  * With ANY or STREAM_EXISTS, duplicates are detected only through the ID cache, which a restart clears. With an expected revision,
  * the events after that revision are compared by ID. Known IDs are written again only if the expected revision is the current head.
  */
-export const checkAppend = (stream: StreamAsWritten, expected: Expected, ids: readonly string[]): Check => {
+export const checkAppend = (stream: StreamWriteState, expected: ExpectedStreamState, ids: readonly string[]): AppendCheckResult => {
   const { head } = stream
-  const wrong: Check = { kind: 'wrong', actual: head }
+  const wrong: AppendCheckResult = { kind: 'wrong', actual: head }
   if (stream.tombstoned) {
     return { kind: 'deleted' }
   }

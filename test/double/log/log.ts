@@ -1,25 +1,35 @@
 import { randomUUID } from 'node:crypto'
-import type { Check, Expected } from './check-append.js'
+import type { AppendCheckResult, ExpectedStreamState } from './check-append.js'
 import { checkAppend } from './check-append.js'
-import type { LogRecord, Proposed } from './record.js'
+import type { LogRecord, ProposedEvent } from './record.js'
 import type { StreamMetadata } from './stream-metadata.js'
-import { deletedMark, firstVisible, isMetastream, metastreamOf, originalOf, parseMetadata, withTruncateBefore } from './stream-metadata.js'
+import {
+  softDeleteMarker,
+  firstVisibleRevision,
+  isMetastream,
+  metastreamOf,
+  originalOf,
+  parseMetadata,
+  withTruncateBefore,
+} from './stream-metadata.js'
 
-export type Written =
+export type LogAppendResult =
   | { readonly kind: 'written'; readonly revision: number; readonly position: bigint }
-  | Exclude<Check, { kind: 'ok' | 'idempotent' }>
-export type Deleted = { readonly kind: 'written'; readonly position: bigint } | Exclude<Check, { kind: 'ok' | 'idempotent' }>
+  | Exclude<AppendCheckResult, { kind: 'ok' | 'idempotent' }>
+export type LogDeleteResult =
+  | { readonly kind: 'written'; readonly position: bigint }
+  | Exclude<AppendCheckResult, { kind: 'ok' | 'idempotent' }>
 
 /** The log that all doubles in a cluster share. It contains every event ever written and the server's cache of event IDs. */
-export interface Log {
+export interface InMemoryLog {
   readonly records: readonly LogRecord[]
   /** Returns a stream's events, indexed by revision. Tombstones are not included. */
   stream(name: string): readonly LogRecord[]
   metadata(name: string): StreamMetadata
   isTombstoned(name: string): boolean
-  append(stream: string, events: readonly Proposed[], expected: Expected): Written
-  delete(stream: string, expected: Expected): Deleted
-  tombstone(stream: string, expected: Expected): Deleted
+  append(stream: string, events: readonly ProposedEvent[], expected: ExpectedStreamState): LogAppendResult
+  delete(stream: string, expected: ExpectedStreamState): LogDeleteResult
+  tombstone(stream: string, expected: ExpectedStreamState): LogDeleteResult
   /** Calls the listener after each commit. Returns a function that unsubscribes it. */
   onCommit(listener: () => void): () => void
   /** Clears the cache of event IDs, as a server restart does. */
@@ -36,7 +46,7 @@ interface Stream {
 /** The bytes that each event occupies in addition to its contents. This leaves gaps between positions, as on a real server. */
 const overhead = 100
 
-export const createLog = (): Log => {
+export const createLog = (): InMemoryLog => {
   const records: LogRecord[] = []
   const streams = new Map<string, Stream>()
   const listeners = new Set<() => void>()
@@ -48,9 +58,9 @@ export const createLog = (): Log => {
   const isTombstoned = (name: string): boolean => streamOf(name).tombstoned || (isMetastream(name) && streamOf(originalOf(name)).tombstoned)
   const metadataRecord = (name: string): LogRecord | undefined => streamOf(metastreamOf(name)).records.at(-1)
   const metadata = (name: string): StreamMetadata => (isMetastream(name) ? { maxCount: 1 } : parseMetadata(metadataRecord(name)))
-  const isSoftDeleted = (name: string): boolean => metadata(name).truncateBefore === deletedMark
+  const isSoftDeleted = (name: string): boolean => metadata(name).truncateBefore === softDeleteMarker
 
-  const write = (name: string, { id, type, isJson, data, metadata }: Proposed): LogRecord => {
+  const write = (name: string, { id, type, isJson, data, metadata }: ProposedEvent): LogRecord => {
     const stream = streams.get(name) ?? { records: [], tombstoned: false }
     streams.set(name, stream)
     const revision = stream.records.length
@@ -64,7 +74,7 @@ export const createLog = (): Log => {
   const writeMetadata = (name: string, data: Uint8Array): LogRecord =>
     write(metastreamOf(name), { id: randomUUID(), type: '$metadata', isJson: true, data, metadata: new Uint8Array() })
 
-  const check = (name: string, expected: Expected, ids: readonly string[]): Check => {
+  const check = (name: string, expected: ExpectedStreamState, ids: readonly string[]): AppendCheckResult => {
     const written = streamOf(name).records
     return checkAppend(
       {
@@ -99,14 +109,14 @@ export const createLog = (): Log => {
         expected,
         events.map(({ id }) => id),
       )
-      const at = (revision: number): Written => ({
+      const at = (revision: number): LogAppendResult => ({
         kind: 'written',
         revision,
         position: streamOf(name).records[revision]?.position ?? -1n,
       })
       if (verdict.kind === 'idempotent') {
         // The server no longer knows the position of an event that has been truncated.
-        const hidden = verdict.revision < firstVisible(metadata(name), streamOf(name).records.length - 1)
+        const hidden = verdict.revision < firstVisibleRevision(metadata(name), streamOf(name).records.length - 1)
         return hidden ? { ...at(verdict.revision), position: -1n } : at(verdict.revision)
       }
       if (verdict.kind !== 'ok') {
@@ -134,7 +144,7 @@ export const createLog = (): Log => {
       if (streamOf(name).records.length === 0 && !metadataRecord(name)) {
         return { kind: 'wrong', actual: -1 }
       }
-      const { position } = writeMetadata(name, Buffer.from(`{"$tb":${deletedMark}}`))
+      const { position } = writeMetadata(name, Buffer.from(`{"$tb":${softDeleteMarker}}`))
       committed()
       return { kind: 'written', position }
     },

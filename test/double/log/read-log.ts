@@ -1,15 +1,15 @@
-import type { Log } from './log.js'
+import type { InMemoryLog } from './log.js'
 import type { LogRecord } from './record.js'
-import { deletedMark, firstVisible } from './stream-metadata.js'
+import { softDeleteMarker, firstVisibleRevision } from './stream-metadata.js'
 
 /** A read result: an event, or a link together with its target. `event` is missing if the target no longer exists. */
-export interface Resolved {
+export interface ResolvedRecord {
   readonly event?: LogRecord
   readonly link?: LogRecord
 }
 
 /** Returns the record that was actually read, which is the link if there is one. */
-export const original = ({ event, link }: Resolved): LogRecord => link ?? event!
+export const getOriginalRecord = ({ event, link }: ResolvedRecord): LogRecord => link ?? event!
 
 /** The part of a stream that is visible to readers. */
 export type StreamView =
@@ -17,17 +17,17 @@ export type StreamView =
   | { readonly kind: 'deleted' }
   | { readonly kind: 'there'; readonly first: number; readonly head: number; readonly records: readonly LogRecord[] }
 
-export const viewStream = (log: Log, name: string): StreamView => {
+export const viewStream = (log: InMemoryLog, name: string): StreamView => {
   if (log.isTombstoned(name)) {
     return { kind: 'deleted' }
   }
   const records = log.stream(name)
   const metadata = log.metadata(name)
-  if (records.length === 0 || metadata.truncateBefore === deletedMark) {
+  if (records.length === 0 || metadata.truncateBefore === softDeleteMarker) {
     return { kind: 'missing' }
   }
   const head = records.length - 1
-  const first = firstVisible(metadata, head)
+  const first = firstVisibleRevision(metadata, head)
   if (metadata.maxAge === undefined) {
     return { kind: 'there', first, head, records }
   }
@@ -37,7 +37,7 @@ export const viewStream = (log: Log, name: string): StreamView => {
 }
 
 /** Resolves a `$>` link (`N@stream`). Other records are returned unchanged. */
-export const resolve = (log: Log, record: LogRecord): Resolved => {
+export const resolveLink = (log: InMemoryLog, record: LogRecord): ResolvedRecord => {
   if (record.type !== '$>') {
     return { event: record }
   }

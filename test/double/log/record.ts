@@ -14,7 +14,7 @@ export interface LogRecord {
 }
 
 /** An event that a client wants to append. */
-export type Proposed = Pick<LogRecord, 'id' | 'type' | 'isJson' | 'data' | 'metadata'>
+export type ProposedEvent = Pick<LogRecord, 'id' | 'type' | 'isJson' | 'data' | 'metadata'>
 
 /** The revision that the server assigns to a tombstone: the largest signed 64-bit integer. */
 export const tombstoneRevision = 9_223_372_036_854_775_807n

@@ -11,7 +11,7 @@ export interface StreamMetadata {
 }
 
 /** The `$tb` (truncate before) value that marks a stream as soft-deleted. */
-export const deletedMark = 9_223_372_036_854_775_807n
+export const softDeleteMarker = 9_223_372_036_854_775_807n
 
 export const isMetastream = (stream: string): boolean => stream.startsWith('$$')
 export const metastreamOf = (stream: string): string => `$$${stream}`
@@ -45,5 +45,5 @@ export const withTruncateBefore = (record: LogRecord | undefined, truncateBefore
 }
 
 /** Returns the first revision that readers can see. */
-export const firstVisible = ({ maxCount, truncateBefore = 0n }: StreamMetadata, head: number): number =>
+export const firstVisibleRevision = ({ maxCount, truncateBefore = 0n }: StreamMetadata, head: number): number =>
   Math.max(0, maxCount === undefined ? 0 : head - maxCount + 1, Number(truncateBefore))

@@ -1,10 +1,13 @@
 import type { StatisticsResp } from '@eventstore/db-client/generated/projections_pb.js'
-import type { Log } from '../log/log.js'
+import type { InMemoryLog } from '../log/log.js'
 import { projections } from '../wire/generated.js'
-import type { Managed } from './managed.js'
+import type { ManagedProjection } from './managed.js'
 
 /** Builds the statistics that the server reports for a projection. */
-export const toDetails = (log: Log, { name, kept, progress, status, reason, running, ranAs }: Managed): StatisticsResp.Details => {
+export const toDetails = (
+  log: InMemoryLog,
+  { name, kept, progress, status, reason, running, ranAs }: ManagedProjection,
+): StatisticsResp.Details => {
   const details = new projections.StatisticsResp.Details()
   const place = progress.place || (running?.beginning ?? '')
   const done = !running || progress.next >= log.records.length

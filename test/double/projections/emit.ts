@@ -2,17 +2,17 @@ import { randomUUID } from 'node:crypto'
 import { inheritedFrom } from './engine/inherited.js'
 import type { ResultEmission } from './engine/results.js'
 import { toJson } from './engine/state-json.js'
-import type { Log } from '../log/log.js'
-import type { Proposed } from '../log/record.js'
-import type { Fed } from './source.js'
+import type { InMemoryLog } from '../log/log.js'
+import type { ProposedEvent } from '../log/record.js'
+import type { ProjectionInput } from './source.js'
 
 export interface Emitter {
   /** @throws Error if another writer has appended to a stream that this projection emits to */
-  write(cause: Fed, emissions: readonly ResultEmission[]): void
+  write(cause: ProjectionInput, emissions: readonly ResultEmission[]): void
 }
 
 /** Encodes an emitted event. The server stores links as plain text instead of JSON. */
-const bodyOf = (log: Log, { type, data, linkToLast }: ResultEmission): Pick<Proposed, 'type' | 'data' | 'isJson'> => {
+const bodyOf = (log: InMemoryLog, { type, data, linkToLast }: ResultEmission): Pick<ProposedEvent, 'type' | 'data' | 'isJson'> => {
   if (linkToLast !== undefined) {
     return { type, data: Buffer.from(`${log.stream(linkToLast).length - 1}@${linkToLast}`), isJson: false }
   }
@@ -26,7 +26,7 @@ const bodyOf = (log: Log, { type, data, linkToLast }: ResultEmission): Pick<Prop
  * @param mark the projection's ID, epoch, and version, which are written to the `$v` metadata of each event
  */
 export const createEmitter = (
-  log: Log,
+  log: InMemoryLog,
   mark: { readonly projectionId: number; readonly epoch: number; readonly version: number },
 ): Emitter => {
   const ownHeads = new Map<string, number>()

@@ -1,17 +1,17 @@
-import type { Kept } from './records.js'
-import type { Progress, Running } from './running.js'
+import type { PersistedProjection } from './records.js'
+import type { ProjectionProgress, RunningProjection } from './running.js'
 
-export type Status = 'Running' | 'Stopped' | 'Aborted/Stopped' | 'Faulted (Enabled)' | 'Faulted'
+export type ManagedProjectionStatus = 'Running' | 'Stopped' | 'Aborted/Stopped' | 'Faulted (Enabled)' | 'Faulted'
 
-export interface Managed {
+export interface ManagedProjection {
   readonly name: string
   readonly id: number
-  kept: Kept
-  progress: Progress
-  status: Status
+  kept: PersistedProjection
+  progress: ProjectionProgress
+  status: ManagedProjectionStatus
   reason: string
   /** Undefined while the projection is stopped or if its source does not compile. */
-  running: Running | undefined
+  running: RunningProjection | undefined
   /** The version that last ran, which is the version that the server reports. */
   ranAs: number
   /** True if the source does not compile. The server then cannot even report the projection's statistics. */
@@ -19,17 +19,17 @@ export interface Managed {
 }
 
 /** The server's name for the reason that it rejected a command. */
-export type Refusal = 'NotFound' | 'Conflict' | 'OperationFailed'
+export type RejectionReason = 'NotFound' | 'Conflict' | 'OperationFailed'
 
 /** Manages and runs the projections of one server. */
-export interface Manager {
-  readonly all: ReadonlyMap<string, Managed>
-  create(name: string, query: string, emitEnabled: boolean): Refusal | undefined
-  update(name: string, query: string, emitEnabled: boolean | undefined): Refusal | undefined
-  enable(name: string): Refusal | undefined
-  disable(name: string, how: 'Stopped' | 'Aborted/Stopped'): Refusal | undefined
-  reset(name: string): Refusal | undefined
-  delete(name: string): Refusal | undefined
+export interface ProjectionManager {
+  readonly all: ReadonlyMap<string, ManagedProjection>
+  create(name: string, query: string, emitEnabled: boolean): RejectionReason | undefined
+  update(name: string, query: string, emitEnabled: boolean | undefined): RejectionReason | undefined
+  enable(name: string): RejectionReason | undefined
+  disable(name: string, how: 'Stopped' | 'Aborted/Stopped'): RejectionReason | undefined
+  reset(name: string): RejectionReason | undefined
+  delete(name: string): RejectionReason | undefined
   /** Takes a snapshot of all projections, and returns a function that restores it. */
   save(): () => void
   close(): void

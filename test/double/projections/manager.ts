@@ -1,15 +1,15 @@
-import type { Log } from '../log/log.js'
-import type { Managed, Manager, Refusal } from './managed.js'
-import type { Kept } from './records.js'
-import { writeCreated, writeInitialized, writeKept } from './records.js'
-import { FaultAt, noProgress, run } from './running.js'
+import type { InMemoryLog } from '../log/log.js'
+import type { ManagedProjection, ProjectionManager, RejectionReason } from './managed.js'
+import type { PersistedProjection } from './records.js'
+import { writeCreated, writeInitialized, writePersistedProjection } from './records.js'
+import { ProjectionFaultAtPosition, createInitialProgress, startProjection } from './running.js'
 import { isSystemProjection } from './system.js'
 
 /** The delay between a commit and the projections processing it, in milliseconds. */
 const lag = 4
 
 /** @param own the system projections, which the manager lists but does not run */
-export const createManager = (log: Log, own: readonly Managed[]): Manager => {
+export const createProjectionManager = (log: InMemoryLog, own: readonly ManagedProjection[]): ProjectionManager => {
   const all = new Map(own.map((managed) => [managed.name, managed]))
   writeInitialized(log)
   for (const { name } of own) {
@@ -17,12 +17,12 @@ export const createManager = (log: Log, own: readonly Managed[]): Manager => {
   }
   let timer: NodeJS.Timeout | undefined
 
-  const fail = (managed: Managed, error: unknown): void => {
+  const fail = (managed: ManagedProjection, error: unknown): void => {
     managed.running = undefined
     managed.status = 'Faulted (Enabled)'
     managed.reason = reasonOf(managed.name, error)
   }
-  const begin = (managed: Managed): void => {
+  const begin = (managed: ManagedProjection): void => {
     managed.reason = ''
     managed.broken = false
     managed.status = 'Running'
@@ -31,7 +31,7 @@ export const createManager = (log: Log, own: readonly Managed[]): Manager => {
       return
     }
     try {
-      managed.running = run(log, managed.name, managed.id, managed.kept, managed.progress)
+      managed.running = startProjection(log, managed.name, managed.id, managed.kept, managed.progress)
     } catch {
       managed.running = undefined
       managed.broken = true
@@ -55,23 +55,23 @@ export const createManager = (log: Log, own: readonly Managed[]): Manager => {
   const soon = (ms = lag): void => void (timer ??= setTimeout(work, ms))
   const endFollowing = log.onCommit(() => soon())
 
-  const change = (managed: Managed, kept: Partial<Kept>): void => {
+  const change = (managed: ManagedProjection, kept: Partial<PersistedProjection>): void => {
     managed.kept = { ...managed.kept, ...kept, version: managed.kept.version + 1 }
-    writeKept(log, managed.name, managed.kept)
+    writePersistedProjection(log, managed.name, managed.kept)
   }
-  const of = (name: string, action: (managed: Managed) => Refusal | void): Refusal | undefined => {
+  const of = (name: string, action: (managed: ManagedProjection) => RejectionReason | void): RejectionReason | undefined => {
     const managed = all.get(name)
     return managed ? (action(managed) ?? undefined) : 'NotFound'
   }
-  const compiles = ({ name, id, kept }: Managed): boolean => {
+  const compiles = ({ name, id, kept }: ManagedProjection): boolean => {
     try {
-      run(log, name, id, kept, noProgress())
+      startProjection(log, name, id, kept, createInitialProgress())
       return true
     } catch {
       return false
     }
   }
-  const stop = (managed: Managed): void => {
+  const stop = (managed: ManagedProjection): void => {
     managed.running = undefined
   }
 
@@ -81,14 +81,14 @@ export const createManager = (log: Log, own: readonly Managed[]): Manager => {
       if (all.has(name)) {
         return 'Conflict'
       }
-      const kept: Kept = { query, emitEnabled, enabled: true, deleted: false, epoch: -1, version: versionAfter(log, name) }
+      const kept: PersistedProjection = { query, emitEnabled, enabled: true, deleted: false, epoch: -1, version: versionAfter(log, name) }
       const id = writeCreated(log, name)
-      writeKept(log, name, kept)
-      const managed: Managed = {
+      writePersistedProjection(log, name, kept)
+      const managed: ManagedProjection = {
         name,
         id,
         kept,
-        progress: noProgress(),
+        progress: createInitialProgress(),
         status: 'Running',
         reason: '',
         running: undefined,
@@ -128,7 +128,7 @@ export const createManager = (log: Log, own: readonly Managed[]): Manager => {
     reset: (name) =>
       of(name, (managed) => {
         stop(managed)
-        managed.progress = noProgress()
+        managed.progress = createInitialProgress()
         change(managed, { epoch: managed.kept.version + 1 })
         if (managed.kept.enabled) {
           begin(managed)
@@ -167,11 +167,11 @@ export const createManager = (log: Log, own: readonly Managed[]): Manager => {
   }
 }
 
-const versionAfter = (log: Log, name: string): number => log.stream(`$projections-${name}`).length
+const versionAfter = (log: InMemoryLog, name: string): number => log.stream(`$projections-${name}`).length
 
 const reasonOf = (name: string, error: unknown): string => {
   const message = error instanceof Error ? error.message.replace(/ \(event \d+@.*\)$/s, '') : String(error)
-  if (!(error instanceof FaultAt) || message.startsWith("'emit'")) {
+  if (!(error instanceof ProjectionFaultAtPosition) || message.startsWith("'emit'")) {
     return message
   }
   const handler = 'Handler: EventStore.Projections.Core.Services.Interpreted.JintProjectionStateHandler'

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto'
-import type { Log } from '../log/log.js'
+import type { InMemoryLog } from '../log/log.js'
 
 /** The configuration that the server persists each time a projection changes. */
-export interface Kept {
+export interface PersistedProjection {
   readonly query: string
   readonly emitEnabled: boolean
   readonly enabled: boolean
@@ -16,7 +16,11 @@ export interface Kept {
 const json = (value: unknown): Buffer => Buffer.from(JSON.stringify(value))
 
 /** Appends a projection's configuration to its stream. Like the server, it omits fields that are false. */
-export const writeKept = (log: Log, name: string, { query, emitEnabled, enabled, deleted, epoch, version }: Kept): void => {
+export const writePersistedProjection = (
+  log: InMemoryLog,
+  name: string,
+  { query, emitEnabled, enabled, deleted, epoch, version }: PersistedProjection,
+): void => {
   const data = {
     handlerType: 'JS',
     query,
@@ -33,14 +37,14 @@ export const writeKept = (log: Log, name: string, { query, emitEnabled, enabled,
   log.append(`$projections-${name}`, [event], 'any')
 }
 
-const addToList = (log: Log, type: string, text: string): number => {
+const addToList = (log: InMemoryLog, type: string, text: string): number => {
   const event = { id: randomUUID(), type, isJson: false, data: Buffer.from(text), metadata: new Uint8Array() }
   const written = log.append('$projections-$all', [event], 'any')
   return written.kind === 'written' ? written.revision : -1
 }
 
 /** Adds a projection to the server's list and returns its ID, which is its revision in that list. */
-export const writeCreated = (log: Log, name: string): number => addToList(log, '$ProjectionCreated', name)
+export const writeCreated = (log: InMemoryLog, name: string): number => addToList(log, '$ProjectionCreated', name)
 
 /** Writes the first event of the server's projection list. */
-export const writeInitialized = (log: Log): void => void addToList(log, '$ProjectionsInitialized', '')
+export const writeInitialized = (log: InMemoryLog): void => void addToList(log, '$ProjectionsInitialized', '')

@@ -2,15 +2,15 @@ import type { RecordedEvent } from '#store'
 import type { BatchOutcome, PartitionState } from './engine/interpreter.js'
 import { createInterpreter } from './engine/interpreter.js'
 import { createProcessor } from './engine/processor.js'
-import { wants } from './engine/query.js'
-import type { Log } from '../log/log.js'
+import { handlesEvent } from './engine/query.js'
+import type { InMemoryLog } from '../log/log.js'
 import { createEmitter } from './emit.js'
-import type { Kept } from './records.js'
-import type { Fed } from './source.js'
-import { feedFrom } from './source.js'
+import type { PersistedProjection } from './records.js'
+import type { ProjectionInput } from './source.js'
+import { toProjectionInput } from './source.js'
 
 /** A projection's position and state. A reset clears them. */
-export interface Progress {
+export interface ProjectionProgress {
   readonly partitions: Map<string, PartitionState>
   /** The log index of the next record to process. */
   next: number
@@ -18,10 +18,10 @@ export interface Progress {
   handled: number
 }
 
-export const noProgress = (): Progress => ({ partitions: new Map(), next: 0, place: '', handled: 0 })
+export const createInitialProgress = (): ProjectionProgress => ({ partitions: new Map(), next: 0, place: '', handled: 0 })
 
 /** A running projection. It feeds events from the log to the engine and appends the events that the engine emits. */
-export interface Running {
+export interface RunningProjection {
   /** The position to report before any event has been processed. */
   readonly beginning: string
   /**
@@ -35,10 +35,16 @@ export interface Running {
 const batchSize = 20
 
 /** @throws Error if the source does not compile */
-export const run = (log: Log, name: string, projectionId: number, kept: Kept, progress: Progress): Running => {
+export const startProjection = (
+  log: InMemoryLog,
+  name: string,
+  projectionId: number,
+  kept: PersistedProjection,
+  progress: ProjectionProgress,
+): RunningProjection => {
   const { query: source, emitEnabled, epoch, version } = kept
   const emitter = createEmitter(log, { projectionId, epoch, version })
-  let current: Fed | undefined
+  let current: ProjectionInput | undefined
 
   const keep = (_: readonly RecordedEvent[], { emitted, partitions }: BatchOutcome): void => {
     const own = `$projections-${name}-`
@@ -66,18 +72,18 @@ export const run = (log: Log, name: string, projectionId: number, kept: Kept, pr
     step: () => {
       // Process one event at a time, so that after a failure it is clear which events were persisted.
       for (let handled = 0; progress.next < log.records.length && handled < batchSize; progress.next += 1) {
-        current = feedFrom(log, query.source, log.records[progress.next]!)
+        current = toProjectionInput(log, query.source, log.records[progress.next]!)
         if (!current) {
           continue
         }
         try {
           processor.process([current.event])
         } catch (error) {
-          throw new FaultAt(current.place, error)
+          throw new ProjectionFaultAtPosition(current.place, error)
         }
         handled += 1
         // As on the server, events without a handler do not count toward the reported progress.
-        if (!wants(query, current.event.stream, current.event.type)) {
+        if (!handlesEvent(query, current.event.stream, current.event.type)) {
           continue
         }
         progress.handled += 1
@@ -89,7 +95,7 @@ export const run = (log: Log, name: string, projectionId: number, kept: Kept, pr
 }
 
 /** A projection fault, with the position at which it occurred. */
-export class FaultAt extends Error {
+export class ProjectionFaultAtPosition extends Error {
   constructor(place: string, cause: unknown) {
     super(cause instanceof Error ? cause.message : String(cause))
     this.place = place

@@ -2,31 +2,35 @@ import type { sendUnaryData, ServerUnaryCall, ServerWritableStream } from '@grpc
 import type { StatisticsReq, StatisticsResp } from '@eventstore/db-client/generated/projections_pb.js'
 import type { IProjectionsServer } from '@eventstore/db-client/generated/projections_grpc_pb.js'
 import struct from 'google-protobuf/google/protobuf/struct_pb.js'
-import type { Node } from '../services/node.js'
-import { answer, endOf, leaderOf } from '../services/node.js'
+import type { ServerNode } from '../services/node.js'
+import { handleCall, toGrpcFailure, leaderOf } from '../services/node.js'
 import { failures } from '../wire/failures.js'
 import { projections, shared } from '../wire/generated.js'
 import { toDetails } from './details.js'
-import type { Managed, Manager, Refusal } from './managed.js'
+import type { ManagedProjection, ProjectionManager, RejectionReason } from './managed.js'
 import { isSystemProjection } from './system.js'
 
 /** Builds the server's exact error for a command or query that got an unexpected result. */
-const refused = (expected: string, refusal: Refusal) =>
+const refused = (expected: string, refusal: RejectionReason) =>
   failures.unknown(`Envelope callback expected ${expected}, received ${refusal} instead`)
 
 /**
  * Implements the gRPC projections service with the server's behavior and error messages. Only the leader manages projections.
  * On other members, every call hangs until the client gives up, whether or not the call requires the leader.
  */
-export const projectionsService = (node: Node, manager: Manager): IProjectionsServer => {
+export const projectionsService = (node: ServerNode, manager: ProjectionManager): IProjectionsServer => {
   /** Creates the handler for a command that changes a projection. */
   const command =
-    <Request, Response>(make: () => Response, action: (request: Request) => Refusal | undefined, whom: 'anyUser' | 'admin' = 'anyUser') =>
+    <Request, Response>(
+      make: () => Response,
+      action: (request: Request) => RejectionReason | undefined,
+      whom: 'anyUser' | 'admin' = 'anyUser',
+    ) =>
     (call: ServerUnaryCall<Request, Response>, callback: sendUnaryData<Response>) => {
       if (!manages(node)) {
         return
       }
-      void answer(node, call, 'projections', callback, () => {
+      void handleCall(node, call, 'projections', callback, () => {
         node.access.checkUser(call.metadata, whom)
         const refusal = action(call.request)
         if (refusal) {
@@ -41,13 +45,13 @@ export const projectionsService = (node: Node, manager: Manager): IProjectionsSe
     callback: sendUnaryData<Response>,
     name: string,
     expected: string,
-    make: (managed: Managed) => Response,
+    make: (managed: ManagedProjection) => Response,
   ) => {
     const managed = manager.all.get(name)
     if (managed?.broken || !manages(node)) {
       return
     }
-    void answer(node, call, 'projections', callback, () => {
+    void handleCall(node, call, 'projections', callback, () => {
       node.access.checkUser(call.metadata, 'anyUser')
       if (!managed) {
         throw refused(expected, 'NotFound')
@@ -121,11 +125,15 @@ export const projectionsService = (node: Node, manager: Manager): IProjectionsSe
   }
 }
 
-const manages = (node: Node): boolean => leaderOf(node)?.isSelf ?? false
+const manages = (node: ServerNode): boolean => leaderOf(node)?.isSelf ?? false
 
-const statistics = async (node: Node, manager: Manager, call: ServerWritableStream<StatisticsReq, StatisticsResp>): Promise<void> => {
+const statistics = async (
+  node: ServerNode,
+  manager: ProjectionManager,
+  call: ServerWritableStream<StatisticsReq, StatisticsResp>,
+): Promise<void> => {
   const name = call.request.getOptions()?.getName() ?? ''
-  await answer<readonly Managed[]>(
+  await handleCall<readonly ManagedProjection[]>(
     node,
     call,
     'projections',
@@ -152,7 +160,7 @@ const statistics = async (node: Node, manager: Manager, call: ServerWritableStre
       }
       return all.toSorted((a, b) => Number(isSystemProjection(b.name)) - Number(isSystemProjection(a.name)))
     },
-  ).catch((error: unknown) => void call.emit('error', endOf(error)))
+  ).catch((error: unknown) => void call.emit('error', toGrpcFailure(error)))
 }
 
 const toValue = (json: string | null | undefined): InstanceType<typeof struct.Value> =>

@@ -1,11 +1,11 @@
 import type { JsonObject, RecordedEvent } from '#store'
 import type { QuerySource } from './engine/query.js'
-import type { Log } from '../log/log.js'
-import { resolve } from '../log/read-log.js'
+import type { InMemoryLog } from '../log/log.js'
+import { resolveLink } from '../log/read-log.js'
 import type { LogRecord } from '../log/record.js'
 
 /** An event to feed to a projection, with its position in the server's format. */
-export interface Fed {
+export interface ProjectionInput {
   readonly event: RecordedEvent
   /** For example, `$ce-room: 12` for a category or `C:1200/P:1200` for the whole log. */
   readonly place: string
@@ -14,7 +14,7 @@ export interface Fed {
 }
 
 /** Converts a log record to a projection's input. Returns undefined if the record is not JSON or is outside the projection's source. */
-export const feedFrom = (log: Log, source: QuerySource, record: LogRecord): Fed | undefined => {
+export const toProjectionInput = (log: InMemoryLog, source: QuerySource, record: LogRecord): ProjectionInput | undefined => {
   const { stream, revision, position } = record
   if (source.kind === 'all') {
     if (stream.startsWith('$') || record.type === '$>') {
@@ -27,11 +27,11 @@ export const feedFrom = (log: Log, source: QuerySource, record: LogRecord): Fed 
   if (!wanted.includes(stream)) {
     return undefined
   }
-  const { event } = resolve(log, record)
+  const { event } = resolveLink(log, record)
   return event && fed(event, `${stream}: ${revision}`, { $s: { [stream]: revision } })
 }
 
-const fed = (record: LogRecord, place: string, mark: JsonObject): Fed | undefined => {
+const fed = (record: LogRecord, place: string, mark: JsonObject): ProjectionInput | undefined => {
   const data = parse(record.data)
   if (!record.isJson || data === undefined) {
     return undefined

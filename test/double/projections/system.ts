@@ -1,5 +1,5 @@
-import type { Managed, Manager } from './managed.js'
-import { noProgress } from './running.js'
+import type { ManagedProjection, ProjectionManager } from './managed.js'
+import { createInitialProgress } from './running.js'
 
 const names = ['$streams', '$stream_by_category', '$by_category', '$by_event_type', '$by_correlation_id']
 
@@ -9,12 +9,12 @@ export const isSystemProjection = (name: string): boolean => names.includes(name
  * Returns the system projections, which can be listed, enabled, and disabled. Only `$by_category` produces output, which
  * `log/by-category.ts` writes while that projection is running.
  */
-export const systemProjections = (started: boolean): Managed[] =>
+export const systemProjections = (started: boolean): ManagedProjection[] =>
   names.map((name, id) => ({
     name,
     id: id + 1,
     kept: { query: '', emitEnabled: true, enabled: started, deleted: false, epoch: -1, version: 0 },
-    progress: noProgress(),
+    progress: createInitialProgress(),
     status: started ? 'Running' : 'Stopped',
     reason: '',
     running: undefined,
@@ -22,4 +22,4 @@ export const systemProjections = (started: boolean): Managed[] =>
     broken: false,
   }))
 
-export const runsByCategory = (manager: Manager | undefined): boolean => manager?.all.get('$by_category')?.status === 'Running'
+export const runsByCategory = (manager: ProjectionManager | undefined): boolean => manager?.all.get('$by_category')?.status === 'Running'

@@ -1,5 +1,5 @@
 import type { Metadata } from '@grpc/grpc-js'
-import type { Log } from '../log/log.js'
+import type { InMemoryLog } from '../log/log.js'
 import { isMetastream, originalOf } from '../log/stream-metadata.js'
 import { failures } from '../wire/failures.js'
 
@@ -11,11 +11,12 @@ export interface User {
 /** Users by name. If no users are configured, every call is allowed, as on a server in insecure mode. */
 export type Users = Readonly<Record<string, User>>
 
-export type Right = '$r' | '$w' | '$d'
+export type StreamPermission = '$r' | '$w' | '$d'
 
-export interface Access {
+/** @schemaName Access */
+export interface AccessControl {
   /** @throws Failure if the caller does not have that right on the stream */
-  check(call: Metadata, stream: string, right: Right): void
+  check(call: Metadata, stream: string, right: StreamPermission): void
   /**
    * Checks access to projections, which requires either any authenticated user or an admin.
    * @throws Failure for any other caller
@@ -27,7 +28,7 @@ const everybody = '$all'
 const admins = '$admins'
 
 /** Authenticates users by name and password, and authorizes them against the ACLs in stream metadata. */
-export const createAccess = (log: Log, users: Users | undefined): Access => {
+export const createAccessControl = (log: InMemoryLog, users: Users | undefined): AccessControl => {
   const rolesOf = (call: Metadata): readonly string[] => {
     const header = call.get('authorization')[0]
     if (header === undefined) {

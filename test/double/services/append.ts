@@ -1,33 +1,33 @@
 import type { sendUnaryData, ServerReadableStream } from '@grpc/grpc-js'
 import type { AppendReq, AppendResp as Response } from '@eventstore/db-client/generated/streams_pb.js'
-import type { Expected } from '../log/check-append.js'
-import type { Written } from '../log/log.js'
-import type { Proposed } from '../log/record.js'
-import { expectedOf, maxAppendSize, nameOf, proposedOf, sizeOf } from '../wire/append-request.js'
+import type { ExpectedStreamState } from '../log/check-append.js'
+import type { LogAppendResult } from '../log/log.js'
+import type { ProposedEvent } from '../log/record.js'
+import { parseExpectedState, maxAppendSize, parseStreamName, parseProposedEvent, measureAppendSize } from '../wire/append-request.js'
 import { failures } from '../wire/failures.js'
 import { shared, streams } from '../wire/generated.js'
-import { at } from '../wire/to-wire.js'
-import type { Node } from './node.js'
-import { answer } from './node.js'
+import { withPosition } from '../wire/to-wire.js'
+import type { ServerNode } from './node.js'
+import { handleCall } from './node.js'
 
 const { AppendResp } = streams
 
 /** Handles one append per call. The first message names the stream, and each later message carries one event. */
-export const append = (node: Node) => (call: ServerReadableStream<AppendReq, Response>, callback: sendUnaryData<Response>) => {
+export const append = (node: ServerNode) => (call: ServerReadableStream<AppendReq, Response>, callback: sendUnaryData<Response>) => {
   const requests: AppendReq[] = []
   call.on('data', (request: AppendReq) => void requests.push(request))
   call.on('error', () => undefined)
   call.on('end', () => {
-    void answer(node, call, 'append', callback, () => {
+    void handleCall(node, call, 'append', callback, () => {
       const options = requests[0]?.getOptions()
       if (!options) {
         throw failures.unknown('Exception was thrown by handler.')
       }
-      const stream = nameOf(options.getStreamIdentifier())
+      const stream = parseStreamName(options.getStreamIdentifier())
       node.access.check(call.metadata, stream, '$w')
-      const expected = expectedOf(options, options.hasRevision() ? options.getRevision() : undefined)
-      const events: Proposed[] = requests.slice(1).map((request) => proposedOf(request.getProposedMessage()!))
-      if (sizeOf(events) > maxAppendSize) {
+      const expected = parseExpectedState(options, options.hasRevision() ? options.getRevision() : undefined)
+      const events: ProposedEvent[] = requests.slice(1).map((request) => parseProposedEvent(request.getProposedMessage()!))
+      if (measureAppendSize(events) > maxAppendSize) {
         throw failures.maximumAppendSize(maxAppendSize)
       }
       return toResponse(stream, expected, node.log.append(stream, events, expected))
@@ -35,7 +35,7 @@ export const append = (node: Node) => (call: ServerReadableStream<AppendReq, Res
   })
 }
 
-const toResponse = (stream: string, expected: Expected, written: Written): Response => {
+const toResponse = (stream: string, expected: ExpectedStreamState, written: LogAppendResult): Response => {
   if (written.kind === 'deleted') {
     throw failures.streamDeleted(stream)
   }
@@ -68,7 +68,7 @@ const toResponse = (stream: string, expected: Expected, written: Written): Respo
   if (written.position < 0n) {
     success.setNoPosition(new shared.Empty())
   } else {
-    success.setPosition(at(written.position, new AppendResp.Position()))
+    success.setPosition(withPosition(written.position, new AppendResp.Position()))
   }
   response.setSuccess(success)
   return response

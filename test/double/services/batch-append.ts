@@ -1,22 +1,22 @@
 import type { ServerDuplexStream } from '@grpc/grpc-js'
 import type { BatchAppendReq, BatchAppendResp } from '@eventstore/db-client/generated/streams_pb.js'
-import type { Proposed } from '../log/record.js'
-import { expectedOf, idOf, maxAppendSize, proposedOf, sizeOf } from '../wire/append-request.js'
-import { batchAnswers } from '../wire/batch-answer.js'
+import type { ProposedEvent } from '../log/record.js'
+import { parseExpectedState, parseUuid, maxAppendSize, parseProposedEvent, measureAppendSize } from '../wire/append-request.js'
+import { batchResponses } from '../wire/batch-responses.js'
 import { isFailure } from '../wire/failures.js'
 import { toIdentifier } from '../wire/to-wire.js'
-import type { Node } from './node.js'
-import { after, before, checkLeader, endOf, leaderOf } from './node.js'
+import type { ServerNode } from './node.js'
+import { applyFaultAfter, applyFaultBefore, checkLeader, toGrpcFailure, leaderOf } from './node.js'
 
 type Call = ServerDuplexStream<BatchAppendReq, BatchAppendResp>
 
 interface Pending {
   readonly options: BatchAppendReq.Options
-  readonly events: Proposed[]
+  readonly events: ProposedEvent[]
 }
 
 /** Handles many appends on one call. Each append is identified by its correlation ID and may span several messages. */
-export const batchAppend = (node: Node) => (call: Call) => {
+export const batchAppend = (node: ServerNode) => (call: Call) => {
   const pending = new Map<string, Pending>()
   let underWay = 0
   let ended = false
@@ -31,15 +31,15 @@ export const batchAppend = (node: Node) => (call: Call) => {
     endWhenDone()
   })
   call.on('data', (request: BatchAppendReq) => {
-    const id = idOf(request.getCorrelationId())
+    const id = parseUuid(request.getCorrelationId())
     const options = request.getOptions()
     const known = pending.get(id) ?? (options && { options, events: [] })
     if (!known) {
       return
     }
     pending.set(id, known)
-    known.events.push(...request.getProposedMessagesList().map(proposedOf))
-    const tooLarge = sizeOf(known.events) > maxAppendSize
+    known.events.push(...request.getProposedMessagesList().map(parseProposedEvent))
+    const tooLarge = measureAppendSize(known.events) > maxAppendSize
     if (!tooLarge && !request.getIsFinal()) {
       return
     }
@@ -52,7 +52,13 @@ export const batchAppend = (node: Node) => (call: Call) => {
   })
 }
 
-const write = async (node: Node, call: Call, request: BatchAppendReq, { options, events }: Pending, tooLarge: boolean): Promise<void> => {
+const write = async (
+  node: ServerNode,
+  call: Call,
+  request: BatchAppendReq,
+  { options, events }: Pending,
+  tooLarge: boolean,
+): Promise<void> => {
   const stream = Buffer.from(options.getStreamIdentifier()?.getStreamName_asU8() ?? []).toString('utf8')
   const say = (response: BatchAppendResp) => {
     response.setCorrelationId(request.getCorrelationId())
@@ -64,36 +70,36 @@ const write = async (node: Node, call: Call, request: BatchAppendReq, { options,
   const fault = node.faults.take('append')
   try {
     if (!leaderOf(node)) {
-      return say(batchAnswers.notReady())
+      return say(batchResponses.notReady())
     }
     checkLeader(node, call)
-    await before(node, call, fault)
+    await applyFaultBefore(node, call, fault)
     if (stream === '') {
-      return say(batchAnswers.badRequest('Value cannot be null or empty.'))
+      return say(batchResponses.badRequest('Value cannot be null or empty.'))
     }
     if (tooLarge) {
-      return say(batchAnswers.tooLarge())
+      return say(batchResponses.tooLarge())
     }
     if (deadlineOf(options) <= Date.now()) {
-      return say(batchAnswers.late())
+      return say(batchResponses.late())
     }
-    const expected = expectedOf(options, options.hasStreamPosition() ? options.getStreamPosition() : undefined)
+    const expected = parseExpectedState(options, options.hasStreamPosition() ? options.getStreamPosition() : undefined)
     if (!allowed(node, call, stream)) {
-      return say(batchAnswers.denied())
+      return say(batchResponses.denied())
     }
     const written = node.log.append(stream, events, expected)
-    await after(node, call, fault)
-    say(batchAnswers.of(stream, expected, written))
+    await applyFaultAfter(node, call, fault)
+    say(batchResponses.of(stream, expected, written))
   } catch (error) {
     // As on the server, an error that is not specific to one append ends the whole call, including all pending appends.
-    const failure = endOf(error)
+    const failure = toGrpcFailure(error)
     if (failure) {
       call.emit('error', failure)
     }
   }
 }
 
-const allowed = (node: Node, call: Call, stream: string): boolean => {
+const allowed = (node: ServerNode, call: Call, stream: string): boolean => {
   try {
     node.access.check(call.metadata, stream, '$w')
     return true

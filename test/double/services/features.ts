@@ -1,7 +1,7 @@
 import { features, gossip } from '../wire/generated.js'
 import { toUuid } from '../wire/to-wire.js'
-import type { Node } from './node.js'
-import { answer } from './node.js'
+import type { ServerNode } from './node.js'
+import { handleCall } from './node.js'
 import type { GossipImplementation, ServerFeaturesImplementation } from './implementations.js'
 
 /** The server version whose behavior the double reproduces. */
@@ -14,9 +14,9 @@ const featuresOf: Readonly<Record<string, readonly string[]>> = {
 }
 
 /** @param paths the gRPC paths of all methods that the double serves */
-export const serverFeatures = (node: Node, paths: readonly string[]): ServerFeaturesImplementation => ({
+export const serverFeatures = (node: ServerNode, paths: readonly string[]): ServerFeaturesImplementation => ({
   getSupportedMethods: (call, callback) =>
-    void answer(node, call, 'features', callback, () => {
+    void handleCall(node, call, 'features', callback, () => {
       const supported = new features.SupportedMethods()
       supported.setEventStoreServerVersion(serverVersion)
       for (const path of paths) {
@@ -31,9 +31,9 @@ export const serverFeatures = (node: Node, paths: readonly string[]): ServerFeat
     }),
 })
 
-export const gossipService = (node: Node): GossipImplementation => ({
+export const gossipService = (node: ServerNode): GossipImplementation => ({
   read: (call, callback) =>
-    void answer(node, call, 'gossip', callback, () => {
+    void handleCall(node, call, 'gossip', callback, () => {
       const info = new gossip.ClusterInfo()
       const { VNodeState } = gossip.MemberInfo
       for (const { id, host, port, isLeader, isAlive } of node.members()) {

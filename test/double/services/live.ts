@@ -2,11 +2,12 @@ import type { ReadResp } from '@eventstore/db-client/generated/streams_pb.js'
 import type { LogRecord } from '../log/record.js'
 import type { Failure } from '../wire/failures.js'
 import { failures } from '../wire/failures.js'
-import type { Node } from './node.js'
-import { endOf } from './node.js'
-import type { Outlet } from './outlet.js'
+import type { ServerNode } from './node.js'
+import { toGrpcFailure } from './node.js'
+import type { ResponseWriter } from './response-writer.js'
 
-export const tooSlow = (): Failure => failures.timeout('Consumer too slow to handle event while live. Client resubscription required.')
+export const createSlowConsumerFailure = (): Failure =>
+  failures.timeout('Consumer too slow to handle event while live. Client resubscription required.')
 
 /**
  * Streams new commits to a subscriber. As on the server, a subscriber is dropped when its backlog exceeds the live buffer.
@@ -15,9 +16,9 @@ export const tooSlow = (): Failure => failures.timeout('Consumer too slow to han
  * @param toResponses converts a record to the messages for this subscriber
  * @throws Failure when the server ends the subscription
  */
-export const goLive = async (
-  node: Node,
-  outlet: Outlet,
+export const streamLiveEvents = async (
+  node: ServerNode,
+  outlet: ResponseWriter,
   next: number,
   toResponses: (record: LogRecord) => readonly ReadResp[],
 ): Promise<void> => {
@@ -42,11 +43,11 @@ export const goLive = async (
         waiting.push(...toResponses(node.log.records[at]!))
       }
     } catch (error) {
-      over.reject(endOf(error))
+      over.reject(toGrpcFailure(error))
     }
     void send()
     if (waiting.length > node.liveBuffer) {
-      over.reject(tooSlow())
+      over.reject(createSlowConsumerFailure())
     }
   }
   const drop = (why: Failure) => over.reject(why)

@@ -1,17 +1,17 @@
 import type { Metadata } from '@grpc/grpc-js'
 import type { FaultPlan, Operation, Fault } from '../faults.js'
-import { wait } from '../faults.js'
-import type { Log } from '../log/log.js'
+import { waitForFaultDelay } from '../faults.js'
+import type { InMemoryLog } from '../log/log.js'
 import type { Failure } from '../wire/failures.js'
 import { failures, isFailure } from '../wire/failures.js'
-import type { Access } from './access.js'
+import type { AccessControl } from './access.js'
 
 /** The state of one double, shared by its gRPC services. */
-export interface Node {
-  readonly log: Log
+export interface ServerNode {
+  readonly log: InMemoryLog
   readonly faults: FaultPlan
-  readonly access: Access
-  readonly members: () => readonly Member[]
+  readonly access: AccessControl
+  readonly members: () => readonly ClusterMember[]
   /** The number of events that can queue up for a live subscriber before it is dropped as too slow. */
   readonly liveBuffer: number
   /** One function for each open live subscription, which ends that subscription. */
@@ -22,7 +22,7 @@ export interface Node {
   cut(peer: string): void
 }
 
-export interface Member {
+export interface ClusterMember {
   readonly id: string
   readonly host: string
   readonly port: number
@@ -32,7 +32,7 @@ export interface Member {
 }
 
 /** The members that all kinds of gRPC calls have in common. */
-export interface Call {
+export interface GrpcCall {
   readonly metadata: Metadata
   getPeer(): string
 }
@@ -41,15 +41,15 @@ export interface Call {
 class Cut extends Error {}
 
 /** Returns the leader, or undefined during an election. */
-export const leaderOf = (node: Node): Member | undefined => node.members().find(({ isLeader, isAlive }) => isLeader && isAlive)
+export const leaderOf = (node: ServerNode): ClusterMember | undefined => node.members().find(({ isLeader, isAlive }) => isLeader && isAlive)
 
-const notLeader = (node: Node): Failure => {
+const notLeader = (node: ServerNode): Failure => {
   const { host, port } = leaderOf(node) ?? node.members()[0]!
   return failures.notLeader(host, port)
 }
 
 /** @throws Failure if the cluster has no leader, or if the call requires the leader and this member is a follower */
-export const checkLeader = (node: Node, call: Call): void => {
+export const checkLeader = (node: ServerNode, call: GrpcCall): void => {
   const leader = leaderOf(node)
   if (!leader) {
     throw failures.unavailable()
@@ -59,15 +59,15 @@ export const checkLeader = (node: Node, call: Call): void => {
   }
 }
 
-const dropped = (node: Node, call: Call): Cut => {
+const dropped = (node: ServerNode, call: GrpcCall): Cut => {
   node.cut(call.getPeer())
   return new Cut()
 }
 
 /** Applies a fault that takes effect before the operation, by waiting or throwing. */
-export const before = async (node: Node, call: Call, fault: Fault | undefined): Promise<void> => {
+export const applyFaultBefore = async (node: ServerNode, call: GrpcCall, fault: Fault | undefined): Promise<void> => {
   if (fault?.kind === 'late') {
-    return wait(fault)
+    return waitForFaultDelay(fault)
   }
   if (fault?.kind === 'drop-before') {
     throw dropped(node, call)
@@ -93,9 +93,9 @@ export const before = async (node: Node, call: Call, fault: Fault | undefined): 
 }
 
 /** Applies a fault that takes effect after the operation, by waiting or throwing. */
-export const after = async (node: Node, call: Call, fault: Fault | undefined): Promise<void> => {
+export const applyFaultAfter = async (node: ServerNode, call: GrpcCall, fault: Fault | undefined): Promise<void> => {
   if (fault?.kind === 'late-answer') {
-    return wait(fault)
+    return waitForFaultDelay(fault)
   }
   if (fault?.kind === 'drop-after') {
     throw dropped(node, call)
@@ -106,10 +106,10 @@ export const after = async (node: Node, call: Call, fault: Fault | undefined): P
 }
 
 /** Destroys a call's connection in the middle of a read. */
-export const breakOff = (node: Node, call: Call): void => void dropped(node, call)
+export const dropConnection = (node: ServerNode, call: GrpcCall): void => void dropped(node, call)
 
 /** Converts an error to the gRPC failure that ends the call. Returns undefined if the connection is already gone. */
-export const endOf = (error: unknown): Failure | undefined => {
+export const toGrpcFailure = (error: unknown): Failure | undefined => {
   if (error instanceof Cut) {
     return undefined
   }
@@ -117,9 +117,9 @@ export const endOf = (error: unknown): Failure | undefined => {
 }
 
 /** Handles one call and injects the next planned fault, if there is one. */
-export const answer = async <T>(
-  node: Node,
-  call: Call,
+export const handleCall = async <T>(
+  node: ServerNode,
+  call: GrpcCall,
   operation: Operation,
   respond: (failure: Failure | null, response?: T) => void,
   work: () => T | Promise<T>,
@@ -129,12 +129,12 @@ export const answer = async <T>(
     if (operation === 'append' || operation === 'delete') {
       checkLeader(node, call)
     }
-    await before(node, call, fault)
+    await applyFaultBefore(node, call, fault)
     const response = await work()
-    await after(node, call, fault)
+    await applyFaultAfter(node, call, fault)
     respond(null, response)
   } catch (error) {
-    const failure = endOf(error)
+    const failure = toGrpcFailure(error)
     if (failure) {
       respond(failure)
     }

@@ -1,24 +1,24 @@
 import { setImmediate as breathe } from 'node:timers/promises'
 import type { LogRecord } from '../log/record.js'
-import { indexAt, resolve, viewStream } from '../log/read-log.js'
+import { indexAt, resolveLink, viewStream } from '../log/read-log.js'
 import { failures } from '../wire/failures.js'
 import type { ReadRequest } from '../wire/read-request.js'
-import { page, parseRead } from '../wire/read-request.js'
+import { readPageSize, parseRead } from '../wire/read-request.js'
 import { toReadEvent, toStreamNotFound } from '../wire/to-wire.js'
-import type { Node } from './node.js'
-import { after, before, checkLeader, endOf } from './node.js'
-import type { Outlet, ReadCall } from './outlet.js'
-import { createOutlet } from './outlet.js'
+import type { ServerNode } from './node.js'
+import { applyFaultAfter, applyFaultBefore, checkLeader, toGrpcFailure } from './node.js'
+import type { ResponseWriter, ReadCall } from './response-writer.js'
+import { createResponseWriter } from './response-writer.js'
 import { subscribe } from './subscribe.js'
 
 /** Handles all reads and subscriptions, for one stream or the whole log, in either direction. */
-export const read = (node: Node) => async (call: ReadCall) => {
+export const read = (node: ServerNode) => async (call: ReadCall) => {
   try {
     const request = parseRead(call.request)
     const fault = node.faults.take(request.live ? 'subscribe' : 'read')
-    const outlet = createOutlet(node, call, fault)
+    const outlet = createResponseWriter(node, call, fault)
     checkLeader(node, call)
-    await before(node, call, fault)
+    await applyFaultBefore(node, call, fault)
     node.access.check(call.metadata, request.stream ?? '$all', '$r')
     if (request.live) {
       await subscribe(node, outlet, request)
@@ -27,19 +27,19 @@ export const read = (node: Node) => async (call: ReadCall) => {
     } else {
       await readStream(node, outlet, request, request.stream)
     }
-    await after(node, call, fault)
+    await applyFaultAfter(node, call, fault)
     if (!outlet.gone) {
       call.end()
     }
   } catch (error) {
-    const failure = endOf(error)
+    const failure = toGrpcFailure(error)
     if (failure) {
       call.emit('error', failure)
     }
   }
 }
 
-const readStream = async (node: Node, outlet: Outlet, request: ReadRequest, stream: string): Promise<void> => {
+const readStream = async (node: ServerNode, outlet: ResponseWriter, request: ReadRequest, stream: string): Promise<void> => {
   const { backwards, from, limit } = request
   const step = backwards ? -1 : 1
   if (limit === 0 || (from === 'end' && !backwards)) {
@@ -57,7 +57,7 @@ const readStream = async (node: Node, outlet: Outlet, request: ReadRequest, stre
       return outlet.send(toStreamNotFound(stream))
     }
     next = backwards ? Math.min(next, view.head) : Math.max(next, view.first)
-    for (let taken = 0; taken < page && left > 0; taken += 1, left -= 1, next += step) {
+    for (let taken = 0; taken < readPageSize && left > 0; taken += 1, left -= 1, next += step) {
       if (next < view.first || next > view.head || outlet.gone) {
         return
       }
@@ -67,7 +67,7 @@ const readStream = async (node: Node, outlet: Outlet, request: ReadRequest, stre
   }
 }
 
-const readAll = async (node: Node, outlet: Outlet, request: ReadRequest): Promise<void> => {
+const readAll = async (node: ServerNode, outlet: ResponseWriter, request: ReadRequest): Promise<void> => {
   const { records } = node.log
   const { backwards, from, limit, filter } = request
   const step = backwards ? -1 : 1
@@ -84,11 +84,11 @@ const readAll = async (node: Node, outlet: Outlet, request: ReadRequest): Promis
       await sendRecord(node, outlet, request, record)
       left -= 1
     }
-    if (looked % page === 0) {
+    if (looked % readPageSize === 0) {
       await breathe()
     }
   }
 }
 
-const sendRecord = (node: Node, outlet: Outlet, { resolveLinks }: ReadRequest, record: LogRecord): Promise<void> =>
-  outlet.send(toReadEvent(resolveLinks ? resolve(node.log, record) : { event: record }))
+const sendRecord = (node: ServerNode, outlet: ResponseWriter, { resolveLinks }: ReadRequest, record: LogRecord): Promise<void> =>
+  outlet.send(toReadEvent(resolveLinks ? resolveLink(node.log, record) : { event: record }))

@@ -2,20 +2,20 @@ import { randomUUID } from 'node:crypto'
 import { setImmediate as breathe, setTimeout as delay } from 'node:timers/promises'
 import type { LogRecord } from '../log/record.js'
 import { isTombstone } from '../log/record.js'
-import { indexAt, resolve, viewStream } from '../log/read-log.js'
+import { indexAt, resolveLink, viewStream } from '../log/read-log.js'
 import { failures } from '../wire/failures.js'
 import type { ReadRequest } from '../wire/read-request.js'
-import { page } from '../wire/read-request.js'
+import { readPageSize } from '../wire/read-request.js'
 import { toCaughtUp, toCheckpoint, toConfirmation, toReadEvent } from '../wire/to-wire.js'
-import { goLive } from './live.js'
-import type { Node } from './node.js'
-import type { Outlet } from './outlet.js'
+import { streamLiveEvents } from './live.js'
+import type { ServerNode } from './node.js'
+import type { ResponseWriter } from './response-writer.js'
 
 /** How often the server checks whether a missing stream has been created, in milliseconds. */
 const lookAgain = 50
 
 /** Catches up page by page at the reader's pace, and then switches to live events. Runs until an error occurs or the reader disconnects. */
-export const subscribe = async (node: Node, outlet: Outlet, request: ReadRequest): Promise<void> => {
+export const subscribe = async (node: ServerNode, outlet: ResponseWriter, request: ReadRequest): Promise<void> => {
   // Capture the end of the log first, so that every event written after the confirmation is delivered.
   const end = node.log.records.length
   await outlet.send(toConfirmation(randomUUID()))
@@ -26,16 +26,25 @@ export const subscribe = async (node: Node, outlet: Outlet, request: ReadRequest
   }
 }
 
-const subscribeToAll = async (node: Node, outlet: Outlet, { from, filter, resolveLinks }: ReadRequest, end: number): Promise<void> => {
+const subscribeToAll = async (
+  node: ServerNode,
+  outlet: ResponseWriter,
+  { from, filter, resolveLinks }: ReadRequest,
+  end: number,
+): Promise<void> => {
   const { records } = node.log
   // If no event has exactly this position, the server skips the first event after it.
   let next = from === 'start' ? 0 : from === 'end' ? end : indexAt(records, from) + 1
   let looked = 0
-  const toResponse = (record: LogRecord) => toReadEvent(resolveLinks ? resolve(node.log, record) : { event: record })
+  const toResponse = (record: LogRecord) => toReadEvent(resolveLinks ? resolveLink(node.log, record) : { event: record })
   while (next < records.length && !outlet.gone) {
     let reached = records[next]!.position
     let taken = 0
-    for (let window = 0; window < (filter?.window ?? page) && taken < page && next < records.length; window += 1, next += 1) {
+    for (
+      let window = 0;
+      window < (filter?.window ?? readPageSize) && taken < readPageSize && next < records.length;
+      window += 1, next += 1
+    ) {
       const record = records[next]!
       looked += 1
       if (filter && !filter.matches(record)) {
@@ -53,7 +62,7 @@ const subscribeToAll = async (node: Node, outlet: Outlet, { from, filter, resolv
   }
   // Servers send this message starting with version 23.10.
   await outlet.send(toCaughtUp())
-  await goLive(node, outlet, next, (record) => {
+  await streamLiveEvents(node, outlet, next, (record) => {
     if (!filter) {
       return [toResponse(record)]
     }
@@ -67,12 +76,12 @@ const subscribeToAll = async (node: Node, outlet: Outlet, { from, filter, resolv
   })
 }
 
-const subscribeToStream = async (node: Node, outlet: Outlet, request: ReadRequest, stream: string): Promise<void> => {
-  const toResponse = (record: LogRecord) => toReadEvent(request.resolveLinks ? resolve(node.log, record) : { event: record })
+const subscribeToStream = async (node: ServerNode, outlet: ResponseWriter, request: ReadRequest, stream: string): Promise<void> => {
+  const toResponse = (record: LogRecord) => toReadEvent(request.resolveLinks ? resolveLink(node.log, record) : { event: record })
   const send = (record: LogRecord) => outlet.send(toResponse(record))
   const { next, index } =
     request.from === 'end' ? { next: 0, index: node.log.records.length } : await catchUp(node, outlet, request, stream, send)
-  await goLive(node, outlet, index, (record) => {
+  await streamLiveEvents(node, outlet, index, (record) => {
     if (record.stream !== stream) {
       return []
     }
@@ -85,8 +94,8 @@ const subscribeToStream = async (node: Node, outlet: Outlet, request: ReadReques
 
 /** Sends the existing events. Returns the next revision to send and the length of the log at that same moment. */
 const catchUp = async (
-  node: Node,
-  outlet: Outlet,
+  node: ServerNode,
+  outlet: ResponseWriter,
   { from }: ReadRequest,
   stream: string,
   send: (record: LogRecord) => Promise<void>,
@@ -105,10 +114,10 @@ const catchUp = async (
     if (next > view.head) {
       break
     }
-    for (const record of view.records.slice(next, next + page)) {
+    for (const record of view.records.slice(next, next + readPageSize)) {
       await send(record)
     }
-    next = Math.min(next + page, view.head + 1)
+    next = Math.min(next + readPageSize, view.head + 1)
     await breathe()
   }
   return { next, index: node.log.records.length }

@@ -1,13 +1,13 @@
 import type { StreamIdentifier, UUID } from '@eventstore/db-client/generated/shared_pb.js'
 import type { AppendReq, BatchAppendReq } from '@eventstore/db-client/generated/streams_pb.js'
-import type { Expected } from '../log/check-append.js'
-import type { Proposed } from '../log/record.js'
+import type { ExpectedStreamState } from '../log/check-append.js'
+import type { ProposedEvent } from '../log/record.js'
 import { failures } from './failures.js'
 
 /** The maximum size of the event data in one append, in bytes. */
 export const maxAppendSize = 1_048_576
 
-export const nameOf = (identifier: StreamIdentifier | undefined): string => {
+export const parseStreamName = (identifier: StreamIdentifier | undefined): string => {
   const name = Buffer.from(identifier?.getStreamName_asU8() ?? []).toString('utf8')
   if (name === '') {
     throw failures.unknown('Exception was thrown by handler.')
@@ -15,7 +15,7 @@ export const nameOf = (identifier: StreamIdentifier | undefined): string => {
   return name
 }
 
-export const idOf = (uuid: UUID | undefined): string => {
+export const parseUuid = (uuid: UUID | undefined): string => {
   const structured = uuid?.getStructured()
   if (!structured) {
     return (uuid?.getString() ?? '').toLowerCase()
@@ -31,7 +31,7 @@ interface Expecting {
   hasAny(): boolean
 }
 
-export const expectedOf = (options: Expecting, revision: string | undefined): Expected => {
+export const parseExpectedState = (options: Expecting, revision: string | undefined): ExpectedStreamState => {
   if (revision !== undefined) {
     return Number(revision)
   }
@@ -42,7 +42,7 @@ export const expectedOf = (options: Expecting, revision: string | undefined): Ex
 }
 
 /** Returns the number that represents an expected revision in the server's error messages. */
-export const numberOf = (expected: Expected): string => {
+export const formatExpectedVersion = (expected: ExpectedStreamState): string => {
   if (typeof expected === 'number') {
     return String(expected)
   }
@@ -51,7 +51,7 @@ export const numberOf = (expected: Expected): string => {
 
 type Message = AppendReq.ProposedMessage | BatchAppendReq.ProposedMessage
 
-export const proposedOf = (message: Message): Proposed => {
+export const parseProposedEvent = (message: Message): ProposedEvent => {
   const about = message.getMetadataMap()
   const type = about.get('type')
   const contentType = about.get('content-type')
@@ -59,7 +59,7 @@ export const proposedOf = (message: Message): Proposed => {
     throw failures.invalid("Required Metadata Property 'type' is missing")
   }
   return {
-    id: idOf(message.getId()),
+    id: parseUuid(message.getId()),
     type,
     isJson: contentType === 'application/json',
     data: message.getData_asU8(),
@@ -71,4 +71,4 @@ export const proposedOf = (message: Message): Proposed => {
  * Returns the size that counts toward the append limit, which is the data only. The server was meant to count the type and
  * metadata too, but an operator precedence bug leaves them out (22.10, `Event.SizeOnDisk`).
  */
-export const sizeOf = (events: readonly Proposed[]): number => events.reduce((sum, { data }) => sum + data.length, 0)
+export const measureAppendSize = (events: readonly ProposedEvent[]): number => events.reduce((sum, { data }) => sum + data.length, 0)

@@ -1,7 +1,7 @@
 import type { ReadReq } from '@eventstore/db-client/generated/streams_pb.js'
 import type { LogRecord } from '../log/record.js'
 import { failures } from './failures.js'
-import { nameOf } from './append-request.js'
+import { parseStreamName } from './append-request.js'
 
 export interface ReadRequest {
   /** Omitted when reading the whole log. */
@@ -24,7 +24,7 @@ export interface Filter {
 }
 
 /** The number of events that the server reads at a time. */
-export const page = 32
+export const readPageSize = 32
 
 /** @throws Failure for requests that the server also rejects */
 export const parseRead = (request: ReadReq): ReadRequest => {
@@ -46,7 +46,7 @@ export const parseRead = (request: ReadReq): ReadRequest => {
   }
   const at = stream?.hasRevision() ? BigInt(stream.getRevision()) : BigInt(all?.getPosition()?.getCommitPosition() ?? 0)
   return {
-    ...(stream && { stream: nameOf(stream.getStreamIdentifier()) }),
+    ...(stream && { stream: parseStreamName(stream.getStreamIdentifier()) }),
     backwards,
     from: place.hasStart() ? 'start' : place.hasEnd() ? 'end' : at,
     limit: live ? Infinity : Number(options.getCount()),
@@ -62,7 +62,7 @@ const parseFilter = (filter: ReadReq.Options.FilterOptions): Filter => {
   if (!expression) {
     throw failures.invalid('a filter by nothing')
   }
-  const window = filter.hasMax() ? filter.getMax() : page
+  const window = filter.hasMax() ? filter.getMax() : readPageSize
   const pattern = expression.getRegex() ? new RegExp(expression.getRegex()) : undefined
   const prefixes = expression.getPrefixList()
   const fits = (text: string) => (pattern ? pattern.test(text) : prefixes.some((prefix) => text.startsWith(prefix)))

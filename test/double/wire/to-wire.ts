@@ -2,8 +2,8 @@ import type { ReadResp } from '@eventstore/db-client/generated/streams_pb.js'
 import type { StreamIdentifier, UUID } from '@eventstore/db-client/generated/shared_pb.js'
 import type { LogRecord } from '../log/record.js'
 import { isTombstone, tombstoneRevision } from '../log/record.js'
-import type { Resolved } from '../log/read-log.js'
-import { original } from '../log/read-log.js'
+import type { ResolvedRecord } from '../log/read-log.js'
+import { getOriginalRecord } from '../log/read-log.js'
 import { shared, streams } from './generated.js'
 
 const { ReadEvent, SubscriptionConfirmation, Checkpoint, StreamNotFound } = streams.ReadResp
@@ -26,7 +26,7 @@ interface Positioned {
 }
 
 /** Sets a message's commit and prepare positions. The double uses the same number for both. */
-export const at = <T extends Positioned>(position: bigint, message: T): T => {
+export const withPosition = <T extends Positioned>(position: bigint, message: T): T => {
   message.setCommitPosition(String(position))
   message.setPreparePosition(String(position))
   return message
@@ -36,7 +36,7 @@ export const at = <T extends Positioned>(position: bigint, message: T): T => {
 const ticksAMillisecond = 10_000n
 
 const toRecordedEvent = (record: LogRecord): InstanceType<typeof ReadEvent.RecordedEvent> => {
-  const event = at(record.position, new ReadEvent.RecordedEvent())
+  const event = withPosition(record.position, new ReadEvent.RecordedEvent())
   event.setId(toUuid(record.id))
   event.setStreamIdentifier(toIdentifier(record.stream))
   event.setStreamRevision(isTombstone(record) ? String(tombstoneRevision) : String(record.revision))
@@ -49,7 +49,7 @@ const toRecordedEvent = (record: LogRecord): InstanceType<typeof ReadEvent.Recor
   return event
 }
 
-export const toReadEvent = (resolved: Resolved): ReadResp => {
+export const toReadEvent = (resolved: ResolvedRecord): ReadResp => {
   const event = new ReadEvent()
   if (resolved.event) {
     event.setEvent(toRecordedEvent(resolved.event))
@@ -57,7 +57,7 @@ export const toReadEvent = (resolved: Resolved): ReadResp => {
   if (resolved.link) {
     event.setLink(toRecordedEvent(resolved.link))
   }
-  event.setCommitPosition(String(original(resolved).position))
+  event.setCommitPosition(String(getOriginalRecord(resolved).position))
   const response = new streams.ReadResp()
   response.setEvent(event)
   return response
@@ -75,7 +75,7 @@ export const toCaughtUp = (): ReadResp => new streams.ReadResp().setCaughtUp(new
 
 export const toCheckpoint = (position: bigint): ReadResp => {
   const response = new streams.ReadResp()
-  response.setCheckpoint(at(position, new Checkpoint()))
+  response.setCheckpoint(withPosition(position, new Checkpoint()))
   return response
 }
 

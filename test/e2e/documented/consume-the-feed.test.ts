@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { idsIn, tryConsumer } from '../../support/consumer.js'
+import { createEventIdReader, verifyDocumentedConsumer } from '../../support/consumer.js'
 import { freePort } from '../../support/free-port.js'
 import { codeOf, startForeign } from '../../support/how-to.js'
 import { needing } from '../../support/needing.js'
@@ -25,30 +25,30 @@ describe('the guide to consuming the feed', () => {
   const env = () => ({ FEED_URL: world.url, FEED_KEY: world.secret })
 
   it('has a Node program that handles all events in order across kills and restarts, and honors erasures', () =>
-    tryConsumer(world, 'followed-by-node', {
+    verifyDocumentedConsumer(world, 'followed-by-node', {
       page,
       file: 'follow-feed.mjs',
       command: process.execPath,
       env: env(),
-      handled: idsIn('feed.db'),
+      handled: createEventIdReader('feed.db'),
       keepsCopies: true,
     }))
 
   needing(['python3'], 'the Python program of the page on the feed', () => {
     it('has a Python program that handles all events in order across kills and restarts, and honors erasures', () =>
-      tryConsumer(world, 'followed-by-python', {
+      verifyDocumentedConsumer(world, 'followed-by-python', {
         page,
         file: 'follow_feed.py',
         command: 'python3',
         env: env(),
-        handled: idsIn('feed.db'),
+        handled: createEventIdReader('feed.db'),
         keepsCopies: true,
       }))
   })
 
   needing(['curl', 'jq'], 'the shell program of the page on the feed', () => {
     it('has a shell script that handles all events in order across kills and restarts, and honors erasures', () =>
-      tryConsumer(world, 'followed-by-shell', {
+      verifyDocumentedConsumer(world, 'followed-by-shell', {
         page,
         file: 'page-feed.sh',
         command: 'sh',

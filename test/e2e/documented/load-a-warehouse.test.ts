@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { tryConsumer } from '../../support/consumer.js'
+import { verifyDocumentedConsumer } from '../../support/consumer.js'
 import { eventually } from '../../support/eventually.js'
 import { freePort } from '../../support/free-port.js'
 import { codeOf, startForeign } from '../../support/how-to.js'
@@ -68,7 +68,7 @@ describe('the warehouse guide', () => {
 
     it('has a loader that stores all events in order across kills and restarts', async () => {
       await tellOdd('odd')
-      await tryConsumer(world, 'in-postgres', {
+      await verifyDocumentedConsumer(world, 'in-postgres', {
         page,
         file: 'load-postgres.sh',
         command: 'sh',

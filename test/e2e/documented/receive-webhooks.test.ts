@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { idsIn, tryErasure } from '../../support/consumer.js'
+import { createEventIdReader, verifyConsumerErasure } from '../../support/consumer.js'
 import { freePort } from '../../support/free-port.js'
 import { codeOf, startForeign, type ForeignProgram } from '../../support/how-to.js'
 import { needing } from '../../support/needing.js'
@@ -42,7 +42,7 @@ describe('the guide to receiving webhooks', () => {
       await eventually(async () => (await webhook('post', '/test').expect(200)).body.ok)
     }
     const ledger = async () => (await world.store.events(`room-${roomId}`)).map(({ id }) => id)
-    const received = () => idsIn('events.db')(folder).filter((id) => known.includes(id))
+    const received = () => createEventIdReader('events.db')(folder).filter((id) => known.includes(id))
     let known: readonly string[] = []
     const hasAll = async (): Promise<void> => {
       known = await ledger()
@@ -68,10 +68,10 @@ describe('the guide to receiving webhooks', () => {
       const headers = { 'webhook-id': 'forged', 'webhook-timestamp': String(Math.floor(Date.now() / 1000)), 'webhook-signature': 'v1,AAAA' }
       expect((await fetch(url, { method: 'POST', headers, body: '{"id":"forged"}' })).status).toBe(401)
       expect((await fetch(url, { method: 'POST', body: 'no JSON' })).status).toBe(401)
-      expect(idsIn('events.db')(folder)).not.toContain('forged')
+      expect(createEventIdReader('events.db')(folder)).not.toContain('forged')
 
       await world.api('put', `/v1/webhooks/${name}-all`).send({ url, from: 'now', secret }).expect(201)
-      await tryErasure(world, `owner-${name}`, () => idsIn('events.db')(folder))
+      await verifyConsumerErasure(world, `owner-${name}`, () => createEventIdReader('events.db')(folder))
     } catch (error) {
       throw new Error(`${(error as Error).message}\nThe receiver said:\n${started.map((one) => one.output()).join('\n--\n')}`, {
         cause: error,

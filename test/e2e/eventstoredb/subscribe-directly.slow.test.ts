@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, it } from 'vitest'
-import { idsIn, tryConsumer } from '../../support/consumer.js'
+import { createEventIdReader, verifyDocumentedConsumer } from '../../support/consumer.js'
 import { createWorld, type World } from '../../support/world.js'
 
 describe('the guide to subscribing to EventStoreDB', () => {
@@ -10,11 +10,11 @@ describe('the guide to subscribing to EventStoreDB', () => {
   afterAll(() => world.close())
 
   it('has a program that handles all facts in order across kills and restarts', () =>
-    tryConsumer(world, 'read-directly', {
+    verifyDocumentedConsumer(world, 'read-directly', {
       page: 'docs/how-to/subscribe-to-eventstoredb.md',
       file: 'follow-store.mjs',
       command: process.execPath,
       env: { EVENT_STORE_URL: world.store.url },
-      handled: idsIn('store.db'),
+      handled: createEventIdReader('store.db'),
     }))
 })

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { encryptCursor } from '#store'
 import { decodeFeedCursor } from '#feed'
-import { openSse, SseRefused, type SseMessage } from '../../support/sse-client.js'
+import { openSse, SseRejectedError, type SseMessage } from '../../support/sse-client.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 let world: World
@@ -174,7 +174,7 @@ describe('streaming the feed', () => {
     const refused = (query: string, lastEventId?: string) =>
       open(query, [], lastEventId).then(
         () => undefined,
-        (error: SseRefused) => [error.status, Object.keys(JSON.parse(error.body).errors)],
+        (error: SseRejectedError) => [error.status, Object.keys(JSON.parse(error.body).errors)],
       )
     expect(await refused('after=yesterday')).toEqual([400, ['after']])
     expect(await refused('', 'yesterday')).toEqual([400, ['Last-Event-ID']])

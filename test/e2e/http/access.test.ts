@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { allScopes, writeKeysFile } from '../../support/keys-file.js'
-import { routesOf, type Route } from '../../support/routes.js'
+import { captureRoutes, type Route } from '../../support/routes.js'
 import { createWorld, type World } from '../../support/world.js'
 
 /** The public routes, each with its reason. All other routes need a credential. */
@@ -41,7 +41,8 @@ describe('route access', () => {
   let world: World
   let routes: readonly Route[]
   beforeAll(
-    async () => void ({ started: world, routes } = await routesOf(() => createWorld({ CORS_ORIGINS: 'https://dashboard.example.org' }))),
+    async () =>
+      void ({ started: world, routes } = await captureRoutes(() => createWorld({ CORS_ORIGINS: 'https://dashboard.example.org' }))),
   )
   afterAll(() => world.close())
   const closed = () => routes.filter((route) => !isOpen(route) && !callbacks.test(route.url))

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { getRaw, heard, openSocket, sendRaw } from '../../support/raw-request.js'
+import { getRaw, readUntilClosed, openSocket, sendRaw } from '../../support/raw-request.js'
 import { createWorld, type World } from '../../support/world.js'
 
 const problemOf = ({ head, body }: { head: string; body: string }) => {
@@ -25,7 +25,7 @@ describe('clients that abuse connections', () => {
       Array.from({ length: 100 }, async (_, i) => {
         const { begin, drip } = kinds[i % kinds.length]!
         const socket = await openSocket(world.url)
-        const answer = heard(socket)
+        const answer = readUntilClosed(socket)
         socket.write(begin)
         const timer = setInterval(() => socket.write(drip), 500)
         const over = answer.finally(() => clearInterval(timer)).then((text) => ({ text, afterMs: performance.now() - began }))
@@ -90,7 +90,7 @@ describe('clients that abuse connections', () => {
     const announced = await sendRaw(world.url, post(`Authorization: ${bearer()}\r\nContent-Length: 9000000000\r\n\r\n{`))
     expect([announced.status, problemOf(announced).type]).toEqual([413, '/problems/payload-too-large'])
     const socket = await openSocket(world.url)
-    const answer = heard(socket)
+    const answer = readUntilClosed(socket)
     socket.write(post(`Authorization: ${bearer()}\r\nTransfer-Encoding: chunked\r\n\r\n`))
     for (let sent = 0; sent < 300 && !socket.destroyed; sent += 1) {
       socket.write(`400\r\n${'x'.repeat(1024)}\r\n`)

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { sendRaw } from '../../support/raw-request.js'
-import { openStubborn } from '../../support/stubborn-client.js'
+import { connectStubbornClient } from '../../support/stubborn-client.js'
 import { createWorld, type World } from '../../support/world.js'
 
 /** In milliseconds. The service waits 3 s, but a busy machine takes longer. */
@@ -26,7 +26,7 @@ describe('connections after an early response', () => {
     ['a body and a credential that does not hold', 401, () => post('Authorization: Bearer wrong', 'Content-Length: 200000'), '{'],
     ['a body for a callback without Sign', 403, () => 'POST /callbacks/live HTTP/1.1\r\nHost: x\r\nContent-Length: 200000\r\n\r\n', '{'],
   ])('closes the connection within seconds if the client keeps sending after %s gets %i', async (_, status, begin, drip) => {
-    const client = await openStubborn(world.url, begin(), drip)
+    const client = await connectStubbornClient(world.url, begin(), drip)
     expect(await client.cutOff).toBeLessThan(aFewSeconds)
     expect(client.text()).toMatch(new RegExp(`^HTTP/1\\.1 ${status} `))
     expect(client.text()).toMatch(/\r\nconnection: close\r\n/i)

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { getRaw, heard, openSocket } from '../../support/raw-request.js'
+import { getRaw, readUntilClosed, openSocket } from '../../support/raw-request.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 const statusesIn = (text: string): number[] => [...text.matchAll(/HTTP\/1\.1 (\d{3}) /g)].map(([, status]) => Number(status))
@@ -29,7 +29,7 @@ describe('a client that pipelines requests', () => {
   ])('gets all responses in order for many requests sent %s', async (_, count, piece) => {
     const socket = await openSocket(world.url)
     socket.setNoDelay(true)
-    const answer = heard(socket)
+    const answer = readUntilClosed(socket)
     const text = `${requests(count).join('')}GET /health/live HTTP/1.1\r\nHost: x\r\nX-Request-Id: last\r\nConnection: close\r\n\r\n`
     for (let from = 0; from < text.length; from += piece) {
       socket.write(text.slice(from, from + piece))
@@ -44,7 +44,7 @@ describe('a client that pipelines requests', () => {
 
   it('does not get its second request started before the first has finished', async () => {
     const socket = await openSocket(world.url)
-    const answer = heard(socket)
+    const answer = readUntilClosed(socket)
     const headers = `Host: x\r\nAuthorization: Bearer ${world.secret}\r\nContent-Type: application/json\r\n`
     socket.write(`GET /v1/events?after=now&wait=5 HTTP/1.1\r\n${headers}\r\n`)
     socket.write(`PUT /v1/consumers/behind HTTP/1.1\r\n${headers}Connection: close\r\nContent-Length: 14\r\n\r\n{"from":"now"}`)

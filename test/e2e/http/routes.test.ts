@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { getRaw, sendRaw } from '../../support/raw-request.js'
-import { routesOf, type Route } from '../../support/routes.js'
+import { captureRoutes, type Route } from '../../support/routes.js'
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
@@ -17,7 +17,7 @@ describe('every route', () => {
   let operationId: string
   let eventId: string
   beforeAll(async () => {
-    ;({ started: world, routes } = await routesOf(() => createWorld()))
+    ;({ started: world, routes } = await captureRoutes(() => createWorld()))
     known = new Map([...Map.groupBy(routes, ({ url }) => url)].map(([url, of]) => [url, of.map(({ method }) => method)]))
     const made = await stepsIn(world).create(roomId).set('Prefer', 'wait=10').expect(200)
     operationId = made.body.operationId

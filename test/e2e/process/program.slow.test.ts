@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { startForeign } from '../../support/how-to.js'
 import { needing } from '../../support/needing.js'
-import { inShell } from '../../support/in-shell.js'
+import { runInShell } from '../../support/in-shell.js'
 import { startedPrograms } from '../../support/started-programs.js'
 import { eventually } from '../../support/world.js'
 
@@ -23,9 +23,9 @@ describe('the program', () => {
         .filter((line) => line.trim().startsWith('curl -s '))
       expect(lines).toHaveLength(3)
       const [room, changed, owners] = [
-        JSON.parse(await inShell(lines[0]!)),
-        JSON.parse(await inShell(lines[1]!)),
-        JSON.parse(await inShell(lines[2]!)),
+        JSON.parse(await runInShell(lines[0]!)),
+        JSON.parse(await runInShell(lines[1]!)),
+        JSON.parse(await runInShell(lines[2]!)),
       ]
       expect(room).toMatchObject({ status: 'active', owner: 'ben' })
       expect(changed).toMatchObject({ kind: 'change-owner', status: 'confirmed', reason: 'trying it out' })
@@ -74,7 +74,7 @@ describe('the program', () => {
             .stdout()
             .split('\n')
             .find((printed) => printed.includes('-X PUT'))!
-          await inShell(owner)
+          await runInShell(owner)
           await eventually(
             () => shown().slice(before),
             (types) => types.includes('OwnerChangeRequested') && types.includes('OwnerChanged'),
@@ -98,7 +98,7 @@ describe('the program', () => {
         .stdout()
         .split('\n')
         .find((line) => line.includes('-X PUT'))!
-      expect(JSON.parse(await inShell(line))).toMatchObject({ status: 'confirmed' })
+      expect(JSON.parse(await runInShell(line))).toMatchObject({ status: 'confirmed' })
     })
   })
 

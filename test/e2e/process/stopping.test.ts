@@ -2,18 +2,18 @@ import { once } from 'node:events'
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { callbackOf, openVendor } from '../../support/vendor-load.js'
-import { directoryForTest, type SinkForTest } from '../../support/checkpoint-sinks.js'
+import { buildLoadCallback, createCallbackClient } from '../../support/vendor-load.js'
+import { createDirectoryTestSink, type TestCheckpointSink } from '../../support/checkpoint-sinks.js'
 import { settingsFor, writeKey } from '../../support/settings-for.js'
 import { urlOf } from '../../support/program.js'
 import { startedPrograms } from '../../support/started-programs.js'
-import { openStubborn } from '../../support/stubborn-client.js'
+import { connectStubbornClient } from '../../support/stubborn-client.js'
 import { eventually } from '../../support/world.js'
 
 describe('shutdown', () => {
   const { start, folder } = startedPrograms()
-  let sink: SinkForTest
-  beforeEach(async () => void (sink = await directoryForTest()))
+  let sink: TestCheckpointSink
+  beforeEach(async () => void (sink = await createDirectoryTestSink()))
   afterEach(() => sink.close())
 
   it('exits with 0 in time despite silent, partial, slow, and non-reading clients, with all events under a checkpoint', async () => {
@@ -24,19 +24,19 @@ describe('shutdown', () => {
       ...sink.env,
     })
     const url = await urlOf(program)
-    const vendor = openVendor(url, 4)
+    const vendor = createCallbackClient(url, 4)
     const startedAt = Date.now() - 60_000
     for (let n = 0; n < 20; n += 1) {
-      await vendor.send(callbackOf(5, n, startedAt).body)
+      await vendor.send(buildLoadCallback(5, n, startedAt).body)
     }
 
     const headers = `Host: x\r\nAuthorization: Bearer ${secret}\r\nContent-Type: application/json\r\n`
     const clients = await Promise.all([
-      openStubborn(url, '', ''),
-      openStubborn(url, `GET /v1/rooms HTTP/1.1\r\n${headers}X-Slow: `, 'x'),
-      openStubborn(url, `POST /v1/rooms HTTP/1.1\r\n${headers}Content-Length: 10000\r\n\r\n`, 'x'),
-      openStubborn(url, `GET /v1/events?after=now&wait=30 HTTP/1.1\r\n${headers}\r\n`, ''),
-      openStubborn(url, `GET /v1/events/stream?after=now HTTP/1.1\r\n${headers}\r\n`, ''),
+      connectStubbornClient(url, '', ''),
+      connectStubbornClient(url, `GET /v1/rooms HTTP/1.1\r\n${headers}X-Slow: `, 'x'),
+      connectStubbornClient(url, `POST /v1/rooms HTTP/1.1\r\n${headers}Content-Length: 10000\r\n\r\n`, 'x'),
+      connectStubbornClient(url, `GET /v1/events?after=now&wait=30 HTTP/1.1\r\n${headers}\r\n`, ''),
+      connectStubbornClient(url, `GET /v1/events/stream?after=now HTTP/1.1\r\n${headers}\r\n`, ''),
     ])
     const { hostname, port } = new URL(url)
     const neverRead: Socket[] = ['/openapi.json', '/v1/events/stream?after=start', '/v1/audit/export'].map((path) => {

@@ -6,9 +6,9 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { startService } from '../../../apps/service/src/startup/start.js'
 import { computeRowChecksum, type EventRow } from '../../../libs/store/src/sqlite/integrity.js'
-import { callbackOf, openVendor } from '../../support/vendor-load.js'
+import { buildLoadCallback, createCallbackClient } from '../../support/vendor-load.js'
 import { originForTests } from '../../support/audit-key.js'
-import { directoryForTest, httpsForTest, type SinkForTest } from '../../support/checkpoint-sinks.js'
+import { createDirectoryTestSink, startHttpsTestSink, type TestCheckpointSink } from '../../support/checkpoint-sinks.js'
 import { eventually } from '../../support/eventually.js'
 import { callWith, settingsFor, writeKey } from '../../support/settings-for.js'
 import { serve, urlOf } from '../../support/program.js'
@@ -33,14 +33,14 @@ const asProgram: Start = async (folder, env) => {
 }
 
 /** These tests run the service on SQLite, stop it, and replace its files, as an operator would. */
-describe.each<[string, () => Promise<SinkForTest>, Start]>([
-  ['a directory', directoryForTest, inThisProcess],
+describe.each<[string, () => Promise<TestCheckpointSink>, Start]>([
+  ['a directory', createDirectoryTestSink, inThisProcess],
   // Node loads extra certificate authorities only at process start.
-  ['an HTTPS address', httpsForTest, asProgram],
+  ['an HTTPS address', startHttpsTestSink, asProgram],
 ])('checkpoints that are copied to %s', (_, openSink, usual) => {
   let folder: string
   let file: string
-  let sink: SinkForTest
+  let sink: TestCheckpointSink
   let secret: string
   let service: Running | undefined
   let sent = 0
@@ -64,9 +64,9 @@ describe.each<[string, () => Promise<SinkForTest>, Start]>([
     return {
       url,
       send: async (count: number) => {
-        const vendor = openVendor(url, 1)
+        const vendor = createCallbackClient(url, 1)
         for (let n = 0; n < count; n += 1) {
-          await vendor.send(callbackOf(10_000, sent++, startedAt).body)
+          await vendor.send(buildLoadCallback(10_000, sent++, startedAt).body)
         }
         await vendor.close()
       },
@@ -124,7 +124,7 @@ describe.each<[string, () => Promise<SinkForTest>, Start]>([
       }),
     ])
     expect(await restored.metrics()).toMatch(/^room_ledger_audit_refused 1$/m)
-    const { roomId } = callbackOf(10_000, 0, startedAt)
+    const { roomId } = buildLoadCallback(10_000, 0, startedAt)
     expect((await restored.call(`${restored.url}/v1/rooms/${roomId}`, 'GET')).status).toBe(200)
     // New events do not repair the log, because they form a different history.
     await restored.send(20)

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { webhookSteps, type Sent } from '../../support/webhook-steps.js'
+import { webhookSteps, type DeliveredEvent } from '../../support/webhook-steps.js'
 import { eventually } from '../../support/world.js'
 
 describe('skipping webhook events', () => {
@@ -11,7 +11,8 @@ describe('skipping webhook events', () => {
     await put('skips', { url: one.url, from: 'now' }).expect(201)
     await rename(poison, 3)
     await rename('healthy', 2)
-    const taken = (room: string) => one.deliveries.map(({ body }) => JSON.parse(body) as Sent).filter(({ subject }) => subject === room)
+    const taken = (room: string) =>
+      one.deliveries.map(({ body }) => JSON.parse(body) as DeliveredEvent).filter(({ subject }) => subject === room)
     await eventually(() => taken('healthy').length === 2)
     const { position } = (
       await eventually(
@@ -39,7 +40,9 @@ describe('skipping webhook events', () => {
     expect((await post('ahead/skip', { cursor }).expect(200)).body.lag).toBe(3)
     await post('ahead/resume').expect(200)
     await arrived(one, 3)
-    const sent = one.deliveries.map(({ body }) => JSON.parse(body) as Sent).map(({ subject, revision }) => `${subject} ${revision}`)
+    const sent = one.deliveries
+      .map(({ body }) => JSON.parse(body) as DeliveredEvent)
+      .map(({ subject, revision }) => `${subject} ${revision}`)
     expect(sent.toSorted()).toEqual(['left-out 3', 'passed 0', 'passed 1'])
     await as('analytics', 'delete', '/ahead').expect(204)
   })

@@ -2,7 +2,7 @@ import { createPrivateKey, generateKeyPairSync, randomUUID } from 'node:crypto'
 import { toCanonicalJson, toMerkleLeaf, signNote } from '#audit'
 import { formatExportRow, type ExportFooter, type ExportHeader, type ExportRow } from '#audit/export'
 import type { JsonObject } from '#store'
-import type { Dice } from '../../double/dice.js'
+import type { SeededRandom } from '../../double/seeded-random.js'
 import type { ExportFile } from './export-file.js'
 
 /** A tampered export, and the message that the verifier must print for it. */
@@ -13,10 +13,10 @@ export interface Alteration {
   readonly says: RegExp
 }
 
-type Alter = (file: ExportFile, dice: Dice) => Alteration
+type Alter = (file: ExportFile, dice: SeededRandom) => Alteration
 
 /** Returns every way of tampering with an export. The most likely kinds have several variants. */
-export const alterations = (origin: string): Readonly<Record<string, Alter>> => {
+export const createAlterations = (origin: string): Readonly<Record<string, Alter>> => {
   const other = {
     name: origin,
     privateKey: createPrivateKey(generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' })),
@@ -127,9 +127,9 @@ export const alterations = (origin: string): Readonly<Record<string, Alter>> => 
 }
 
 /** Picks a random event line, which is any line except the header and the footer. */
-const anyEvent = (file: ExportFile, dice: Dice): number => 2 + Math.floor(dice() * (file.count - 2))
+const anyEvent = (file: ExportFile, dice: SeededRandom): number => 2 + Math.floor(dice() * (file.count - 2))
 
-const twoEvents = (file: ExportFile, dice: Dice): readonly [number, number] => {
+const twoEvents = (file: ExportFile, dice: SeededRandom): readonly [number, number] => {
   for (;;) {
     const [a, b] = [anyEvent(file, dice), anyEvent(file, dice)]
     if (a !== b) {
@@ -154,7 +154,7 @@ const inserted = (file: ExportFile, before: number, line: Buffer): Pick<Alterati
 })
 
 /** Returns a copy of the event content with one random falsification. */
-const falsified = (content: ExportRow['content'], dice: Dice): ExportRow['content'] => {
+const falsified = (content: ExportRow['content'], dice: SeededRandom): ExportRow['content'] => {
   const data = content.data as JsonObject
   const metadata = content.metadata as JsonObject
   const versions: readonly ExportRow['content'][] = [
@@ -169,7 +169,7 @@ const falsified = (content: ExportRow['content'], dice: Dice): ExportRow['conten
 }
 
 /** Forges a row as someone who knows the format would, with a commitment and leaf that match the falsified content. */
-const committed = ({ content, salt }: ExportRow, dice: Dice): Buffer => {
+const committed = ({ content, salt }: ExportRow, dice: SeededRandom): Buffer => {
   const { data, metadata, ...rest } = falsified(content, dice)
   return written(toMerkleLeaf({ ...rest, data: data as JsonObject, metadata: { ...(metadata as JsonObject), salt: salt! } }))
 }

@@ -1,16 +1,16 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { rollDice } from '../../double/dice.js'
+import { createSeededRandom } from '../../double/seeded-random.js'
 import { originForTests } from '../audit-key.js'
 import { writeManyEvents } from '../many-events.js'
-import { residentMb } from '../process-figures.js'
+import { residentMb } from '../process-stats.js'
 import { runProgram, serve, urlOf } from '../program.js'
 import { settingsFor, writeKey } from '../settings-for.js'
-import { alterations, type Alteration } from './alterations.js'
+import { createAlterations, type Alteration } from './alterations.js'
 import { openExportFile, writePieces } from './export-file.js'
 
-export interface AlteredExport {
+export interface AlteredExportResult {
   readonly violations: readonly string[]
   readonly figures: Readonly<Record<string, number | string>>
   /** The verifier's peak memory across all runs, in megabytes. */
@@ -21,9 +21,17 @@ export interface AlteredExport {
  * Writes a ledger, exports it with the built program, tampers with the export in random ways, and verifies each tampered copy.
  * @param events the number of room events. The service adds a few events of its own.
  */
-export const alteredExport = async ({ seed, events, times }: { seed: number; events: number; times: number }): Promise<AlteredExport> => {
+export const runAlteredExportScenario = async ({
+  seed,
+  events,
+  times,
+}: {
+  seed: number
+  events: number
+  times: number
+}): Promise<AlteredExportResult> => {
   const folder = await mkdtemp(join(tmpdir(), 'room-ledger-altered-'))
-  const dice = rollDice(seed)
+  const dice = createSeededRandom(seed)
   let peakMb = 0
   const violations: string[] = []
   const at = (name: string): string => join(folder, name)
@@ -71,7 +79,7 @@ export const alteredExport = async ({ seed, events, times }: { seed: number; eve
     if (file.count < events + 2) {
       violations.push(`the export has ${file.count} lines only`)
     }
-    const ways = Object.values(alterations(originForTests))
+    const ways = Object.values(createAlterations(originForTests))
     for (let n = 0; n < times; n += 1) {
       await check(ways[n % ways.length]!(file, dice))
     }

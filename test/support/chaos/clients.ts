@@ -2,10 +2,10 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { signCallback } from '#live-engine/wire'
 import type { CommandKind } from '../steps.js'
 import { sdkAppId, token } from '../world.js'
-import type { Field } from './field.js'
+import type { ChaosEnvironment } from './environment.js'
 
 /** A command from the client's point of view. It is retried with the same idempotency key. Without a key, a dropped connection ends the retries. */
-export interface Asked {
+export interface SentCommand {
   readonly key: string | null
   readonly kind: CommandKind
   readonly roomId: string
@@ -20,7 +20,7 @@ export interface Asked {
 }
 
 /** An action that a client performed directly at the vendor, bypassing the service. */
-export interface Act {
+export interface VendorAction {
   readonly roomId: string
   readonly action: string
   readonly sentAt: number
@@ -44,9 +44,9 @@ const request = (kind: CommandKind, roomId: string): readonly [method: string, p
 }
 
 /** Creates clients for the service and the vendor. Commands and callbacks are retried until they are accepted. */
-export const clientsOf = (field: Field) => {
-  const acts: Act[] = []
-  const send = async (url: string, { kind, roomId, key, body }: Asked, wait: number) => {
+export const createChaosClients = (field: ChaosEnvironment) => {
+  const acts: VendorAction[] = []
+  const send = async (url: string, { kind, roomId, key, body }: SentCommand, wait: number) => {
     const [method, path] = request(kind, roomId)
     const withBody = kind !== 'destroy-room'
     const answer = await fetch(url + path, {
@@ -66,7 +66,7 @@ export const clientsOf = (field: Field) => {
 
   return {
     /** Sends a command and retries after a 503. It also retries after a connection failure, but only with an idempotency key. */
-    command: async (asked: Asked, wait = 0, to: () => string = field.next): Promise<Asked> => {
+    command: async (asked: SentCommand, wait = 0, to: () => string = field.next): Promise<SentCommand> => {
       for (const deadline = Date.now() + patience; Date.now() < deadline; await delay(100)) {
         const { status, operationId } = await send(to(), asked, wait).catch(() => ({ status: 0, operationId: undefined }))
         asked.statuses.push(status)
@@ -114,7 +114,7 @@ export const clientsOf = (field: Field) => {
       const body = JSON.stringify({ account: 'administrator', roomId, ...action })
       await (await fetch(`${field.sandbox.url}/_sandbox/act`, { method: 'POST', body })).text()
     },
-    acts: acts as readonly Act[],
+    acts: acts as readonly VendorAction[],
     get: async (path: string) => {
       const answer = await fetch(field.next() + path, { headers: { Authorization: `Bearer ${field.secret}` } })
       return { status: answer.status, body: JSON.parse(await answer.text()) }
@@ -127,4 +127,4 @@ export const clientsOf = (field: Field) => {
     },
   }
 }
-export type Clients = ReturnType<typeof clientsOf>
+export type ChaosClients = ReturnType<typeof createChaosClients>

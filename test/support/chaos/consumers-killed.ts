@@ -1,12 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { rollDice } from '../../double/dice.js'
+import { createSeededRandom } from '../../double/seeded-random.js'
 import { eventually } from '../eventually.js'
 import { openTestStore, readLogOf } from '../test-store.js'
-import { clientsOf } from './clients.js'
-import { createField, type Field } from './field.js'
-import { startKilledInTurn } from './killed-in-turn.js'
+import { createChaosClients } from './clients.js'
+import { createChaosEnvironment, type ChaosEnvironment } from './environment.js'
+import { startKillableInstances } from './killable-instances.js'
 
-export interface ConsumersKilled {
+export interface ConsumerKillOptions {
   readonly seed: number
   /** The number of times that a service instance is killed. */
   readonly kills: number
@@ -18,18 +18,18 @@ interface Page {
 }
 
 /** Runs two readers of one named consumer, which alternate between service instances while the instances are killed. */
-export const consumersKilled = async ({ seed, kills }: ConsumersKilled) => {
-  const roll = rollDice(seed)
-  const field = await createField()
+export const runConsumerKillScenario = async ({ seed, kills }: ConsumerKillOptions) => {
+  const roll = createSeededRandom(seed)
+  const field = await createChaosEnvironment()
   const store = await openTestStore(field.folder)
-  const instances = await startKilledInTurn(field, store.url)
+  const instances = await startKillableInstances(field, store.url)
   let over = false
   const consumer = consumerOf(field)
   try {
     const before = (await readLogOf(store.url, 'room-')).length
     await consumer.register()
     const writing = [1, 2].map((lane) => tell(field, lane, () => over))
-    const readers = [1, 2].map((lane) => consumer.read(rollDice(seed + lane), () => over))
+    const readers = [1, 2].map((lane) => consumer.read(createSeededRandom(seed + lane), () => over))
     for (let kill = 0; kill < kills; kill += 1) {
       // Wait for progress instead of a fixed time, so that each kill interrupts work even on a slow machine.
       await eventually(() => consumer.figures.acknowledged > 2 * kill + 1)
@@ -59,7 +59,7 @@ export const consumersKilled = async ({ seed, kills }: ConsumersKilled) => {
   }
 }
 
-const consumerOf = (field: Field) => {
+const consumerOf = (field: ChaosEnvironment) => {
   const pages: (readonly string[])[] = []
   const strange: string[] = []
   const figures = { pages: 0, acknowledged: 0, 'acknowledged too late': 0, unanswered: 0 }
@@ -159,8 +159,8 @@ const consumerOf = (field: Field) => {
   }
 }
 
-const tell = async (field: Field, lane: number, isOver: () => boolean): Promise<void> => {
-  const { callback } = clientsOf(field)
+const tell = async (field: ChaosEnvironment, lane: number, isOver: () => boolean): Promise<void> => {
+  const { callback } = createChaosClients(field)
   for (let n = 0; !isOver(); n += 1) {
     const RoomInfo = { RoomId: `${field.run}-${lane}-${n % 5}`, RoomName: `name ${n}` }
     await callback({ CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', EventTime: Date.now(), RoomInfo } as { CallbackCommand: string })

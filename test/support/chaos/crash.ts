@@ -1,18 +1,18 @@
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { rollDice } from '../../double/dice.js'
+import { createSeededRandom } from '../../double/seeded-random.js'
 import { serve } from '../program.js'
 import { readLogOf } from '../test-store.js'
-import { aftermathOf, truthOf, type Aftermath } from './aftermath.js'
-import { clientsOf, type Asked, type Clients } from './clients.js'
-import { inequalities, settledInequalities, watchDeliveries } from './equal-rooms.js'
-import { errorsIn } from './errors-in.js'
-import { createField, type Field } from './field.js'
+import { verifyRun, fetchVendorRooms, type ChaosResult } from './verify-run.js'
+import { createChaosClients, type SentCommand, type ChaosClients } from './clients.js'
+import { findRoomDifferences, waitForRemainingDifferences, watchDeliveries } from './equal-rooms.js'
+import { findLoggedErrors } from './logged-errors.js'
+import { createChaosEnvironment, type ChaosEnvironment } from './environment.js'
 import { runLoad } from './load.js'
-import { spawnInstance, type Spawned } from './spawned.js'
+import { spawnInstance, type ServiceInstance } from './service-instance.js'
 
-export interface Crash {
+export interface CrashOptions {
   readonly seed: number
   readonly kills: number
   /** The maximum time that the service runs before it is killed, in milliseconds. */
@@ -20,17 +20,17 @@ export interface Crash {
 }
 
 /** Repeatedly kills the service at random times, under mixed load and with an unreliable vendor. Every fifth kill happens during startup. */
-export const crash = async ({ seed, kills, livesMs }: Crash): Promise<Aftermath> => {
-  const roll = rollDice(seed)
-  const field = await createField()
-  const clients = clientsOf(field)
+export const runCrashScenario = async ({ seed, kills, livesMs }: CrashOptions): Promise<ChaosResult> => {
+  const roll = createSeededRandom(seed)
+  const field = await createChaosEnvironment()
+  const clients = createChaosClients(field)
   const deliveries = watchDeliveries(field.sandbox)
   const file = join(field.folder, 'room-ledger.db')
   const eventStoreUrl = `sqlite:${file}`
   const faults = (body: object): Promise<unknown> =>
     fetch(`${field.sandbox.url}/_sandbox/faults`, { method: 'PUT', body: JSON.stringify(body) }).then((answer) => answer.text())
   const said: string[] = []
-  const started: Spawned[] = []
+  const started: ServiceInstance[] = []
   let startMs = 1000
   let over = false
 
@@ -74,14 +74,14 @@ export const crash = async ({ seed, kills, livesMs }: Crash): Promise<Aftermath>
     const last = await start()
     const asked = await load
     await faults({})
-    const { violations, figures } = await aftermathOf(field, clients, asked, { eventStoreUrl, reconcileAll: true })
+    const { violations, figures } = await verifyRun(field, clients, asked, { eventStoreUrl, reconcileAll: true })
     return {
       violations: [
         ...violations,
         ...(await sentAgain(field, clients, asked, eventStoreUrl)),
         ...(await unequalRooms(field, clients, deliveries.ofRooms())),
-        ...said.flatMap(errorsIn),
-        ...errorsIn(last.program.output()),
+        ...said.flatMap(findLoggedErrors),
+        ...findLoggedErrors(last.program.output()),
         ...last.complaints(),
       ],
       figures: {
@@ -105,7 +105,12 @@ export const crash = async ({ seed, kills, livesMs }: Crash): Promise<Aftermath>
 }
 
 /** Resends every command that has an idempotency key. Each must return the same operation, with no vendor write and no new event. */
-const sentAgain = async (field: Field, clients: Clients, asked: readonly Asked[], eventStoreUrl: string): Promise<string[]> => {
+const sentAgain = async (
+  field: ChaosEnvironment,
+  clients: ChaosClients,
+  asked: readonly SentCommand[],
+  eventStoreUrl: string,
+): Promise<string[]> => {
   const writes = (): number => field.vendorCalls.exchanges.filter(({ path }) => !path.includes('/get_')).length
   const state = async (): Promise<string> => `${writes()} calls, ${(await readLogOf(eventStoreUrl, 'room-')).length} events`
   const before = await state()
@@ -126,14 +131,14 @@ const sentAgain = async (field: Field, clients: Clients, asked: readonly Asked[]
 }
 
 const unequalRooms = async (
-  field: Field,
-  { get }: Clients,
+  field: ChaosEnvironment,
+  { get }: ChaosClients,
   deliveries: ReturnType<ReturnType<typeof watchDeliveries>['ofRooms']>,
 ): Promise<string[]> => {
   const found: string[] = []
-  for (const [roomId, room] of await truthOf(field)) {
-    const compare = async () => inequalities((await get(`/v1/rooms/${roomId}`)).body, room, deliveries.get(roomId) ?? [])
-    found.push(...(await settledInequalities(compare, 5000)).map((what) => `${roomId}: ${what}`))
+  for (const [roomId, room] of await fetchVendorRooms(field)) {
+    const compare = async () => findRoomDifferences((await get(`/v1/rooms/${roomId}`)).body, room, deliveries.get(roomId) ?? [])
+    found.push(...(await waitForRemainingDifferences(compare, 5000)).map((what) => `${roomId}: ${what}`))
   }
   return found
 }

@@ -1,8 +1,8 @@
 import { closeSync, copyFileSync, existsSync, openSync, readdirSync, readSync, rmSync, statSync, truncateSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Dice } from '../../double/dice.js'
+import type { SeededRandom } from '../../double/seeded-random.js'
 
-export interface Wound {
+export interface FileDamage {
   readonly file: string
   readonly kind: 'cut' | 'flip' | 'blot' | 'loss'
   readonly at: number
@@ -11,7 +11,7 @@ export interface Wound {
 const kinds = ['cut', 'flip', 'flip', 'flip', 'blot', 'loss'] as const
 
 /** Damages a random database file at a random offset: truncates it, flips a bit, zeroes a sector, or deletes it. */
-export const wound = (folder: string, dice: Dice): Wound => {
+export const damageRandomFile = (folder: string, dice: SeededRandom): FileDamage => {
   const files = readdirSync(folder)
     .filter((name) => /\.db(-wal|-head|-shm)?$/.test(name) && statSync(join(folder, name)).size > 0)
     .toSorted()

@@ -27,7 +27,7 @@ const shown = [
  * lives, the creation and destruction times, the cause and totals of the destruction, and a destroyed room's final info and owner.
  * @param deliveries the deliveries of this room's callbacks
  */
-export const inequalities = (ledger: Row, vendor: Row, deliveries: readonly CallbackDelivery[]): string[] => {
+export const findRoomDifferences = (ledger: Row, vendor: Row, deliveries: readonly CallbackDelivery[]): string[] => {
   const arrived = (...events: string[]): boolean => {
     const last = deliveries.findLast(({ command }) => events.some((event) => command === `Live.CallbackAfter${event}`))
     return last?.status === 'delivered'
@@ -84,7 +84,7 @@ export const watchDeliveries = (sandbox: Sandbox) => {
 }
 
 /** Polls until nothing differs or the timeout expires, and returns the remaining differences. The room index and histories lag behind the log. */
-export const settledInequalities = async (compare: () => Promise<string[]>, patienceMs: number): Promise<string[]> => {
+export const waitForRemainingDifferences = async (compare: () => Promise<string[]>, patienceMs: number): Promise<string[]> => {
   for (const deadline = Date.now() + patienceMs; ; await delay(50)) {
     const found = await compare()
     if (found.length === 0 || Date.now() > deadline) {

@@ -3,14 +3,14 @@ import { connect, type Socket } from 'node:net'
 import { createSseParser } from '../sse-parser.js'
 import { countEvents } from './feed-count.js'
 
-export interface Connect {
+export interface ConnectMessage {
   readonly connect: { readonly url: string; readonly secret: string; readonly subscribers: number; readonly sampleEvery: number }
 }
-export interface Measure {
+export interface MeasureMessage {
   /** `sentAt` maps each callback's number to the time it was sent, in milliseconds since the Unix epoch. */
   readonly measure: { readonly sentAt: ReadonlyMap<number, number>; readonly startedAt: number; readonly patienceMs: number }
 }
-export interface Measured {
+export interface DeliveryMeasurement {
   /** The callback numbers in delivery order. */
   readonly order: readonly number[]
   /** A description of each delivery error. */
@@ -19,7 +19,7 @@ export interface Measured {
   readonly p99: number
   readonly max: number
 }
-export type Order = Connect | Measure | { readonly disconnect: true }
+export type SubscriberPoolMessage = ConnectMessage | MeasureMessage | { readonly disconnect: true }
 
 interface Subscriber {
   readonly socket: Socket
@@ -34,7 +34,7 @@ let subscribers: Subscriber[] = []
 
 const now = (): number => performance.timeOrigin + performance.now()
 
-const subscribe = ({ url, secret, sampleEvery }: Connect['connect'], index: number): Promise<Subscriber> => {
+const subscribe = ({ url, secret, sampleEvery }: ConnectMessage['connect'], index: number): Promise<Subscriber> => {
   const { hostname, port, host, pathname, search } = new URL(url)
   const socket = connect(Number(port), hostname)
   const times = index % sampleEvery === 0 ? ([] as string[]) : undefined
@@ -58,7 +58,7 @@ const subscribe = ({ url, secret, sampleEvery }: Connect['connect'], index: numb
   })
 }
 
-const measure = async ({ sentAt, startedAt, patienceMs }: Measure['measure']): Promise<Measured> => {
+const measure = async ({ sentAt, startedAt, patienceMs }: MeasureMessage['measure']): Promise<DeliveryMeasurement> => {
   const expected = sentAt.size
   const late = () => subscribers.filter(({ received }) => received < expected).length
   for (const deadline = Date.now() + patienceMs; late() > 0 && Date.now() < deadline;) {
@@ -95,7 +95,7 @@ const measure = async ({ sentAt, startedAt, patienceMs }: Measure['measure']): P
   return { order, wrong, p50: share(0.5), p99: share(0.99), max: share(1) }
 }
 
-const obey = async (order: Order): Promise<Measured | 'done'> => {
+const obey = async (order: SubscriberPoolMessage): Promise<DeliveryMeasurement | 'done'> => {
   if ('measure' in order) {
     return measure(order.measure)
   }
@@ -115,7 +115,7 @@ const obey = async (order: Order): Promise<Measured | 'done'> => {
   return 'done'
 }
 
-process.on('message', (order: Order) => {
+process.on('message', (order: SubscriberPoolMessage) => {
   obey(order).then(
     (answer) => process.send!(answer),
     (error: unknown) => process.send!({ failed: String(error) }),

@@ -1,8 +1,8 @@
 import type { RecordedEvent } from '#store'
-import type { Taken } from './feed-readers.js'
+import type { ReceivedFeedEvent } from './feed-readers.js'
 
 /** Checks that a reader received exactly the ledger's events, once each and in order, with no repeated cursor. Returns the violations. */
-export const differences = (reader: string, taken: readonly Taken[], ledger: readonly RecordedEvent[]): string[] => {
+export const findFeedDifferences = (reader: string, taken: readonly ReceivedFeedEvent[], ledger: readonly RecordedEvent[]): string[] => {
   const found: string[] = []
   if (taken.length !== ledger.length) {
     found.push(`${reader}: was given ${taken.length} events of ${ledger.length}`)
@@ -18,7 +18,7 @@ export const differences = (reader: string, taken: readonly Taken[], ledger: rea
   return found
 }
 
-const textOf = (taken: Taken | undefined): string =>
+const textOf = (taken: ReceivedFeedEvent | undefined): string =>
   taken ? `${taken.type} ${taken.eventId} of ${taken.roomId} at ${taken.revision}` : 'nothing'
 
 const textOfRecorded = ({ type, id, stream, revision }: RecordedEvent): string =>

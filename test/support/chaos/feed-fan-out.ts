@@ -5,15 +5,15 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { atRate, callbackOf, openVendor, percentile } from '../vendor-load.js'
-import { residentMb } from '../process-figures.js'
+import { runAtRate, buildLoadCallback, createCallbackClient, percentile } from '../vendor-load.js'
+import { residentMb } from '../process-stats.js'
 import { serve, urlOf, type Program } from '../program.js'
 import { settingsFor, writeKey } from '../settings-for.js'
 import { readLogOf } from '../test-store.js'
-import { errorsIn } from './errors-in.js'
-import type { Measured, Order } from './feed-crowd.js'
+import { findLoggedErrors } from './logged-errors.js'
+import type { DeliveryMeasurement, SubscriberPoolMessage } from './feed-crowd.js'
 
-export interface FeedFanOut {
+export interface FeedFanOutOptions {
   readonly subscribers: number
   /** Callbacks per second. */
   readonly rate: number
@@ -27,7 +27,7 @@ export interface FeedFanOut {
 const rooms = 2_000
 
 /** Sends callbacks at a fixed rate, alternately with no subscribers and with many, and measures callback and delivery latency. */
-export const feedFanOut = async ({ subscribers, rate, seconds, rounds, warmSeconds }: FeedFanOut) => {
+export const runFeedFanOutScenario = async ({ subscribers, rate, seconds, rounds, warmSeconds }: FeedFanOutOptions) => {
   const folder = await mkdtemp(join(tmpdir(), 'room-ledger-fan-out-'))
   const file = join(folder, 'room-ledger.db')
   const startedAt = Date.now() - 24 * 3_600_000
@@ -38,14 +38,14 @@ export const feedFanOut = async ({ subscribers, rate, seconds, rounds, warmSecon
     program = serve(folder, { ...settingsFor(folder), EVENT_STORE_URL: `sqlite:${file}`, NODE_ENV: 'production' })
     const { pid } = program
     const url = await urlOf(program)
-    const vendor = openVendor(url, 64)
+    const vendor = createCallbackClient(url, 64)
     let sent = 0
     const phase = async (length: number) => {
       const sentAt = new Map<number, number>()
-      const took = await atRate(rate, length, async () => {
+      const took = await runAtRate(rate, length, async () => {
         const n = sent++
         sentAt.set(n, performance.timeOrigin + performance.now())
-        await vendor.send(callbackOf(rooms, n, startedAt).body)
+        await vendor.send(buildLoadCallback(rooms, n, startedAt).body)
       })
       return { sentAt, p50: percentile(took, 0.5), p99: percentile(took, 0.99) }
     }
@@ -55,7 +55,7 @@ export const feedFanOut = async ({ subscribers, rate, seconds, rounds, warmSecon
       await listen()
       await delay(500)
       const callbacks = await phase(length)
-      const delivered = (await crowd.tell({ measure: { sentAt: callbacks.sentAt, startedAt, patienceMs: 10_000 } })) as Measured
+      const delivered = (await crowd.tell({ measure: { sentAt: callbacks.sentAt, startedAt, patienceMs: 10_000 } })) as DeliveryMeasurement
       await crowd.tell({ disconnect: true })
       await delay(500)
       return { callbacks, delivered }
@@ -92,7 +92,7 @@ export const feedFanOut = async ({ subscribers, rate, seconds, rounds, warmSecon
       violations: [
         ...[warm, ...beside].flatMap(({ delivered }) => [...delivered.wrong, ...misordered(delivered.order, ledger)]),
         ...(ledger.length === sent ? [] : [`${sent} callbacks were sent, ${ledger.length} stand in the ledger`]),
-        ...errorsIn(program.output()),
+        ...findLoggedErrors(program.output()),
       ],
       callbacksP99,
       delivery,
@@ -129,10 +129,10 @@ const startCrowd = () => {
     serialization: 'advanced',
   })
   return {
-    tell: async (order: Order): Promise<Measured | 'done'> => {
+    tell: async (order: SubscriberPoolMessage): Promise<DeliveryMeasurement | 'done'> => {
       child.send(order)
       const answer = await Promise.race([
-        once(child, 'message').then(([message]) => message as Measured | 'done' | { failed: string }),
+        once(child, 'message').then(([message]) => message as DeliveryMeasurement | 'done' | { failed: string }),
         once(child, 'exit').then(() => ({ failed: 'it has ended' })),
       ])
       if (typeof answer === 'object' && 'failed' in answer) {

@@ -3,18 +3,18 @@ import { connect, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { callbackOf, openVendor, percentile } from '../vendor-load.js'
-import { atRest } from '../at-rest.js'
+import { buildLoadCallback, createCallbackClient, percentile } from '../vendor-load.js'
+import { waitUntilServiceIdle } from '../wait-until-idle.js'
 import { writeManyEvents } from '../many-events.js'
-import { residentMb, socketsOf } from '../process-figures.js'
+import { residentMb, countOpenSockets } from '../process-stats.js'
 import { serve, urlOf, type Program } from '../program.js'
 import { settingsFor, writeKey } from '../settings-for.js'
 import { readLogOf } from '../test-store.js'
-import { errorsIn } from './errors-in.js'
-import { differences } from './feed-differences.js'
+import { findLoggedErrors } from './logged-errors.js'
+import { findFeedDifferences } from './feed-differences.js'
 import { subscribe, type Subscriber } from './feed-readers.js'
 
-export interface FeedNeverReads {
+export interface StalledSubscriberOptions {
   /** The number of events in the ledger at the start. */
   readonly events: number
   /** The number of subscribers that never read. */
@@ -33,7 +33,7 @@ const rate = 50
  * Runs subscribers that request the whole feed but never read, alongside normal subscribers. Measures memory use and when the
  * stalled subscribers are dropped, and checks what the others receive.
  */
-export const feedNeverReads = async ({ events, still, phaseMs, untilDropped }: FeedNeverReads) => {
+export const runStalledSubscriberScenario = async ({ events, still, phaseMs, untilDropped }: StalledSubscriberOptions) => {
   const folder = await mkdtemp(join(tmpdir(), 'room-ledger-never-reads-'))
   const file = join(folder, 'room-ledger.db')
   const startedAt = Date.now() - 24 * 3_600_000
@@ -47,13 +47,13 @@ export const feedNeverReads = async ({ events, still, phaseMs, untilDropped }: F
     program = serve(folder, { ...settingsFor(folder), EVENT_STORE_URL: `sqlite:${file}`, NODE_ENV: 'production' })
     const { pid } = program
     const url = await urlOf(program)
-    await atRest(program, url, secret)
+    await waitUntilServiceIdle(program, url, secret)
     const reader = (after: string, stopsAfter = Infinity): Subscriber => {
       const one = subscribe({ service: () => url, secret, query: { after }, stopsAfter })
       readers.push(one)
       return one
     }
-    const vendor = openVendor(url, 8)
+    const vendor = createCallbackClient(url, 8)
     let sent = events
     let peak = 0
     watch = setInterval(() => (peak = Math.max(peak, residentMb(pid))), 50)
@@ -61,7 +61,7 @@ export const feedNeverReads = async ({ events, still, phaseMs, untilDropped }: F
       const took: number[] = []
       for (const end = Date.now() + ms; Date.now() < end && !isOver(); await delay(1000 / rate)) {
         const at = performance.now()
-        await vendor.send(callbackOf(rooms, sent++, startedAt).body)
+        await vendor.send(buildLoadCallback(rooms, sent++, startedAt).body)
         took.push(performance.now() - at)
       }
       return percentile(
@@ -84,15 +84,15 @@ export const feedNeverReads = async ({ events, still, phaseMs, untilDropped }: F
 
     const slow = reader('start', 100)
     await until(() => slow.taken.length >= 100)
-    const open = socketsOf(pid)
+    const open = countOpenSockets(pid)
     const begun = performance.now()
     for (let n = 0; n < still; n += 1) {
       sockets.push(askAndNeverRead(url, secret))
     }
-    await until(() => socketsOf(pid) >= open + still)
+    await until(() => countOpenSockets(pid) >= open + still)
     const droppedAfter = { first: Infinity, last: Infinity }
     const looking = setInterval(() => {
-      const left = socketsOf(pid) - open
+      const left = countOpenSockets(pid) - open
       if (left < still) {
         droppedAfter.first = Math.min(droppedAfter.first, performance.now() - begun)
       }
@@ -103,7 +103,7 @@ export const feedNeverReads = async ({ events, still, phaseMs, untilDropped }: F
     const held = slow.taken.length
     const p99With = await callbacksFor(untilDropped ? 90_000 : phaseMs, () => untilDropped && droppedAfter.last < Infinity)
     if (!untilDropped) {
-      await atRest(program, url, secret, 60_000)
+      await waitUntilServiceIdle(program, url, secret, 60_000)
     }
     clearInterval(looking)
     for (const socket of sockets) {
@@ -126,10 +126,10 @@ export const feedNeverReads = async ({ events, still, phaseMs, untilDropped }: F
     ].map((times) => times.toSorted((a, b) => a - b))
     return {
       violations: [
-        ...others.flatMap(({ taken }, index) => differences(`reader ${index}`, taken, ledger.slice(events))),
-        ...differences('the slow one', slow.taken, ledger),
+        ...others.flatMap(({ taken }, index) => findFeedDifferences(`reader ${index}`, taken, ledger.slice(events))),
+        ...findFeedDifferences('the slow one', slow.taken, ledger),
         ...readers.flatMap(({ strange }) => strange),
-        ...errorsIn(program.output()),
+        ...findLoggedErrors(program.output()),
         ...(program.hasEnded() ? [`the service ended: ${program.output().slice(-2000)}`] : []),
       ],
       /** Megabytes of memory per stalled subscriber. */

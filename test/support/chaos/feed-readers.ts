@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { openSse, SseRefused, type SseLine } from '../sse-client.js'
+import { openSse, SseRejectedError, type SseConnection } from '../sse-client.js'
 
 /** An event as a feed reader received it. */
-export interface Taken {
+export interface ReceivedFeedEvent {
   /** The cursor for resuming after this event. */
   readonly cursor: string
   readonly eventId: string
@@ -14,7 +14,7 @@ export interface Taken {
 }
 
 export interface FeedReader {
-  readonly taken: readonly Taken[]
+  readonly taken: readonly ReceivedFeedEvent[]
   /** The number of connections, deliberate disconnects, and disconnects in the middle of an event. */
   readonly figures: { readonly came: number; readonly cut: number; readonly within: number }
   /** A description of each unexpected response or event. */
@@ -40,7 +40,7 @@ export interface ReaderOptions {
 }
 
 /** When to drop a connection: after `bytes` bytes or `ms` milliseconds, whichever comes first. */
-export interface Cut {
+export interface DisconnectPlan {
   readonly bytes: number
   readonly ms: number
 }
@@ -54,7 +54,7 @@ interface CloudEvent {
   readonly recordedtime: string
 }
 
-const takenFrom = ({ id, type, subject, revision, cursor, recordedtime }: CloudEvent): Taken => ({
+const takenFrom = ({ id, type, subject, revision, cursor, recordedtime }: CloudEvent): ReceivedFeedEvent => ({
   cursor,
   eventId: id,
   type: type.replace(/^room-ledger\./, ''),
@@ -72,17 +72,17 @@ const pauseMs = 50
  */
 export const subscribe = (
   { service, secret, query, stopsAfter = Infinity }: ReaderOptions,
-  cutNext: () => Cut | undefined = () => undefined,
+  cutNext: () => DisconnectPlan | undefined = () => undefined,
 ): Subscriber => {
-  const taken: Taken[] = []
+  const taken: ReceivedFeedEvent[] = []
   const strange: string[] = []
   const figures = { came: 0, cut: 0, within: 0 }
   let lastEventId: string | undefined
-  let line: SseLine | undefined
+  let line: SseConnection | undefined
   const over = new AbortController()
   let stopsAt = stopsAfter
 
-  const open = (cut: Cut | undefined) =>
+  const open = (cut: DisconnectPlan | undefined) =>
     openSse(`${service()}/v1/events/stream?${new URLSearchParams(query)}`, {
       headers: { Authorization: `Bearer ${secret}` },
       lastEventId,
@@ -98,7 +98,7 @@ export const subscribe = (
         }
       },
     })
-  let cut: Cut | undefined
+  let cut: DisconnectPlan | undefined
   const readOnce = async (): Promise<void> => {
     // Keep the same planned cut until a connection succeeds.
     cut ??= cutNext()
@@ -124,7 +124,7 @@ export const subscribe = (
       try {
         await readOnce()
       } catch (error) {
-        if (error instanceof SseRefused && error.status !== 503) {
+        if (error instanceof SseRejectedError && error.status !== 503) {
           return void strange.push(error.message)
         }
         await delay(pauseMs)
@@ -156,8 +156,8 @@ export const subscribe = (
  * Reads the feed page by page, with long polling.
  * @param cutNext works as in `subscribe`, except that `bytes` is used as the page limit
  */
-export const pageThrough = ({ service, secret, query }: ReaderOptions, cutNext: () => Cut | undefined): FeedReader => {
-  const taken: Taken[] = []
+export const pageThrough = ({ service, secret, query }: ReaderOptions, cutNext: () => DisconnectPlan | undefined): FeedReader => {
+  const taken: ReceivedFeedEvent[] = []
   const strange: string[] = []
   const figures = { came: 0, cut: 0, within: 0 }
   const over = new AbortController()
@@ -208,8 +208,8 @@ export const pageThrough = ({ service, secret, query }: ReaderOptions, cutNext: 
 }
 
 /** Reads every page from a cursor to the end of the feed. */
-export const allPages = async ({ service, secret, query }: ReaderOptions): Promise<readonly Taken[]> => {
-  const taken: Taken[] = []
+export const readAllFeedPages = async ({ service, secret, query }: ReaderOptions): Promise<readonly ReceivedFeedEvent[]> => {
+  const taken: ReceivedFeedEvent[] = []
   for (let after = query['after'] ?? 'start'; ;) {
     const answer = await fetch(`${service()}/v1/events?${new URLSearchParams({ ...query, after, limit: '500' })}`, {
       headers: { Authorization: `Bearer ${secret}` },

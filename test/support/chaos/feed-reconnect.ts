@@ -1,16 +1,16 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { RecordedEvent } from '#store'
-import { rollDice } from '../../double/dice.js'
+import { createSeededRandom } from '../../double/seeded-random.js'
 import { openTestStore, readLogOf } from '../test-store.js'
-import { clientsOf } from './clients.js'
-import { errorsIn } from './errors-in.js'
-import { differences } from './feed-differences.js'
-import { allPages, pageThrough, subscribe, type Cut, type FeedReader, type Taken } from './feed-readers.js'
-import { createField, type Field } from './field.js'
+import { createChaosClients } from './clients.js'
+import { findLoggedErrors } from './logged-errors.js'
+import { findFeedDifferences } from './feed-differences.js'
+import { readAllFeedPages, pageThrough, subscribe, type DisconnectPlan, type FeedReader, type ReceivedFeedEvent } from './feed-readers.js'
+import { createChaosEnvironment, type ChaosEnvironment } from './environment.js'
 import { runLoad } from './load.js'
-import { spawnInstance, type Spawned } from './spawned.js'
+import { spawnInstance, type ServiceInstance } from './service-instance.js'
 
-export interface FeedReconnect {
+export interface FeedReconnectOptions {
   readonly seed: number
   /** The number of times that each reader disconnects at a random point and reconnects. */
   readonly reconnects: number
@@ -23,14 +23,14 @@ export interface FeedReconnect {
 const wanted = ['OwnerChanged', 'RoomUpdateRequested', 'RequestAccepted']
 
 /** Disconnects feed readers at random points and restarts the service while events are being written. */
-export const feedReconnect = async ({ seed, reconnects, restarts, livesMs }: FeedReconnect) => {
-  const roll = rollDice(seed)
-  const field = await createField()
+export const runFeedReconnectScenario = async ({ seed, reconnects, restarts, livesMs }: FeedReconnectOptions) => {
+  const roll = createSeededRandom(seed)
+  const field = await createChaosEnvironment()
   const store = await openTestStore(field.folder)
-  const clients = clientsOf(field)
+  const clients = createChaosClients(field)
   const ends: string[] = []
   const said: string[] = []
-  let instance: Spawned | undefined
+  let instance: ServiceInstance | undefined
   let readers: Readonly<Record<string, FeedReader>> = {}
   let over = false
   try {
@@ -40,10 +40,10 @@ export const feedReconnect = async ({ seed, reconnects, restarts, livesMs }: Fee
     const watched = `${field.run}-watched`
     const reader = (query: object) => ({ service: field.next, secret: field.secret, query: { after, ...query } })
     readers = {
-      'one who wants all': subscribe(reader({}), cuts(rollDice(seed + 101), reconnects)),
-      'one who wants some types': subscribe(reader({ types: wanted.join() }), cuts(rollDice(seed + 102), reconnects)),
-      'one who wants one room': subscribe(reader({ roomId: watched }), cuts(rollDice(seed + 103), reconnects)),
-      'one who turns pages': pageThrough(reader({}), pageCuts(rollDice(seed + 104))),
+      'one who wants all': subscribe(reader({}), cuts(createSeededRandom(seed + 101), reconnects)),
+      'one who wants some types': subscribe(reader({ types: wanted.join() }), cuts(createSeededRandom(seed + 102), reconnects)),
+      'one who wants one room': subscribe(reader({ roomId: watched }), cuts(createSeededRandom(seed + 103), reconnects)),
+      'one who turns pages': pageThrough(reader({}), pageCuts(createSeededRandom(seed + 104))),
     }
     const writing = [
       runLoad(field, clients, { seed, actions: Infinity, before: async () => (await delay(150), !over) }),
@@ -62,7 +62,7 @@ export const feedReconnect = async ({ seed, reconnects, restarts, livesMs }: Fee
     over = true
     await Promise.all(writing)
 
-    const { ledger, pages } = await atRest(store.url, before, () => allPages(reader({})))
+    const { ledger, pages } = await atRest(store.url, before, () => readAllFeedPages(reader({})))
     const expectedOf = (log: readonly RecordedEvent[]): Readonly<Record<string, readonly RecordedEvent[]>> => ({
       'one who wants all': log,
       'one who wants some types': log.filter(({ type }) => wanted.includes(type)),
@@ -79,19 +79,20 @@ export const feedReconnect = async ({ seed, reconnects, restarts, livesMs }: Fee
     await Promise.all(Object.values(readers).map((each) => each.stop()))
     // The service may have recorded more events on its own since then, and readers that were still connected received them too.
     const later = expectedOf((await readLogOf(store.url, 'room-')).slice(before))
-    const givenTo = (name: string, taken: readonly Taken[]) => later[name]!.slice(0, Math.max(taken.length, expected[name]!.length))
+    const givenTo = (name: string, taken: readonly ReceivedFeedEvent[]) =>
+      later[name]!.slice(0, Math.max(taken.length, expected[name]!.length))
     const all = readers['one who wants all']!.taken.map(({ cursor }) => cursor)
     return {
       violations: [
         ...ends,
         ...Object.entries(readers).flatMap(([name, { taken, strange, figures }]) => [
           ...strange.map((each) => `${name}: ${each}`),
-          ...differences(name, taken, givenTo(name, taken)),
+          ...findFeedDifferences(name, taken, givenTo(name, taken)),
           ...(figures.cut >= reconnects ? [] : [`${name} was cut ${figures.cut} times only`]),
         ]),
-        ...differences('pages at the end', pages, ledger),
+        ...findFeedDifferences('pages at the end', pages, ledger),
         ...(pages.some(({ cursor }, index) => cursor !== all[index]) ? ['a page and the stream have different cursors for one event'] : []),
-        ...[...said, instance.program.output()].flatMap(errorsIn),
+        ...[...said, instance.program.output()].flatMap(findLoggedErrors),
         ...instance.complaints(),
       ],
       figures: {
@@ -118,7 +119,7 @@ export const feedReconnect = async ({ seed, reconnects, restarts, livesMs }: Fee
 }
 
 /** Plans disconnects: half after a random number of bytes, and half after a random time. */
-const cuts = (roll: () => number, times: number): (() => Cut | undefined) => {
+const cuts = (roll: () => number, times: number): (() => DisconnectPlan | undefined) => {
   let left = times
   return () => {
     if (left <= 0) {
@@ -131,12 +132,12 @@ const cuts = (roll: () => number, times: number): (() => Cut | undefined) => {
 
 /** Gives half of the page requests a short random timeout and a small random limit. */
 const pageCuts =
-  (roll: () => number): (() => Cut | undefined) =>
+  (roll: () => number): (() => DisconnectPlan | undefined) =>
   () =>
     roll() < 0.5 ? { bytes: 1 + Math.floor(roll() * 40), ms: roll() * 20 } : undefined
 
 /** Sends a steady stream of callbacks for one room. */
-const tellOf = async (RoomId: string, { callback }: ReturnType<typeof clientsOf>, isOver: () => boolean): Promise<void> => {
+const tellOf = async (RoomId: string, { callback }: ReturnType<typeof createChaosClients>, isOver: () => boolean): Promise<void> => {
   for (let n = 0; !isOver(); n += 1) {
     const RoomInfo = { RoomId, RoomName: `Größe ${n} 🎤` }
     const body = { CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', Operator_Account: 'erik', EventTime: Date.now(), RoomInfo }
@@ -146,7 +147,7 @@ const tellOf = async (RoomId: string, { callback }: ReturnType<typeof clientsOf>
 }
 
 /** Stops an instance with a signal. Reports a violation if SIGTERM does not cause a clean exit within 10 seconds. */
-const endedBy = async (field: Field, { url, program }: Spawned, signal: 'SIGKILL' | 'SIGTERM'): Promise<string[]> => {
+const endedBy = async (field: ChaosEnvironment, { url, program }: ServiceInstance, signal: 'SIGKILL' | 'SIGTERM'): Promise<string[]> => {
   const begun = performance.now()
   program.kill(signal)
   const { code } = await program.ended

@@ -5,12 +5,12 @@ import { DatabaseSync } from 'node:sqlite'
 import { setTimeout as delay } from 'node:timers/promises'
 import { Pool } from 'undici'
 import { signCallback } from '#live-engine/wire'
-import { callbackOf, percentile } from '../vendor-load.js'
-import { residentMb } from '../process-figures.js'
+import { buildLoadCallback, percentile } from '../vendor-load.js'
+import { residentMb } from '../process-stats.js'
 import { callWith, sdkAppId, settingsFor, token, writeKey } from '../settings-for.js'
 import { serve, urlOf, type Program } from '../program.js'
 
-export interface Flood {
+export interface FloodOptions {
   readonly seconds: number
   /** How long to measure the service's maximum throughput. */
   readonly measureSeconds: number
@@ -38,7 +38,7 @@ const createSender = (url: string, startedAt: number) => {
   let notSent = 0
   let sign = { requestTime: '', text: '' }
   const send = async (n: number): Promise<void> => {
-    const { body } = callbackOf(rooms, n, startedAt)
+    const { body } = buildLoadCallback(rooms, n, startedAt)
     const now = String(Math.floor(Date.now() / 1000))
     if (sign.requestTime !== now) {
       sign = { requestTime: now, text: signCallback(token, now) }
@@ -158,7 +158,7 @@ const startProgram = async (folder: string): Promise<{ program: Program; url: st
 }
 
 /** Measures the service's throughput, sends a multiple of that rate, and compares the ledger with the responses. */
-export const flood = async ({ seconds, measureSeconds, times }: Flood) => {
+export const runFloodScenario = async ({ seconds, measureSeconds, times }: FloodOptions) => {
   const folder = await mkdtemp(join(tmpdir(), 'room-ledger-flood-'))
   let program: Program | undefined
   try {

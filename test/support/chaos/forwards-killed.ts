@@ -1,13 +1,13 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { RecordedEvent } from '#store'
-import { rollDice } from '../../double/dice.js'
+import { createSeededRandom } from '../../double/seeded-random.js'
 import { startReceiver, type Delivery } from '../receiver.js'
 import { openTestStore, readLogOf } from '../test-store.js'
-import { clientsOf } from './clients.js'
-import { createField } from './field.js'
-import { startKilledInTurn } from './killed-in-turn.js'
+import { createChaosClients } from './clients.js'
+import { createChaosEnvironment } from './environment.js'
+import { startKillableInstances } from './killable-instances.js'
 
-export interface ForwardsKilled {
+export interface ForwardingKillOptions {
   readonly seed: number
   readonly callbacks: number
   /** The number of times that a service instance is killed. */
@@ -18,9 +18,9 @@ const rooms = 20
 const moods = ['well', 'well', 'slow', 'failing', 'resetting', 'refusing'] as const
 
 /** Forwards callbacks to a backend that randomly refuses connections, slows down, fails, or resets, while service instances are killed. */
-export const forwardsKilled = async ({ seed, callbacks, kills }: ForwardsKilled) => {
-  const roll = rollDice(seed)
-  const field = await createField()
+export const runForwardingKillScenario = async ({ seed, callbacks, kills }: ForwardingKillOptions) => {
+  const roll = createSeededRandom(seed)
+  const field = await createChaosEnvironment()
   const store = await openTestStore(field.folder)
   const taken: Delivery[] = []
   let mood: (typeof moods)[number] = 'well'
@@ -48,7 +48,7 @@ export const forwardsKilled = async ({ seed, callbacks, kills }: ForwardsKilled)
     }
     mood = to
   }
-  const instances = await startKilledInTurn(field, store.url, { LIVE_CALLBACK_FORWARD_URL: backend.url })
+  const instances = await startKillableInstances(field, store.url, { LIVE_CALLBACK_FORWARD_URL: backend.url })
   const repaired = new AbortController()
   const changing = (async () => {
     for (; !repaired.signal.aborted; await delay(400)) {
@@ -62,7 +62,7 @@ export const forwardsKilled = async ({ seed, callbacks, kills }: ForwardsKilled)
       return body === undefined ? [] : [{ stream, body }]
     })
   try {
-    const { callback } = clientsOf(field)
+    const { callback } = createChaosClients(field)
     let sent = 0
     const tell = async (lane: number, upTo: number): Promise<void> => {
       while (sent < upTo) {

@@ -1,14 +1,14 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { rollDice } from '../../double/dice.js'
-import { aftermathOf, type Aftermath } from './aftermath.js'
+import { createSeededRandom } from '../../double/seeded-random.js'
+import { verifyRun, type ChaosResult } from './verify-run.js'
 import { runLoad } from './load.js'
-import type { OwnCluster } from './own-cluster.js'
-import { followReadiness, type Spells } from './readiness.js'
+import type { KillableCluster } from './killable-cluster.js'
+import { monitorReadiness, type OutageTracker } from './readiness.js'
 import type { Exchange } from './relay.js'
 import { withTwoInstances } from './two-instances.js'
 
-export interface LeaderKilled {
-  readonly cluster: OwnCluster
+export interface LeaderKillOptions {
+  readonly cluster: KillableCluster
   readonly seed: number
   readonly times: number
 }
@@ -24,12 +24,16 @@ export interface Failover {
 }
 
 /** Runs two instances under load while the cluster's leader is repeatedly killed and restarted as a follower. */
-export const leaderKilled = ({ cluster, seed, times }: LeaderKilled): Promise<Aftermath & { readonly failovers: Failover[] }> =>
+export const runLeaderKillScenario = ({
+  cluster,
+  seed,
+  times,
+}: LeaderKillOptions): Promise<ChaosResult & { readonly failovers: Failover[] }> =>
   withTwoInstances({ eventStoreUrl: cluster.url }, async (field, clients, instances) => {
-    const roll = rollDice(seed)
+    const roll = createSeededRandom(seed)
     let over = false
     const load = runLoad(field, clients, { seed, actions: Infinity, before: () => !over })
-    const readiness = instances.map(({ url }) => followReadiness(url))
+    const readiness = instances.map(({ url }) => monitorReadiness(url))
     const steady = (ms: number) => Promise.all(readiness.map((one) => one.steady(ms)))
     const failovers: Failover[] = []
     try {
@@ -39,7 +43,7 @@ export const leaderKilled = ({ cluster, seed, times }: LeaderKilled): Promise<Af
         await delay(5000)
         await steady(2000)
         const gapMs = maxGap(field.callbacks.exchanges, killedAt - 1000, performance.now())
-        const after = (spells: Spells): number => Math.max(0, spells.lastEnd() - killedAt)
+        const after = (spells: OutageTracker): number => Math.max(0, spells.lastEnd() - killedAt)
         const readyMs = readiness.map(({ notReady }) => after(notReady))
         const projectionsMs = readiness.map(({ projectionsNotRunning }) => after(projectionsNotRunning))
         const figures = [
@@ -63,7 +67,7 @@ export const leaderKilled = ({ cluster, seed, times }: LeaderKilled): Promise<Af
       await Promise.all(readiness.map((one) => one.stop()))
     }
     const asked = await load
-    const { violations, figures } = await aftermathOf(field, clients, asked, { eventStoreUrl: cluster.url })
+    const { violations, figures } = await verifyRun(field, clients, asked, { eventStoreUrl: cluster.url })
     return { violations: [...violations, ...instances.flatMap((instance) => instance.complaints())], figures, failovers }
   })
 

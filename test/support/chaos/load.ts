@@ -1,7 +1,7 @@
-import { rollDice } from '../../double/dice.js'
+import { createSeededRandom } from '../../double/seeded-random.js'
 import type { CommandKind } from '../steps.js'
-import type { Asked, Clients } from './clients.js'
-import type { Field } from './field.js'
+import type { SentCommand, ChaosClients } from './clients.js'
+import type { ChaosEnvironment } from './environment.js'
 
 export interface LoadOptions {
   readonly seed: number
@@ -22,9 +22,9 @@ const lanes = 16
 const roomLength = 15
 
 /** Generates load with 16 workers. Ten send commands and act directly at the vendor, and the other six send synthetic callbacks. */
-export const runLoad = async ({ run }: Field, clients: Clients, options: LoadOptions): Promise<readonly Asked[]> => {
+export const runLoad = async ({ run }: ChaosEnvironment, clients: ChaosClients, options: LoadOptions): Promise<readonly SentCommand[]> => {
   const { seed, actions, before = () => undefined, keyless = 0, reuse = 0 } = options
-  const asked: Asked[] = []
+  const asked: SentCommand[] = []
   let begun = 0
   const take = async (): Promise<boolean> => {
     if (begun >= actions) {
@@ -35,11 +35,11 @@ export const runLoad = async ({ run }: Field, clients: Clients, options: LoadOpt
   }
 
   const byCommands = async (lane: number): Promise<void> => {
-    const roll = rollDice(seed + lane)
-    const command = async (kind: CommandKind, roomId: string, body: object): Promise<Asked> => {
+    const roll = createSeededRandom(seed + lane)
+    const command = async (kind: CommandKind, roomId: string, body: object): Promise<SentCommand> => {
       // Draw no random number when `keyless` is 0, so that the option does not shift a seed's random sequence.
       const key = keyless > 0 && roll() < keyless ? null : `${run}-${lane}-${asked.length}`
-      const one: Asked = { key, kind, roomId, body, sentAt: performance.now(), statuses: [] }
+      const one: SentCommand = { key, kind, roomId, body, sentAt: performance.now(), statuses: [] }
       asked.push(one)
       return clients.command(one, roll() < 0.3 ? 2 : 0)
     }
@@ -76,7 +76,7 @@ export const runLoad = async ({ run }: Field, clients: Clients, options: LoadOpt
 
   /** Each pair of workers sends callbacks for the same rooms, so that their appends compete. */
   const byCallbacks = async (lane: number): Promise<void> => {
-    const roll = rollDice(seed + lane)
+    const roll = createSeededRandom(seed + lane)
     const group = Math.floor(lane / 2)
     const told: ReturnType<typeof callbackOf>[] = []
     for (let step = 0; await take(); step += 1) {

@@ -1,16 +1,19 @@
 import { setTimeout as delay } from 'node:timers/promises'
 
 /** Tracks the periods during which a health condition was failing. */
-export interface Spells {
+export interface OutageTracker {
   /** Returns the `performance.now()` time at which the last period ended, 0 if there was none, or Infinity if it is ongoing. */
   lastEnd(): number
 }
 
-/** Continuously polls an instance's readiness endpoint. */
-export interface Readiness {
-  readonly notReady: Spells
+/**
+ * Continuously polls an instance's readiness endpoint.
+ * @schemaName Readiness
+ */
+export interface ReadinessMonitor {
+  readonly notReady: OutageTracker
   /** The periods in which the instance was not ready, a projection was faulted, or the store did not report projection states. */
-  readonly projectionsNotRunning: Spells
+  readonly projectionsNotRunning: OutageTracker
   /**
    * Resolves once the instance has been ready, with its projections running, for `ms` milliseconds.
    * @throws Error if that does not happen within two minutes
@@ -21,7 +24,7 @@ export interface Readiness {
 
 const patience = 120_000
 
-const createSpells = () => {
+const createOutageTracker = () => {
   let end = 0
   return {
     lastEnd: () => end,
@@ -35,9 +38,9 @@ const createSpells = () => {
   }
 }
 
-export const followReadiness = (url: string): Readiness => {
-  const notReady = createSpells()
-  const projectionsNotRunning = createSpells()
+export const monitorReadiness = (url: string): ReadinessMonitor => {
+  const notReady = createOutageTracker()
+  const projectionsNotRunning = createOutageTracker()
   const over = new AbortController()
   let last: string | undefined
   const look = async (): Promise<void> => {

@@ -1,17 +1,17 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { rollDice } from '../../double/dice.js'
-import { aftermathOf, type Aftermath } from './aftermath.js'
+import { createSeededRandom } from '../../double/seeded-random.js'
+import { verifyRun, type ChaosResult } from './verify-run.js'
 import { runLoad } from './load.js'
-import type { OwnServer } from './own-server.js'
+import type { KillableServer } from './killable-server.js'
 import { withTwoInstances } from './two-instances.js'
 
-export interface ServerKilled {
-  readonly server: OwnServer
+export interface ServerKillOptions {
+  readonly server: KillableServer
   readonly seed: number
   readonly times: number
 }
 
-export interface Return {
+export interface ServerRecovery {
   /** Milliseconds from starting the server until it responded. */
   readonly startMs: number
   /** Milliseconds from the server's first response until each instance was ready. */
@@ -19,12 +19,16 @@ export interface Return {
 }
 
 /** Runs two instances under load while the EventStoreDB server is repeatedly killed and restarted. */
-export const serverKilled = ({ server, seed, times }: ServerKilled): Promise<Aftermath & { readonly returns: readonly Return[] }> =>
+export const runServerKillScenario = ({
+  server,
+  seed,
+  times,
+}: ServerKillOptions): Promise<ChaosResult & { readonly returns: readonly ServerRecovery[] }> =>
   withTwoInstances({ eventStoreUrl: server.url }, async (field, clients, instances) => {
-    const roll = rollDice(seed)
+    const roll = createSeededRandom(seed)
     let over = false
     const load = runLoad(field, clients, { seed, actions: Infinity, before: () => !over })
-    const returns: Return[] = []
+    const returns: ServerRecovery[] = []
     try {
       for (let time = 0; time < times; time += 1) {
         await delay(2000 + roll() * 2000)
@@ -43,7 +47,7 @@ export const serverKilled = ({ server, seed, times }: ServerKilled): Promise<Aft
       over = true
     }
     const asked = await load
-    const { violations, figures } = await aftermathOf(field, clients, asked, { eventStoreUrl: server.url })
+    const { violations, figures } = await verifyRun(field, clients, asked, { eventStoreUrl: server.url })
     return { violations: [...violations, ...instances.flatMap((instance) => instance.complaints())], figures, returns }
   })
 

@@ -4,15 +4,15 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { callbackOf, openVendor, percentile } from '../vendor-load.js'
-import { atRest } from '../at-rest.js'
+import { buildLoadCallback, createCallbackClient, percentile } from '../vendor-load.js'
+import { waitUntilServiceIdle } from '../wait-until-idle.js'
 import { writeManyEvents } from '../many-events.js'
-import { residentMb } from '../process-figures.js'
+import { residentMb } from '../process-stats.js'
 import { serve, urlOf, type Program } from '../program.js'
 import { settingsFor, writeKey } from '../settings-for.js'
 import { readLogOf } from '../test-store.js'
 
-export interface Siege {
+export interface SiegeOptions {
   readonly connections: number
   readonly seconds: number
   /** The number of events in the ledger at the start. */
@@ -24,7 +24,7 @@ const rooms = 500
 const rate = 50
 
 /** Runs every kind of misbehaving client at once while the vendor keeps sending callbacks. */
-export const siege = async ({ connections, seconds, events }: Siege) => {
+export const runSiegeScenario = async ({ connections, seconds, events }: SiegeOptions) => {
   const folder = await mkdtemp(join(tmpdir(), 'room-ledger-siege-'))
   const file = join(folder, 'room-ledger.db')
   const startedAt = Date.now() - 24 * 3_600_000
@@ -36,8 +36,8 @@ export const siege = async ({ connections, seconds, events }: Siege) => {
     program = serve(folder, { ...settingsFor(folder), EVENT_STORE_URL: `sqlite:${file}`, NODE_ENV: 'production' })
     const { pid } = program
     const url = await urlOf(program)
-    await atRest(program, url, secret)
-    const vendor = openVendor(url, 64)
+    await waitUntilServiceIdle(program, url, secret)
+    const vendor = createCallbackClient(url, 64)
     const memory: number[] = []
     const acknowledged: number[] = []
     const failures: string[] = []
@@ -57,7 +57,7 @@ export const siege = async ({ connections, seconds, events }: Siege) => {
       const tell = (work: Promise<void>): void => void pending.add(work.finally(() => pending.delete(work)))
       for (let tick = 0; performance.now() < until && !program?.hasEnded(); tick += 1) {
         const n = sent++
-        tell(timed(callbacks, () => vendor.send(callbackOf(rooms, n, startedAt).body).then(() => acknowledged.push(n))))
+        tell(timed(callbacks, () => vendor.send(buildLoadCallback(rooms, n, startedAt).body).then(() => acknowledged.push(n))))
         if (tick % 5 === 0) {
           tell(timed(health, () => fetch(`${url}/health/live`).then(isOk)))
           memory.push(residentMb(pid))

@@ -1,13 +1,13 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { startService } from '../../../apps/service/src/startup/start.js'
 import { startDouble, type Double, type Fault } from '../../double/index.js'
-import { rollDice } from '../../double/dice.js'
-import { aftermathOf, type Aftermath } from './aftermath.js'
-import { clientsOf } from './clients.js'
-import { createField } from './field.js'
+import { createSeededRandom } from '../../double/seeded-random.js'
+import { verifyRun, type ChaosResult } from './verify-run.js'
+import { createChaosClients } from './clients.js'
+import { createChaosEnvironment } from './environment.js'
 import { runLoad } from './load.js'
 
-export interface StoreFaults {
+export interface StoreFaultOptions {
   readonly seed: number
   /** The total number of commands, vendor actions, and callbacks. */
   readonly actions: number
@@ -47,15 +47,19 @@ const wholeServer: readonly ((double: Double, roll: number) => void | Promise<vo
 ]
 
 /** Runs the real service under load against the EventStoreDB double, which injects random faults. The seed fixes the random choices. */
-export const storeFaults = async ({ seed, actions, faults }: StoreFaults): Promise<Aftermath & { readonly met: number }> => {
-  const roll = rollDice(seed)
+export const runStoreFaultScenario = async ({
+  seed,
+  actions,
+  faults,
+}: StoreFaultOptions): Promise<ChaosResult & { readonly met: number }> => {
+  const roll = createSeededRandom(seed)
   const escaped: string[] = []
   const escape = (error: unknown): void =>
     void escaped.push(`nobody caught ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`)
   process.on('unhandledRejection', escape).on('uncaughtException', escape)
   const double = await startDouble()
-  const field = await createField({ retry: 10 })
-  const clients = clientsOf(field)
+  const field = await createChaosEnvironment({ retry: 10 })
+  const clients = createChaosClients(field)
   let service: Awaited<ReturnType<typeof startService>> | undefined
   try {
     service = await startService({ ...field.env('one', double.url), LOG_LEVEL: 'fatal' })
@@ -85,7 +89,7 @@ export const storeFaults = async ({ seed, actions, faults }: StoreFaults): Promi
     await strikes
     const met = double.faults.met.length + struck
     double.faults.clear()
-    const aftermath = await aftermathOf(field, clients, asked, { eventStoreUrl: double.url })
+    const aftermath = await verifyRun(field, clients, asked, { eventStoreUrl: double.url })
     return {
       violations: [...aftermath.violations, ...escaped],
       figures: { ...aftermath.figures, 'faults met': met, 'escaped errors': escaped.length },

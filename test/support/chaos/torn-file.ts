@@ -6,12 +6,12 @@ import { DatabaseSync } from 'node:sqlite'
 import { startService } from '../../../apps/service/src/startup/start.js'
 import type { RecordedEvent } from '#store'
 import { openSqliteEventStore, UnusableStoreFile } from '#store/sqlite'
-import { callbackOf, openVendor } from '../vendor-load.js'
+import { buildLoadCallback, createCallbackClient } from '../vendor-load.js'
 import { settingsFor } from '../settings-for.js'
-import { rollDice, type Dice } from '../../double/dice.js'
-import { copyStore, wound } from './damage.js'
+import { createSeededRandom, type SeededRandom } from '../../double/seeded-random.js'
+import { copyStore, damageRandomFile } from './damage.js'
 
-export interface TornFile {
+export interface TornFileOptions {
   readonly seed: number
   /** The number of damaged copies to test. */
   readonly places: number
@@ -39,9 +39,9 @@ const env = (folder: string) => ({
  * Damages a ledger of acknowledged callbacks at random offsets, both after a kill and after a clean shutdown. Each damaged copy
  * must either be rejected with an error that names the file or still be intact.
  */
-export const tornFile = async ({ seed, places, wholeServiceEvery }: TornFile) => {
+export const runTornFileScenario = async ({ seed, places, wholeServiceEvery }: TornFileOptions) => {
   const folder = await mkdtemp(join(tmpdir(), 'room-ledger-torn-'))
-  const dice = rollDice(seed)
+  const dice = createSeededRandom(seed)
   const figures = { refused: 0, whole: 0, 'by the whole service': 0 }
   const violations: string[] = []
   const tellings = new Set<string>()
@@ -72,12 +72,12 @@ const makeLedgers = async (folder: string): Promise<readonly Ledger[]> => {
   await mkdir(live)
   await writeFile(join(live, 'keys.json'), '[]')
   const service = await startService(env(live))
-  const vendor = openVendor(service.url, 8)
+  const vendor = createCallbackClient(service.url, 8)
   const acknowledged: string[] = []
   let n = 0
   const receive = async (count: number) => {
     for (const to = n + count; n < to; n += 1) {
-      const { body } = callbackOf(rooms, n, 1_700_000_000_000)
+      const { body } = buildLoadCallback(rooms, n, 1_700_000_000_000)
       await vendor.send(body)
       acknowledged.push(JSON.stringify(body))
     }
@@ -125,12 +125,12 @@ const readEvents = (path: string): readonly RecordedEvent[] => {
   )
 }
 
-const tryOne = async (folder: string, place: number, ledger: Ledger, dice: Dice, byService: boolean) => {
+const tryOne = async (folder: string, place: number, ledger: Ledger, dice: SeededRandom, byService: boolean) => {
   const here = join(folder, `place-${place}`)
   await mkdir(here)
   await writeFile(join(here, 'keys.json'), '[]')
   copyStore(join(ledger.folder, file), join(here, file))
-  const done = wound(here, dice)
+  const done = damageRandomFile(here, dice)
   const what = `${done.kind} at ${done.at} of ${done.file}`
   try {
     const refusal = await (byService ? serviceRefuses(here) : storeRefuses(here))

@@ -5,8 +5,8 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { Webhook } from 'standardwebhooks'
 
 /** The ways in which a receiver can fail until it is repaired. */
-export const ailments = ['500s', 'hanging', 'resetting', 'slow', 'gone'] as const
-export type Ailment = (typeof ailments)[number] | 'none'
+export const receiverFailureModes = ['500s', 'hanging', 'resetting', 'slow', 'gone'] as const
+export type ReceiverFailureMode = (typeof receiverFailureModes)[number] | 'none'
 
 interface Sent {
   readonly subject: string
@@ -20,7 +20,7 @@ const checked = 20
  * Starts a webhook receiver that stores only the latest revision of each room. Every event that it accepts must be either the
  * room's next event or a redelivery.
  */
-export const startWebhookReceiver = async (ailment: Ailment, roll: () => number) => {
+export const startWebhookReceiver = async (ailment: ReceiverFailureMode, roll: () => number) => {
   const rooms = new Map<string, number>()
   const violations: string[] = []
   const hanging = new Set<ServerResponse>()

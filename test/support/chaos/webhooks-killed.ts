@@ -1,12 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { rollDice } from '../../double/dice.js'
+import { createSeededRandom } from '../../double/seeded-random.js'
 import { openTestStore, readLogOf } from '../test-store.js'
-import { clientsOf } from './clients.js'
-import { createField, type Field } from './field.js'
-import { startKilledInTurn } from './killed-in-turn.js'
-import { ailments, startWebhookReceiver } from './webhook-receivers.js'
+import { createChaosClients } from './clients.js'
+import { createChaosEnvironment, type ChaosEnvironment } from './environment.js'
+import { startKillableInstances } from './killable-instances.js'
+import { receiverFailureModes, startWebhookReceiver } from './webhook-receivers.js'
 
-export interface WebhooksKilled {
+export interface WebhookKillOptions {
   readonly seed: number
   readonly events: number
   /** The number of receivers. The first five fail, each in a different way. */
@@ -21,13 +21,15 @@ const lanes = 16
 const roomsEach = 10
 
 /** Delivers webhooks to receivers that fail in different ways, while events arrive and service instances are killed. */
-export const webhooksKilled = async ({ seed, events, receivers: count, kills, patienceMs }: WebhooksKilled) => {
-  const field = await createField()
+export const runWebhookKillScenario = async ({ seed, events, receivers: count, kills, patienceMs }: WebhookKillOptions) => {
+  const field = await createChaosEnvironment()
   const store = await openTestStore(field.folder)
-  const instances = await startKilledInTurn(field, store.url, { DELIVERY_ALLOW: '127.0.0.1' })
+  const instances = await startKillableInstances(field, store.url, { DELIVERY_ALLOW: '127.0.0.1' })
   const said: string[] = []
   const receivers = await Promise.all(
-    Array.from({ length: count }, (_, index) => startWebhookReceiver(ailments[index] ?? 'none', rollDice(seed + index))),
+    Array.from({ length: count }, (_, index) =>
+      startWebhookReceiver(receiverFailureModes[index] ?? 'none', createSeededRandom(seed + index)),
+    ),
   )
   let greatestMb = 0
   const measuring = setInterval(() => (greatestMb = Math.max(greatestMb, instances.residentMb())), 500)
@@ -40,7 +42,7 @@ export const webhooksKilled = async ({ seed, events, receivers: count, kills, pa
     }
     const before = (await readLogOf(store.url, 'room-')).length
 
-    const { callback } = clientsOf(field)
+    const { callback } = createChaosClients(field)
     const begun = performance.now()
     const secondsSoFar = () => Math.round((performance.now() - begun) / 1000)
     let sent = 0
@@ -105,7 +107,7 @@ export const webhooksKilled = async ({ seed, events, receivers: count, kills, pa
   }
 }
 
-const webhooksOf = (field: Field, count: number) => {
+const webhooksOf = (field: ChaosEnvironment, count: number) => {
   /** Retries the request up to 50 times until an instance responds successfully. */
   const ask = async (method: string, path: string, body?: object): Promise<unknown> => {
     for (let tries = 0; ; tries += 1) {

@@ -4,7 +4,7 @@ import type { Query } from './query.js'
 import type { ProjectionDefinition } from '#store/projections'
 
 /** The events that a projection has handlers for. */
-export interface Handles {
+export interface HandledEvents {
   /** The single stream category that the projection reads. */
   readonly category: string
   /** The event types, or undefined if the projection handles every type. */
@@ -19,7 +19,7 @@ export interface Handles {
  * @throws ProjectionFault with the projection's name if the source does not compile, uses an unsupported feature, or does not
  *   read exactly one category
  */
-export const checkDefinition = (definition: ProjectionDefinition): Handles => {
+export const checkDefinition = (definition: ProjectionDefinition): HandledEvents => {
   const { source, any, handlers } = define(definition)
   if (source.kind === 'categories' && source.names.length === 1) {
     return { category: source.names[0]!, types: any ? undefined : new Set(handlers.keys()) }

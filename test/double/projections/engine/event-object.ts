@@ -2,10 +2,10 @@ import type { RecordedEvent } from '#store'
 import { ProjectionFault } from './fault.js'
 
 /** Parses JSON into a value that belongs to the projection's realm. */
-export type Parse = (json: string) => unknown
+export type RealmJsonParser = (json: string) => unknown
 
 /** Creates the read-only event that a handler receives. `body`, `data`, and `metadata` are parsed on first access. */
-export const createEventObject = (event: RecordedEvent, category: string | null, partition: string, parse: Parse): object => {
+export const createEventObject = (event: RecordedEvent, category: string | null, partition: string, parse: RealmJsonParser): object => {
   const bodyRaw = lazy(() => JSON.stringify(event.data))
   const metadataRaw = lazy(() => JSON.stringify(event.metadata))
   const body = lazy(() => parse(bodyRaw()))

@@ -6,8 +6,8 @@ import { createEmitter } from './emitter.js'
 import { createEventObject } from './event-object.js'
 import { messageOf, ProjectionFault } from './fault.js'
 import { partitionName } from './partition-name.js'
-import { wants, type Query } from './query.js'
-import { createRealm, patiently, RealmTimeout, type Limit, type Realm } from './realm.js'
+import { handlesEvent, type Query } from './query.js'
+import { createRealm, retryWhileStalled, RealmTimeout, type ExecutionLimit, type Realm } from './realm.js'
 import { partitionEmission, resultEmissions, resultOf, type ResultEmission } from './results.js'
 import { stateToJson } from './state-json.js'
 
@@ -44,7 +44,7 @@ export interface Interpreter {
    * @throws RealmTimeout if the whole batch exceeds the limit for one handler. Retry each event alone, and allow for a busy machine.
    * @throws ProjectionFault if the projection's source is at fault
    */
-  process(events: readonly RecordedEvent[], limit?: Limit): BatchOutcome
+  process(events: readonly RecordedEvent[], limit?: ExecutionLimit): BatchOutcome
 }
 
 /**
@@ -124,7 +124,7 @@ export const createInterpreter = ({ definition, load, log, hotPartitions = 1000 
   }
 
   const process: Interpreter['process'] = (events, limit = { cpuMs: handlerLimitMs, wallMs: handlerLimitMs }) => {
-    const wanted = events.filter((event) => wants(query, event.stream, event.type))
+    const wanted = events.filter((event) => handlesEvent(query, event.stream, event.type))
     const emitted: { cause: RecordedEvent; emissions: ResultEmission[] }[] = []
     let cause: RecordedEvent | undefined
     const run = (): void => {
@@ -155,7 +155,7 @@ export const createInterpreter = ({ definition, load, log, hotPartitions = 1000 
 
 const compile = (definition: ProjectionDefinition, runGlobals: Record<string, unknown>): { realm: Realm; query: Query } => {
   try {
-    return patiently(compileLimitMs, (limit) => {
+    return retryWhileStalled(compileLimitMs, (limit) => {
       const realm = createRealm()
       const phase = createDefinitionPhase()
       Object.assign(realm.globals, phase.globals, { log: runGlobals['log'] })

@@ -1,6 +1,6 @@
 import type { RecordedEvent } from '#store'
 import { handlerLimitMs, type BatchOutcome, type Interpreter } from './interpreter.js'
-import { patiently, RealmTimeout } from './realm.js'
+import { retryWhileStalled, RealmTimeout } from './realm.js'
 
 /**
  * Processes batches of events, and passes each outcome to `keep` before starting the next batch.
@@ -17,7 +17,7 @@ export const createProcessor = (begin: () => Interpreter, keep: (events: readonl
   const oneByOne = (events: readonly RecordedEvent[]): void => {
     let spent = true
     for (const event of events) {
-      const outcome = patiently(handlerLimitMs, (limit) => {
+      const outcome = retryWhileStalled(handlerLimitMs, (limit) => {
         if (spent) {
           interpreter = begin()
         }

@@ -35,7 +35,7 @@ export const prefixesOf = (source: QuerySource): readonly string[] | undefined =
   source.kind === 'all' ? undefined : source.kind === 'categories' ? source.names.map((name) => `${name}-`) : source.names
 
 /** Returns whether an event with this stream and type reaches a handler. Events in system streams (`$…`) never do. */
-export const wants = (query: Query, stream: string, type: string): boolean => {
+export const handlesEvent = (query: Query, stream: string, type: string): boolean => {
   if (stream.startsWith('$')) {
     return false
   }

@@ -10,16 +10,16 @@ export interface Realm {
    * @throws ProjectionFault if the script does not parse or throws
    * @throws RealmTimeout if the script exceeds the limit
    */
-  runScript(source: string, filename: string, limit: Limit): void
+  runScript(source: string, filename: string, limit: ExecutionLimit): void
   /**
    * Runs host code that calls into the realm.
    * @throws RealmTimeout if the code exceeds the limit, which leaves the realm unusable
    */
-  run(step: () => void, limit: Limit): void
+  run(step: () => void, limit: ExecutionLimit): void
 }
 
 /** Execution is aborted after `wallMs` of elapsed time. That counts as a fault only if the code used about `cpuMs` of CPU time. */
-export interface Limit {
+export interface ExecutionLimit {
   readonly cpuMs: number
   readonly wallMs: number
 }
@@ -30,14 +30,14 @@ export class RealmTimeout extends Error {
   /** True if the time was mostly spent waiting for a busy CPU, which is not the projection's fault. */
   readonly stalled: boolean
 
-  constructor({ cpuMs }: Limit, workedMs: number) {
+  constructor({ cpuMs }: ExecutionLimit, workedMs: number) {
     super(`took more than ${cpuMs} ms`)
     this.stalled = workedMs < cpuMs * 0.8
   }
 }
 
 /** Retries with double the wall-clock limit for as long as attempts time out because the machine is busy. */
-export const patiently = <T>(cpuMs: number, attempt: (limit: Limit) => T): T => {
+export const retryWhileStalled = <T>(cpuMs: number, attempt: (limit: ExecutionLimit) => T): T => {
   for (let wallMs = cpuMs; ; wallMs *= 2) {
     try {
       return attempt({ cpuMs, wallMs })
@@ -85,7 +85,7 @@ export const createRealm = (): Realm => {
   }
 }
 
-const within = (limit: Limit, run: () => void): void => {
+const within = (limit: ExecutionLimit, run: () => void): void => {
   const before = process.threadCpuUsage()
   try {
     run()

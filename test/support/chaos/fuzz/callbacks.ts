@@ -1,10 +1,10 @@
 import { callbackCommands, otherCallbackCommands, signCallback } from '#live-engine/wire'
 import { sdkAppId, token } from '../../world.js'
-import { mutate, spoil, type Chooser } from './junk.js'
+import { mutate, corruptJson, type RandomChooser } from './junk.js'
 import type { RawRequest } from './raw-http.js'
 
 /** Valid callback bodies, as shown in the vendor's documentation. */
-const bodies: readonly ((roomId: string, time: number, choose: Chooser) => { readonly CallbackCommand: string })[] = [
+const bodies: readonly ((roomId: string, time: number, choose: RandomChooser) => { readonly CallbackCommand: string })[] = [
   (RoomId, EventTime) => ({
     CallbackCommand: callbackCommands.created,
     Operator_Account: 'administrator',
@@ -71,11 +71,11 @@ const contentTypes = [
 ]
 
 /** Generates a callback that usually has one defect, and sometimes none or several. */
-export const fuzzedCallback = (choose: Chooser, junk: readonly string[], roomIds: readonly string[]): RawRequest => {
+export const generateFuzzedCallback = (choose: RandomChooser, junk: readonly string[], roomIds: readonly string[]): RawRequest => {
   const { pick, chance, below } = choose
   const body = pick(bodies)(pick(roomIds), Date.now() - below(1_000_000), choose)
   const text = chance(0.2) ? JSON.stringify(body) : mutate(choose, junk, body)
-  const bytes = chance(0.3) ? spoil(choose, text) : Buffer.from(text)
+  const bytes = chance(0.3) ? corruptJson(choose, text) : Buffer.from(text)
   const large = chance(0.002)
   return {
     method: chance(0.97) ? 'POST' : pick(['GET', 'PUT', 'DELETE', 'PATCH', 'HEAD', 'OPTIONS', 'TRACE', 'QUERY']),
@@ -100,7 +100,7 @@ const paths = [
   '/callbacks',
 ]
 
-const queryOf = ({ pick, chance, below }: Chooser, junk: readonly string[], command: string): string => {
+const queryOf = ({ pick, chance, below }: RandomChooser, junk: readonly string[], command: string): string => {
   const time = String(Math.floor(Date.now() / 1000))
   const pairs: [string, string][] = [
     ['SdkAppid', String(sdkAppId)],

@@ -1,18 +1,18 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { join } from 'node:path'
-import { rollDice } from '../../../double/dice.js'
+import { createSeededRandom } from '../../../double/seeded-random.js'
 import { readLogOf } from '../../test-store.js'
-import { errorsIn } from '../errors-in.js'
-import { createField } from '../field.js'
-import { spawnInstance } from '../spawned.js'
-import { fuzzedCallback } from './callbacks.js'
-import { createEvidence } from './evidence.js'
-import { chooser, junkValues } from './junk.js'
+import { findLoggedErrors } from '../logged-errors.js'
+import { createChaosEnvironment } from '../environment.js'
+import { spawnInstance } from '../service-instance.js'
+import { generateFuzzedCallback } from './callbacks.js'
+import { createResponseChecker } from './response-checker.js'
+import { createRandomChooser, generateJunkValues } from './junk.js'
 import { createRawClient } from './raw-http.js'
-import { fuzzedRequest } from './requests.js'
-import { inspected, restingMemory, saidByInspector } from './resting-memory.js'
+import { generateFuzzedRequest } from './requests.js'
+import { inspectorEnv, measureIdleMemory, inspectorOutputPattern } from './idle-memory.js'
 
-export interface Fuzz {
+export interface FuzzOptions {
   readonly seed: number
   readonly requests: number
   /** The number of requests before the first memory measurement. */
@@ -48,10 +48,10 @@ const roomIds = [
 ]
 
 /** Sends generated callbacks and API requests, most of them malformed, to the built program over keep-alive connections. */
-export const fuzz = async ({ seed, requests, warmUp, quietMs }: Fuzz): Promise<FuzzResult> => {
-  const field = await createField()
+export const runFuzzScenario = async ({ seed, requests, warmUp, quietMs }: FuzzOptions): Promise<FuzzResult> => {
+  const field = await createChaosEnvironment()
   const eventStoreUrl = `sqlite:${join(field.folder, 'room-ledger.db')}`
-  const instance = await spawnInstance(field, 'one', eventStoreUrl, { ...inspected, LIVE_TIMEOUT_MS: '5000' }).catch(
+  const instance = await spawnInstance(field, 'one', eventStoreUrl, { ...inspectorEnv, LIVE_TIMEOUT_MS: '5000' }).catch(
     async (error: unknown) => {
       await field.close()
       throw error
@@ -59,9 +59,9 @@ export const fuzz = async ({ seed, requests, warmUp, quietMs }: Fuzz): Promise<F
   )
   const { hostname, port } = new URL(instance.url)
   const clients = Array.from({ length: lines }, () => createRawClient(hostname, Number(port)))
-  const choose = chooser(rollDice(seed))
-  const junk = junkValues(seed)
-  const evidence = createEvidence([field.secret])
+  const choose = createRandomChooser(createSeededRandom(seed))
+  const junk = generateJunkValues(seed)
+  const evidence = createResponseChecker([field.secret])
   let sent = 0
 
   const run = (until: number): Promise<unknown> =>
@@ -70,8 +70,8 @@ export const fuzz = async ({ seed, requests, warmUp, quietMs }: Fuzz): Promise<F
         while (sent < until && !instance.program.hasEnded()) {
           sent += 1
           const request = choose.chance(0.5)
-            ? fuzzedCallback(choose, junk, roomIds)
-            : fuzzedRequest(choose, junk, roomIds, `Bearer ${field.secret}`)
+            ? generateFuzzedCallback(choose, junk, roomIds)
+            : generateFuzzedRequest(choose, junk, roomIds, `Bearer ${field.secret}`)
           evidence.take(request, await client.send(request))
         }
       }),
@@ -81,16 +81,16 @@ export const fuzz = async ({ seed, requests, warmUp, quietMs }: Fuzz): Promise<F
     const begun = performance.now()
     await run(warmUp)
     const warm = performance.now()
-    const before = await restingMemory(instance.program, quietMs)
+    const before = await measureIdleMemory(instance.program, quietMs)
     const again = performance.now()
     await run(requests)
     const seconds = (performance.now() - again + warm - begun) / 1000
-    const after = await restingMemory(instance.program, quietMs)
+    const after = await measureIdleMemory(instance.program, quietMs)
     await field.sandbox.idle()
     // Give the service time to finish or abandon the work for the last requests.
     await delay(500)
     const endedEarly = instance.program.hasEnded()
-    const stderr = instance.program.stderr().replace(saidByInspector, '')
+    const stderr = instance.program.stderr().replace(inspectorOutputPattern, '')
     clients.forEach((client) => client.close())
     instance.program.kill('SIGTERM')
     const { code, signal } = await instance.program.ended
@@ -100,7 +100,7 @@ export const fuzz = async ({ seed, requests, warmUp, quietMs }: Fuzz): Promise<F
         ...(endedEarly ? ['the service ended by itself'] : []),
         ...(stderr === '' ? [] : [`the service wrote on standard error: ${stderr.slice(0, 2000)}`]),
         ...(code === 0 ? [] : [`the service ended with ${code ?? signal}: ${instance.program.output().slice(-1000)}`]),
-        ...errorsIn(instance.program.stdout()),
+        ...findLoggedErrors(instance.program.stdout()),
         ...evidence.violations(log, field.callbacks.exchanges),
       ],
       figures: { requests: sent, 'a second': Math.round(sent / seconds), 'MB at rest': `${before} → ${after}`, ...evidence.figures(log) },

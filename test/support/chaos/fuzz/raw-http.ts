@@ -11,14 +11,14 @@ export interface RawRequest {
   readonly ends?: boolean
 }
 
-export interface RawAnswer {
+export interface RawHttpResponse {
   readonly status: number
   readonly headers: ReadonlyMap<string, string>
   readonly body: string
 }
 
 /** Why there was no response: the connection was closed (`cut`), or the request timed out (`late`). */
-export type Silence = 'cut' | 'late'
+export type NoResponseReason = 'cut' | 'late'
 
 const patienceMs = 30_000
 
@@ -48,7 +48,7 @@ export const createRawClient = (host: string, port: number) => {
     return (socket = opened)
   }
 
-  const answerTo = (method: string): { answer: RawAnswer; length: number } | undefined => {
+  const answerTo = (method: string): { answer: RawHttpResponse; length: number } | undefined => {
     for (let from = 0; ;) {
       const end = received.indexOf('\r\n\r\n', from)
       if (end < 0) {
@@ -69,7 +69,7 @@ export const createRawClient = (host: string, port: number) => {
   }
 
   return {
-    send: async ({ method, path, headers, body, ends = false }: RawRequest): Promise<RawAnswer | Silence> => {
+    send: async ({ method, path, headers, body, ends = false }: RawRequest): Promise<RawHttpResponse | NoResponseReason> => {
       const line = open()
       const named = (name: string): boolean => headers.some(([given]) => given.toLowerCase() === name)
       const all = [

@@ -1,10 +1,15 @@
 import { readFileSync } from 'node:fs'
-import { mutate, spoil, type Chooser } from './junk.js'
+import { mutate, corruptJson, type RandomChooser } from './junk.js'
 import type { RawRequest } from './raw-http.js'
 
-type Route = readonly [method: string, path: string, body?: (choose: Chooser, roomId: string) => object, query?: readonly string[]]
+type Route = readonly [method: string, path: string, body?: (choose: RandomChooser, roomId: string) => object, query?: readonly string[]]
 
-const info = ({ below }: Chooser): object => ({ roomName: `Name ${below(50)}`, maxMemberCount: 10, category: [1], isPublicVisible: true })
+const info = ({ below }: RandomChooser): object => ({
+  roomName: `Name ${below(50)}`,
+  maxMemberCount: 10,
+  category: [1],
+  isPublicVisible: true,
+})
 
 const page = [
   'limit=2',
@@ -207,7 +212,12 @@ const breakingHeaders: readonly (readonly [string, string])[] = [
 ]
 
 /** Generates an API request that usually has one defect, and sometimes none. */
-export const fuzzedRequest = (choose: Chooser, junk: readonly string[], roomIds: readonly string[], credential: string): RawRequest => {
+export const generateFuzzedRequest = (
+  choose: RandomChooser,
+  junk: readonly string[],
+  roomIds: readonly string[],
+  credential: string,
+): RawRequest => {
   const { pick, chance, below } = choose
   const [usual, pattern, makeBody, queries = []] = pick(routes)
   const roomId = pick(roomIds)
@@ -242,7 +252,7 @@ export const fuzzedRequest = (choose: Chooser, junk: readonly string[], roomIds:
   }
 }
 
-const pathOf = ({ chance, pick }: Chooser, path: string): string =>
+const pathOf = ({ chance, pick }: RandomChooser, path: string): string =>
   chance(0.97)
     ? path
     : pick([
@@ -258,7 +268,7 @@ const pathOf = ({ chance, pick }: Chooser, path: string): string =>
         `${path}%00.json`,
       ])
 
-const queryOf = ({ chance, pick, below }: Chooser, junk: readonly string[], queries: readonly string[]): string => {
+const queryOf = ({ chance, pick, below }: RandomChooser, junk: readonly string[], queries: readonly string[]): string => {
   const dice = chance(0.5) ? 0 : below(10)
   if (dice < 4) {
     return ''
@@ -269,11 +279,11 @@ const queryOf = ({ chance, pick, below }: Chooser, junk: readonly string[], quer
   return `?${pick(['limit', 'q', '__proto__', 'constructor', 'limit[]', 'limit[a]', ''])}=${encodeURIComponent(pick(junk).toWellFormed())}`
 }
 
-const bodyOf = (choose: Chooser, junk: readonly string[], valid: object | undefined): Buffer | undefined => {
+const bodyOf = (choose: RandomChooser, junk: readonly string[], valid: object | undefined): Buffer | undefined => {
   const { chance, pick } = choose
   if (!valid) {
     return chance(0.05) ? Buffer.from(pick(junk)) : undefined
   }
   const text = chance(0.2) ? JSON.stringify(valid) : mutate(choose, junk, valid)
-  return chance(0.3) ? spoil(choose, text) : Buffer.from(text)
+  return chance(0.3) ? corruptJson(choose, text) : Buffer.from(text)
 }

@@ -8,7 +8,7 @@ import { adminAccount, sdkAppId, secretKey, token } from '../world.js'
 import { createRelay, type Relay } from './relay.js'
 
 /** The environment for the service instances in a chaos test: a vendor sandbox, recording proxies in both directions, and an API key. */
-export interface Field {
+export interface ChaosEnvironment {
   readonly folder: string
   /** The prefix of this run's room IDs. The store may still contain rooms from earlier runs. */
   readonly run: string
@@ -27,7 +27,7 @@ export interface Field {
 }
 
 /** @param options.retry the number of times that the sandbox retries an unacknowledged callback. The real vendor never retries. */
-export const createField = async ({ retry = 0 }: { readonly retry?: number } = {}): Promise<Field> => {
+export const createChaosEnvironment = async ({ retry = 0 }: { readonly retry?: number } = {}): Promise<ChaosEnvironment> => {
   const folder = await mkdtemp(join(tmpdir(), 'room-ledger-chaos-'))
   const { secret } = await writeKey(folder)
   const instances: string[] = []

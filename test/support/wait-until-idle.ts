@@ -1,10 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { cpuMsOf } from './process-figures.js'
+import { readCpuTimeMs } from './process-stats.js'
 import { callWith } from './settings-for.js'
 import { type Program } from './program.js'
 
 /** Waits until the service is ready, its projections have caught up, and its CPU is idle, so that startup work does not skew a measurement. */
-export const atRest = async (program: Program, url: string, secret: string, patienceMs = 900_000): Promise<void> => {
+export const waitUntilServiceIdle = async (program: Program, url: string, secret: string, patienceMs = 900_000): Promise<void> => {
   const call = callWith(secret)
   const isBusy = async (): Promise<boolean> => {
     if ((await call(`${url}/health/ready`, 'GET')).status !== 200) {
@@ -14,9 +14,9 @@ export const atRest = async (program: Program, url: string, secret: string, pati
     if (!items.every(({ caughtUp }) => caughtUp)) {
       return true
     }
-    const before = cpuMsOf(program.pid)
+    const before = readCpuTimeMs(program.pid)
     await delay(1000)
-    return cpuMsOf(program.pid) - before > 50
+    return readCpuTimeMs(program.pid) - before > 50
   }
   for (const deadline = Date.now() + patienceMs; await isBusy(); await delay(200)) {
     if (Date.now() > deadline) {

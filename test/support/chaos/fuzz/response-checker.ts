@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import type { RecordedEvent } from '#store'
 import { problemTypes } from '../../../../libs/platform/src/problems/problem-types.js'
 import type { Exchange } from '../relay.js'
-import type { RawAnswer, RawRequest, Silence } from './raw-http.js'
+import type { RawHttpResponse, RawRequest, NoResponseReason } from './raw-http.js'
 
 const sha256 = (bytes: Buffer | string): string => createHash('sha256').update(bytes).digest('hex')
 const isCallback = ({ path }: RawRequest): boolean => path.startsWith('/callbacks/')
@@ -11,7 +11,7 @@ const isCallback = ({ path }: RawRequest): boolean => path.startsWith('/callback
  * Collects the responses and checks the log against them.
  * @param secrets strings that must not appear in any response
  */
-export const createEvidence = (secrets: readonly string[]) => {
+export const createResponseChecker = (secrets: readonly string[]) => {
   const faults: string[] = []
   const statuses = new Map<string, number>()
   /** Maps the SHA-256 of each acknowledged callback body to whether a response included a ledger position. */
@@ -26,7 +26,7 @@ export const createEvidence = (secrets: readonly string[]) => {
     }
   }
 
-  const takeAnswer = (request: RawRequest, { status, headers, body }: RawAnswer): void => {
+  const takeAnswer = (request: RawRequest, { status, headers, body }: RawHttpResponse): void => {
     if (secrets.some((secret) => body.includes(secret))) {
       fault(request, 'an answer holds a secret')
     }
@@ -65,7 +65,7 @@ export const createEvidence = (secrets: readonly string[]) => {
   }
 
   return {
-    take: (request: RawRequest, answer: RawAnswer | Silence): void => {
+    take: (request: RawRequest, answer: RawHttpResponse | NoResponseReason): void => {
       const kind = isCallback(request) ? 'callbacks' : 'api'
       const name = `${kind} ${typeof answer === 'string' ? answer : answer.status}`
       statuses.set(name, (statuses.get(name) ?? 0) + 1)

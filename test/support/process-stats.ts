@@ -6,7 +6,7 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
 export const residentMb = (pid: number): number => Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024
 
 /** Returns the CPU time that a process has used, in milliseconds. /proc reports it in ticks of 10 ms. */
-export const cpuMsOf = (pid: number): number => {
+export const readCpuTimeMs = (pid: number): number => {
   const fields = readFileSync(`/proc/${pid}/stat`, 'utf8')
     .replace(/^.*\) /s, '')
     .split(' ')
@@ -14,7 +14,7 @@ export const cpuMsOf = (pid: number): number => {
 }
 
 /** Counts the open sockets of a process. */
-export const socketsOf = (pid: number): number =>
+export const countOpenSockets = (pid: number): number =>
   readdirSync(`/proc/${pid}/fd`).filter((fd) => {
     try {
       return readlinkSync(`/proc/${pid}/fd/${fd}`).startsWith('socket:')

@@ -1,19 +1,19 @@
 import type { RecordedEvent } from '#store'
 import { vendorApi } from '../steps.js'
-import type { Act, Asked } from './clients.js'
+import type { VendorAction, SentCommand } from './clients.js'
 import type { Exchange } from './relay.js'
 
-export interface Evidence {
+export interface ChaosRunRecord {
   /** The events of this run's rooms, in log order. */
   readonly log: readonly RecordedEvent[]
-  readonly asked: readonly Asked[]
-  readonly acts: readonly Act[]
+  readonly asked: readonly SentCommand[]
+  readonly acts: readonly VendorAction[]
   readonly callbacks: readonly Exchange[]
   readonly vendorCalls: readonly Exchange[]
 }
 
 /** An event that must be in a room's stream, with the times at which it was sent and acknowledged. */
-interface Promised {
+interface AcknowledgedEvent {
   readonly what: string
   readonly stream: string
   readonly position: bigint
@@ -25,15 +25,15 @@ interface Promised {
  * Compares the log with the responses that clients and the vendor received, and describes each violation. Every acknowledged
  * callback and operation must be in the log exactly once and in order, and no operation may be sent to the vendor twice.
  */
-export const checkPromises = (evidence: Evidence): string[] => {
-  const promised: Promised[] = []
+export const checkGuarantees = (evidence: ChaosRunRecord): string[] => {
+  const promised: AcknowledgedEvent[] = []
   return [
-    ...wholeness(evidence.log),
+    ...checkLogIntegrity(evidence.log),
     ...callbackFaults(evidence, promised),
     ...operationFaults(evidence, promised),
     ...disorder(promised),
-    ...doubledCalls(evidence),
-    ...lies(evidence),
+    ...findDuplicateVendorCalls(evidence),
+    ...findMisleading503s(evidence),
   ]
 }
 
@@ -54,7 +54,7 @@ const groupBy = <T>(items: readonly T[], key: (item: T) => string | undefined): 
   return groups
 }
 
-const wholeness = (log: readonly RecordedEvent[]): string[] => {
+const checkLogIntegrity = (log: readonly RecordedEvent[]): string[] => {
   const doubled = [...groupBy(log, ({ id }) => id)].filter(([, same]) => same.length > 1)
   const broken = [...groupBy(log, ({ stream }) => stream)].filter(([, events]) => events.some(({ revision }, index) => revision !== index))
   return [
@@ -63,7 +63,7 @@ const wholeness = (log: readonly RecordedEvent[]): string[] => {
   ]
 }
 
-const callbackFaults = ({ log, callbacks }: Evidence, promised: Promised[]): string[] => {
+const callbackFaults = ({ log, callbacks }: ChaosRunRecord, promised: AcknowledgedEvent[]): string[] => {
   const facts = groupBy(log, ({ metadata }) => (metadata['callback'] as { body?: string } | undefined)?.body)
   const faults: string[] = []
   for (const [body, exchanges] of groupBy(callbacks, ({ body }) => body)) {
@@ -90,7 +90,7 @@ const callbackFaults = ({ log, callbacks }: Evidence, promised: Promised[]): str
 }
 
 /** Whether the connection dropped on a command without an idempotency key, so that its client cannot know if it was accepted. */
-const isLost = ({ key, operationId, statuses }: Asked): boolean => key === null && operationId === undefined && statuses.at(-1) === 0
+const isLost = ({ key, operationId, statuses }: SentCommand): boolean => key === null && operationId === undefined && statuses.at(-1) === 0
 
 const kindOf = (type: string): string | undefined =>
   ({
@@ -102,7 +102,7 @@ const kindOf = (type: string): string | undefined =>
 
 const outcomes = new Set(['RequestAccepted', 'RequestRejected', 'RequestUnresolved'])
 
-const operationFaults = ({ log, asked, acts }: Evidence, promised: Promised[]): string[] => {
+const operationFaults = ({ log, asked, acts }: ChaosRunRecord, promised: AcknowledgedEvent[]): string[] => {
   const faults: string[] = []
   const ofOperation = groupBy(
     log.filter(({ type }) => type.endsWith('Requested') || outcomes.has(type)),
@@ -163,16 +163,16 @@ const operationFaults = ({ log, asked, acts }: Evidence, promised: Promised[]): 
  * Whether a later client action may have overwritten the command. The sandbox applies every call that it accepts, but if both
  * callbacks are lost, reconciliation cannot tell an overwritten command from one that was never applied.
  */
-const wasUndone = ({ kind, roomId, sentAt }: Asked, acts: readonly Act[]): boolean => {
+const wasUndone = ({ kind, roomId, sentAt }: SentCommand, acts: readonly VendorAction[]): boolean => {
   const undoes = new Set([...(kind === 'change-owner' ? [] : ['rename']), ...(kind === 'update-room' ? [] : ['transferOwner'])])
   return kind !== 'destroy-room' && acts.some((act) => act.roomId === roomId && undoes.has(act.action) && act.sentAt > sentAt)
 }
 
 /** Checks that an event that was acknowledged before another was sent also precedes it in the stream. */
-const disorder = (promised: readonly Promised[]): string[] => {
+const disorder = (promised: readonly AcknowledgedEvent[]): string[] => {
   const faults: string[] = []
   for (const [stream, all] of groupBy(promised, ({ stream }) => stream)) {
-    let latest: Promised | undefined
+    let latest: AcknowledgedEvent | undefined
     for (const one of all.toSorted((a, b) => (a.position < b.position ? 1 : -1))) {
       // Scanning backward: no later event in the stream may have been acknowledged before this one was sent.
       if (latest && latest.answeredAt < one.sentAt) {
@@ -190,7 +190,7 @@ const disorder = (promised: readonly Promised[]): string[] => {
  * Finds writes that were sent to the vendor more than once. Clients never send the same command twice, except to destroy a
  * room that was recreated, so identical calls belong to the same operation. Reads may be repeated.
  */
-const doubledCalls = ({ vendorCalls, asked }: Evidence): string[] => {
+const findDuplicateVendorCalls = ({ vendorCalls, asked }: ChaosRunRecord): string[] => {
   const destroys = groupBy(asked, ({ kind, roomId }) => (kind === 'destroy-room' ? roomId : undefined))
   return [...groupBy(vendorCalls, ({ path, body }) => `${apiOf(path)} ${body}`)].flatMap(([call, same]) => {
     const allowed = call.startsWith('destroy_room') ? (destroys.get(roomOf(same[0]!.body)!)?.length ?? 0) : 1
@@ -201,7 +201,7 @@ const doubledCalls = ({ vendorCalls, asked }: Evidence): string[] => {
 const roomOf = (body: string): string | undefined => /"RoomId":"([^"]+)"/.exec(body)?.[1]
 
 /** A 503 must mean that the vendor was not called, because a client without a key will repeat the command. */
-const lies = ({ asked, vendorCalls }: Evidence): string[] =>
+const findMisleading503s = ({ asked, vendorCalls }: ChaosRunRecord): string[] =>
   asked.flatMap(({ kind, roomId, body, statuses, firstAnsweredAt = 0 }) => {
     if (statuses[0] !== 503) {
       return []

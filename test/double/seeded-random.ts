@@ -1,8 +1,8 @@
 /** Returns pseudorandom numbers from 0 (inclusive) to 1 (exclusive). The same seed produces the same sequence. */
-export type Dice = () => number
+export type SeededRandom = () => number
 
 /** Creates a seeded generator (mulberry32), which is repeatable and random enough for injecting faults. */
-export const rollDice = (seed: number): Dice => {
+export const createSeededRandom = (seed: number): SeededRandom => {
   let state = seed >>> 0
   return () => {
     state = (state + 0x6d2b79f5) >>> 0

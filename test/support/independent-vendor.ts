@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { inflateSync } from 'node:zlib'
 
-export interface OtherVendorSettings {
+export interface IndependentVendorSettings {
   readonly sdkAppId: number
   readonly adminAccount: string
   readonly secretKey: string
@@ -32,7 +32,7 @@ const account = (id: string): string => (/^\d+$/.test(id) ? id : JSON.stringify(
  * and it differs from the sandbox wherever the documentation allows: unquoted numeric accounts, no RequestId, no totals,
  * EventTime inside RoomInfo on creation, and callbacks that arrive before the response to the call that caused them.
  */
-export const createOtherVendor = async ({ sdkAppId, adminAccount, secretKey, token }: OtherVendorSettings) => {
+export const startIndependentVendor = async ({ sdkAppId, adminAccount, secretKey, token }: IndependentVendorSettings) => {
   const rooms = new Map<string, Room>()
   const calls: string[] = []
   const acknowledgements: unknown[] = []
@@ -165,4 +165,4 @@ export const createOtherVendor = async ({ sdkAppId, adminAccount, secretKey, tok
     },
   }
 }
-export type OtherVendor = Awaited<ReturnType<typeof createOtherVendor>>
+export type IndependentVendor = Awaited<ReturnType<typeof startIndependentVendor>>

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
 
 /** A TCP proxy that simulates network failures. */
-export interface Line {
+export interface TcpProxy {
   readonly url: string
   /** Resets every open connection. New connections are still accepted. */
   cut(): void
@@ -14,7 +14,7 @@ export interface Line {
 }
 
 /** @param target returns the URL to forward to. It is called for each new connection. */
-export const openLine = async (target: () => string): Promise<Line> => {
+export const startTcpProxy = async (target: () => string): Promise<TcpProxy> => {
   const sockets = new Set<Socket>()
   let opened = 0
   const server = createServer((near) => {

@@ -2,14 +2,14 @@ import { once } from 'node:events'
 import type { ServerWritableStream } from '@grpc/grpc-js'
 import type { ReadReq, ReadResp } from '@eventstore/db-client/generated/streams_pb.js'
 import type { Fault } from '../faults.js'
-import { wait } from '../faults.js'
-import type { Node } from './node.js'
-import { breakOff } from './node.js'
+import { waitForFaultDelay } from '../faults.js'
+import type { ServerNode } from './node.js'
+import { dropConnection } from './node.js'
 
 export type ReadCall = ServerWritableStream<ReadReq, ReadResp>
 
 /** Sends responses to one reader, with backpressure. */
-export interface Outlet {
+export interface ResponseWriter {
   /** True once the reader has disconnected. */
   readonly gone: boolean
   /** Aborts when the reader disconnects. */
@@ -18,7 +18,7 @@ export interface Outlet {
   send(response: ReadResp): Promise<void>
 }
 
-export const createOutlet = (node: Node, call: ReadCall, fault: Fault | undefined): Outlet => {
+export const createResponseWriter = (node: ServerNode, call: ReadCall, fault: Fault | undefined): ResponseWriter => {
   const gone = new AbortController()
   call.on('cancelled', () => gone.abort())
   call.on('close', () => gone.abort())
@@ -27,11 +27,11 @@ export const createOutlet = (node: Node, call: ReadCall, fault: Fault | undefine
 
   const misbehave = async (): Promise<void> => {
     if (fault?.kind === 'slow') {
-      await wait(fault)
+      await waitForFaultDelay(fault)
     }
     if (fault?.kind === 'break' && events >= (fault.after ?? 1)) {
       gone.abort()
-      breakOff(node, call)
+      dropConnection(node, call)
     }
     events += 1
   }

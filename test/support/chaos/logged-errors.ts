@@ -2,7 +2,7 @@
 const documented = /"statusCode":50[23]\b.*"msg":"request errored"/
 
 /** Returns up to 20 lines of a program's output that report unexpected errors. */
-export const errorsIn = (output: string): string[] =>
+export const findLoggedErrors = (output: string): string[] =>
   output
     .split('\n')
     .filter((line) => /"level":[56]0\b|^\s+at |unhandled/i.test(line) && !documented.test(line))

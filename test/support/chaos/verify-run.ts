@@ -2,17 +2,17 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { RecordedEvent } from '#store'
 import { isDeepStrictEqual } from 'node:util'
 import { readLogOf } from '../test-store.js'
-import type { Asked, Clients } from './clients.js'
-import type { Field } from './field.js'
-import { checkPromises } from './check-promises.js'
-import { countLostAndDoubled } from './lost-and-doubled.js'
+import type { SentCommand, ChaosClients } from './clients.js'
+import type { ChaosEnvironment } from './environment.js'
+import { checkGuarantees } from './check-guarantees.js'
+import { countLostAndDuplicated } from './lost-and-duplicated.js'
 
-export interface Aftermath {
+export interface ChaosResult {
   readonly violations: readonly string[]
   readonly figures: Readonly<Record<string, number>>
 }
 
-export interface AftermathOptions {
+export interface VerifyRunOptions {
   readonly eventStoreUrl: string
   /** The timeout for all checks combined. */
   readonly patienceMs?: number
@@ -23,12 +23,12 @@ export interface AftermathOptions {
 type Row = Readonly<Record<string, unknown>>
 
 /** Waits for all work to finish, and then reports every guarantee that was violated. */
-export const aftermathOf = async (
-  field: Field,
-  clients: Clients,
-  asked: readonly Asked[],
-  { eventStoreUrl, patienceMs = 120_000, reconcileAll = false }: AftermathOptions,
-): Promise<Aftermath> => {
+export const verifyRun = async (
+  field: ChaosEnvironment,
+  clients: ChaosClients,
+  asked: readonly SentCommand[],
+  { eventStoreUrl, patienceMs = 120_000, reconcileAll = false }: VerifyRunOptions,
+): Promise<ChaosResult> => {
   const violations: string[] = []
   const deadline = Date.now() + patienceMs
   const until = async <T>(what: string, ask: () => Promise<T>, pleases: (answer: T) => boolean): Promise<void> => {
@@ -67,7 +67,7 @@ export const aftermathOf = async (
     }
   }
 
-  const truth = await truthOf(field)
+  const truth = await fetchVendorRooms(field)
   // The ledger cannot detect a callback that never arrived, so reconcile the affected rooms as an operator would.
   const lost = new Set([...unheard(field), ...(reconcileAll ? truth.keys() : [])])
   for (const roomId of lost) {
@@ -94,7 +94,7 @@ export const aftermathOf = async (
     )
   }
   violations.push(
-    ...checkPromises({ log, asked, acts: clients.acts, callbacks: field.callbacks.exchanges, vendorCalls: field.vendorCalls.exchanges }),
+    ...checkGuarantees({ log, asked, acts: clients.acts, callbacks: field.callbacks.exchanges, vendorCalls: field.vendorCalls.exchanges }),
   )
   const statuses = asked.flatMap((one) => one.statuses)
   return {
@@ -111,14 +111,14 @@ export const aftermathOf = async (
       'rooms with a callback that reached nobody': lost.size,
       'vendor calls': field.vendorCalls.exchanges.length,
       rooms: factsOf(log).size,
-      ...countLostAndDoubled({ log, asked, callbacks: field.callbacks.exchanges }),
+      ...countLostAndDuplicated({ log, asked, callbacks: field.callbacks.exchanges }),
       events: log.length,
     },
   }
 }
 
 /** Returns the vendor's view of the latest life of each room in this run. */
-export const truthOf = async ({ sandbox, run }: Field): Promise<Map<string, Row>> => {
+export const fetchVendorRooms = async ({ sandbox, run }: ChaosEnvironment): Promise<Map<string, Row>> => {
   const { items } = (await (await fetch(`${sandbox.url}/_sandbox/rooms`)).json()) as { items: Row[] }
   const ofRun = items.filter(({ roomId }) => String(roomId).startsWith(run)).toSorted((a, b) => Number(a['life']) - Number(b['life']))
   return new Map(ofRun.map((room) => [String(room['roomId']), room]))
@@ -144,7 +144,7 @@ const differences = (ledger: Row, vendor: Row, unheard: boolean): unknown[] => {
 const roomIdOf = (body: string): string | undefined => /"RoomId":"([^"]+)"/.exec(body)?.[1]
 
 /** Returns the IDs of the rooms with a callback that was never acknowledged. */
-const unheard = ({ callbacks }: Field): Set<string> => {
+const unheard = ({ callbacks }: ChaosEnvironment): Set<string> => {
   const heard = new Set(callbacks.exchanges.filter(({ status }) => status === 200).map(({ body }) => body))
   return new Set(callbacks.exchanges.flatMap(({ body }) => (heard.has(body) ? [] : (roomIdOf(body) ?? []))))
 }
@@ -162,7 +162,7 @@ const factsOf = (log: readonly RecordedEvent[]): Map<string, string[]> => {
   return rooms
 }
 
-const historyOf = async ({ get }: Clients, roomId: string): Promise<string[]> => {
+const historyOf = async ({ get }: ChaosClients, roomId: string): Promise<string[]> => {
   const ids: string[] = []
   for (let cursor = ''; ;) {
     const { status, body } = await get(`/v1/rooms/${roomId}/history?limit=500${cursor}`)

@@ -5,16 +5,16 @@ import { promisify } from 'node:util'
 import type { Program } from '../../program.js'
 
 /** The environment for a program whose memory is measured. It enables the inspector, which is used to trigger garbage collection. */
-export const inspected = { NODE_OPTIONS: '--inspect=127.0.0.1:0' }
+export const inspectorEnv = { NODE_OPTIONS: '--inspect=127.0.0.1:0' }
 
 /** Matches the lines that the inspector prints to standard error. */
-export const saidByInspector = /^(Debugger .*|For help, see: .*|Waiting for the debugger .*)\n/gm
+export const inspectorOutputPattern = /^(Debugger .*|For help, see: .*|Waiting for the debugger .*)\n/gm
 
 /**
  * Returns the resident memory of an idle program in megabytes, as the median of nine samples. Garbage is collected first,
  * because V8 leaves a lot of it uncollected while memory is plentiful.
  */
-export const restingMemory = async (program: Program, quietMs: number): Promise<number> => {
+export const measureIdleMemory = async (program: Program, quietMs: number): Promise<number> => {
   await delay(quietMs)
   await collectGarbage(/^Debugger listening on (ws:\S+)/m.exec(program.stderr())![1]!)
   await delay(quietMs)

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest'
-import { flawsOf } from './as-described.js'
+import { findOpenApiViolations } from './openapi-validation.js'
 
 const json = { 'content-type': 'application/json; charset=utf-8' }
 const page = { items: [], nextCursor: null }
 
 describe('checking responses against the OpenAPI description', () => {
   it('finds no problem in a documented response or on an undocumented path', () => {
-    expect(flawsOf('get', '/v1/rooms', { status: 200, headers: json, body: page })).toBeUndefined()
-    expect(flawsOf('get', '/elsewhere', { status: 200, headers: json, body: {} })).toBeUndefined()
+    expect(findOpenApiViolations('get', '/v1/rooms', { status: 200, headers: json, body: page })).toBeUndefined()
+    expect(findOpenApiViolations('get', '/elsewhere', { status: 200, headers: json, body: {} })).toBeUndefined()
   })
 
   it.each([
@@ -21,6 +21,6 @@ describe('checking responses against the OpenAPI description', () => {
       { status: 404, headers: { 'content-type': 'application/problem+json' }, body: { type: '/problems/not-found' } },
     ],
   ])('reports %s', (_, answer) => {
-    expect(flawsOf('get', '/v1/rooms', answer)).toBeTruthy()
+    expect(findOpenApiViolations('get', '/v1/rooms', answer)).toBeTruthy()
   })
 })

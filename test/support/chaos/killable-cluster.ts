@@ -1,9 +1,9 @@
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { ownServer } from './own-server.js'
+import { createKillableServer } from './killable-server.js'
 
 /** A three-node EventStoreDB cluster that is started with a user-supplied command, so that tests can kill its leader. */
-export interface OwnCluster {
+export interface KillableCluster {
   readonly url: string
   /** Resolves when the cluster has one leader and two followers. */
   start(): Promise<void>
@@ -21,7 +21,7 @@ export interface KilledLeader {
   startAgain(): Promise<void>
 }
 
-export interface OwnClusterOptions {
+export interface KillableClusterOptions {
   /**
    * A shell command that runs one node in the foreground without TLS. The node must serve HTTP on `$PORT` and cluster traffic on
    * `$NODE_PORT`, discover its peers at `$SEEDS`, and store its files in `$DATA`. `$NODE` is 0, 1, or 2.
@@ -43,12 +43,12 @@ interface Member {
 /** The timeout for an election or for a node to catch up, in milliseconds. Both are slow on a busy CPU. */
 const patience = 180_000
 
-export const ownCluster = ({ command, killCommand, port, data }: OwnClusterOptions): OwnCluster => {
+export const createKillableCluster = ({ command, killCommand, port, data }: KillableClusterOptions): KillableCluster => {
   const ports = [port, port + 1, port + 2]
   const nodes = ports.map((own, index) => {
     const seeds = ports.filter((other) => other !== own).map((other) => `127.0.0.1:${other}`)
     const more = { NODE: String(index), NODE_PORT: String(own + 1000), SEEDS: seeds.join(',') }
-    return ownServer({ command, killCommand, port: own, data: join(data, String(index)), more })
+    return createKillableServer({ command, killCommand, port: own, data: join(data, String(index)), more })
   })
 
   /** Starts any stopped nodes and waits until all three agree on a leader. Returns the leader's index. */

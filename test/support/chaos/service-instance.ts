@@ -1,10 +1,10 @@
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { serve, type Program } from '../program.js'
-import type { Field } from './field.js'
+import type { ChaosEnvironment } from './environment.js'
 
 /** A service instance that runs the built program in its own process, with its own data directory. */
-export interface Spawned {
+export interface ServiceInstance {
   readonly name: string
   readonly url: string
   readonly program: Program
@@ -15,11 +15,11 @@ export interface Spawned {
 }
 
 export const spawnInstance = async (
-  field: Field,
+  field: ChaosEnvironment,
   name: string,
   eventStoreUrl: string,
   more: Readonly<Record<string, string>> = {},
-): Promise<Spawned> => {
+): Promise<ServiceInstance> => {
   const folder = join(field.folder, name)
   await mkdir(folder, { recursive: true })
   const program = serve(folder, field.env(name, eventStoreUrl, more))

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
 
 /** An EventStoreDB server that is started with a user-supplied command, so that tests can kill it. */
-export interface OwnServer {
+export interface KillableServer {
   readonly url: string
   /** Starts the server and waits until it responds. Returns the startup time in milliseconds. */
   start(): Promise<number>
@@ -15,7 +15,7 @@ export interface OwnServer {
 /** The startup timeout, in milliseconds. */
 const patience = 60_000
 
-export interface OwnServerOptions {
+export interface KillableServerOptions {
   /** A shell command that runs EventStoreDB in the foreground without TLS, listening on `$PORT` and storing its files in `$DATA`. */
   readonly command: string
   /** A shell command that kills the server if it is not a child of `command`, such as a container. `command` must then exit too. */
@@ -26,7 +26,7 @@ export interface OwnServerOptions {
   readonly more?: Readonly<Record<string, string>>
 }
 
-export const ownServer = ({ command, killCommand, port, data, more }: OwnServerOptions): OwnServer => {
+export const createKillableServer = ({ command, killCommand, port, data, more }: KillableServerOptions): KillableServer => {
   const env = { ...process.env, PORT: String(port), DATA: data, ...more }
   const url = `esdb://127.0.0.1:${port}?tls=false`
   let child: ReturnType<typeof spawn> | undefined

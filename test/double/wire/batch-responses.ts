@@ -2,11 +2,11 @@ import any from 'google-protobuf/google/protobuf/any_pb.js'
 import empty from 'google-protobuf/google/protobuf/empty_pb.js'
 import type { Message } from 'google-protobuf'
 import type { BatchAppendResp } from '@eventstore/db-client/generated/streams_pb.js'
-import type { Expected } from '../log/check-append.js'
-import type { Written } from '../log/log.js'
+import type { ExpectedStreamState } from '../log/check-append.js'
+import type { LogAppendResult } from '../log/log.js'
 import { maxAppendSize } from './append-request.js'
 import { shared, status, streams } from './generated.js'
-import { at, toIdentifier } from './to-wire.js'
+import { withPosition, toIdentifier } from './to-wire.js'
 
 const failed = (code: number, name: string, details: Message): BatchAppendResp => {
   const packed = new any.Any()
@@ -20,7 +20,7 @@ const failed = (code: number, name: string, details: Message): BatchAppendResp =
   return response
 }
 
-const wrong = (expected: Expected, actual: number): BatchAppendResp => {
+const wrong = (expected: ExpectedStreamState, actual: number): BatchAppendResp => {
   const details = new shared.WrongExpectedVersion()
   if (expected === 'any') {
     details.setExpectedAny(new empty.Empty())
@@ -49,7 +49,7 @@ const succeeded = (revision: number, position: bigint): BatchAppendResp => {
   if (position < 0n) {
     success.setNoPosition(new empty.Empty())
   } else {
-    success.setPosition(at(position, new shared.AllStreamPosition()))
+    success.setPosition(withPosition(position, new shared.AllStreamPosition()))
   }
   const response = new streams.BatchAppendResp()
   response.setSuccess(success)
@@ -57,8 +57,8 @@ const succeeded = (revision: number, position: bigint): BatchAppendResp => {
 }
 
 /** Builds the responses for individual appends within a batch call. */
-export const batchAnswers = {
-  of: (stream: string, expected: Expected, written: Written): BatchAppendResp => {
+export const batchResponses = {
+  of: (stream: string, expected: ExpectedStreamState, written: LogAppendResult): BatchAppendResp => {
     if (written.kind === 'wrong') {
       return wrong(expected, written.actual)
     }

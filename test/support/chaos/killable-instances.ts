@@ -1,13 +1,17 @@
-import { residentMb } from '../process-figures.js'
+import { residentMb } from '../process-stats.js'
 import { engineUnderTest } from '../test-store.js'
-import { errorsIn } from './errors-in.js'
-import type { Field } from './field.js'
-import { spawnInstance, type Spawned } from './spawned.js'
+import { findLoggedErrors } from './logged-errors.js'
+import type { ChaosEnvironment } from './environment.js'
+import { spawnInstance, type ServiceInstance } from './service-instance.js'
 
 /** Starts two service instances, or one on SQLite. `killNext` kills them in rotation and starts a replacement each time. */
-export const startKilledInTurn = async (field: Field, storeUrl: string, settings: Readonly<Record<string, string>> = {}) => {
+export const startKillableInstances = async (
+  field: ChaosEnvironment,
+  storeUrl: string,
+  settings: Readonly<Record<string, string>> = {},
+) => {
   const names = engineUnderTest === 'sqlite' ? ['one'] : ['one', 'two']
-  const running = new Map<string, Spawned>()
+  const running = new Map<string, ServiceInstance>()
   const said: string[] = []
   let kills = 0
   const start = async (name: string) => void running.set(name, await spawnInstance(field, name, storeUrl, settings))
@@ -32,13 +36,13 @@ export const startKilledInTurn = async (field: Field, storeUrl: string, settings
       const killed = running.get(name)!
       said.push(...killed.complaints())
       await killed.kill()
-      said.push(...errorsIn(killed.program.output()))
+      said.push(...findLoggedErrors(killed.program.output()))
       await start(name)
     },
     /** Returns the problems of all instances so far, other than being killed. */
     complaints: (): string[] => [
       ...said,
-      ...[...running.values()].flatMap((instance) => [...instance.complaints(), ...errorsIn(instance.program.output())]),
+      ...[...running.values()].flatMap((instance) => [...instance.complaints(), ...findLoggedErrors(instance.program.output())]),
     ],
     /** Returns the resident memory of the largest instance, in megabytes. */
     residentMb: (): number =>

@@ -1,7 +1,7 @@
-import type { Evidence } from './check-promises.js'
+import type { ChaosRunRecord } from './check-guarantees.js'
 
 /** Counts the acknowledged callbacks and operations that are missing from the log, and those that appear more than once. */
-export const countLostAndDoubled = ({ log, asked, callbacks }: Pick<Evidence, 'log' | 'asked' | 'callbacks'>) => {
+export const countLostAndDuplicated = ({ log, asked, callbacks }: Pick<ChaosRunRecord, 'log' | 'asked' | 'callbacks'>) => {
   const written = new Map<string, number>()
   for (const { type, data, metadata } of log) {
     const { body } = (metadata['callback'] ?? {}) as { readonly body?: string }

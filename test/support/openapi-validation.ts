@@ -34,7 +34,7 @@ const headerNames = Object.keys(api['components']!['headers']!)
 const problemJson = 'application/problem+json'
 
 /** Describes how a response differs from docs/openapi.json. Returns undefined if it conforms or if the route is undocumented. */
-export const flawsOf = (
+export const findOpenApiViolations = (
   method: string,
   path: string,
   { status, headers, body }: Pick<Response, 'status' | 'headers' | 'body'>,
@@ -80,14 +80,14 @@ const check = (test: Test): Test =>
   test.expect((response: Response) => {
     // Extract the path exactly as it was sent. `URL` would normalize `/./live` to `/live`.
     const path = /^\w+:\/\/[^/]+([^?#]*)/.exec(test.url)![1]!
-    const flaws = flawsOf(test.method.toLowerCase(), path, response)
+    const flaws = findOpenApiViolations(test.method.toLowerCase(), path, response)
     if (flaws) {
       throw new Error(`${test.method} ${path}: ${response.status} is not as docs/openapi.json says: ${JSON.stringify(flaws)}`)
     }
   })
 
 /** Creates a supertest client that fails any request whose response does not match docs/openapi.json. */
-export const requestAsDescribed = (url: string): ReturnType<typeof request> =>
+export const createValidatingClient = (url: string): ReturnType<typeof request> =>
   new Proxy(request(url), {
     get: (client, method: 'get') => (path: string) => check(client[method](path)),
   })

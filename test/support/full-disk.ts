@@ -3,7 +3,7 @@ import { closeSync, mkdirSync, openSync, rmSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 
 /** A disk that a test can fill up and free again. */
-export interface ScarceDisk {
+export interface FillableDisk {
   readonly folder: string
   /** @param pid the process whose writes should fail */
   fill(pid: number): void
@@ -11,9 +11,9 @@ export interface ScarceDisk {
   close(): void
 }
 
-export interface Scarcity {
+export interface FullDiskSimulation {
   readonly name: string
-  make(folder: string): ScarceDisk
+  make(folder: string): FillableDisk
 }
 
 const quietly = (program: string, ...args: readonly string[]): boolean => {
@@ -26,7 +26,7 @@ const quietly = (program: string, ...args: readonly string[]): boolean => {
 }
 
 /** Simulates a full disk by mounting a small file system and filling it completely. Requires permission to mount. */
-const smallFileSystem: Scarcity = {
+const smallFileSystem: FullDiskSimulation = {
   name: 'a file system without space (ENOSPC)',
   make: (above) => {
     const folder = join(above, 'small')
@@ -64,7 +64,7 @@ const writeUntilFull = (file: number, bytes: Buffer): void => {
 }
 
 /** Simulates a full disk by limiting a process to the first 4,096 bytes of any file. Needs no privileges for the user's own processes. */
-const fileSizeLimit: Scarcity = {
+const fileSizeLimit: FullDiskSimulation = {
   name: 'a limit of the size of files (EFBIG)',
   make: (folder) => ({
     folder,
@@ -85,7 +85,7 @@ const mayMount = (): boolean => {
 }
 
 /** Returns the ways of simulating a full disk that work on this machine. */
-export const scarcities = (): readonly Scarcity[] => [
+export const listFullDiskSimulations = (): readonly FullDiskSimulation[] => [
   ...(mayMount() ? [smallFileSystem] : []),
   ...(quietly('prlimit', '--version') ? [fileSizeLimit] : []),
 ]
