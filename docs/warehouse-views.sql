@@ -1,7 +1,7 @@
--- What the table `events` says of rooms and their owners, by the rules of the ledger: the same answers as its API gives.
--- For PostgreSQL and DuckDB. Run it again after an update of Room Ledger.
+-- Views over the `events` table for PostgreSQL and DuckDB. They apply the ledger's rules, so they return the same results as its API.
+-- Run this file again after each upgrade of Room Ledger.
 
--- Each fact about a room, in the order in which facts count, and in its life: a room id that is used again begins another one.
+-- One row per fact, with its position in the order of facts (`place`) and its life. Reusing a room ID starts a new life.
 CREATE OR REPLACE VIEW room_facts AS
 WITH RECURSIVE facts AS (
   SELECT room, id, occurred, substr(type, 13) AS fact, (event->>'origin') = 'reconciliation' AS found,
@@ -24,8 +24,9 @@ WITH RECURSIVE facts AS (
     count(CASE WHEN fact = 'RoomCreated' AND NOT rounded THEN 1 END) OVER past AS part
   FROM numbered WINDOW past AS (PARTITION BY room ORDER BY n)
 ),
--- A create that is known to the second only waits for the end of the life before, if that lies in the same second. Whether a room was
--- there before a fact is the last thing that was said of it: the highest of 2 × number + (1 there, 0 gone), of which the last bit counts.
+-- A create with a one-second timestamp is ordered after the end of the previous life, if that end is in the same second.
+-- To find whether the room existed before a fact, each earlier fact is encoded as 2 × its row number, plus 1 if it shows that the room
+-- exists. The maximum is then the latest such fact, and its lowest bit is the result.
 counted AS (
   SELECT *, count(CASE WHEN rounded THEN 1 END) OVER part_so_far AS creates_so_far, count(CASE WHEN rounded THEN 1 END) OVER whole_part AS creates,
     count(CASE WHEN fact = 'RoomDestroyed' THEN 1 END) OVER part_so_far AS ends_so_far,
@@ -83,9 +84,9 @@ SELECT room, count(CASE WHEN begins OR begins_lost_life THEN 1 END) OVER (PARTIT
   owner, predecessor, cause, found, absent, is_closed AND NOT (absent OR is_recovered) AS after_end, id, notbefore
 FROM recovered;
 
--- The lives of each room. Where the earliest and the latest moment differ, it began or ended at some time between them; an earliest
--- beginning of NULL: nobody knows; an end of NULL: it lasts. `open_until` is the last time at which an ended life is known to have been
--- open, and `ended` is its end if that is known exactly.
+-- One row per life. If the earliest and latest times differ, the life began or ended at some point between them. `since_earliest` is NULL
+-- if the start is unknown, and the end is NULL while the life continues. `open_until` is the last time at which an ended life is known to
+-- have been open, and `ended` is its end if that is known exactly.
 CREATE OR REPLACE VIEW room_lives AS
 WITH lives AS (
   SELECT room, life, min(CASE WHEN fact = 'RoomCreated' AND NOT after_end THEN happened END) AS created,
@@ -113,7 +114,7 @@ SELECT room, life, CASE WHEN created IS NULL THEN 'observed' ELSE 'created' END 
   CASE WHEN reported OR (destroyed IS NULL AND last_seen >= ended) THEN ended END AS ended
 FROM bounded;
 
--- Who owned each room, and when; the moments are to be read as those of the lives. `event` is the one that names the owner.
+-- One row per ownership period. The time columns work as in `room_lives`. `event` is the ID of the event that names the owner.
 -- `place` orders the owners of a life, and `owned_until` is the last time at which a former owner is known to have owned the room.
 -- `known_from` is 'change' (a callback reported it), 'predecessor' (the next change named the owner), or 'observation'.
 CREATE OR REPLACE VIEW ownerships AS
@@ -126,7 +127,7 @@ WITH RECURSIVE named AS (
     FROM room_facts WHERE owner IS NOT NULL AND NOT (absent OR after_end)
   ) AS facts
 ),
--- Changes of one millisecond are taken in the order in which they follow from each other: of all orders, that with the fewest gaps.
+-- Owner changes in the same millisecond are ordered to form a chain. Of all possible orders, the one with the fewest gaps is chosen.
 orders AS (
   SELECT DISTINCT one.room, one.life, one.step, one.changes, coalesce(previous.changes, 1) > 1 AS after_several,
     previous.owner AS owner_before, previous.owner AS last_owner, 0 AS gaps, '' AS path
@@ -159,7 +160,7 @@ orders AS (
     row_number() OVER (PARTITION BY named.room, named.life ORDER BY named.step, position(letter IN path)) AS n
   FROM named LEFT JOIN chosen ON chosen.room = named.room AND chosen.life = named.life AND chosen.step = named.step
 ),
--- `free`: from then on, another one may have been the owner.
+-- `free` is the earliest time at which the previous owner could have been replaced.
 bounded AS (
   SELECT chain.*, until_earliest, until_latest, open_until, lag(owner) OVER owners AS owner_before,
     CASE WHEN checked_owner = lag(owner) OVER owners AND notbefore > lag(happened) OVER owners THEN notbefore + INTERVAL '1 millisecond'
@@ -168,7 +169,7 @@ bounded AS (
   FROM chain JOIN room_lives ON room_lives.room = chain.room AND room_lives.life = chain.life
   WINDOW owners AS (PARTITION BY chain.room, chain.life ORDER BY n)
 ),
--- A look may show a change shortly before the vendor's clock says that it happened.
+-- A reconciliation check can observe a change shortly before the vendor's timestamp for it. The callback then explains that observation.
 changed AS (
   SELECT *, NOT reported AND fact <> 'RoomDestroyed' AND lead(reported) OVER changes AND lead(owner) OVER changes = owner
       AND (owner_before IS NULL OR lead(predecessor) OVER changes = owner_before) AND lead(predecessor) OVER changes IS NOT NULL
@@ -197,7 +198,7 @@ FROM spans
 UNION ALL
 SELECT room, life, predecessor, earliest, happened, happened, happened, id, 2 * n - 1, happened, 'predecessor' FROM spans WHERE is_gap;
 
--- Rooms that were active on a day, by UTC: those that surely were, and with those that may have been.
+-- The number of active rooms per UTC day. `rooms` counts those that were certainly active, and `rooms_at_most` adds those that may have been.
 CREATE OR REPLACE VIEW rooms_by_day AS
 WITH RECURSIVE lives AS (
   SELECT room, coalesce(since_earliest, since_latest) AT TIME ZONE 'UTC' AS earliest, since_latest AT TIME ZONE 'UTC' AS since,
@@ -213,7 +214,8 @@ SELECT CAST(day AS date) AS day,
   count(DISTINCT room) AS rooms_at_most
 FROM days GROUP BY days.day;
 
--- How long each account owned rooms: surely, and at the most. Before the ledger first heard of a room, nothing counts.
+-- The total time that each account owned rooms. `seconds` is the certain time, and `seconds_at_most` is the upper bound.
+-- Time before a room's first fact is not counted.
 CREATE OR REPLACE VIEW time_owned AS
 SELECT account, count(DISTINCT room) AS rooms,
   sum(greatest(0, extract(epoch FROM coalesce(until_earliest, now()) - since_latest))) AS seconds,
@@ -247,9 +249,9 @@ SELECT room, life, account, since, until, extract(epoch FROM until - since) AS s
   greatest(0, extract(epoch FROM coalesce(until, open_until, now()) - coalesce(since, first_seen))) AS seconds_at_least
 FROM periods WHERE since IS NULL OR until IS NULL OR since < until OR is_end_lost;
 
--- What each life of a room came to, with the totals that the vendor reports when it ends. `seconds` is NULL while it lasts, and where its start
--- or its end is only known within bounds. `seconds_at_least` is the time during which the room is known to have been open. `owner` is the
--- account that owned it longest, or NULL if the owner is unknown for longer than that.
+-- One row per life, with the totals that the vendor reports at its end. `seconds` is NULL while the broadcast is live, and if its start or
+-- end is known only within bounds. `seconds_at_least` is the time during which the room is known to have been open. `owner` is the account
+-- that owned it longest, or NULL if the owner is unknown for longer than that.
 CREATE OR REPLACE VIEW broadcasts AS
 WITH told AS (
   SELECT room_facts.room, life, room_facts.place, fact, after_end, cause, event->>'operationid' AS operation, event->'data'->'statistics' AS statistics,

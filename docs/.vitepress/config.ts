@@ -2,20 +2,20 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { defineConfig } from 'vitepress'
 
-/** In the order in which a newcomer needs them. */
-const parts = { tutorial: 'Begin', 'how-to': 'How to', reference: 'Look up', explanation: 'Understand', adr: 'Decisions' }
+/** The sidebar's section titles by directory, in the order that a new user needs them. */
+const sections = { tutorial: 'Tutorials', 'how-to': 'How-to guides', reference: 'Reference', explanation: 'Concepts', adr: 'Decisions' }
 
-/** Each page stands in the sidebar under its own title, so there is no list to keep. */
-const pagesOf = (part: string) =>
-  readdirSync(new URL(`../${part}/`, import.meta.url))
+/** Builds a section's sidebar entries from the page titles, so there is no list to maintain. */
+const listPages = (directory: string) =>
+  readdirSync(new URL(`../${directory}/`, import.meta.url))
     .filter((file) => file.endsWith('.md'))
     .map((file) => ({
-      text: /^# (.+)/.exec(readFileSync(new URL(`../${part}/${file}`, import.meta.url), 'utf8'))![1]!,
-      link: `/${part}/${file.replace(/\.md$/, '')}`,
+      text: /^# (.+)/.exec(readFileSync(new URL(`../${directory}/${file}`, import.meta.url), 'utf8'))![1]!,
+      link: `/${directory}/${file.replace(/\.md$/, '')}`,
     }))
 
-/** Pages that were released, and where their content is: links to them keep working. */
-const moved = {
+/** Maps the paths of pages in earlier releases to their replacements, so that old links keep working. */
+const redirects = {
   'adr/003-projection-output-in-its-own-file': 'adr/003-projections-run-when-they-are-read',
   'adr/012-exports-that-name-their-wounds': 'adr/012-sealed-exports',
   'explanation/scale': 'reference/performance',
@@ -29,19 +29,19 @@ const moved = {
   'how-to/run-the-chaos-suites': 'explanation/architecture',
 }
 
-/** `npm run docs`. Fails where a link leads nowhere. */
+/** `npm run docs` builds the site with this configuration. The build fails if a link is broken. */
 export default defineConfig({
   title: 'Room Ledger',
-  description: 'Who owned a live-streaming room, what it looked like, who changed it, when, and why',
+  description: 'A verifiable record of who owned each live-streaming room, who changed it, when, and why',
   cacheDir: '../node_modules/.cache/vitepress',
   rewrites: { 'README.md': 'index.md' },
   buildEnd: ({ outDir }) => {
-    for (const [from, to] of Object.entries(moved)) {
+    for (const [from, to] of Object.entries(redirects)) {
       writeFileSync(join(outDir, `${from}.html`), `<!doctype html><meta http-equiv="refresh" content="0; url=../${to}.html">`)
     }
   },
   themeConfig: {
-    sidebar: Object.entries(parts).map(([part, text]) => ({ text, items: pagesOf(part), collapsed: part === 'adr' })),
+    sidebar: Object.entries(sections).map(([directory, text]) => ({ text, items: listPages(directory), collapsed: directory === 'adr' })),
     search: { provider: 'local' },
   },
 })

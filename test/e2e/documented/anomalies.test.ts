@@ -31,7 +31,7 @@ needing(['curl', 'jq'], 'the lines of the page on anomalies', () => {
       await rm(folder, { recursive: true, force: true })
     })
     const run = async (args: readonly string[]): Promise<string> => {
-      const program = startForeign('sh', args, { cwd: folder, env: { LEDGER_URL: world.url, LEDGER_KEY: world.secret } })
+      const program = startForeign('sh', args, { cwd: folder, env: { LEDGER_URL: world.url, API_KEY: world.secret } })
       expect([await program.ended, program.output()]).toEqual([[0, null], expect.any(String)])
       return program.output()
     }

@@ -22,7 +22,7 @@ describe('the guide to consuming the feed', () => {
     world = await createWorld({ PORT: String(await freePort()) })
   })
   afterAll(() => world.close())
-  const env = () => ({ FEED_URL: world.url, FEED_KEY: world.secret })
+  const env = () => ({ LEDGER_URL: world.url, API_KEY: world.secret })
 
   it('has a Node program that handles all events in order across kills and restarts, and honors erasures', () =>
     verifyDocumentedConsumer(world, 'followed-by-node', {

@@ -17,14 +17,14 @@ describe('the guide to generating a client', () => {
     world = await createWorld()
     folder = await mkdtemp(join(tmpdir(), 'room-ledger-client-'))
     await symlink(resolve('node_modules'), join(folder, 'node_modules'))
-    await writeFile(join(folder, 'package.json'), '{"type":"module"}')
+    await writeFile(join(folder, 'package.json'), '{"type":"commonjs"}')
   })
   afterAll(async () => {
     await rm(folder, { recursive: true, force: true })
     await world.close()
   })
   const run = async (line: string): Promise<string> => {
-    const env = { ...process.env, LEDGER_URL: world.url, LEDGER_KEY: world.secret }
+    const env = { ...process.env, LEDGER_URL: world.url, API_KEY: world.secret }
     const path = `${resolve('node_modules/.bin')}:${process.env['PATH']}`
     const { stdout } = await promisify(execFile)('sh', ['-c', line], { cwd: folder, env: { ...env, PATH: path } }).catch((error) => {
       throw new Error(`${line}: ${error.stdout}${error.stderr}`)
@@ -33,10 +33,12 @@ describe('the guide to generating a client', () => {
   }
 
   it('has a client that compiles against the generated types and works as described', async () => {
-    await stepsIn(world).create('live-42').set('Prefer', 'wait=10').expect(200)
+    await stepsIn(world).create('cooking-class').set('Prefer', 'wait=10').expect(200)
+    const [useModules] = /^npm pkg set .*$/m.exec(await codeOf(page, 'npm pkg set'))!
     const [generate] = /^npx openapi-typescript .*$/m.exec(await codeOf(page, 'npx openapi-typescript'))!
     await writeFile(join(folder, 'change-owner.ts'), await codeOf(page, 'createClient'))
 
+    await run(useModules)
     await run(generate.replace('npx ', ''))
     await run(
       'tsc --noEmit --strict --skipLibCheck --module nodenext --target es2024 --types node --allowImportingTsExtensions change-owner.ts',

@@ -12,7 +12,7 @@ needing(['curl'], 'the lines of the page on backends', () => {
     const [, setting] = (await codeOf(page, 'LIVE_CALLBACK_FORWARD_URL')).match(/^(\w+)=/)!
     const world = await createWorld({ [setting!]: backend.url })
     const run = async (line: string, env: Record<string, string> = {}) => {
-      const program = startForeign('sh', ['-c', line], { env: { LEDGER_URL: world.url, LEDGER_KEY: world.secret, ...env } })
+      const program = startForeign('sh', ['-c', line], { env: { LEDGER_URL: world.url, API_KEY: world.secret, ...env } })
       await program.ended
       return JSON.parse(program.output()).items[0]
     }

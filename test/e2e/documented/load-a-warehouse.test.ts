@@ -21,7 +21,7 @@ describe('the warehouse guide', () => {
   let world: World
   beforeAll(async () => void (world = await createWorld({ PORT: String(await freePort()) })))
   afterAll(() => world.close())
-  const env = () => ({ FEED_URL: world.url, FEED_KEY: world.secret })
+  const env = () => ({ LEDGER_URL: world.url, API_KEY: world.secret })
   /** Names that are valid in JSON but may not be valid in a text column. */
   const odd = ['a\u0000b', '\\u0041', "it's $1 \\. \t\n"]
   const tell = (command: string, more: object) =>

@@ -42,8 +42,8 @@ needing(['bash', 'curl', 'jq', 'node'], 'the tutorials', () => {
       const code = (await codeOf(page, part))
         .replace('http://127.0.0.1:3000', found(/Service\s+(http\S+)/))
         .replace('http://127.0.0.1:3001', found(/Sandbox\s+(http\S+)/))
-        .replace(/^KEY=.*/m, '')
-      const env = { KEY: found(/API key\s+(\S+)/), BASE: found(/Service\s+(http\S+)/) }
+        .replace(/^API_KEY=.*/m, '')
+      const env = { API_KEY: found(/API key\s+(\S+)/), LEDGER_URL: found(/Service\s+(http\S+)/) }
       const shell = startForeign('bash', ['-euc', code], { env })
       expect([await shell.ended, shell.output()]).toEqual([[0, null], expect.any(String)])
       return shell.output()
@@ -68,9 +68,16 @@ needing(['bash', 'curl', 'jq', 'node'], 'the tutorials', () => {
       }
     })
 
-    it('produces the broadcast time for maya that the README shows', async () => {
-      const seconds = /`("seconds":\d+)`/.exec(await readFile('README.md', 'utf8'))![1]!
-      expect(await run('README.md', '/v1/broadcasts/summary')).toContain(seconds)
+    it('produces the broadcast time for maya that the first tutorial shows', async () => {
+      const seconds = /`("seconds":\d+)`/.exec(await readFile(stepsPage, 'utf8'))![1]!
+      expect(await run(stepsPage, '/v1/broadcasts/summary')).toContain(seconds)
+    })
+
+    it('changes an owner and returns the owner trail that the README shows', async () => {
+      expect(await run('README.md', '"newOwner"')).toContain('"status":"confirmed"')
+
+      const trail = JSON.parse(await run('README.md', '/owners'))
+      expect(trail).toMatchObject(JSON.parse(await codeOf('README.md', '"items"')))
     })
   })
 
@@ -85,9 +92,9 @@ needing(['bash', 'curl', 'jq', 'node'], 'the tutorials', () => {
         PATH: process.env['PATH']!.split(delimiter)
           .filter((path) => !path.includes('node_modules'))
           .join(delimiter),
-        KEY: found(/API key\s+(\S+)/),
-        BASE: found(/Service\s+(http\S+)/),
-        SANDBOX: found(/Sandbox\s+(http\S+)/),
+        API_KEY: found(/API key\s+(\S+)/),
+        LEDGER_URL: found(/Service\s+(http\S+)/),
+        SANDBOX_URL: found(/Sandbox\s+(http\S+)/),
       },
     })
     const [code] = (await walk.ended) as [number]

@@ -262,7 +262,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
   })
 
   it("returns rows for each of the page's other queries", async () => {
-    const queries = (await codeOf(page, 'for longest last week')).split(/;$/m).filter((sql) => sql.includes('SELECT'))
+    const queries = (await codeOf(page, 'in the last calendar week')).split(/;$/m).filter((sql) => sql.includes('SELECT'))
     expect(queries.filter((sql) => query(asOfThen(sql)).length === 0)).toEqual([])
   })
 }
@@ -282,7 +282,7 @@ describe('the warehouse views', () => {
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), 'room-ledger-views-'))
     await once(feed.listen(0, '127.0.0.1'), 'listening')
-    env = { FEED_URL: `http://127.0.0.1:${(feed.address() as AddressInfo).port}`, FEED_KEY: 'key' }
+    env = { LEDGER_URL: `http://127.0.0.1:${(feed.address() as AddressInfo).port}`, API_KEY: 'key' }
   })
   afterAll(async () => {
     feed.close()
