@@ -107,7 +107,7 @@ needing(['bash', 'curl', 'jq', 'node'], 'the tutorials', () => {
         .join('')
     expect(step(1)).toMatch(/^confirmed$/m)
     expect(step(2)).toMatch(/^verify\.mjs: OK$/m)
-    expect(step(4)).toMatch(/ was dora, from /m)
+    expect(step(4)).toMatch(/ was dora, who has owned it since /m)
     expect(step(5)).toMatch(/^As known at .+ was ben, since /m)
     expect(step(5)).toMatch(/"late-callback","delayMs":8\d\d\d/)
     expect(await readFile(join(folder, 'report.html'), 'utf8')).toMatch(/<bdi>dora<\/bdi>/)
