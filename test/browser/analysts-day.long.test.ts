@@ -173,10 +173,10 @@ needing(['chromium', 'curl', 'duckdb'], 'broadcast analytics', () => {
       .map((line) => line.split(','))
     lines = rows.map((cells) => Object.fromEntries(header!.map((name, index) => [name, cells[index]!])))
 
-    folder = await mkdtemp(join(tmpdir(), 'room-ledger-analyst-'))
-    await writeFile(join(folder, 'load.sh'), await codeOf('docs/how-to/load-a-warehouse.md', 'load-duckdb.sh:'))
-    await startForeign('sh', ['load.sh'], { cwd: folder, env: { LEDGER_URL: world.url, API_KEY: world.secret } }).ended
-    execFileSync('duckdb', ['warehouse.duckdb'], { cwd: folder, input: await readFile('docs/warehouse-views.sql') })
+    directory = await mkdtemp(join(tmpdir(), 'room-ledger-analyst-'))
+    await writeFile(join(directory, 'load.sh'), await codeOf('docs/how-to/load-a-warehouse.md', 'load-duckdb.sh:'))
+    await startForeign('sh', ['load.sh'], { cwd: directory, env: { LEDGER_URL: world.url, API_KEY: world.secret } }).ended
+    execFileSync('duckdb', ['warehouse.duckdb'], { cwd: directory, input: await readFile('docs/warehouse-views.sql') })
 
     page = await openConsole(browser, world, '/broadcasts')
     await page.getByText('Show as table').click()
