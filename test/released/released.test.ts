@@ -45,6 +45,8 @@ const corrections = [
   /\/owners.*\.continuous was true and is false$/,
   // The list is sorted newest first.
   /^\/v1\/audit\/anomalies\?limit=1\.answer\.items\[0\]/,
+  // A problem's title and explanation are written for people and may be reworded. Programs rely on its type and status.
+  /^\/problems\/[\w-]+\.answer\.(title|meaning) was "[^"]+" and is "[^"]+"$/,
 ]
 const uncorrected = (breaks: readonly string[]): readonly string[] => breaks.filter((found) => !corrections.some((one) => one.test(found)))
 

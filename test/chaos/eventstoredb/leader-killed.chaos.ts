@@ -10,14 +10,13 @@ const { TEST_EVENTSTORE_CLUSTER_COMMAND: command, TEST_EVENTSTORE_CLUSTER_KILL_C
 const port = numberOf('TEST_EVENTSTORE_CLUSTER_PORT', 2143)
 const times = numberOf('LEADER_KILLS', 10)
 
-if (command === undefined)
-// oxlint-disable-next-line vitest/expect-expect -- only reports the missing setting; Vitest rejects a file without tests
-{
+if (command === undefined) {
+  // oxlint-disable-next-line vitest/expect-expect -- only reports the missing setting; Vitest rejects a file without tests
   it('did not run because TEST_EVENTSTORE_CLUSTER_COMMAND is not set', () => {
     console.log('NOT RUN: a real cluster that loses its leader. Set TEST_EVENTSTORE_CLUSTER_COMMAND, see CONTRIBUTING.md')
   })
 } else {
-  it(`loses and duplicates nothing, and both instances are ready within 10 s, when the cluster leader is killed ${times} times under load (CHAOS_SEED=${seed})`, async () => {
+  it(`does not lose or duplicate events, and both instances are ready within 10 s, when the cluster leader is killed ${times} times under load (CHAOS_SEED=${seed})`, async () => {
     const data = await mkdtemp(join(tmpdir(), 'room-ledger-cluster-'))
     const cluster = createKillableCluster({ command, killCommand, port, data })
     try {

@@ -8,9 +8,8 @@ import { seed } from '../../support/chaos/size.js'
 
 const { TEST_EVENTSTORE_COMMAND: command, TEST_EVENTSTORE_KILL_COMMAND: killCommand, TEST_EVENTSTORE_PORT } = process.env
 
-if (command === undefined)
-// oxlint-disable-next-line vitest/expect-expect -- only reports the missing setting; Vitest rejects a file without tests
-{
+if (command === undefined) {
+  // oxlint-disable-next-line vitest/expect-expect -- only reports the missing setting; Vitest rejects a file without tests
   it('did not run because TEST_EVENTSTORE_COMMAND is not set', () => {
     console.log('NOT RUN: a real server that is killed under load. Set TEST_EVENTSTORE_COMMAND, see CONTRIBUTING.md')
   })
