@@ -11,7 +11,7 @@ export interface paths {
       path?: never
       cookie?: never
     }
-    /** Types of problems */
+    /** List problem types */
     get: operations['listProblemTypes']
     put?: never
     post?: never
@@ -28,7 +28,7 @@ export interface paths {
       path?: never
       cookie?: never
     }
-    /** What a type of problem means; a page for browsers */
+    /** Get the explanation of a problem type, as JSON or HTML */
     get: operations['getProblemType']
     put?: never
     post?: never
@@ -1263,7 +1263,7 @@ export interface paths {
       path?: never
       cookie?: never
     }
-    /** Whether the process answers */
+    /** Check whether the process is alive */
     get: operations['getLiveness']
     put?: never
     post?: never
@@ -1280,7 +1280,7 @@ export interface paths {
       path?: never
       cookie?: never
     }
-    /** Whether the service can do its work, and how its parts are */
+    /** Check whether the service is ready, with the health of each component */
     get: operations['getReadiness']
     put?: never
     post?: never
@@ -1297,7 +1297,7 @@ export interface paths {
       path?: never
       cookie?: never
     }
-    /** Metrics for Prometheus */
+    /** Get metrics in the Prometheus format */
     get: operations['getMetrics']
     put?: never
     post?: never
@@ -1339,8 +1339,8 @@ export interface paths {
     get?: never
     put?: never
     /**
-     * For the vendor: takes a callback, and answers when the fact is on disk
-     * @description With LIVE_CALLBACK_PATH_SECRET at `/callbacks/live/{secret}` only. Names of parameters are compared without regard to case. The body may be packed with gzip or deflate.
+     * Receive a vendor callback
+     * @description Called by the vendor. The response is sent after the fact is on disk. If `LIVE_CALLBACK_PATH_SECRET` is set, the path is `/callbacks/live/{secret}` instead. Parameter names are case-insensitive. The body may be compressed with gzip or deflate.
      */
     post: operations['receiveCallback']
     delete?: never
@@ -1560,21 +1560,21 @@ export interface components {
       /** @description An access token, instead of an API key. */
       token?: string
     }
-    /** @description A call that was throttled, met a fault of the configuration, or got no clear answer. */
+    /** @description A vendor call that was throttled, hit a configuration error, or had an unknown outcome. */
     CallFailure: {
       /** Format: date-time */
       at: string
-      /** @description The vendor's API, e.g. `get_room_info`. */
+      /** @description The vendor API that was called, such as `get_room_info`. */
       command: string
-      /** @description In one stable word: `timeout`, `connection`, `http-502`, `throttled`, `configuration`, … */
+      /** @description A stable identifier, such as `timeout`, `connection`, `http-502`, `throttled`, or `configuration`. */
       cause: string
       errorCode?: number
     }
     RetentionStatus: {
       days: number
-      /** @description Rooms that ended before are emptied. */
+      /** @description Rooms that were destroyed before this time are emptied. */
       before: string
-      /** @description How many were, since the service started. */
+      /** @description The number of rooms that have been emptied since the service started. */
       rooms: number
     }
     ReceivedCallback: {
@@ -1593,10 +1593,10 @@ export interface components {
       callbacksMissing: boolean
     }
     ChecklistItem: {
-      /** @description A stable name, e.g. `callbacks-signed`. */
+      /** @description A stable name, such as `callbacks-signed`. */
       id: string
       ok: boolean
-      /** @description The remedy, or the reason. */
+      /** @description Why the item matters, or how to fix it. */
       detail?: string
     }
     /** @description The status of one instance. Figures that count from a start refer to the start of that instance. */
@@ -1696,14 +1696,14 @@ export interface components {
       /** @description The production checklist. */
       checklist: components['schemas']['ChecklistItem'][]
     }
-    /** @description An API key as administrators see it. */
+    /** @description An API key, without its secret. */
     KnownKey: {
       id: string
       scopes: ('rooms:read' | 'rooms:command' | 'events:read' | 'audit:read' | 'admin' | 'metrics:read')[]
       mayActFor: boolean
       /**
        * Format: date-time
-       * @description By this instance, since its start; null: not yet.
+       * @description When the key was last used on this instance, or null if it has not been used since the instance started.
        */
       lastUsedAt: string | null
     }
@@ -1714,46 +1714,46 @@ export interface components {
       name: string
       /** @enum {string} */
       status: 'Running' | 'Stopped' | 'Faulted'
-      /** @description Why it is faulted, or what it waits for; `null` when there is nothing to say. */
+      /** @description Why the projection is faulted or what it is waiting for, or null if there is nothing to report. */
       stateReason: string | null
       caughtUp: boolean
-      /** @description How often it was rebuilt: 1 for the first run. */
+      /** @description Starts at 1 and increases with each rebuild. */
       epoch: number
       version: number
-      /** @description Events handed to a handler in this epoch. */
+      /** @description The number of events passed to a handler in this epoch. */
       eventsProcessed: number
     }
-    /** @description The requester of a command: a credential, and the person it says it acts for. */
+    /** @description The credential that sent a command and, optionally, the person it claimed to act for. */
     Requester: {
       /** @enum {string} */
       kind: 'oidc' | 'apiKey'
       id: string
       onBehalfOf?: string
     }
-    /** @description An access as it is shown; also by the names that release 9db1f1e gave to what it holds. */
+    /** @description An entry of the access log. Some values appear under two field names for backward compatibility. */
     Access: {
       /** Format: date-time */
       recordedAt: string
       /** Format: date-time */
       at: string
       by: components['schemas']['Requester']
-      /** @description Method and address as documented, e.g. `GET /v1/audit/events/{eventId}`. */
+      /** @description The method and route template, such as `GET /v1/audit/events/{eventId}`. */
       call: string
-      /** @description As sent, percent-encoded, without the query. */
+      /** @description The path as it was sent: percent-encoded and without the query string. */
       path: string
-      /** @description The query: names and values. */
+      /** @description The query parameters. */
       filter: {
         [key: string]: string
       }
-      /** @description Of the answer: 403 where the credential lacked the scope. Null where the call could change something: it was recorded before it was carried out. */
+      /** @description The HTTP status of the response, such as 403 if the credential lacked the scope. It is null for a request that can make changes, because such a request is recorded before it runs. */
       status: number | null
-      /** @description As in the answer's `X-Request-Id` and in the log. */
+      /** @description Matches the response's `X-Request-Id` header and the service's log. */
       requestId: string
       eventId: string
-      /** @description The call said more than is kept. */
+      /** @description True if the request was too long and this entry was truncated. */
       cut: boolean
       method: string
-      /** @description The address as documented, e.g. `/v1/rooms/{roomId}/reconcile`. */
+      /** @description The route template, such as `/v1/rooms/{roomId}/reconcile`. */
       route: string
       query: {
         [key: string]: string
@@ -1769,14 +1769,14 @@ export interface components {
       items: components['schemas']['Access'][]
       nextCursor: string | null
     }
-    /** @description A person's finding about an anomaly. */
+    /** @description A reviewer's note on an anomaly. */
     Review: {
       /** Format: date-time */
       at: string
       by: components['schemas']['Requester']
       note: string
     }
-    /** @description The bounds of an unknown moment: later than `after` (`null`: not even that is known), and no later than `by`. */
+    /** @description The bounds of an unknown time. It is later than `after` and no later than `by`. If `after` is `null`, there is no known lower bound. */
     Within: {
       /** Format: date-time */
       after: string | null
@@ -1793,14 +1793,14 @@ export interface components {
           /** @enum {string} */
           kind: 'owner-change-unreported'
           roomId: string
-          /** @description Absent: nobody has written down a look at it. */
+          /** @description Omitted if the anomaly has not been reviewed. */
           reviews?: components['schemas']['Review'][]
           life: number
           expected: string
           found: string
-          /** @description Between which moments it changed, perhaps more than once. */
+          /** @description The period in which the owner changed, possibly more than once. */
           within: components['schemas']['Within']
-          /** @description The fact that names `expected`, and the one that the look recorded. */
+          /** @description The fact that reported `expected`, and the fact that the check recorded. */
           eventIds: string[]
           /** Format: date-time */
           occurredAt: string
@@ -1808,7 +1808,7 @@ export interface components {
           recordedAt: string
           /**
            * Format: date-time
-           * @description When the last of the two events was recorded.
+           * @description The later of the two events' recording times.
            */
           knownAt: string
         }
@@ -1816,7 +1816,7 @@ export interface components {
           /** @enum {string} */
           kind: 'owner-gap'
           roomId: string
-          /** @description Absent: nobody has written down a look at it. */
+          /** @description Omitted if the anomaly has not been reviewed. */
           reviews?: components['schemas']['Review'][]
           expected: string
           found: string
@@ -1833,7 +1833,7 @@ export interface components {
           /** @enum {string} */
           kind: 'late-callback'
           roomId: string
-          /** @description Absent: nobody has written down a look at it. */
+          /** @description Omitted if the anomaly has not been reviewed. */
           reviews?: components['schemas']['Review'][]
           /** @enum {string} */
           type:
@@ -1859,7 +1859,7 @@ export interface components {
           /** @enum {string} */
           kind: 'changed-after-destroy'
           roomId: string
-          /** @description Absent: nobody has written down a look at it. */
+          /** @description Omitted if the anomaly has not been reviewed. */
           reviews?: components['schemas']['Review'][]
           /** @enum {string} */
           type:
@@ -1887,7 +1887,7 @@ export interface components {
           /** @enum {string} */
           kind: 'confirmed-by-reconciliation'
           roomId: string
-          /** @description Absent: nobody has written down a look at it. */
+          /** @description Omitted if the anomaly has not been reviewed. */
           reviews?: components['schemas']['Review'][]
           eventIds: string[]
           unverified?: string[]
@@ -1906,7 +1906,7 @@ export interface components {
           /** @enum {string} */
           kind: 'operator-new-to-room'
           roomId: string
-          /** @description Absent: nobody has written down a look at it. */
+          /** @description Omitted if the anomaly has not been reviewed. */
           reviews?: components['schemas']['Review'][]
           namedBefore: boolean
           eventIds: string[]
@@ -1942,7 +1942,7 @@ export interface components {
           /** @enum {string} */
           kind: 'accepted-but-not-done'
           roomId: string
-          /** @description Absent: nobody has written down a look at it. */
+          /** @description Omitted if the anomaly has not been reviewed. */
           reviews?: components['schemas']['Review'][]
           operationId: string
           /** @enum {string} */
@@ -1960,7 +1960,7 @@ export interface components {
           /** @enum {string} */
           kind: 'implausible-time'
           roomId: string
-          /** @description Absent: nobody has written down a look at it. */
+          /** @description Omitted if the anomaly has not been reviewed. */
           reviews?: components['schemas']['Review'][]
           /** @enum {string} */
           type:
@@ -1987,7 +1987,7 @@ export interface components {
           /** @enum {string} */
           kind: 'events-missing'
           roomId: string
-          /** @description Absent: nobody has written down a look at it. */
+          /** @description Omitted if the anomaly has not been reviewed. */
           reviews?: components['schemas']['Review'][]
           missing: number
           eventIds: string[]
@@ -2086,34 +2086,34 @@ export interface components {
     JsonObject: {
       [key: string]: unknown
     }
-    /** @description A callback's request without its body. */
+    /** @description The details of a callback's HTTP request that are needed to forward it. */
     CallbackRequest: {
-      /** @description Behind the `?`, as it was sent. */
+      /** @description The query string exactly as sent, without the leading `?`. */
       query: string
-      /** @description The headers of the callback, without those of the connection. */
+      /** @description The request headers, excluding connection-level headers. */
       headers: {
         [key: string]: string
       }
-      /** @description The body as it was sent, in base64, where that was packed (`Content-Encoding`). */
+      /** @description The original body in base64. Set only if the body was compressed (`Content-Encoding`). */
       packed?: string
     }
-    /** @description The callback a fact came in, byte for byte. */
+    /** @description The callback that reported a fact, stored byte for byte. */
     CallbackEvidence: {
       command: string
       clientIp?: string
       optPlatform?: string
-      /** @description The address that sent it; `import`: it was backfilled. */
+      /** @description The IP address of the sender, or `import` if the callback was backfilled. */
       receivedFrom: string
       /**
        * Format: date-time
-       * @description When it was received, where it was recorded at another time: out of quarantine, or by an import that says so.
+       * @description When the callback was received. Set only if it was recorded later: replayed from quarantine, or imported with its receipt time.
        */
       receivedAt?: string
       bodySha256: string
-      /** @description SHA-256 of the body's content, whatever the order of its keys, its white space and its escapes: identifies a duplicate. Absent in facts recorded before it was kept. */
+      /** @description The SHA-256 hash of the body's content, ignoring key order, whitespace, and escapes. Used to detect duplicates. Older facts may not have it. */
       contentSha256?: string
       body: string
-      /** @description Kept where callbacks are passed on: how this one came. */
+      /** @description The rest of the HTTP request. Stored only if callback forwarding is enabled. */
       request?: components['schemas']['CallbackRequest']
     }
     KeptEvent: {
@@ -2156,20 +2156,20 @@ export interface components {
         publicUrl: string
       } | null
     }
-    /** @description A stretch of a broadcast with one owner. `account: null`: nobody knows who it was. */
+    /** @description A period of a broadcast with a single owner. `account` is `null` if the owner is unknown. */
     OwnerTime: {
       account: string | null
       /**
        * Format: date-time
-       * @description `null`: before the first that was heard of the room.
+       * @description `null` if the period began before the room's first recorded fact.
        */
       since: string | null
       /**
        * Format: date-time
-       * @description `null`: still, or until the end that nobody saw.
+       * @description `null` if the period is ongoing, or lasted until the room ended at an unknown time.
        */
       until: string | null
-      /** @description `null` where one of them is. */
+      /** @description `null` if `since` or `until` is `null`. */
       seconds: number | null
     }
     Statistics: {
@@ -2182,7 +2182,7 @@ export interface components {
     Broadcast: {
       roomId: string
       life: number
-      /** @description The last name that was heard of. */
+      /** @description The last known name of the room. */
       roomName: string | null
       /** @enum {string} */
       status: 'live' | 'ended'
@@ -2192,21 +2192,21 @@ export interface components {
       /** Format: date-time */
       endedAt: string | null
       endedWithin?: components['schemas']['Within']
-      /** @description `null` while it is live, and where the start or the end is only known within bounds. */
+      /** @description The duration. It is `null` while the broadcast is live, or if its start or end is known only within bounds. */
       seconds: number | null
       /** @description The time during which the room is known to have been open. A live broadcast counts up to now. Summaries add up this time. */
       secondsAtLeast: number
-      /** @description As the vendor sent it; `Superseded`: the destroy was lost, and the room id was used again; `null`: nobody said. */
+      /** @description The vendor's reason for the destroy, or `null` if none was reported. `Superseded` means that the destroy was lost and the room ID was reused. */
       cause: string | null
       owners: components['schemas']['OwnerTime'][]
       statistics: null | components['schemas']['Statistics']
       /** @enum {string|null} */
       statisticsSource: 'callback' | 'command' | null
-      /** @description Its start, its end or one of its owners is only known within bounds. */
+      /** @description Whether the start, the end, or an owner's period is known only within bounds. */
       uncertain: boolean
       /**
        * Format: date-time
-       * @description When something was last recorded that this row may depend on.
+       * @description The latest recording time of the events that this broadcast may depend on.
        */
       recordedAt: string
     }
@@ -2218,21 +2218,21 @@ export interface components {
       /** @description Present with `recordedSince`. Pass the value from the first page as the next poll's `recordedSince`, and no change is missed. */
       recordedUntil?: string
     }
-    /** @description The totals of some broadcasts. */
+    /** @description The totals of a group of broadcasts. */
     BroadcastSum: {
-      /** @description The account, the room id or the day; `null`: time of which nobody knows the owner. */
+      /** @description The account, room ID, or day. It is `null` for time whose owner is unknown. */
       key: string | null
       broadcasts: number
-      /** @description The certain part of their time. */
+      /** @description The total duration in seconds, counting only time that is known for certain. */
       seconds: number
       viewers: number
       giftsSent: number
       giftCoins: number
       giftSenders: number
       likes: number
-      /** @description Of those that ended: so many without totals of the vendor. */
+      /** @description The number of ended broadcasts for which the vendor reported no statistics. */
       withoutStatistics: number
-      /** @description So many of which a time or an owner is only known within bounds. */
+      /** @description The number of broadcasts with a time or an owner that is known only within bounds. */
       uncertain: number
     }
     Summary: {
@@ -2290,7 +2290,7 @@ export interface components {
     /** @description A change that no callback has reported. */
     UnreportedChange: {
       roomId: string
-      /** @description The event that says what the look found. */
+      /** @description The event that records what the reconciliation check found. */
       eventId: string
       /** Format: date-time */
       foundAt: string
@@ -2323,11 +2323,11 @@ export interface components {
     }
     ForwardsItem: {
       name: string
-      /** @description Without its query. */
+      /** @description The target's URL. The query string is omitted because it may contain a secret. */
       url: string
-      /** @description The next callback to pass on, where one is there; those of `waiting` come on their own. */
+      /** @description The next callback to forward, or null if there is none. The streams in `waiting` are retried separately. */
       next: string | null
-      /** @description Rooms, and kept commands, whose next callback is not taken, the one that has waited longest first. Others are not affected. */
+      /** @description The streams (rooms or stored callback commands) whose next callback is failing, longest wait first. Other streams are not affected. */
       waiting: {
         stream: string
         next: string | null
@@ -2349,11 +2349,11 @@ export interface components {
     }
     SkipCallbackItem: {
       name: string
-      /** @description Without its query. */
+      /** @description The target's URL. The query string is omitted because it may contain a secret. */
       url: string
-      /** @description The next callback to pass on, where one is there; those of `waiting` come on their own. */
+      /** @description The next callback to forward, or null if there is none. The streams in `waiting` are retried separately. */
       next: string | null
-      /** @description Rooms, and kept commands, whose next callback is not taken, the one that has waited longest first. Others are not affected. */
+      /** @description The streams (rooms or stored callback commands) whose next callback is failing, longest wait first. Other streams are not affected. */
       waiting: {
         stream: string
         next: string | null
@@ -2373,18 +2373,18 @@ export interface components {
         ms: number
       }[]
     }
-    /** @description An attempt to deliver, as it is stored. */
-    Attempt: {
+    /** @description The stored record of one delivery attempt. */
+    DeliveryAttempt: {
       /**
        * Format: date-time
-       * @description RFC 3339.
+       * @description When the attempt started, in RFC 3339 format.
        */
       at: string
-      /** @description Of the first event. */
+      /** @description The ID of the first event in the delivery. */
       eventId: string
       events: number
       ok: boolean
-      /** @description Status of the answer, or why there is none. */
+      /** @description The HTTP status of the response, or the reason why there was no response. */
       answer: string
       ms: number
     }
@@ -2419,7 +2419,7 @@ export interface components {
         retryAt: string
         answer: string
       }[]
-      lastAnswers: components['schemas']['Attempt'][]
+      lastAnswers: components['schemas']['DeliveryAttempt'][]
     }
     RenewWebhookSecretAnswer: {
       secret: string
@@ -2456,7 +2456,7 @@ export interface components {
         retryAt: string
         answer: string
       }[]
-      lastAnswers: components['schemas']['Attempt'][]
+      lastAnswers: components['schemas']['DeliveryAttempt'][]
     }
     /** @description An erasure and the manual steps that remain. A dry run has only the counts and the steps. */
     ErasureAnswer: {
@@ -2510,7 +2510,7 @@ export interface components {
       delivered: string
       lag: number | null
     }
-    /** @description Attributes of a room. A field that is absent was not said; none is ever `null`. */
+    /** @description The attributes of a room. An attribute that was not reported is omitted, never `null`. */
     RoomInfo: {
       roomName?: string
       maxMemberCount?: number
@@ -2529,7 +2529,7 @@ export interface components {
       backgroundUrl?: string
       isUnlimitedRoomEnabled?: boolean
     }
-    /** @description The parameters of a command: `owner` on create, `newOwner` on change-owner, info fields on create and update. */
+    /** @description The parameters of a command: `owner` for a create, `newOwner` for an owner change, and room attributes for a create or an update. */
     OperationParameters: {
       owner?: string
       newOwner?: string
@@ -2559,86 +2559,86 @@ export interface components {
       reason?: string
       requestedBy: components['schemas']['Requester']
     }
-    /** @description The vendor's answer to a call. Absent fields were not in it (or there was none). */
+    /** @description The vendor's response to an API call. A field is omitted if the response did not include it, or if no response arrived. */
     VendorAnswer: {
       requestId?: string
       errorCode?: number
       errorInfo?: string
     }
-    /** @description An event as the feed shows it: CloudEvents 1.0 in structured mode, with extensions of the ledger's own. The published schemas are generated from this definition (`npm run schemas`). */
+    /** @description A feed event: a CloudEvent 1.0 in structured mode, with extension attributes defined by the ledger. `npm run schemas` generates the published schemas from this definition. */
     CloudEvent: {
       /** @enum {string} */
       specversion: '1.0'
-      /** @description Id of the event in the ledger; it comes again with the same one. */
+      /** @description The event's ID in the ledger. A redelivered event has the same ID. */
       id: string
       /**
        * Format: uri-reference
-       * @description The vendor's application: `/sdk-apps/{sdkAppId}`.
+       * @description The vendor application, as `/sdk-apps/{sdkAppId}`.
        */
       source: string
-      /** @description `room-ledger.` and the type of the event. */
+      /** @description The event type, prefixed with `room-ledger.`. */
       type: string
-      /** @description The room id. */
+      /** @description The room ID. */
       subject: string
       /**
        * Format: date-time
-       * @description When it happened (`occurredAt`): of a request or an outcome, when it was recorded. Events come in the order of recording, so `time` may fall.
+       * @description When the event happened (`occurredAt`). For requests and outcomes, this is when the event was recorded. The feed is in recording order, so an event can have an earlier `time` than the event before it.
        */
       time: string
       /**
        * Format: date-time
-       * @description Of what a look at the vendor found: it happened between this moment, the last at which it was known to be otherwise, and `time`, that of the look. Absent where `time` is when it happened.
+       * @description For a change found by a reconciliation check: the last time at which the previous state was known. The change happened between this time and `time`, which is the time of the check. Omitted if `time` is when the change happened.
        */
       notbefore?: string
       /** @enum {string} */
       datacontenttype: 'application/json'
       /**
        * Format: uri
-       * @description Where the service publishes the schema of `data`.
+       * @description The URL of the JSON Schema for `data`.
        */
       dataschema: string
-      /** @description The place of this very event in the feed: reading on `after` it gives the next one. Opaque. */
+      /** @description An opaque cursor for this event. Pass it as `after` to continue with the next event. */
       cursor: string
       /**
        * Format: date-time
-       * @description When the ledger wrote it down.
+       * @description When the ledger recorded the event.
        */
       recordedtime: string
-      /** @description Place in the stream of its room: 0, 1, 2, … */
+      /** @description The event's position in its room's stream, starting at 0. */
       revision: number
-      /** @description Of a fact: the life of the room id that it belongs to, as known when it was recorded; 0 = a look at a room that never was there. Absent where it was not written down yet. */
+      /** @description For a fact: the life of the room that the fact belongs to, as known when it was recorded. 0 marks a reconciliation check on a room that never existed. Omitted if the stored event has no life number. */
       life?: number
       /**
-       * @description Where the ledger has it from. `reconciliation`: a look at the vendor found it, and no callback had reported it by then.
+       * @description How the ledger learned of the event. `reconciliation` means that a reconciliation check found it before any callback reported it.
        * @enum {string}
        */
       origin: 'callback' | 'command' | 'reconciliation'
       /**
-       * @description Where `time` is from: the vendor's clock, its time of creation in whole seconds, the receipt, or a look at the vendor.
+       * @description The source of `time`: the vendor's event time, the vendor's room creation time (in whole seconds), the receipt of the callback, or a reconciliation check.
        * @enum {string}
        */
       timesource: 'eventTime' | 'createTime' | 'received' | 'observed'
       /**
-       * @description The kind of `authid`: an account of the vendor's, a credential of this service or of the vendor's REST API, the platform itself, or not known.
+       * @description What `authid` identifies: a vendor account, a credential for this service or the vendor's REST API, the vendor's own system, or an unknown actor.
        * @enum {string}
        */
       authtype: 'system' | 'app_user' | 'api_key' | 'unknown'
-      /** @description The actor. */
+      /** @description The actor's ID. */
       authid: string
-      /** @description The room id: all that is of one room keeps its order where this is the key of a partition. */
+      /** @description The room ID. Use it as the partition key to keep each room's events in order. */
       partitionkey: string
-      /** @description The same for a request, its outcomes and the fact that confirms it: the operation's id. Of other facts their own id. */
+      /** @description The operation ID, shared by a request, its outcomes, and the fact that confirms it. Any other fact has its own event ID here. */
       correlationid?: string
-      /** @description Id of the event that led to this one. */
+      /** @description The ID of the event that caused this event. */
       causationid?: string
-      /** @description The operation that this is a part of. */
+      /** @description The ID of the operation that this event belongs to. */
       operationid?: string
       /**
-       * @description Of a fact with an `operationid`: whether another operation could have caused it as well.
+       * @description For a fact with an `operationid`: `ambiguous` if another operation could also have caused the fact.
        * @enum {string}
        */
       attribution?: 'unique' | 'ambiguous'
-      /** @description Of an event that named an account which was erased: the newest such erasure. */
+      /** @description If the event named an account that has since been erased: the ID of the most recent such erasure. */
       erasureid?: string
       data:
         | {
@@ -2652,16 +2652,16 @@ export interface components {
           }
         | {
             roomId: string
-            /** @description The owner before, by the word of the vendor; of what reconciliation found, by what the ledger knew. */
+            /** @description The previous owner, as reported by the vendor. If reconciliation found the change, this is the last owner the ledger knew of. */
             from?: string
             to: string
           }
         | {
             roomId: string
-            /** @description The vendor's EventType as sent; `null` where it said none, and when reconciliation found the room gone. */
+            /** @description The vendor's `EventType`, unchanged. It is `null` if the vendor sent none, or if reconciliation found that the room was gone. */
             cause: string | null
             statistics?: components['schemas']['Statistics']
-            /** @description The room as it was at its end. */
+            /** @description The state of the room when it was destroyed. */
             lastInfo?: {
               roomName?: string
               maxMemberCount?: number
@@ -2714,18 +2714,18 @@ export interface components {
         | {
             operationId: string
             vendor: components['schemas']['VendorAnswer']
-            /** @description Why, where it was not the vendor that refused: `not-as-requested` after no clear answer, `accepted-but-not-done` after its OK (then in `vendor`). */
+            /** @description Set if the ledger, not the vendor, rejected the request: `not-as-requested` after an unclear response, or `accepted-but-not-done` after a success response, which is then in `vendor`. */
             cause?: string
           }
         | {
             operationId: string
             cause: string
-            /** @description The vendor's answer, if there was one. */
+            /** @description The vendor's response, if there was one. */
             vendor?: components['schemas']['VendorAnswer']
           }
         | {
             erasureId: string
-            /** @description Of the events, as the feed gives them out. */
+            /** @description The feed cursors of the affected events. */
             cursors: string[]
           }
     }
@@ -2754,18 +2754,18 @@ export interface components {
       remaining: number | null
       /** @enum {string} */
       state: 'running' | 'held' | 'accepted'
-      /** @description The latest hold; null when there never was one. */
+      /** @description The latest hold, or null if there has never been one. */
       hold: {
-        /** @description How many rooms the vendor did not show. */
+        /** @description The number of rooms that the vendor reported as not found. */
         missing: number
-        /** @description How many were looked at within the hour. */
+        /** @description The number of rooms that were checked in the preceding hour. */
         looked: number
-        /** @description All that are missing. An answer is about them, and no others. */
+        /** @description The missing rooms. A decision applies only to these rooms. */
         roomIds: string[]
         /** Format: date-time */
         since: string
       } | null
-      /** @description The administrator's answer. */
+      /** @description The administrator's decision on that hold. */
       decision: {
         /** @enum {string} */
         decision: 'accept' | 'discard'
@@ -2782,9 +2782,9 @@ export interface components {
       createdAt: string | null
       viewCount: number | null
     }
-    /** @description A field of which nobody knows what it was at the moment asked about: one of the candidates, which are in order. */
+    /** @description A field whose value at the requested time is unknown. The candidate values are in chronological order. */
     Uncertain: {
-      /** @description By its name in the history (`owner`, `roomName`, …), or `status`. */
+      /** @description `status`, or the name that the field has in the room history, such as `owner` or `roomName`. */
       field: string
       candidates: unknown[]
       /** Format: date-time */
@@ -2813,7 +2813,7 @@ export interface components {
     }
     Reconciliation: {
       /** @enum {string} */
-      outcome: 'changed' | 'adopted' | 'unchanged'
+      outcome: 'adopted' | 'changed' | 'unchanged'
       /** @description Whether the room exists at the vendor. */
       exists: boolean
       /** @description The facts that the check recorded. */
@@ -2843,7 +2843,7 @@ export interface components {
       info: components['schemas']['KnownInfo']
       /**
        * Format: date-time
-       * @description When the newest fact was recorded, from a callback or a look at the vendor. A look that finds nothing new records nothing.
+       * @description When the last fact was recorded, from a callback or a reconciliation check. A check that finds nothing new records no fact.
        */
       vendorHeardAt: string
       erasures?: number
@@ -2853,7 +2853,7 @@ export interface components {
       statisticsSource: 'callback' | 'command' | null
       life: number
       /**
-       * @description `created`: its beginning was seen. `observed`: it existed when first heard of.
+       * @description `created` if the ledger recorded the room's creation, or `observed` if the room already existed when the ledger first saw it.
        * @enum {string}
        */
       origin: 'observed' | 'created'
@@ -2867,16 +2867,16 @@ export interface components {
       updatedAt: string
       /**
        * Format: date-time
-       * @description Time of the look, if only a look found the room gone.
+       * @description When the room was destroyed. If only a reconciliation check found that it was gone, this is the time of the check.
        */
       destroyedAt: string | null
-      /** @description Only there: between which moments it was destroyed. */
+      /** @description The period in which the room was destroyed. Set only if a reconciliation check found that it was gone. */
       destroyedWithin?: components['schemas']['Within']
       destroyCause: string | null
       roomId: string
       reconciliation: components['schemas']['Reconciliation']
     }
-    /** @description With a time: `false` where that lies within the bounds of an unknown beginning or end. */
+    /** @description `certain` is set only for a query with `at`. It is false if `at` falls within the bounds of an uncertain start or end. */
     OwnershipAsOf: {
       roomId: string
       /** Format: date-time */
@@ -2888,12 +2888,12 @@ export interface components {
       life: number
       eventId: string
       /**
-       * @description Where `occurredAt` is from.
+       * @description Where the value of `occurredAt` came from.
        * @enum {string}
        */
       timeSource: 'eventTime' | 'createTime' | 'received' | 'observed'
       /**
-       * @description `gap`: the owner before, as the vendor names it, is not the one before in this order, or only a look at the vendor shows this owner, and nobody reported who came before (`from: null`). `inferred`: known only as somebody's predecessor, or as the last owner of a life; `eventId` is then the event that names it.
+       * @description How this owner follows the previous one. `gap` means that the vendor reported a different previous owner than the trail has, or that only a reconciliation check found this owner (`from` is then `null`). `inferred` means that the account is known only as another owner's predecessor or as the last owner of a life, and `eventId` is the event that mentions the account.
        * @enum {string}
        */
       link: 'first' | 'continuous' | 'gap' | 'inferred'
@@ -2903,16 +2903,16 @@ export interface components {
       eventId: string
       /** @enum {string} */
       attribution: 'unique' | 'ambiguous'
-      /** @description Requested fields that neither an answering callback nor the look at the vendor showed. */
+      /** @description The requested fields that neither a callback nor a reconciliation check confirmed. */
       unverified?: string[]
       /**
        * Format: date-time
-       * @description When it happened: RFC 3339 UTC with milliseconds. For requests and outcomes the time of recording.
+       * @description When the event occurred, in RFC 3339 UTC with milliseconds. For requests and outcomes, this is the recording time.
        */
       occurredAt: string
       /**
        * Format: date-time
-       * @description When the service wrote it down; never falls within one process.
+       * @description When the service recorded the event. It never decreases within one process.
        */
       recordedAt: string
       /** @enum {string} */
@@ -2948,11 +2948,11 @@ export interface components {
     }
     ListedRoom: {
       position: string
-      /** @description What to look at. `gap`: a change of its owners is missing. `late`: a fact was recorded after a newer one of its life. `uncertain`: what it is now is in doubt, since a fact came after its end or the outcome of an operation is not known. `anomaly`: a change of owner that nobody reported, a change after its end, an operation that no callback confirmed or that was not done, or a time that cannot be true. */
+      /** @description Conditions that may need attention. `gap`: an owner change is missing. `late`: a fact was recorded after a newer fact of the same life. `uncertain`: the current state is in doubt, because a fact came after the room was destroyed or an operation has an unknown outcome. `anomaly`: the room has an unreported owner change, a change after it was destroyed, an operation that no callback confirmed or that was not carried out, or an implausible timestamp. */
       flags: ('gap' | 'late' | 'uncertain' | 'anomaly')[]
       /**
        * Format: date-time
-       * @description When the newest fact was recorded, from a callback or a look at the vendor. A look that finds nothing new records nothing.
+       * @description When the last fact was recorded, from a callback or a reconciliation check. A check that finds nothing new records no fact.
        */
       vendorHeardAt: string
       pendingOperations: {
@@ -2973,7 +2973,7 @@ export interface components {
       /** @enum {string} */
       status: 'active' | 'destroyed'
       /**
-       * @description `created`: its beginning was seen. `observed`: it existed when first heard of.
+       * @description `created` if the ledger recorded the room's creation, or `observed` if the room already existed when the ledger first saw it.
        * @enum {string}
        */
       origin: 'observed' | 'created'
@@ -2989,10 +2989,10 @@ export interface components {
       updatedAt: string
       /**
        * Format: date-time
-       * @description Time of the look, if only a look found the room gone.
+       * @description When the room was destroyed. If only a reconciliation check found that it was gone, this is the time of the check.
        */
       destroyedAt: string | null
-      /** @description Only there: between which moments it was destroyed. */
+      /** @description The period in which the room was destroyed. Set only if a reconciliation check found that it was gone. */
       destroyedWithin?: components['schemas']['Within']
       destroyCause: string | null
       roomId: string
@@ -3023,7 +3023,7 @@ export interface components {
       info: components['schemas']['KnownInfo']
       /**
        * Format: date-time
-       * @description When the newest fact was recorded, from a callback or a look at the vendor. A look that finds nothing new records nothing.
+       * @description When the last fact was recorded, from a callback or a reconciliation check. A check that finds nothing new records no fact.
        */
       vendorHeardAt: string
       erasures?: number
@@ -3033,7 +3033,7 @@ export interface components {
       statisticsSource: 'callback' | 'command' | null
       life: number
       /**
-       * @description `created`: its beginning was seen. `observed`: it existed when first heard of.
+       * @description `created` if the ledger recorded the room's creation, or `observed` if the room already existed when the ledger first saw it.
        * @enum {string}
        */
       origin: 'observed' | 'created'
@@ -3047,55 +3047,55 @@ export interface components {
       updatedAt: string
       /**
        * Format: date-time
-       * @description Time of the look, if only a look found the room gone.
+       * @description When the room was destroyed. If only a reconciliation check found that it was gone, this is the time of the check.
        */
       destroyedAt: string | null
-      /** @description Only there: between which moments it was destroyed. */
+      /** @description The period in which the room was destroyed. Set only if a reconciliation check found that it was gone. */
       destroyedWithin?: components['schemas']['Within']
       destroyCause: string | null
       roomId: string
     }
-    /** @description A change of one field by a fact. Admins are one field, with the list of them before and after. */
+    /** @description A change that a fact made to one field. Administrators count as a single field, whose value is the list of accounts. */
     Change: {
       field: string
-      /** @description The value directly before it in the order of the facts; `null` where none is known, or where the change was not applied. */
+      /** @description The previous value in event-time order. It is `null` if that value is unknown or the change was not applied. */
       before: null | string | number | boolean | (string | number)[]
       after: null | string | number | boolean | (string | number)[]
-      /** @description No newer value of the field in this life had been recorded before it. */
+      /** @description Whether the change took effect. It is false if a newer value of the field had already been recorded in this life, or the life had ended. */
       applied: boolean
     }
     RoomHistoryItem:
       | {
           position: string
-          /** @description 0: a look at a room that never existed. */
+          /** @description The life that the fact belongs to. It is 0 for a reconciliation check of a room that never existed. */
           life: number
           changes: components['schemas']['Change'][]
-          /** @description Recorded after a newer fact of its life. */
+          /** @description Whether the fact was recorded after a newer fact of the same life. */
           late: boolean
-          /** @description Its life was over: it changed nothing. */
+          /** @description Whether the life had already ended, in which case the fact changed nothing. */
           afterDestroy: boolean
           revision: number
-          /** @description The operation that a fact confirms, inferred; see `attribution`. */
+          /** @description The operation that this fact confirms. The link is inferred; see `attribution`. */
           operationId?: string
           /**
            * Format: date-time
-           * @description When it happened: RFC 3339 UTC with milliseconds. For requests and outcomes the time of recording.
+           * @description When the event occurred, in RFC 3339 UTC with milliseconds. For requests and outcomes, this is the recording time.
            */
           occurredAt: string
           /**
            * Format: date-time
-           * @description When the service wrote it down; never falls within one process.
+           * @description When the service recorded the event. It never decreases within one process.
            */
           recordedAt: string
           eventId: string
           type: string
           /**
            * Format: date-time
-           * @description For `observed`: the last moment at which the old value was known.
+           * @description If `timeSource` is `observed`, the last time at which the previous value was known to apply.
            */
           occurredAfter?: string
           /**
-           * @description Where `occurredAt` is from.
+           * @description Where the value of `occurredAt` came from.
            * @enum {string}
            */
           timeSource: 'eventTime' | 'createTime' | 'received' | 'observed'
@@ -3103,17 +3103,17 @@ export interface components {
           source: 'callback' | 'command' | 'reconciliation'
           /**
            * Format: date-time
-           * @description The vendor's time for it where that was not believed; one past the year 9999 is shown as its last millisecond.
+           * @description The vendor's timestamp, if it was implausible and was not used for `occurredAt`. A time after the year 9999 is shown as the last millisecond of that year.
            */
           claimedAt?: string
-          /** @description The actor: an account of the vendor's, a credential (of this service or of the vendor's REST API), or neither. */
+          /** @description Who caused the event: a vendor account, a credential for this service or the vendor's REST API, or the system. */
           actor: components['schemas']['Actor']
           /**
-           * @description `ambiguous`: another open operation would have fitted too.
+           * @description `ambiguous` if another open operation also matched this fact, otherwise `unique`.
            * @enum {string}
            */
           attribution?: 'unique' | 'ambiguous'
-          /** @description So many values more than are shown. */
+          /** @description The number of additional values that the fact reported but that are not shown. */
           omitted?: number
           requestedBy?: components['schemas']['Requester']
           reason?: string
@@ -3158,37 +3158,37 @@ export interface components {
           requestedBy?: components['schemas']['Requester']
           reason?: string
         }
-    /** @description A missing change of owners: `found` was owner by then, though `expected` had been the last one known. */
+    /** @description A missing owner change. The last known owner was `expected`, but a later event shows that `found` had become the owner. */
     OwnerGap: {
       life: number
       expected: string
       found: string
-      /** @description The event that names `found`. */
+      /** @description The event that reports `found`. */
       eventId: string
     }
-    /** @description An owner, with who asked for it and why where it was ours to ask for. */
+    /** @description An entry of the owner trail. It includes the requester and the reason if the change was requested through this service. */
     OwnersItem: {
       /** Format: date-time */
       since: string | null
       life: number
       from: string | null
       to: string
-      /** @description The operation that a fact confirms, inferred; see `attribution`. */
+      /** @description The operation that this fact confirms. The link is inferred; see `attribution`. */
       operationId?: string
       requestedBy?: components['schemas']['Requester']
       /**
        * Format: date-time
-       * @description When the service wrote it down; never falls within one process.
+       * @description When the service recorded the event. It never decreases within one process.
        */
       recordedAt: string
       eventId: string
       /**
        * Format: date-time
-       * @description For `observed`: the last moment at which the old value was known.
+       * @description If `timeSource` is `observed`, the last time at which the previous value was known to apply.
        */
       occurredAfter?: string
       /**
-       * @description Where `occurredAt` is from.
+       * @description Where the value of `occurredAt` came from.
        * @enum {string}
        */
       timeSource: 'eventTime' | 'createTime' | 'received' | 'observed'
@@ -3196,24 +3196,24 @@ export interface components {
       source: 'callback' | 'command' | 'reconciliation'
       /**
        * Format: date-time
-       * @description The vendor's time for it where that was not believed; one past the year 9999 is shown as its last millisecond.
+       * @description The vendor's timestamp, if it was implausible and was not used for `occurredAt`. A time after the year 9999 is shown as the last millisecond of that year.
        */
       claimedAt?: string
-      /** @description The actor: an account of the vendor's, a credential (of this service or of the vendor's REST API), or neither. */
+      /** @description Who caused the event: a vendor account, a credential for this service or the vendor's REST API, or the system. */
       actor: components['schemas']['Actor']
       /**
-       * @description `ambiguous`: another open operation would have fitted too.
+       * @description `ambiguous` if another open operation also matched this fact, otherwise `unique`.
        * @enum {string}
        */
       attribution?: 'unique' | 'ambiguous'
       sinceWithin?: components['schemas']['Within']
       reason?: string
       /**
-       * @description `gap`: the owner before, as the vendor names it, is not the one before in this order, or only a look at the vendor shows this owner, and nobody reported who came before (`from: null`). `inferred`: known only as somebody's predecessor, or as the last owner of a life; `eventId` is then the event that names it.
+       * @description How this owner follows the previous one. `gap` means that the vendor reported a different previous owner than the trail has, or that only a reconciliation check found this owner (`from` is then `null`). `inferred` means that the account is known only as another owner's predecessor or as the last owner of a life, and `eventId` is the event that mentions the account.
        * @enum {string}
        */
       link: 'first' | 'continuous' | 'gap' | 'inferred'
-      /** @description Recorded after a newer change of that life, be it one that a look had found and this one explains. */
+      /** @description Whether this change was recorded after a newer change in the same life, including one that a reconciliation check found and this change explains. */
       late: boolean
       /** Format: date-time */
       until: string | null
@@ -3234,10 +3234,10 @@ export interface components {
       roomId: string
       owner: string | null
     }
-    /** @description An account that owns a room, or owned one. */
+    /** @description An account that owns or has owned a room. */
     FoundAccount: {
       account: string
-      /** @description Rooms that it owns now. */
+      /** @description The number of active rooms that the account owns. */
       activeRooms: number
     }
     SearchAnswer: {
@@ -3295,7 +3295,7 @@ export interface components {
       meaning: string
       type: string
     }
-    /** @description RFC 9457 problem details. `type` is stable and leads to an explanation. */
+    /** @description RFC 9457 problem details. `type` is stable and links to an explanation. */
     Problem: {
       /** Format: uri-reference */
       type: string
@@ -3304,9 +3304,9 @@ export interface components {
       detail: string
       /** Format: uri-reference */
       instance: string
-      /** @description As in the header `X-Request-Id` and in the log of the service. */
+      /** @description The same ID as in the `X-Request-Id` header and in the service's log. */
       requestId: string
-      /** @description Field → messages. */
+      /** @description Error messages by field name. */
       errors?: {
         [key: string]: string[]
       }
@@ -3315,12 +3315,12 @@ export interface components {
         errorInfo?: string
         requestId?: string
       }
-      /** @description Of a command that was written down before it was refused. */
+      /** @description Present if the command was recorded as an operation before it was rejected. */
       operationId?: string
     }
   }
   responses: {
-    /** @description The request is malformed */
+    /** @description Invalid request */
     'invalid-request': {
       headers: {
         [name: string]: unknown
@@ -3339,7 +3339,7 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description Internal error; Method not allowed; The request took too long; The headers are too long */
+    /** @description Internal error; Method not allowed; Request timeout; Request headers too large */
     'internal-error.method-not-allowed.request-timeout.headers-too-large': {
       headers: {
         [name: string]: unknown
@@ -3348,7 +3348,7 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description Not known */
+    /** @description Not found */
     'not-found': {
       headers: {
         [name: string]: unknown
@@ -3357,7 +3357,7 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description The vendor has no such room */
+    /** @description Room not found at the vendor */
     'room-not-at-vendor': {
       headers: {
         [name: string]: unknown
@@ -3366,7 +3366,7 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description The room id is taken; The record of the room was deleted; The vendor does not permit it; The vendor refused; Not carried out */
+    /** @description Room ID already in use; Room stream deleted; Not permitted by the vendor; Rejected by the vendor; Change not applied */
     'room-id-taken.room-record-deleted.vendor-not-permitted.vendor-refused.not-as-requested': {
       headers: {
         [name: string]: unknown
@@ -3375,7 +3375,7 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description The room has changed */
+    /** @description Room has changed */
     'precondition-failed': {
       headers: {
         [name: string]: unknown
@@ -3384,7 +3384,7 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description The Idempotency-Key is taken; The vendor refused the parameters */
+    /** @description Idempotency key reused; Parameters rejected by the vendor */
     'idempotency-key-reused.vendor-refused-parameters': {
       headers: {
         [name: string]: unknown
@@ -3393,7 +3393,7 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description The vendor throttles; Too many requests */
+    /** @description Rate limited by the vendor; Too many requests */
     'vendor-throttled.too-many-requests': {
       headers: {
         'Retry-After': components['headers']['Retry-After']
@@ -3403,7 +3403,7 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description The vendor application is misconfigured; The vendor refused with an unknown code; The vendor gave no clear answer; The vendor said OK and did not do it */
+    /** @description Vendor application misconfigured; Unknown vendor error; No usable response from the vendor; Accepted by the vendor but not applied */
     'vendor-configuration.vendor-refused-unknown.vendor-unclear.accepted-but-not-done': {
       headers: {
         [name: string]: unknown
@@ -3422,7 +3422,7 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description No valid credential */
+    /** @description Authentication failed */
     unauthorized: {
       headers: {
         'WWW-Authenticate': components['headers']['WWW-Authenticate']
@@ -3432,7 +3432,7 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description Not allowed */
+    /** @description Forbidden */
     forbidden: {
       headers: {
         [name: string]: unknown
@@ -3441,7 +3441,7 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description The body is too large */
+    /** @description Request body too large */
     'payload-too-large': {
       headers: {
         [name: string]: unknown
@@ -3450,7 +3450,7 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description The body is not JSON */
+    /** @description Unsupported media type */
     'unsupported-media-type': {
       headers: {
         [name: string]: unknown
@@ -3479,7 +3479,7 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description Not known; The room was not known then */
+    /** @description Not found; Room not known at that time */
     'not-found.room-not-known-at': {
       headers: {
         [name: string]: unknown
@@ -3498,7 +3498,7 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description The vendor refused the parameters */
+    /** @description Parameters rejected by the vendor */
     'vendor-refused-parameters': {
       headers: {
         [name: string]: unknown
@@ -3507,7 +3507,7 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description The vendor application is misconfigured; The vendor refused with an unknown code; The vendor gave no clear answer */
+    /** @description Vendor application misconfigured; Unknown vendor error; No usable response from the vendor */
     'vendor-configuration.vendor-refused-unknown.vendor-unclear': {
       headers: {
         [name: string]: unknown
@@ -3516,7 +3516,7 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description Not known; The vendor has no such room */
+    /** @description Not found; Room not found at the vendor */
     'not-found.room-not-at-vendor': {
       headers: {
         [name: string]: unknown
@@ -3525,7 +3525,7 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description The vendor does not permit it */
+    /** @description Not permitted by the vendor */
     'vendor-not-permitted': {
       headers: {
         [name: string]: unknown
@@ -3534,7 +3534,7 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description Nothing to decide */
+    /** @description Drift scan not on hold */
     'drift-not-held': {
       headers: {
         [name: string]: unknown
@@ -3543,7 +3543,7 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description The callback is still not recognised */
+    /** @description Callback still not recognized */
     'still-not-recognised': {
       headers: {
         [name: string]: unknown
@@ -3552,7 +3552,7 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description The webhook exists with other settings; The cursor is of another ledger; The ledger does not hold what the cursor names */
+    /** @description Webhook already exists; Cursor from a different ledger; Cursor not in the ledger */
     'webhook-exists.cursor-of-another-ledger.cursor-not-in-ledger': {
       headers: {
         [name: string]: unknown
@@ -3561,7 +3561,7 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description Events cannot be sent there */
+    /** @description Webhook URL not allowed */
     'address-not-allowed': {
       headers: {
         [name: string]: unknown
@@ -3570,7 +3570,7 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description There are too many consumers; Too many requests */
+    /** @description Too many consumers; Too many requests */
     'too-many-consumers.too-many-requests': {
       headers: {
         'Retry-After': components['headers']['Retry-After']
@@ -3590,7 +3590,7 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description The cursor is of another ledger; The ledger does not hold what the cursor names */
+    /** @description Cursor from a different ledger; Cursor not in the ledger */
     'cursor-of-another-ledger.cursor-not-in-ledger': {
       headers: {
         [name: string]: unknown
@@ -3599,7 +3599,7 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description The consumer exists with other settings; The cursor is of another ledger; The ledger does not hold what the cursor names */
+    /** @description Consumer already exists; Cursor from a different ledger; Cursor not in the ledger */
     'consumer-exists.cursor-of-another-ledger.cursor-not-in-ledger': {
       headers: {
         [name: string]: unknown
@@ -3608,7 +3608,7 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description Acknowledged further already; Not delivered yet; The cursor is of another ledger; The ledger does not hold what the cursor names */
+    /** @description Later event already acknowledged; Event not delivered yet; Cursor from a different ledger; Cursor not in the ledger */
     'ack-backwards.ack-beyond-delivery.cursor-of-another-ledger.cursor-not-in-ledger': {
       headers: {
         [name: string]: unknown
@@ -3617,7 +3617,7 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description The log is not what was signed */
+    /** @description Log does not match a checkpoint */
     'ledger-inconsistent': {
       headers: {
         [name: string]: unknown
@@ -3626,7 +3626,7 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description The account is in use */
+    /** @description Account in use */
     'account-in-use': {
       headers: {
         [name: string]: unknown
@@ -3655,7 +3655,7 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description The forward target is unreachable */
+    /** @description Forward target unreachable */
     'forward-target-unreachable': {
       headers: {
         [name: string]: unknown
@@ -3664,7 +3664,7 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description The forward target timed out */
+    /** @description Forward target timed out */
     'forward-target-timeout': {
       headers: {
         [name: string]: unknown
@@ -3678,37 +3678,37 @@ export interface components {
   requestBodies: never
   headers: {
     /**
-     * @description The revision of the room's newest fact, with a suffix while operations are open; of a list, a hash of it.
+     * @description For a room, the revision of its latest fact, with a suffix while operations are open. For a list, a hash of its content.
      * @example "4"
      */
     ETag: string
     /**
-     * @description Where it is found.
+     * @description The URL of the resource.
      * @example /v1/operations/5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11
      */
     Location: string
     /**
-     * @description For `minPosition` of a later read.
+     * @description Pass this value as `minPosition` to a later read, so that the read includes this write.
      * @example cm9vbS1saXZlLTQyQDQ
      */
     'Ledger-Position': string
     /**
-     * @description What of `Prefer` was honoured.
+     * @description The preferences in `Prefer` that were honored.
      * @example wait=10
      */
     'Preference-Applied': string
     /**
-     * @description Seconds.
+     * @description The number of seconds to wait before retrying.
      * @example 1
      */
     'Retry-After': number
     /**
-     * @description The session, for the browser to keep.
+     * @description The session cookie.
      * @example room-ledger-session=k3J…; Path=/; Max-Age=43200; HttpOnly; SameSite=Strict
      */
     'Set-Cookie': string
     /**
-     * @description RFC 6750.
+     * @description A Bearer challenge (RFC 6750).
      * @example Bearer
      */
     'WWW-Authenticate': string
@@ -3726,7 +3726,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -3737,8 +3737,8 @@ export interface operations {
            *       "items": [
            *         {
            *           "status": 404,
-           *           "title": "Not known",
-           *           "meaning": "The ledger, or this address, knows nothing under that name.",
+           *           "title": "Not found",
+           *           "meaning": "The requested resource or path does not exist.",
            *           "type": "/problems/not-found"
            *         }
            *       ],
@@ -3767,7 +3767,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -3776,8 +3776,8 @@ export interface operations {
           /**
            * @example {
            *       "status": 404,
-           *       "title": "Not known",
-           *       "meaning": "The ledger, or this address, knows nothing under that name.",
+           *       "title": "Not found",
+           *       "meaning": "The requested resource or path does not exist.",
            *       "type": "/problems/not-found"
            *     }
            */
@@ -3827,12 +3827,12 @@ export interface operations {
       }
       header?: {
         /**
-         * @description An `ETag`, or several: 304 when the answer would be the same.
+         * @description One or more ETags. The response is 304 if one of them is still current.
          * @example "4"
          */
         'If-None-Match'?: string
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -3842,7 +3842,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           ETag: components['headers']['ETag']
@@ -3890,7 +3890,7 @@ export interface operations {
           'application/json': components['schemas']['RoomsPage']
         }
       }
-      /** @description Not changed */
+      /** @description Not modified */
       304: {
         headers: {
           ETag: components['headers']['ETag']
@@ -3917,7 +3917,7 @@ export interface operations {
         /** @description A request with the same key, body, and `On-Behalf-Of` returns the same operation. Keys never expire. */
         'Idempotency-Key'?: string
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -3943,7 +3943,7 @@ export interface operations {
       }
     }
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           Location: components['headers']['Location']
@@ -3991,7 +3991,7 @@ export interface operations {
           'application/json': components['schemas']['Operation']
         }
       }
-      /** @description Sent, and not confirmed yet */
+      /** @description Accepted, but not confirmed yet */
       202: {
         headers: {
           Location: components['headers']['Location']
@@ -4060,12 +4060,12 @@ export interface operations {
       }
       header?: {
         /**
-         * @description An `ETag`, or several: 304 when the answer would be the same.
+         * @description One or more ETags. The response is 304 if one of them is still current.
          * @example "4"
          */
         'If-None-Match'?: string
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -4078,7 +4078,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           ETag: components['headers']['ETag']
@@ -4119,7 +4119,7 @@ export interface operations {
           'application/json': components['schemas']['Room']
         }
       }
-      /** @description Not changed */
+      /** @description Not modified */
       304: {
         headers: {
           ETag: components['headers']['ETag']
@@ -4151,7 +4151,7 @@ export interface operations {
         /** @description A request with the same key, body, and `On-Behalf-Of` returns the same operation. Keys never expire. */
         'Idempotency-Key'?: string
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -4164,7 +4164,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           Location: components['headers']['Location']
@@ -4205,7 +4205,7 @@ export interface operations {
           'application/json': components['schemas']['Operation']
         }
       }
-      /** @description Sent, and not confirmed yet */
+      /** @description Accepted, but not confirmed yet */
       202: {
         headers: {
           Location: components['headers']['Location']
@@ -4264,7 +4264,7 @@ export interface operations {
         /** @description A request with the same key, body, and `On-Behalf-Of` returns the same operation. Keys never expire. */
         'Idempotency-Key'?: string
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -4290,7 +4290,7 @@ export interface operations {
       }
     }
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           Location: components['headers']['Location']
@@ -4336,7 +4336,7 @@ export interface operations {
           'application/json': components['schemas']['Operation']
         }
       }
-      /** @description Sent, and not confirmed yet */
+      /** @description Accepted, but not confirmed yet */
       202: {
         headers: {
           Location: components['headers']['Location']
@@ -4402,7 +4402,7 @@ export interface operations {
         /** @description A request with the same key, body, and `On-Behalf-Of` returns the same operation. Keys never expire. */
         'Idempotency-Key'?: string
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -4425,7 +4425,7 @@ export interface operations {
       }
     }
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           Location: components['headers']['Location']
@@ -4468,7 +4468,7 @@ export interface operations {
           'application/json': components['schemas']['Operation']
         }
       }
-      /** @description Sent, and not confirmed yet */
+      /** @description Accepted, but not confirmed yet */
       202: {
         headers: {
           Location: components['headers']['Location']
@@ -4546,7 +4546,7 @@ export interface operations {
       }
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -4559,7 +4559,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -4630,7 +4630,7 @@ export interface operations {
       }
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -4643,7 +4643,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -4710,7 +4710,7 @@ export interface operations {
       }
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -4723,7 +4723,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -4796,7 +4796,7 @@ export interface operations {
       }
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -4806,7 +4806,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -4867,7 +4867,7 @@ export interface operations {
       }
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -4879,7 +4879,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           'Ledger-Position': components['headers']['Ledger-Position']
@@ -4945,7 +4945,7 @@ export interface operations {
       }
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -4957,7 +4957,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -5005,7 +5005,7 @@ export interface operations {
       }
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -5015,7 +5015,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -5066,7 +5066,7 @@ export interface operations {
       }
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -5076,7 +5076,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -5123,7 +5123,7 @@ export interface operations {
       query?: never
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -5136,7 +5136,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           ETag: components['headers']['ETag']
@@ -5173,7 +5173,7 @@ export interface operations {
            *       "destroyCause": null,
            *       "roomId": "live-42",
            *       "reconciliation": {
-           *         "outcome": "changed",
+           *         "outcome": "adopted",
            *         "exists": true,
            *         "facts": [
            *           {
@@ -5205,7 +5205,7 @@ export interface operations {
       query?: never
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -5215,7 +5215,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -5245,7 +5245,7 @@ export interface operations {
       query?: never
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -5264,7 +5264,7 @@ export interface operations {
       }
     }
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -5297,7 +5297,7 @@ export interface operations {
       query?: never
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -5307,7 +5307,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -5367,7 +5367,7 @@ export interface operations {
       query?: never
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -5377,7 +5377,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -5412,7 +5412,7 @@ export interface operations {
       query?: never
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -5433,7 +5433,7 @@ export interface operations {
       }
     }
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -5473,7 +5473,7 @@ export interface operations {
       }
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -5483,7 +5483,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -5527,7 +5527,7 @@ export interface operations {
       query?: never
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -5539,7 +5539,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -5574,7 +5574,7 @@ export interface operations {
       }
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -5584,7 +5584,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -5647,7 +5647,7 @@ export interface operations {
       query?: never
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -5660,7 +5660,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -5716,7 +5716,7 @@ export interface operations {
       query?: never
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -5743,7 +5743,7 @@ export interface operations {
       }
     }
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -5785,7 +5785,7 @@ export interface operations {
           'application/json': components['schemas']['SetWebhookAnswer']
         }
       }
-      /** @description Made */
+      /** @description Created */
       201: {
         headers: {
           Location: components['headers']['Location']
@@ -5845,7 +5845,7 @@ export interface operations {
       query?: never
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -5858,7 +5858,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Removed */
+      /** @description Deleted */
       204: {
         headers: {
           [name: string]: unknown
@@ -5882,7 +5882,7 @@ export interface operations {
       }
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -5895,7 +5895,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -5917,7 +5917,7 @@ export interface operations {
            *     }
            */
           'application/json': {
-            items: components['schemas']['Attempt'][]
+            items: components['schemas']['DeliveryAttempt'][]
             nextCursor: null
           }
         }
@@ -5936,7 +5936,7 @@ export interface operations {
       query?: never
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -5949,7 +5949,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -6005,7 +6005,7 @@ export interface operations {
       query?: never
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -6018,7 +6018,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -6074,7 +6074,7 @@ export interface operations {
       query?: never
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -6096,7 +6096,7 @@ export interface operations {
       }
     }
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -6155,7 +6155,7 @@ export interface operations {
       query?: never
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -6177,7 +6177,7 @@ export interface operations {
       }
     }
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -6236,7 +6236,7 @@ export interface operations {
       query?: never
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -6254,7 +6254,7 @@ export interface operations {
       }
     }
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -6284,7 +6284,7 @@ export interface operations {
       query?: never
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -6297,7 +6297,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -6313,7 +6313,7 @@ export interface operations {
            *       "ms": 1
            *     }
            */
-          'application/json': components['schemas']['Attempt']
+          'application/json': components['schemas']['DeliveryAttempt']
         }
       }
       400: components['responses']['invalid-request']
@@ -6330,7 +6330,7 @@ export interface operations {
       query?: never
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -6340,7 +6340,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -6385,7 +6385,7 @@ export interface operations {
       query?: never
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -6407,7 +6407,7 @@ export interface operations {
       }
     }
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -6466,7 +6466,7 @@ export interface operations {
       }
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -6476,7 +6476,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -6535,17 +6535,17 @@ export interface operations {
         roomId?: string
         /** @description For clients that cannot send the `Last-Event-ID` header. The header takes precedence. */
         lastEventId?: string
-        /** @description The API key or token, in place of the header Authorization. Refused (401) unless the setting EVENTS_KEY_IN_QUERY is `allow`. */
+        /** @description The API key or token, instead of the `Authorization` header. The response is 401 unless `EVENTS_KEY_IN_QUERY` is set to `allow`. */
         access_token?: string
       }
       header?: {
         /**
-         * @description The `id` of the last event that was read. It goes before `lastEventId` and `after`.
+         * @description The `id` of the last event received. Takes precedence over `lastEventId` and `after`.
          * @example AAAAAAAAAAQ
          */
         'Last-Event-ID'?: string
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -6555,7 +6555,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -6588,7 +6588,7 @@ export interface operations {
       }
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -6598,7 +6598,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -6646,7 +6646,7 @@ export interface operations {
       query?: never
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -6659,7 +6659,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -6700,7 +6700,7 @@ export interface operations {
       query?: never
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -6725,7 +6725,7 @@ export interface operations {
       }
     }
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -6752,7 +6752,7 @@ export interface operations {
           'application/json': components['schemas']['Consumer']
         }
       }
-      /** @description Made */
+      /** @description Created */
       201: {
         headers: {
           Location: components['headers']['Location']
@@ -6796,7 +6796,7 @@ export interface operations {
       query?: never
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -6809,7 +6809,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Removed */
+      /** @description Deleted */
       204: {
         headers: {
           [name: string]: unknown
@@ -6835,7 +6835,7 @@ export interface operations {
       }
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -6848,7 +6848,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -6902,7 +6902,7 @@ export interface operations {
       query?: never
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -6924,7 +6924,7 @@ export interface operations {
       }
     }
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -6957,7 +6957,7 @@ export interface operations {
       query?: never
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -6979,7 +6979,7 @@ export interface operations {
       }
     }
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -7016,7 +7016,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -7043,7 +7043,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -7087,7 +7087,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -7142,7 +7142,7 @@ export interface operations {
       }
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -7152,7 +7152,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -7228,7 +7228,7 @@ export interface operations {
       }
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -7238,7 +7238,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -7284,7 +7284,7 @@ export interface operations {
       }
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -7294,7 +7294,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -7333,7 +7333,7 @@ export interface operations {
       query?: never
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -7343,7 +7343,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -7378,7 +7378,7 @@ export interface operations {
       }
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -7388,7 +7388,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -7430,7 +7430,7 @@ export interface operations {
       }
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -7440,7 +7440,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -7493,7 +7493,7 @@ export interface operations {
       }
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -7503,7 +7503,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -7530,7 +7530,7 @@ export interface operations {
       query?: never
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -7542,7 +7542,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -7596,7 +7596,7 @@ export interface operations {
         /** @description The language of the sentences: `en` (default) or `zh`. */
         'Accept-Language'?: string
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -7606,7 +7606,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -7654,7 +7654,7 @@ export interface operations {
       }
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -7664,7 +7664,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -7692,7 +7692,7 @@ export interface operations {
       }
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -7702,7 +7702,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -7736,7 +7736,7 @@ export interface operations {
       }
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -7746,7 +7746,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -7805,7 +7805,7 @@ export interface operations {
       }
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -7815,7 +7815,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -7888,7 +7888,7 @@ export interface operations {
       }
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -7898,7 +7898,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -7931,7 +7931,7 @@ export interface operations {
           'application/json': {
             items: components['schemas']['AnomaliesItem'][]
             nextCursor: string | null
-            /** @description How many there are of each kind, on all pages together. */
+            /** @description The number of anomalies of each kind, across all pages. */
             total?: {
               'owner-change-unreported'?: number
               'owner-gap'?: number
@@ -7962,7 +7962,7 @@ export interface operations {
       query?: never
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -7972,7 +7972,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -7999,7 +7999,7 @@ export interface operations {
       query?: never
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -8021,7 +8021,7 @@ export interface operations {
       }
     }
     responses: {
-      /** @description Made */
+      /** @description Created */
       201: {
         headers: {
           [name: string]: unknown
@@ -8062,7 +8062,7 @@ export interface operations {
       query?: never
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -8084,7 +8084,7 @@ export interface operations {
       }
     }
     responses: {
-      /** @description Made */
+      /** @description Created */
       201: {
         headers: {
           [name: string]: unknown
@@ -8123,7 +8123,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -8147,7 +8147,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -8172,7 +8172,7 @@ export interface operations {
       }
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -8182,7 +8182,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -8232,7 +8232,7 @@ export interface operations {
       }
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -8252,7 +8252,7 @@ export interface operations {
       }
     }
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -8272,7 +8272,7 @@ export interface operations {
           'application/json': components['schemas']['ErasureAnswer']
         }
       }
-      /** @description Sent, and not confirmed yet */
+      /** @description Accepted, but not confirmed yet */
       202: {
         headers: {
           [name: string]: unknown
@@ -8308,7 +8308,7 @@ export interface operations {
       query?: never
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -8320,7 +8320,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -8360,7 +8360,7 @@ export interface operations {
       query?: never
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -8370,7 +8370,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -8496,7 +8496,7 @@ export interface operations {
       }
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -8506,7 +8506,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -8552,7 +8552,7 @@ export interface operations {
       }
       header?: {
         /**
-         * @description The person behind the credential, which must be allowed to name one. UTF-8, percent-encoded where it is not ASCII; 128 bytes.
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
          * @example nadia@example.org
          */
         'On-Behalf-Of'?: string
@@ -8562,7 +8562,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -8610,7 +8610,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -8638,7 +8638,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -8667,7 +8667,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -8697,7 +8697,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           [name: string]: unknown
@@ -8747,7 +8747,7 @@ export interface operations {
       }
     }
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           'Set-Cookie': components['headers']['Set-Cookie']
@@ -8798,7 +8798,7 @@ export interface operations {
     }
     requestBody?: never
     responses: {
-      /** @description Removed */
+      /** @description Deleted */
       204: {
         headers: {
           'Set-Cookie': components['headers']['Set-Cookie']
@@ -8816,31 +8816,31 @@ export interface operations {
     parameters: {
       query: {
         /**
-         * @description The application, which must be the one of the ledger.
+         * @description The vendor application ID. It must match the application of the ledger.
          * @example 1400000001
          */
         SdkAppid: string
         /**
-         * @description What has happened.
+         * @description The type of callback.
          * @example Live.CallbackAfterChangeOwner
          */
         CallbackCommand: string
-        /** @description Always json. */
+        /** @description Always `json`. */
         contenttype?: string
-        /** @description Of the client that caused it. */
+        /** @description The IP address of the client that triggered the callback. */
         ClientIP?: string
-        /** @description Platform of that client; RESTAPI for calls of a server. */
+        /** @description The platform of that client, or `RESTAPI` for a server-side call. */
         OptPlatform?: string
-        /** @description Unix seconds; with LIVE_CALLBACK_TOKEN at most 60 s off. */
+        /** @description Unix time in seconds. If `LIVE_CALLBACK_TOKEN` is set, it must be within 60 s of the server time. */
         RequestTime?: string
-        /** @description SHA-256 of token and RequestTime, where LIVE_CALLBACK_TOKEN is set. */
+        /** @description The SHA-256 hash of the token followed by `RequestTime`. Required if `LIVE_CALLBACK_TOKEN` is set. */
         Sign?: string
       }
       header?: never
       path?: never
       cookie?: never
     }
-    /** @description As the vendor's pages describe it for each command. */
+    /** @description The payload that the vendor documents for each callback type. */
     requestBody: {
       content: {
         /**
@@ -8856,7 +8856,7 @@ export interface operations {
       }
     }
     responses: {
-      /** @description Done */
+      /** @description Success */
       200: {
         headers: {
           'Ledger-Position': components['headers']['Ledger-Position']
