@@ -59,7 +59,7 @@ it('describes every library on the architecture page', async () => {
   expect(named.toSorted()).toEqual(libs.toSorted())
 })
 
-it('mentions only routes that the API has', async () => {
+it('mentions only API routes that exist', async () => {
   const { paths } = JSON.parse(await readFile('docs/openapi.json', 'utf8')) as { paths: Record<string, object> }
   const patterns = Object.keys(paths).map((path) => new RegExp(`^${path.replaceAll('.', '\\.').replaceAll(/\{\w+\}/g, '[^/]+')}$`))
   const pages = (await readdir('docs', { recursive: true })).filter((file) => /^(explanation|how-to|reference|tutorial).+\.md$/.test(file))

@@ -46,7 +46,7 @@ needing(['chromium'], 'console access control', () => {
       await page.close()
     })
 
-    it('names the missing scope for a forbidden page without sending a request that would be denied', async () => {
+    it('names the missing scope on a forbidden page without calling the API', async () => {
       const page = await open(readOnlyKey)
       const denied = recordDenials(page)
       const scopes = {
@@ -105,7 +105,7 @@ needing(['chromium'], 'console access control', () => {
       await page.close()
     })
 
-    it('stays signed out after a user who came through a sign-in link signs out', async () => {
+    it('does not reuse a sign-in link after the user signs out', async () => {
       const page = await open(readOnlyKey)
       await page.getByRole('button', { name: /^Signed in as/ }).click()
       await page.getByRole('button', { name: 'Sign out' }).click()

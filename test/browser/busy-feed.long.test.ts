@@ -8,12 +8,12 @@ const startedAt = Date.now() - 3_600_000
 const { roomId } = buildLoadCallback(1, 0, startedAt)
 
 needing(['chromium'], 'the console with a busy feed', () => {
-  describe('the console with a busy feed', () => {
+  describe('the console under a high event rate', () => {
     const setup = setUpBrowserAndService()
 
     it.each([
-      ['the list of rooms', '/rooms', '/v1/rooms', 2_000],
-      ['a room', `/rooms/${roomId}`, `/v1/rooms/${roomId}`, 1_000],
+      ['the room list', '/rooms', '/v1/rooms', 2_000],
+      ['the room page', `/rooms/${roomId}`, `/v1/rooms/${roomId}`, 1_000],
     ])('shows the latest change in %s without sending a request for every event', async (_, path, apiPath, minIntervalMs) => {
       const vendor = createCallbackClient(setup.world.url, 1)
       const begin = path === '/rooms' ? 0 : events

@@ -42,7 +42,7 @@ needing(['chromium'], "the feed in a browser's EventSource", () => {
     const storedEventIds = async () => (await world.store.events('room-')).map(({ id }) => id)
     const streamUrl = (after: string) => `${line.url}/v1/events/stream?after=${after}&access_token=${world.secret}`
 
-    it('authenticates with a key in the query and receives every event exactly once across reconnects', async () => {
+    it('authenticates with an API key in the query string and receives every event exactly once across reconnects', async () => {
       await write(5)
       const page = await browser.open()
       const requests: Request[] = []
@@ -74,7 +74,7 @@ needing(['chromium'], "the feed in a browser's EventSource", () => {
       await page.close()
     })
 
-    it('misses no events if the connection drops before the first event after starting from now', async () => {
+    it('misses no events when a stream that starts from "now" disconnects before its first event', async () => {
       const page = await browser.open()
       await openEventSource(page, streamUrl('now'))
       await eventually(
@@ -120,7 +120,7 @@ needing(['chromium'], "the feed in a browser's EventSource", () => {
       await page.close()
     })
 
-    it('rejects a key in the query unless EVENTS_KEY_IN_QUERY allows it', async () => {
+    it('rejects an API key in the query string unless EVENTS_KEY_IN_QUERY allows it', async () => {
       await world.restart({ EVENTS_KEY_IN_QUERY: '' })
       const page = await browser.open()
       await openEventSource(page, streamUrl('start'))

@@ -8,7 +8,7 @@ needing(['chromium'], 'missing rooms on the Health page', () => {
   describe('missing rooms on the Health page', () => {
     const setup = setUpBrowserAndService({ RECONCILE_RATE: '0' })
 
-    it('asks before recording 60 missing rooms as destroyed, shows the progress, and warns that callbacks are missing', async () => {
+    it('asks for confirmation before marking 60 missing rooms as destroyed, shows progress, and warns about missing callbacks', async () => {
       const { world, browser } = setup
       const { act, faults } = stepsIn(world)
       const rooms = Array.from({ length: 60 }, (_, n) => `gone-${n}`)

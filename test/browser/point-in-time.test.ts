@@ -30,7 +30,7 @@ needing(['chromium'], 'the point-in-time view', () => {
       await page.close()
     })
 
-    it("shows the first broadcast's owner trail for a time within that broadcast", async () => {
+    it("shows the first broadcast's owner history for a time within that broadcast", async () => {
       const page = await open(`?at=${justBefore()}`)
       await page.getByText('the owner was ben.').waitFor()
       await page.getByRole('table', { name: 'Owner trail' }).getByRole('link', { name: 'ben' }).first().waitFor()
@@ -65,7 +65,7 @@ needing(['chromium'], 'the point-in-time view', () => {
       await page.close()
     })
 
-    it('colors adjacent owners differently and does not strike through the value of a late change', async () => {
+    it('gives adjacent owners different colors and does not strike through a change that arrived late', async () => {
       const startedAt = Date.now() - 60_000
       const report = (command: string, after: number, body: object) =>
         setup.world

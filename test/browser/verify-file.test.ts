@@ -40,7 +40,7 @@ const alter = (text: string, change: (lines: string[]) => void): string => {
   return lines.slice(1).join('\n')
 }
 
-it("uses only placeholders in the verifier's Chinese messages that the English messages also have", () => {
+it("the verifier's Chinese messages use no placeholders that the English messages lack", () => {
   const unknown = Object.entries(chineseMessages).flatMap(([code, text]) =>
     (text.match(/\{\w+\}/g) ?? []).filter((value) => !englishMessages[code as keyof typeof englishMessages].includes(value)),
   )
@@ -137,13 +137,13 @@ needing(['chromium'], 'verifying an export in a browser', () => {
       expect(english.join('\n')).toContain('but there is no proof that all matching events are included')
     })
 
-    it('verifies an unsealed export only if that is allowed', async () => {
+    it('verifies an unsealed export only when unsealed exports are allowed', async () => {
       const text = await ledger.export({}, { sealed: false })
       expect(await verifyText(text)).toMatchObject({ is: 'not-verified', english: [/./, expect.stringContaining('has no seal')] })
       expect(await verifyText(text, { allowUnsealed: true })).toMatchObject({ is: 'verified' })
     })
 
-    it("reports another ledger's key, an invalid key, and invalid key rotations", async () => {
+    it("reports an error for another ledger's key, an invalid key, or an invalid key rotation", async () => {
       const text = await ledger.export()
       const other = getVerifierString(createSigner(generateKey()))
       expect((await verifyText(text, { keys: [other] })).english[1]).toMatch(/checkpoint on line 32 is not signed by the provided key/)

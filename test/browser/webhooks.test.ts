@@ -70,7 +70,7 @@ needing(['chromium'], 'webhooks and status pages', () => {
       await page.close()
     })
 
-    it('shows since when the service has been unreachable, marks the data as stale, and recovers automatically', async () => {
+    it('shows when the service became unreachable, marks the data as stale, and recovers automatically', async () => {
       const page = await openConsole(browser, world, '/health')
       const verdict = page.getByRole('status').getByText('Working', { exact: true })
       await verdict.waitFor()

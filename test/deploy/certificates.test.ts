@@ -102,7 +102,7 @@ describe('generating certificates', () => {
     expect(await nodes()).toEqual([expect.stringContaining('authority 1'), expect.stringContaining('authority 1')])
   })
 
-  it('keeps the old CA when the tool fails to create a new one but exits with 0', async () => {
+  it('keeps the old CA when the certificate tool exits with 0 without creating a new one', async () => {
     await run()
     await writeFile(join(folder, 'bin/es-gencert-cli'), '#!/bin/sh\nexit 0\n')
     await expect(run('new-authority')).rejects.toMatchObject({ code: 1 })

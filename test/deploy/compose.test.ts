@@ -17,7 +17,7 @@ describe.each([
   const lasting = each.filter(([, { restart }]) => restart !== undefined)
 
   if (composeCommand) {
-    it('parses the file the same way as Docker Compose, so the other tests also hold without Docker', () => {
+    it('is parsed the same way by Docker Compose and by the test parser', () => {
       const read = resolveWithoutDocker(profiles)
       // Our parser lists all volumes in the file, while Compose lists only those of the active profiles.
       expect({ ...resolveWithCompose(profiles), volumes: read.volumes }).toEqual(read)
@@ -109,7 +109,7 @@ describe('the single-node and cluster setups', () => {
     }
   })
 
-  it('start completely when only `service` or `proxy` is named', () => {
+  it('start all required containers when only `service` or `proxy` is specified', () => {
     const { services } = resolve(['cluster'])
     const withNeeds = (name: string): string[] => [name, ...Object.keys(services[name]?.dependsOn ?? {}).flatMap(withNeeds)]
     const single = Object.keys(resolve([]).services)

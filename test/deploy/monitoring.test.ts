@@ -39,7 +39,7 @@ describe('metrics, alert rules, and the dashboard', () => {
   it.each([
     ['an alert rule', rules.map(({ expr }) => expr)],
     ['the dashboard', panels.flatMap(({ targets }) => targets.map(({ expr }) => expr))],
-    ['the page on metrics', documented],
+    ['the metrics reference', documented],
   ])('exposes every metric that %s mentions', (_, texts) => {
     const shown = new Set([...text.matchAll(/^# TYPE (\w+) /gm)].map(([, name]) => name!))
     const named = texts.flatMap(namesIn)
@@ -72,7 +72,7 @@ describe('metrics, alert rules, and the dashboard', () => {
     expect(rules.filter(({ annotations }) => !existsSync(join(root, annotations.runbook)))).toEqual([])
   })
 
-  it('measures the callback and the confirmation of a create operation', () => {
+  it('updates the callback and confirmation metrics when a room is created', () => {
     expect(text).toMatch(/^room_ledger_callback_lag_seconds_count 1$/m)
     expect(text).toMatch(/^room_ledger_confirmation_seconds_count\{kind="create-room",source="callback"\} 1$/m)
   })

@@ -44,7 +44,7 @@ describe("the service's Node flags", () => {
     ["nest start's entry point", ['node', 'dist/apps/service/src/main.js'], {}],
     ["the image's entry point", [...imageEntryPoint, 'serve'], {}],
     ['the installed command', ['node', 'bin/room-ledger.js', 'serve'], {}],
-    ["the installed command on the machine's own Node", ['node', 'bin/room-ledger.js', 'serve'], { PATH: pathWithoutProjectNode }],
+    ['the installed command on the system Node', ['node', 'bin/room-ledger.js', 'serve'], { PATH: pathWithoutProjectNode }],
   ])('apply to %s', async (_name, command, env) => {
     expect(await heapLimitOfService(command, env)).toBe(heapLimitWith(serviceNodeFlags))
   })

@@ -8,7 +8,7 @@ const { services } = resolve(['cluster'])
 const nodes = Object.entries(services).filter(([, { environment }]) => environment['EVENTSTORE_CLUSTER_SIZE'] === '3')
 const names = nodes.map(([name]) => name)
 
-it('defines three nodes and generates certificates for exactly those', () => {
+it('defines three cluster nodes and generates a certificate for each', () => {
   expect(names).toEqual(['node1', 'node2', 'node3'])
   expect(services['certificates']!.environment['NODES']!.split(' ')).toEqual(names)
 })

@@ -27,7 +27,7 @@ const loaderText = readdirSync(settingsFolder)
   .join('\n')
 const knownToTheService = (name: string): boolean => loaderText.includes(`'${name}'`)
 
-it('defines one instance for the single node and two for the cluster, each setup with its own sandbox', () => {
+it('defines one service instance for the single-node setup and two for the cluster, with one sandbox per setup', () => {
   expect(instances.map(([name]) => name).toSorted()).toEqual(['service', 'service-a', 'service-b'])
   expect(sandboxes.map(([name]) => name).toSorted()).toEqual(['cluster-sandbox', 'sandbox'])
 })

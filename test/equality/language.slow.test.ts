@@ -50,7 +50,7 @@ describe.each(esdbTestServers)('projection language features on $name and on the
     ),
   )
 
-  it.each(languageCases)('behaves the same for: $what', async (text) => {
+  it.each(languageCases)('both engines behave the same for $what', async (text) => {
     const question = aboutText(text)
     const expected = await runOnFullEngine(question)
     const answer = await runOnServer(bench, question)

@@ -142,7 +142,7 @@ describe('the compatibility check', () => {
   })
 })
 
-it('verifies an export of release 965de60 with the verifier at the path that its manual gives', () => {
+it('verifies an export from release 965de60 using the verifier path documented in that release', () => {
   const { home } = releases.find(({ release }) => release === '965de60')!
   const program = ['libs/audit-export/verify.mjs', join(home, 'export.ndjson'), '--key', join(home, 'key.pem')]
   expect(execFileSync(process.execPath, program, { encoding: 'utf8' })).toMatch(/^Verified/)
@@ -196,7 +196,7 @@ describe.each(releases)('the data directory of release $release', ({ home, read,
     return { status: response.status, answer: /[/+]json/.test(response.headers.get('Content-Type') ?? '') ? JSON.parse(text) : text }
   }
 
-  it('returns everything that the release returned for the same requests', async () => {
+  it('still returns all the data that the release returned for the same requests', async () => {
     // Ignore ports, opaque cursors, the wording of notes and remaining steps, and one renamed anomaly kind.
     const comparable = (value: unknown): unknown =>
       JSON.parse(
@@ -224,7 +224,7 @@ describe.each(releases)('the data directory of release $release', ({ home, read,
     expect(uncorrected(breaks)).toEqual([])
   })
 
-  it('does not bring back an erased account or a room that retention emptied', async () => {
+  it('does not restore erased accounts or rooms removed by the retention policy', async () => {
     expect((await ask({ method: 'GET', path: `/v1/rooms/live_${erasedAccount}` })).status).toBe(404)
     expect((await ask({ method: 'GET', path: `/v1/rooms/${expiredRoomId}` })).status).toBe(404)
     expect([...filesWith(kept, erasedAccount), ...filesWith(kept, expiredRoomId)]).toEqual([])
@@ -243,7 +243,7 @@ describe.each(releases)('the data directory of release $release', ({ home, read,
     })
   })
 
-  it("replays the release's idempotent commands, but only for the same user", async () => {
+  it('honors idempotency keys stored by the release, but only for the same user', async () => {
     for (const { answer, ...command } of read<RecordedResponse[]>('commands.json')) {
       const { operationId } = answer as { operationId: string }
       expect(await ask(command)).toMatchObject({ status: 200, answer: { operationId } })

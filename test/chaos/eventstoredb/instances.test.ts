@@ -15,7 +15,7 @@ describe(`two service instances that share a store (CHAOS_SEED=${seed})`, () => 
   })
   afterAll(() => double?.close())
 
-  it('completes every operation on the surviving instance when the other is killed under load, without losses or duplicates', async () => {
+  it('completes every operation exactly once when one instance is killed under load', async () => {
     const { violations, figures } = await runInstanceKillScenario({ eventStoreUrl, seed, actions: 300 })
     console.log(`two instances, CHAOS_SEED=${seed}:`, figures)
     expect(violations).toEqual([])

@@ -16,7 +16,7 @@ if (command === undefined) {
     console.log('NOT RUN: a real cluster that loses its leader. Set TEST_EVENTSTORE_CLUSTER_COMMAND, see CONTRIBUTING.md')
   })
 } else {
-  it(`does not lose or duplicate events, and both instances are ready within 10 s, when the cluster leader is killed ${times} times under load (CHAOS_SEED=${seed})`, async () => {
+  it(`does not lose or duplicate events and recovers within 10 s when the cluster leader is killed ${times} times under load (CHAOS_SEED=${seed})`, async () => {
     const data = await mkdtemp(join(tmpdir(), 'room-ledger-cluster-'))
     const cluster = createKillableCluster({ command, killCommand, port, data })
     try {

@@ -14,7 +14,7 @@ if (command === undefined) {
     console.log('NOT RUN: a real server that is killed under load. Set TEST_EVENTSTORE_COMMAND, see CONTRIBUTING.md')
   })
 } else {
-  it(`keeps every guarantee, and both instances are ready within 10 s, when the server is killed and restarted five times under load (CHAOS_SEED=${seed})`, async () => {
+  it(`preserves all invariants and recovers within 10 s when the server is killed and restarted five times under load (CHAOS_SEED=${seed})`, async () => {
     const data = await mkdtemp(join(tmpdir(), 'room-ledger-server-'))
     const server = createKillableServer({ command, killCommand, port: Number(TEST_EVENTSTORE_PORT ?? 2133), data })
     try {

@@ -52,7 +52,7 @@ describe('starting the service with damaged files', () => {
     await writeFile(file, bytes)
   }
 
-  it('exits with one message that names the setting, the file, and the fix when the store has a flipped bit', async () => {
+  it('exits with an error naming the setting, the file, and the fix when the event store has a flipped bit', async () => {
     await fill()
     await flipIn('room-ledger.db')
     const program = start()
@@ -61,7 +61,7 @@ describe('starting the service with damaged files', () => {
     expect(program.stdout()).toBe('')
   })
 
-  it('reports a flipped bit in a derived file and still returns the same responses', async () => {
+  it('reports a flipped bit in a read-model database and still returns the same responses', async () => {
     const roomId = await fill()
     for (const name of ['derived/directory.db', 'derived/audit.db']) {
       await flipIn(name)

@@ -9,7 +9,7 @@ const { maxMb, spareMs, ...size } = sized({
 })
 
 it(
-  `serves callbacks and health checks and loses nothing while ${size.connections} abusive connections run for ${seconds} seconds`,
+  `keeps serving callbacks and health checks without data loss under ${size.connections} abusive connections for ${seconds} seconds`,
   async () => {
     const { violations, figures, peakMb } = await runSiegeScenario({ seconds, ...size })
     console.log(`siege, ${seconds} seconds:`, JSON.stringify(figures))

@@ -66,7 +66,7 @@ describe('the access log', () => {
     ])
   })
 
-  it('lists requests newest first with paging, and includes a listing request only after its response', async () => {
+  it('lists requests newest first with paging, and omits the current request from its own response', async () => {
     const ids = Array.from({ length: 5 }, () => randomUUID())
     for (const id of ids) {
       await get('/v1/projections')(id).expect(200)
@@ -148,19 +148,19 @@ describe('the access log', () => {
   })
 
   it.each([
-    ['a filter that is none', `${path}?limit=0`, 400],
-    ['a parameter that nobody knows', `${path}?nonsense=1`, 400],
-    ['a cursor that is none', `${path}?cursor=none`, 400],
-    ['a cursor of a csv', `${path}?format=csv&cursor=WzFd`, 400],
-    ['times the wrong way round', `${path}?from=2026-01-02T00:00:00Z&to=2026-01-01T00:00:00Z`, 400],
-    ['a callback that is not there', '/v1/quarantine/0e8e1f0e-0000-4000-8000-000000000000/replay', 404],
+    ['an invalid limit', `${path}?limit=0`, 400],
+    ['an unknown parameter', `${path}?nonsense=1`, 400],
+    ['an invalid cursor', `${path}?cursor=none`, 400],
+    ['a cursor combined with format=csv', `${path}?format=csv&cursor=WzFd`, 400],
+    ['a reversed time range', `${path}?from=2026-01-02T00:00:00Z&to=2026-01-01T00:00:00Z`, 400],
+    ['a replay of a nonexistent callback', '/v1/quarantine/0e8e1f0e-0000-4000-8000-000000000000/replay', 404],
   ])('rejects %s and still records the request', async (_, url, expected) => {
     const method = url.endsWith('replay') ? 'post' : 'get'
     const { status, events } = await recordsOf((id) => world.api(method, url).set('X-Request-Id', id))
     expect([status, events.map(({ data }) => data['status'])]).toEqual([expected, [method === 'get' ? expected : undefined]])
   })
 
-  it('records a known credential that lacks the scope, but not a missing or invalid credential', async () => {
+  it('logs a valid credential that lacks the scope, and ignores missing or invalid credentials', async () => {
     const anonymous = await recordsOf((id) => world.anonymous.get(path).set('X-Request-Id', id))
     const wrong = await recordsOf((id) => world.anonymous.get(path).set('X-Request-Id', id).set('Authorization', 'Bearer wrong'))
     const reader = await recordsOf((id) => world.reader('get', path).set('X-Request-Id', id))
@@ -187,14 +187,14 @@ describe('the access log', () => {
     }
   })
 
-  it('keeps a misplaced secret out of the permanent record', async () => {
+  it('does not store a secret that was sent in the wrong place', async () => {
     const { events, status } = await recordsOf(get(`${path}?access_token=${world.secret}&limit=5${world.secret}&cursor=x`))
     expect(status).toBe(400)
     expect(events[0]!.data['query']).toEqual({ access_token: '[redacted]', limit: '[redacted]', cursor: 'x' })
     expect(JSON.stringify(events.map(({ data, metadata }) => [data, metadata]))).not.toContain(world.secret)
   })
 
-  it('truncates a very long query and marks the entry as truncated', async () => {
+  it('truncates a very long query string and marks the entry as truncated', async () => {
     const { events } = await recordsOf(get(`${path}?cursor=${'x'.repeat(9000)}`))
     expect(events[0]!.data).toMatchObject({ cut: true, query: { cursor: 'x'.repeat(500) } })
     const { items } = (await world.api('get', `${path}?limit=1`)).body
@@ -236,7 +236,7 @@ describe('the access log', () => {
     expect(items[0]).toMatchObject({ requestId })
   })
 
-  it('does not record metrics scrapes, even if they need a scope', async () => {
+  it('does not log metrics scrapes, even when they require a scope', async () => {
     const file = await writeKeysFile(world.folder, {
       scraper: ['admin'],
       [world.secret]: ['rooms:read', 'rooms:command', 'audit:read', 'admin'],

@@ -78,7 +78,7 @@ describe('anomalies', () => {
   })
   afterAll(() => world.close())
 
-  it('reports an owner gap with both owner changes, and flags the operator as new to the room', async () => {
+  it('reports a missing owner change with the two changes around it, and flags the operator as new to the room', async () => {
     const eventIds = [await idOf('odd-gap', 'OwnerChanged', 0), await idOf('odd-gap', 'OwnerChanged', 1)]
     const { items, nextCursor } = await ask('roomId=odd-gap&kind=owner-gap,operator-new-to-room')
     expect(nextCursor).toBeNull()
@@ -108,7 +108,7 @@ describe('anomalies', () => {
     expect(await ask('roomId=odd-none&lateMs=3600000')).toMatchObject({ items: [], total: {} })
   })
 
-  it('reports a change after a destroy with both events', async () => {
+  it('reports a change made after the room was destroyed, and includes both events', async () => {
     const { items } = await ask('roomId=odd-after&kind=changed-after-destroy')
     const eventIds = [await idOf('odd-after', 'RoomDestroyed'), await idOf('odd-after', 'RoomUpdated')]
     expect(items).toMatchObject([{ type: 'RoomUpdated', life: 1, destroyedAt: iso(1000), eventIds }])
@@ -164,7 +164,7 @@ describe('anomalies', () => {
     expect(walked.toSorted(byText)).toEqual((await all('limit=500')).toSorted(byText))
   })
 
-  it('includes a gap in since= results when a late callback reveals it between older events', async () => {
+  it('includes a missing change in since= results when a late callback reveals it between older events', async () => {
     await created('odd-later', 0)
     await changed('odd-later', 5000, ['anna', 'ben'])
     const { recordedAt } = (await world.api('get', '/v1/rooms/odd-later/history?order=desc')).body.items[0]
@@ -209,10 +209,10 @@ describe('anomalies', () => {
   })
 
   it.each([
-    ['another list', '?limit=1', 'lateMs=1'],
+    ['a list with different filters', '?limit=1', 'lateMs=1'],
     ['another room', '?roomId=odd-gap&lateMs=1&limit=1', 'roomId=odd-none&lateMs=1'],
-    ['all rooms', '?lateMs=1&limit=1', 'roomId=odd-none'],
-  ])('rejects a cursor of %s', async (_, given, asked) => {
+    ['the list for all rooms', '?lateMs=1&limit=1', 'roomId=odd-none'],
+  ])('rejects a cursor issued for %s', async (_, given, asked) => {
     const { nextCursor } = (await world.api('get', path + given).expect(200)).body
     const { body } = await world.api('get', `${path}?${asked}&cursor=${nextCursor}`).expect(400)
     expect(body.errors).toEqual({ cursor: ['is not valid for this list'] })

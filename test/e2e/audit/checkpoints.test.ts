@@ -36,7 +36,7 @@ describe('checkpoints and proofs over HTTP', () => {
   const proves = (answer: { index: number; size: number; leafHash: string; root: string; proof: string[] }): boolean =>
     verifyInclusion({ ...answer, leafHash: bytes(answer.leafHash), root: bytes(answer.root), proof: answer.proof.map(bytes) })
 
-  it('returns an inclusion proof that leads to a signed checkpoint', async () => {
+  it('returns an inclusion proof that verifies against a signed checkpoint', async () => {
     const eventId = await create('audit-proof-1')
     const answer = await inclusionOf(`eventId=${eventId}`)
     expect(answer.eventId).toBe(eventId)

@@ -77,7 +77,7 @@ describe('the audit export', () => {
     expect(rowsIn(since)).toHaveLength(rowsIn(room).length)
   })
 
-  it('resumes an interrupted export so that both parts form the whole', async () => {
+  it('resumes an interrupted export so that the two parts add up to the full export', async () => {
     for (const query of ['', 'roomId=export-1']) {
       const whole = await text(query)
       const { size } = linesIn(whole)[0]
@@ -107,13 +107,13 @@ describe('the audit export', () => {
     ['an unknown room', 'roomId=export-none', 404, undefined],
     ['an unknown format', 'format=pdf', 400, 'format'],
     ['an unknown type', 'types=OwnerChange', 400, 'types'],
-    ['a time that is none', 'from=yesterday', 400, 'from'],
-    ['an end before its beginning', 'from=2026-01-02T00:00:00Z&to=2026-01-01T00:00:00Z', 400, 'to'],
-    ['a size of no checkpoint', 'size=999999999', 400, 'size'],
-    ['a place without a size', 'after=x', 400, 'after'],
-    ['a mark for ndjson', 'bom=true', 400, 'bom'],
+    ['an invalid time', 'from=yesterday', 400, 'from'],
+    ['a reversed time range', 'from=2026-01-02T00:00:00Z&to=2026-01-01T00:00:00Z', 400, 'to'],
+    ['a size that matches no checkpoint', 'size=999999999', 400, 'size'],
+    ['a resume position without a size', 'after=x', 400, 'after'],
+    ['a byte order mark for NDJSON', 'bom=true', 400, 'bom'],
     ['an unknown field', 'room=x', 400, 'room'],
-    ['a room id that cannot be one', `roomId=${'%F0%9F%92%A5'.repeat(13)}`, 400, 'roomId'],
+    ['an invalid room ID', `roomId=${'%F0%9F%92%A5'.repeat(13)}`, 400, 'roomId'],
   ])('rejects %s before sending any data', async (_, query, status, field) => {
     const answer = await world.api('get', `/v1/audit/export?${query}`)
     expect([answer.status, answer.type]).toEqual([status, 'application/problem+json'])
@@ -140,7 +140,7 @@ describe('the audit export', () => {
     expect(await verify(await text('roomId=export-2'))).toMatchObject({ ok: true })
   })
 
-  it('renders the owner trail in a report that escapes all values and has a restrictive CSP', async () => {
+  it('renders the owner history as a report with escaped values and a restrictive CSP', async () => {
     const { status, headers, text: page } = await world.api('get', '/v1/audit/report?roomId=export-1')
     expect([status, headers['content-type']]).toEqual([200, 'text/html; charset=utf-8'])
     expect(headers['content-security-policy']).toMatch(/^default-src 'none'; style-src 'sha256-[^']+'; base-uri/)

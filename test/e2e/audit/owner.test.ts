@@ -30,7 +30,7 @@ describe('the owner lookup', () => {
         .expect(200)
     ).body
 
-  it('includes the end of an ownership that ended after the requested time', async () => {
+  it('includes the end time of an ownership period that ended after the requested time', async () => {
     await create('past', 0, 'anna')
     await give('past', minutes(20), 'anna', 'carla')
     await give('past', minutes(96), 'carla', 'dora')
@@ -54,7 +54,7 @@ describe('the owner lookup', () => {
     })
   })
 
-  it('does not present the candidates as complete when two consecutive changes were lost', async () => {
+  it('marks the list of possible owners as incomplete when two consecutive owner changes were lost', async () => {
     await steps.create('lost-two', { owner: 'ben' }).set('Prefer', 'wait=10').expect(200)
     await steps.faults({ drop: 1 })
     await steps.act('transferOwner', 'lost-two', { account: 'ben', newOwner: 'mia' })
@@ -113,7 +113,7 @@ describe('the owner lookup', () => {
     [200, undefined, ['UTC', 'GMT', 'Europe/Berlin', 'asia/shanghai', 'Etc/GMT-8', '+08:00', '-0530', 'CET']],
     // Each of these names has several meanings, but Node silently picks one: CST is US Central, IST is India, and BST is Bangladesh.
     [400, [expect.stringContaining('Asia/Shanghai')], ['CST', 'IST', 'BST', 'EST', 'PST', 'ast', 'Mars', '+25:00', '']],
-  ])('responds with %i and the problem %j to the zones %j', async (status, problem, zones) => {
+  ])('returns %i with the error %j for the time zones %j', async (status, problem, zones) => {
     for (const zone of zones) {
       for (const path of ['owner', 'report']) {
         const answer = await world.api('get', `/v1/audit/${path}`).query({ roomId: 'past', at: at(minutes(65)), zone })
@@ -124,7 +124,7 @@ describe('the owner lookup', () => {
     await world.api('get', `/v1/audit/report?roomId=past&zone=+08:00`).expect(200)
   })
 
-  it('writes the sentence in the requested time zone and language', async () => {
+  it('writes the summary sentence in the requested time zone and language', async () => {
     const { sentence } = await ask('past', at(minutes(65)), { zone: 'Asia/Tokyo' })
     expect(sentence).toContain('+9')
     const { body } = await world

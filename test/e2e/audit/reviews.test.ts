@@ -48,7 +48,7 @@ describe('anomaly reviews', () => {
     expect(exported).toContain('"note":"Again."')
   })
 
-  it('stores a note once per anomaly, even if it is sent concurrently or again in bulk, and leaves no anomaly open', async () => {
+  it('stores a note once per anomaly despite concurrent and bulk requests, and leaves no anomaly unreviewed', async () => {
     const open = async () => (await world.api('get', `${anomalies}/open`).expect(200)).body.open
     const change = { RoomId: 'looked', OriginalOwner_Account: 'dora', CurrentOwner_Account: 'emil', Operator_Account: 'ben' }
     await world.callback({ CallbackCommand: 'Live.CallbackAfterChangeOwner', EventTime: begun + 6000, ...change }).expect(200)

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
-describe('a fact that is newer than the destroy', () => {
+describe('an event dated after the room was destroyed', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   beforeAll(async () => {
@@ -20,7 +20,7 @@ describe('a fact that is newer than the destroy', () => {
       RoomInfo: { RoomId: roomId, RoomName: 'Late' },
     })
 
-  it('checks the room after a restart if the vendor was unavailable, and records the result in the history', async () => {
+  it('reconciles the room after a restart if the vendor was unavailable, and adds the result to the history', async () => {
     await steps.prepare('destroy-room', 'ended')
     expect((await steps.destroy('ended').set('Prefer', 'wait=10')).status).toBe(200)
     await steps.faults({ timeout: 1, commands: ['get_room_info'] })
@@ -38,7 +38,7 @@ describe('a fact that is newer than the destroy', () => {
     expect(await steps.room('ended')).toMatchObject({ status: 'destroyed', life: 1 })
   })
 
-  it('checks a silently destroyed room at the next startup if the vendor was unavailable', async () => {
+  it('reconciles a silently destroyed room at the next startup if the vendor was unavailable', async () => {
     await steps.prepare('change-owner', 'silent')
     await steps.faults({ drop: 1 })
     await steps.act('dissolve', 'silent')
@@ -56,7 +56,7 @@ describe('a fact that is newer than the destroy', () => {
     )
   })
 
-  it('also triggers a reconciliation check if it arrives before the destroy callback', async () => {
+  it('also triggers reconciliation when the event arrives before the destroy callback', async () => {
     await steps.act('create', 'swapped', { roomName: 'First' })
     await eventually(
       () => steps.room('swapped'),
@@ -80,13 +80,19 @@ describe('a fact that is newer than the destroy', () => {
 
   it.each([
     [
-      'another owner',
+      'an owner change',
       'transferOwner',
       'Live.CallbackAfterChangeOwner',
       { OriginalOwner_Account: 'anna', CurrentOwner_Account: 'ben' },
       { status: 'active', owner: 'ben' },
     ],
-    ['its end', 'dissolve', 'Live.CallbackAfterDestroyRoom', { EventType: 'DestroyByUser' }, { status: 'destroyed', owner: 'anna' }],
+    [
+      'a room destruction',
+      'dissolve',
+      'Live.CallbackAfterDestroyRoom',
+      { EventType: 'DestroyByUser' },
+      { status: 'destroyed', owner: 'anna' },
+    ],
   ])(
     "applies %s reported right after a reconciliation check, even if the vendor's clock is behind ours",
     async (_, action, command, fields, end) => {

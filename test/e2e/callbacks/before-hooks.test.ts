@@ -66,7 +66,7 @@ describe('before-hooks with forward targets', () => {
     expect(event!.data).toEqual({ command: giftCommand, response: { status, body } })
   })
 
-  it('relays a decline that takes 1.6 s', async () => {
+  it('relays a rejection that takes 1.6 s to arrive', async () => {
     respond = () => sleep(1_600, { status: 200, body: decline })
     expect(await send(world, giftIn('slow'))).toEqual({ status: 200, body: decline })
   })
@@ -138,7 +138,7 @@ describe('before-hooks with forward targets', () => {
     expect(event!.data['response']).toEqual({ status: 200, body: decline })
   })
 
-  it('relays while the in-flight limit for recorded callbacks is reached', async () => {
+  it('still relays hooks when regular callbacks have reached their concurrency limit', async () => {
     const otherCallback = { CallbackCommand: 'Live.CallbackAfterStartBattle' }
     const { url } = world.callback(otherCallback)
     // Each unfinished upload reserves 256 KiB of the 32 MiB limit.
@@ -156,7 +156,7 @@ describe('before-hooks with forward targets', () => {
     }
   })
 
-  it('erases an account that only the stored response names', async () => {
+  it('erases an account that appears only in the stored response', async () => {
     respond = () => ({ status: 200, body: String.raw`{"ErrorCode":102100,"ErrorInfo":"blocked by\nzelda"}` })
     await send(world, giftIn('erasure'))
     await waitForStored(world, 'erasure', 1)

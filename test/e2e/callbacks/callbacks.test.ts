@@ -26,7 +26,7 @@ describe('callbacks', () => {
   })
   const room = async (roomId: string) => (await world.api('get', `/v1/rooms/${encodeURIComponent(roomId)}`)).body
 
-  it('acknowledges a callback each of the three times it arrives and records it once', async () => {
+  it('acknowledges every delivery of a duplicate callback but stores it once', async () => {
     const body = created('cb-1')
     for (let i = 0; i < 3; i += 1) {
       expect((await world.callback(body).expect(200)).body).toEqual(acknowledged)
@@ -36,7 +36,7 @@ describe('callbacks', () => {
     expect(history.body.items[0]).toMatchObject({ occurredAt: '2026-03-26T17:29:16.000Z', actor: { kind: 'account', id: 'anna' } })
   })
 
-  it('builds the correct room, owner trail, and late flags from callbacks that arrive in reverse order', async () => {
+  it('builds the correct room state, owner history, and late flags from callbacks that arrive in reverse order', async () => {
     await world.callback(ownerChanged('cb-2', 'ben', 'carla', at + 2000))
     await world.callback(created('cb-2', at))
     const gap = await world.api('get', '/v1/rooms/cb-2/owners')
@@ -95,7 +95,7 @@ describe('callbacks', () => {
     'Live.CallbackMemberStateChanged',
     'Live.CallbackBeforeSendGift',
     'Mic.CallbackAfterSeatInfoChanged',
-  ])('acknowledges %s without storing it, because it is not a room fact', async (CallbackCommand) => {
+  ])('acknowledges %s without storing it, because it does not change the room', async (CallbackCommand) => {
     await world
       .callback({ CallbackCommand, RoomId: 'cb-5', EventTime: at, EventType: 'Online', EventCause: 'Enter', MemberList: [] })
       .expect(200, acknowledged)
@@ -116,7 +116,7 @@ describe('callbacks', () => {
 
     it.each([
       ['not JSON', '{"CallbackCommand":', 400],
-      ['no longer an object', '[1,2}', 400],
+      ['malformed JSON', '[1,2}', 400],
       ['empty', '', 400],
       ['300 KiB', JSON.stringify({ ...created('never'), Padding: 'x'.repeat(300 * 1024) }), 413],
     ])('stores nothing for a body that is %s', async (_, body, status) => {
@@ -140,12 +140,12 @@ describe('callbacks', () => {
       ['a wrong SdkAppid', { SdkAppid: '1400000001' }, 403],
       ['a wrong Sign', { Sign: '0'.repeat(64) }, 401],
       ['an empty Sign', { Sign: '' }, 401],
-      ['a RequestTime that is no number', { RequestTime: 'now' }, 401],
+      ['a non-numeric RequestTime', { RequestTime: 'now' }, 401],
     ])('rejects %s: %o', async (_, query, status) => {
       await refused(world.callback(valid, { query }), status)
     })
 
-    it('responds to a two-minute-old Sign with 401', async () => {
+    it('returns 401 for a two-minute-old signature', async () => {
       const old = String(Math.floor(Date.now() / 1000) - 120)
       await refused(world.callback(valid, { query: { RequestTime: old, Sign: signCallback(token, old) } }), 401)
     })
@@ -157,7 +157,7 @@ describe('callbacks', () => {
       await refused(post('SdkAppid=1400000000&sdkAppId=1400000000'), 400)
     })
 
-    it('has recorded none of the rejected callbacks', async () => {
+    it('does not store any of the rejected callbacks', async () => {
       expect((await room('never')).status).toBe(404)
       const metrics = await world.anonymous.get('/metrics')
       expect(metrics.text).toMatch(/live_callbacks_total\{[^}]*result="refused"[^}]*\} [1-9]/)

@@ -16,7 +16,7 @@ afterEach(async () => {
 const jump = (hours: number) => vi.setSystemTime(Date.now() + hours * hour)
 const timeOf = ({ metadata }: StoredEvent) => Date.parse(String(metadata['recordedAt']))
 
-it('never decreases recordedAt and keeps facts in order when the clock jumps by hours', async () => {
+it('never decreases recordedAt and keeps events in order when the clock jumps by hours', async () => {
   const roomId = `jumping-${Date.now()}`
   const begun = Date.now() - 100 * hour
   const owners = ['anna', 'ben', 'carol', 'dora', 'emil', 'fay']

@@ -14,7 +14,7 @@ const handOver = (roomId: string, from: string, to: string, at: number): string 
     Operator_Account: from,
   })
 
-it('does not record imported rooms as missing at the vendor while the import is running', async () => {
+it('does not mark imported rooms as missing at the vendor while the import is running', async () => {
   const world = await createWorld({ RECONCILE_RATE: '100' })
   onTestFinished(() => world.close())
   const at = Date.now() - 3_600_000
@@ -78,7 +78,7 @@ describe('POST /v1/callbacks/import', () => {
     expect(await eventsOf('r-twice')).toHaveLength(1)
   })
 
-  it('quarantines or rejects invalid lines with a reason and records the rest', async () => {
+  it('quarantines or rejects invalid lines with a reason and imports the rest', async () => {
     const results = await send(
       '{"body":',
       '{"body":[1]}',
@@ -97,7 +97,7 @@ describe('POST /v1/callbacks/import', () => {
     expect(kept).toContainEqual(expect.objectContaining({ callback: expect.objectContaining({ body: '[1]', receivedFrom: 'import' }) }))
   })
 
-  it('orders facts by string timestamps, and rejects a line without a readable time instead of using the current time', async () => {
+  it('orders events by string timestamps, and rejects a line whose time cannot be parsed', async () => {
     const change = (from: string, to: string, EventTime: unknown, more: object = {}): string =>
       JSON.stringify({ body: { ...JSON.parse(handOver('r-text', from, to, 0)), EventTime }, ...more })
     expect(

@@ -25,13 +25,13 @@ describe('missing callbacks', () => {
   }
   const until = (...wanted: unknown[]) => eventually(said, (now) => JSON.stringify(now) === JSON.stringify(wanted))
 
-  it('reports nothing for a change that callbacks never include', async () => {
+  it('does not warn about changes that the vendor never sends callbacks for', async () => {
     const { body } = await steps.update('heard', { notice: 'Hello' })
     expect(await steps.ended(body.operationId)).toMatchObject({ confirmation: { source: 'reconciliation' } })
     expect(await said()).toEqual(['0', false, 'connected'])
   })
 
-  it('stops counting a change once its late callback arrives', async () => {
+  it('stops counting a change as unreported once its late callback arrives', async () => {
     await steps.faults({ drop: 1 })
     const { updatedAt } = await steps.room('late')
     await steps.act('dissolve', 'late')
@@ -42,7 +42,7 @@ describe('missing callbacks', () => {
     await until('0', false, 'connected')
   })
 
-  it('reports the number of unreported changes everywhere, also after a restart, until callbacks arrive again', async () => {
+  it('reports the number of unreported changes, even across a restart, until callbacks resume', async () => {
     await steps.faults({ drop: 1 })
     const asked = [await steps.create('made'), await steps.giveTo('heard', 'ben'), await steps.update('heard', { roomName: 'Second' })]
     for (const { body } of asked) {

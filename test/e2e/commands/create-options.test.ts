@@ -2,7 +2,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { stepsIn } from '../../support/steps.js'
 import { adminAccount, createWorld, type World } from '../../support/world.js'
 
-describe('the options that only a create accepts', () => {
+describe('options that apply only to room creation', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   const uniqueId = (name: string): string => `${world.startedAt}-${name}`
@@ -26,7 +26,7 @@ describe('the options that only a create accepts', () => {
     expect((await steps.room(roomId)).info.maxSeatCount).toBe(6)
   })
 
-  it('keeps defaults out of the parameters, which the Idempotency-Key covers', async () => {
+  it('omits default values from the parameters that the Idempotency-Key is matched against', async () => {
     const roomId = uniqueId('defaults')
 
     const { body } = await steps.create(roomId).set('Prefer', 'wait=10').expect(200)
@@ -45,7 +45,7 @@ describe('the options that only a create accepts', () => {
     await steps.create(roomId, { isCloudRecordEnabled: false }).set('Idempotency-Key', roomId).expect(422)
   })
 
-  it('confirms a create whose video template overrides maxSeatCount', async () => {
+  it('confirms room creation when the video template overrides maxSeatCount', async () => {
     const roomId = uniqueId('video')
     await steps.faults({ callbacks: { drop: 1 } })
     const { body } = await steps.create(roomId, { seatTemplate: 'VideoDynamicGrid9Seats', maxSeatCount: 4 }).expect(202)

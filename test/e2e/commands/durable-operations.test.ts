@@ -46,7 +46,7 @@ describe('the event log during a vendor call', () => {
     await line.close()
   })
 
-  it.each(commandKinds)('contains the %s request, but no outcome, when the call reaches the vendor', async (kind) => {
+  it.each(commandKinds)('contains the %s request but no outcome yet when the call reaches the vendor', async (kind) => {
     const roomId = `${world.startedAt}-durable-${kind}`
     await steps.prepare(kind, roomId)
     let found: string[] = []
@@ -61,27 +61,30 @@ describe('the event log during a vendor call', () => {
     expect(found.at(-1)).toBe(requestTypes[kind])
   })
 
-  it.each(commandKinds)('confirms %s by a callback that arrives before the response, and still records the response', async (kind) => {
-    const roomId = `${world.startedAt}-overtaken-${kind}`
-    await steps.prepare(kind, roomId)
-    let before: string[] = []
-    around = async (api) =>
-      api === vendorApi[kind]
-        ? async () =>
-            (before = await eventually(
-              () => types(roomId),
-              (known) => known.at(-1) === factTypes[kind],
-            ))
-        : undefined
-    const answer = await steps.command(kind, roomId)
-    expect(before.slice(-2)).toEqual([requestTypes[kind], factTypes[kind]])
-    expect(answer.status).toBe(200)
-    expect(answer.body).toMatchObject({ status: 'confirmed', vendor: { errorCode: 0 }, confirmation: { source: 'callback' } })
-    expect(await types(roomId)).toEqual([...before, 'RequestAccepted'])
-    expect(callsOf(vendorApi[kind], roomId)).toBe(1)
-  })
+  it.each(commandKinds)(
+    "confirms %s when the callback arrives before the vendor's response, and still stores the response",
+    async (kind) => {
+      const roomId = `${world.startedAt}-overtaken-${kind}`
+      await steps.prepare(kind, roomId)
+      let before: string[] = []
+      around = async (api) =>
+        api === vendorApi[kind]
+          ? async () =>
+              (before = await eventually(
+                () => types(roomId),
+                (known) => known.at(-1) === factTypes[kind],
+              ))
+          : undefined
+      const answer = await steps.command(kind, roomId)
+      expect(before.slice(-2)).toEqual([requestTypes[kind], factTypes[kind]])
+      expect(answer.status).toBe(200)
+      expect(answer.body).toMatchObject({ status: 'confirmed', vendor: { errorCode: 0 }, confirmation: { source: 'callback' } })
+      expect(await types(roomId)).toEqual([...before, 'RequestAccepted'])
+      expect(callsOf(vendorApi[kind], roomId)).toBe(1)
+    },
+  )
 
-  it('responds with 404 to destroying a missing room, and repeats that for the same key without calling the vendor', async () => {
+  it('returns 404 when destroying a missing room, and replays the 404 for the same idempotency key without calling the vendor', async () => {
     const roomId = `${world.startedAt}-gone`
     const send = () => steps.destroy(roomId).set('Idempotency-Key', roomId)
     const first = await send()
@@ -92,7 +95,7 @@ describe('the event log during a vendor call', () => {
     expect(callsOf('destroy_room', roomId)).toBe(1)
   })
 
-  it('responds with 404 if a throttled destroy finds the room gone on its retry', async () => {
+  it('returns 404 when a throttled destroy request is retried and the room no longer exists', async () => {
     const roomId = `${world.startedAt}-throttled`
     await steps.prepare('destroy-room', roomId)
     await steps.faults({ failWith: 60007, commands: ['destroy_room'] })
@@ -118,7 +121,7 @@ describe('the event log during a vendor call', () => {
     ).toMatchObject({ destroyCause: 'DestroyByUser' })
   })
 
-  it('confirms a destroy that got no response, without repeating it, once the vendor reports 100004 for the room', async () => {
+  it('confirms an unanswered destroy request without retrying it once the vendor reports the room as missing (100004)', async () => {
     const roomId = `${world.startedAt}-unknown`
     await steps.prepare('destroy-room', roomId)
     await steps.faults({ acceptThenTimeout: 1, drop: 1, commands: ['destroy_room'] })
@@ -132,7 +135,7 @@ describe('the event log during a vendor call', () => {
     ['done, and nothing told', 'confirmed', { drop: 1, acceptThenTimeout: 1 }],
     ['accepted, and nothing told', 'confirmed', { drop: 1 }],
     ['never done', 'rejected', { timeout: 1 }],
-  ] as const)('resolves operations that were %s as %s after a restart', async (name, status, faults) => {
+  ] as const)('resolves open operations after a restart (scenario: %s, expected status: %s)', async (name, status, faults) => {
     const rooms = commandKinds.map((kind) => ({ kind, roomId: `${world.startedAt}-${name.length}-${kind}` }))
     for (const { kind, roomId } of rooms) {
       await steps.prepare(kind, roomId)

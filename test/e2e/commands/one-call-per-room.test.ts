@@ -21,7 +21,7 @@ describe('concurrent vendor calls for one room', () => {
   const maxTogether = (roomId: string): number => Math.max(...vendor.callsOf(roomId).map(({ together }) => together))
   const commandsOf = (roomId: string): string[] => vendor.callsOf(roomId).map(({ command }) => command)
 
-  it('makes one call at a time for concurrent commands, manual checks, and background checks', async () => {
+  it('serializes the vendor calls of concurrent commands, manual reconciliation, and background reconciliation', async () => {
     await steps.prepare('update-room', 'busy')
     // No callback arrives, so each command is resolved by a reconciliation check while the next commands are sent.
     await steps.faults({ drop: 1 })
@@ -46,7 +46,7 @@ describe('concurrent vendor calls for one room', () => {
     expect(maxTogether('busy')).toBe(1)
   })
 
-  it('delays the check for a fact after a destroy while a command is in flight', async () => {
+  it('delays reconciliation of a destroyed room while a command is in flight', async () => {
     await steps.faults()
     await steps.prepare('destroy-room', 'gone')
     expect((await steps.destroy('gone').set('Prefer', 'wait=10')).status).toBe(200)

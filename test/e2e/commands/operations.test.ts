@@ -33,7 +33,7 @@ describe('operation outcomes', () => {
   afterEach(() => steps.faults())
   afterAll(() => world.close())
 
-  it.each(commandKinds)('confirms an accepted %s through reconciliation if no callback arrives', async (kind) => {
+  it.each(commandKinds)('confirms an accepted %s command through reconciliation when no callback arrives', async (kind) => {
     const roomId = `silent-${kind}`
     await steps.prepare(kind, roomId)
     await steps.faults({ drop: 1 })
@@ -56,28 +56,25 @@ describe('operation outcomes', () => {
     expect(observed.map(({ eventId }: { eventId: string }) => eventId)).toContain(operation.confirmation.eventId)
   })
 
-  it.each(commandKinds)(
-    'responds with 202 unresolved if the response to %s is lost, and later confirms it without repeating it',
-    async (kind) => {
-      const roomId = `lost-${kind}`
-      await steps.prepare(kind, roomId)
-      const before = steps.told(roomId).length
-      await steps.faults({ acceptThenTimeout: 1, drop: 1, commands: writes })
-      const send = () => steps.command(kind, roomId).set('Idempotency-Key', `key-${roomId}`)
-      const answer = await send()
-      expect(answer.status).toBe(202)
-      expect(answer.body).toMatchObject({ kind, status: 'unresolved', cause: 'timeout', confirmation: null })
-      const again = await send()
-      expect(again.body.operationId).toBe(answer.body.operationId)
+  it.each(commandKinds)('returns 202 (unresolved) when the response to %s is lost, and confirms it later without a retry', async (kind) => {
+    const roomId = `lost-${kind}`
+    await steps.prepare(kind, roomId)
+    const before = steps.told(roomId).length
+    await steps.faults({ acceptThenTimeout: 1, drop: 1, commands: writes })
+    const send = () => steps.command(kind, roomId).set('Idempotency-Key', `key-${roomId}`)
+    const answer = await send()
+    expect(answer.status).toBe(202)
+    expect(answer.body).toMatchObject({ kind, status: 'unresolved', cause: 'timeout', confirmation: null })
+    const again = await send()
+    expect(again.body.operationId).toBe(answer.body.operationId)
 
-      expect(await steps.ended(answer.body.operationId)).toMatchObject({ status: 'confirmed', confirmation: { source: 'reconciliation' } })
-      const { status, ...rest } = fulfilled[kind] as { status: string; statistics?: object }
-      // The totals of a destroy were in the lost response.
-      expect(await steps.room(roomId)).toMatchObject({ status, ...(rest.statistics ? { statistics: null } : rest) })
-      expect(steps.told(roomId)).toHaveLength(before + 1)
-      expect((await send()).status).toBe(200)
-    },
-  )
+    expect(await steps.ended(answer.body.operationId)).toMatchObject({ status: 'confirmed', confirmation: { source: 'reconciliation' } })
+    const { status, ...rest } = fulfilled[kind] as { status: string; statistics?: object }
+    // The totals of a destroy were in the lost response.
+    expect(await steps.room(roomId)).toMatchObject({ status, ...(rest.statistics ? { statistics: null } : rest) })
+    expect(steps.told(roomId)).toHaveLength(before + 1)
+    expect((await send()).status).toBe(200)
+  })
 
   it('confirms an operation by its callback even if the response is lost', async () => {
     await steps.prepare('change-owner', 'lost-told')
@@ -87,7 +84,7 @@ describe('operation outcomes', () => {
     expect(answer.status).toBe(200)
   })
 
-  it('responds with 202 unresolved and later rejects the operation if the vendor does nothing and gives no clear response', async () => {
+  it('returns 202 (unresolved) for an ambiguous vendor response, and rejects the operation later if nothing changed', async () => {
     const cases = commandKinds.flatMap((kind) =>
       [
         ['timeout', { timeout: 1 }],
@@ -152,7 +149,7 @@ describe('operation outcomes', () => {
     expect(await steps.room(roomId)).toMatchObject(kind === 'create-room' ? unknown : untouched)
   })
 
-  it('confirms a create for an ID that we already own only if the existing room matches the request', async () => {
+  it('confirms creating a room that already exists only if the existing room matches the request', async () => {
     await steps.faults({ drop: 1 })
     await steps.act('create', 'already-mine', { roomName: 'First' })
     const same = await steps.create('already-mine').set('Prefer', 'wait=10')
@@ -166,7 +163,7 @@ describe('operation outcomes', () => {
     expect((await steps.room('already-mine')).info.roomName).toBe('First')
   })
 
-  it('keeps a create for an ID that we already own open until the existing room can be read', async () => {
+  it('leaves a request to create an existing room pending until that room can be read', async () => {
     await steps.faults({ drop: 1 })
     await steps.act('create', 'mine-unseen', { roomName: 'First' })
     await steps.faults({ drop: 1, failWith: 100001, commands: ['get_room_info'] })

@@ -7,7 +7,7 @@ const commands = ['serve', 'doctor', 'connect', 'adopt', 'import', 'export', 've
 const below = { projections: ['list', 'status', 'rebuild'], webhooks: ['list', 'show', 'set', 'test', 'seek', 'skip', 'secret', 'delete'] }
 const all = [...commands, ...Object.entries(below).flatMap(([group, names]) => names.map((name) => `${group} ${name}`))]
 
-describe('the command line in the manual', () => {
+describe('the CLI documentation', () => {
   /** Maps each command to its `--help` output. */
   let help: Readonly<Record<string, string>>
   beforeAll(async () => {
@@ -20,7 +20,7 @@ describe('the command line in the manual', () => {
     help = said
   })
 
-  it('uses only commands and options that the CLI has', async () => {
+  it('uses only CLI commands and options that exist', async () => {
     const pages = (await readdir('docs', { recursive: true })).filter((file) => file.endsWith('.md') && !file.startsWith('adr'))
     const texts = await Promise.all(pages.map((page) => readFile(join('docs', page), 'utf8')))
     const uses = texts.flatMap((text) => [

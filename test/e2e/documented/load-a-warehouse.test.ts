@@ -92,7 +92,7 @@ describe('the warehouse guide', () => {
       expect(names.map((name) => JSON.parse(name))).toEqual(['a\ufffdb', odd[1], odd[2]])
     })
 
-    it('has a loader that applies an erasure, also to a table that an earlier version of the loader filled', async () => {
+    it('has a loader that applies erasures, including to tables filled by an earlier version of the loader', async () => {
       const folder = await mkdtemp(join(tmpdir(), 'room-ledger-postgres-'))
       await writeFile(join(folder, 'load-postgres.sh'), await codeOf(page, 'load-postgres.sh:'))
       const start = () => startForeign('sh', ['load-postgres.sh'], { cwd: folder, env: { ...env(), ...postgres.env } })

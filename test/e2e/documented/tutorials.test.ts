@@ -81,7 +81,7 @@ needing(['bash', 'curl', 'jq', 'node'], 'the tutorials', () => {
     })
   })
 
-  it('leads from an audit question to a proof and detects a forged record, following the audit tutorial exactly', async () => {
+  it('produces a proof and detects a forged record when the audit tutorial is followed exactly', async () => {
     // This works regardless of the state that earlier tests left the sandbox in.
     await fetch(`${found(/Sandbox\s+(http\S+)/)}/_sandbox/faults`, { method: 'PUT', body: '{"drop":1}' })
     await writeFile(join(folder, 'walk.sh'), await walkOf(walkPage))

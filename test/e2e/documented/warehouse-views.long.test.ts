@@ -126,7 +126,7 @@ const span = ['since_earliest', 'since_latest', 'until_earliest', 'until_latest'
 
 /** @param query Runs SQL and returns one line per row, with `|` between the values. */
 const defineTests = (query: (sql: string) => readonly string[]): void => {
-  it('returns the same owners as the owner trails', () => {
+  it("returns the same owners as the API's owner history", () => {
     const expected = trails.flatMap(({ roomId, items }) =>
       items.map((item) => line(roomId, item.life, item.to, ...spanOf(item), item.eventId)),
     )
@@ -170,7 +170,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     expect(inOrder(query(sql))).toEqual(inOrder(expected))
   })
 
-  it('returns the same start and end for each life as the API, and the same cause for the newest life', () => {
+  it('matches the API on the start and end of each broadcast, and on why the latest one ended', () => {
     expect(inOrder(query(`SELECT room, life, ${span} FROM room_lives`))).toEqual(
       inOrder(lives.map(({ roomId, life, span: bounded }) => line(roomId, life, ...bounded))),
     )
@@ -184,7 +184,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     expect(inOrder(newest)).toEqual(inOrder(causes))
   })
 
-  it("adds up each account's ownership periods to its total time", () => {
+  it("returns ownership periods that sum to each account's total time", () => {
     const rows = query(`SELECT account, rooms, round(seconds * 1000), round(seconds_at_most * 1000) FROM time_owned`)
     const items = trails.flatMap((trail) => trail.items.map((item) => ({ ...item, roomId: trail.roomId })))
     const expected = [...Map.groupBy(items, ({ to }) => to)].map(([account, owned]) => {
@@ -198,7 +198,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     expect(inOrder(rows.map((row) => line(...row.split('|').map((value) => value.replace(/\.0$/, '')))))).toEqual(inOrder(expected))
   })
 
-  it('lists a room that lasts several days on each day that it was active', () => {
+  it('lists a multi-day room on every day that it was active', () => {
     const rows = query(`SELECT day, rooms, rooms_at_most FROM rooms_by_day WHERE day BETWEEN '2026-03-20' AND '2026-04-01'`)
     const expected = Array.from({ length: 13 }, (_, index) => Date.UTC(2026, 2, 20 + index)).flatMap((from) => {
       const to = from + 86_400_000
@@ -233,7 +233,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     expect(inOrder(rows)).toEqual(inOrder(expected))
   })
 
-  it('gives the totals of an ended broadcast to the same owner as the API', () => {
+  it('attributes the totals of an ended broadcast to the same owner as the API', () => {
     // The random facts are unrelated to the random requests, whose responses report viewers.
     const requested = new Set(events.flatMap(({ type, subject }) => (type === 'room-ledger.RequestAccepted' ? [subject] : [])))
     const rows = query(`SELECT room, life, owner,
@@ -252,7 +252,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     expect(inOrder(rows)).toEqual(inOrder(expected))
   })
 
-  it('adds up to the same time and coins per owner as the summary', () => {
+  it("matches the summary's time and coin totals per owner", () => {
     const times = query(
       `SELECT account, ${durationMs('sum(seconds_at_least)')} FROM broadcast_owners GROUP BY account HAVING sum(seconds_at_least) > 0`,
     )
@@ -261,14 +261,14 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     expect(inOrder(coins)).toEqual(inOrder(totalsByOwner.flatMap(({ key, giftCoins }) => (giftCoins > 0 ? [line(key, giftCoins)] : []))))
   })
 
-  it("returns rows for each of the page's other queries", async () => {
+  it('returns rows for every other query in the guide', async () => {
     const queries = (await codeOf(page, 'in the last calendar week')).split(/;$/m).filter((sql) => sql.includes('SELECT'))
     expect(queries.filter((sql) => query(asOfThen(sql)).length === 0)).toEqual([])
   })
 }
 
 describe('the warehouse views', () => {
-  it('are compared on ledgers that include lost creates', () => {
+  it('are tested against ledgers with lost room creation callbacks', () => {
     const lostCreates = ledgers.flatMap((ledger) =>
       placeFacts(factsOf(ledger), summarizeFact).filter(
         ({ beginsLife: begins, life, summary: moment }) => begins && life > 1 && !['RoomCreated', 'RoomObserved'].includes(moment.type),

@@ -94,7 +94,7 @@ describe('erasing an account from a store that several instances share', () => {
     expect(await ask('/v1/rooms/live_erased:3/owners')).toMatchObject({ items: [{ to: 'erased:3' }] })
   })
 
-  it('drops the cached pages and webhook settings of another instance', async () => {
+  it('invalidates cached pages and webhook settings on other instances', async () => {
     const account = 'frobozz'
     const roomId = `live_${account}`
     await own(roomId, account)

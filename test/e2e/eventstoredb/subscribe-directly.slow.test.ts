@@ -9,7 +9,7 @@ describe('the guide to subscribing to EventStoreDB', () => {
   })
   afterAll(() => world.close())
 
-  it('has a program that handles all facts in order across kills and restarts', () =>
+  it('has a program that handles all room events in order across kills and restarts', () =>
     verifyDocumentedConsumer(world, 'read-directly', {
       page: 'docs/how-to/subscribe-to-eventstoredb.md',
       file: 'follow-store.mjs',

@@ -101,16 +101,16 @@ describe('starting with an unusable EventStoreDB', () => {
 
   const at = (host: string) => `esdb://guest:${secret}@${host}`
   const cases: readonly Case[] = [
-    { name: 'a scheme of another store', url: () => `postgres://guest:${secret}@host/db`, code: 78, remedy: /must be sqlite:PATH, or an/ },
-    { name: 'a port that is none', url: () => at('host:port?tls=true'), code: 78, remedy: /cannot be parsed\..* Example: esdb:\/\// },
+    { name: 'an unsupported URL scheme', url: () => `postgres://guest:${secret}@host/db`, code: 78, remedy: /must be sqlite:PATH, or an/ },
+    { name: 'an invalid port', url: () => at('host:port?tls=true'), code: 78, remedy: /cannot be parsed\..* Example: esdb:\/\// },
     {
-      name: 'an option without effect',
+      name: 'an option that has no effect',
       url: () => at('host:2113?tlsVerifyCert=false'),
       code: 78,
       remedy: /Set tlsCAFile to the CA certificate/,
     },
     {
-      name: 'a CA file that is not there',
+      name: 'a missing CA file',
       url: () => at('host:2113?tlsCAFile=/nowhere/ca.crt'),
       code: 78,
       remedy: /userKeyFile does not exist/,
@@ -122,13 +122,13 @@ describe('starting with an unusable EventStoreDB', () => {
       remedy: /access denied. Check the user and password/,
     },
     {
-      name: 'a server that runs no projections',
+      name: 'a server with projections disabled',
       url: async () => (await double({ projections: 'none' })).url,
       code: 1,
       remedy: /Start .* EVENTSTORE_RUN_PROJECTIONS=All/,
     },
     {
-      name: 'a user who may not manage projections',
+      name: 'a user without permission to manage projections',
       url: async () => {
         const server = await double()
         server.faults.always({ kind: 'denied', on: 'projections' })
@@ -138,26 +138,26 @@ describe('starting with an unusable EventStoreDB', () => {
       remedy: /may not manage projections. Connect as a member of the group \$admins/,
     },
     {
-      name: 'an ACL that keeps the log',
+      name: 'an ACL that denies access to the log',
       url: () => acls.urlAs('guest', secret),
       code: 1,
       remedy: /ACLs.* must be able to read \$all/,
     },
     {
-      name: 'an ACL that keeps a stream from being written',
+      name: 'an ACL that denies writes to a stream',
       url: () => acls.urlAs('reader', secret),
       code: 1,
       remedy: /access denied. .*ACLs.* read and write streams/,
     },
     {
-      name: 'a host that nobody knows',
+      name: 'an unknown host',
       url: () => at('nobody.invalid:2113?tls=true'),
       code: 78,
       remedy: /host name could not be resolved/,
       waits: true,
     },
     {
-      name: 'a server with TLS whose authority is not named',
+      name: 'a TLS server with an untrusted CA',
       url: async () => (await double({ tls: true, users })).urlAs('guest', secret).replace(/&tlsCAFile=.*/, ''),
       code: 1,
       remedy: /certificate is not trusted\. Set tlsCAFile/,
@@ -171,7 +171,7 @@ describe('starting with an unusable EventStoreDB', () => {
       waits: true,
     },
     {
-      name: 'a server that is lost once the store is open',
+      name: 'a server that goes down after the store is opened',
       url: async () => {
         const server = await double()
         server.faults.always({ kind: 'unavailable', on: 'projections' })
@@ -183,27 +183,24 @@ describe('starting with an unusable EventStoreDB', () => {
     },
   ]
 
-  it.concurrent.each(cases)(
-    'reports $name in one message with the setting and the remedy but no password, and exits with $code',
-    async (each) => {
-      const { code, remedy } = each
-      const program = await (begun.get(each) ?? begin(each))
-      const { afterMs, ...ended } = await program.ended
-      const message = program.stderr()
-      expect(ended).toEqual({ code, signal: null })
-      expect(message).toMatch(remedy)
-      const [first, ...more] = message.trimEnd().split('\n')
-      expect(code === 78 ? more[0] : first).toMatch(/^ *EVENT_STORE_URL:? (?!EVENT_STORE_URL)/)
-      expect(message).not.toMatch(/EVENT_STORE_URL.*EVENT_STORE_URL/)
-      expect(more).toHaveLength(code === 78 ? 2 : 0)
-      expect(program.output()).not.toContain(secret)
-      expect(program.output()).not.toMatch(/^\s+at |\\n\s+at /m)
-      expect(program.stdout()).not.toMatch(/listening|started/)
-      expect(afterMs).toBeLessThanOrEqual(max)
-    },
-  )
+  it.concurrent.each(cases)('reports $name with the setting and the fix, hides the password, and exits with $code', async (each) => {
+    const { code, remedy } = each
+    const program = await (begun.get(each) ?? begin(each))
+    const { afterMs, ...ended } = await program.ended
+    const message = program.stderr()
+    expect(ended).toEqual({ code, signal: null })
+    expect(message).toMatch(remedy)
+    const [first, ...more] = message.trimEnd().split('\n')
+    expect(code === 78 ? more[0] : first).toMatch(/^ *EVENT_STORE_URL:? (?!EVENT_STORE_URL)/)
+    expect(message).not.toMatch(/EVENT_STORE_URL.*EVENT_STORE_URL/)
+    expect(more).toHaveLength(code === 78 ? 2 : 0)
+    expect(program.output()).not.toContain(secret)
+    expect(program.output()).not.toMatch(/^\s+at |\\n\s+at /m)
+    expect(program.stdout()).not.toMatch(/listening|started/)
+    expect(afterMs).toBeLessThanOrEqual(max)
+  })
 
-  it('waits for a server that is not up yet, says so, and starts once the server is up', async () => {
+  it('logs that it is waiting for the server, and starts once the server is up', async () => {
     const server = await double()
     await server.stop()
     const program = await start(server.url)

@@ -115,7 +115,7 @@ describe('the events in the feed', () => {
     }
   })
 
-  it('carry the actor, time, life, and operation', () => {
+  it('include the actor, time, life, and operation attributes', () => {
     const of = (type: string) => events.find((event) => event.type === `room-ledger.${type}` && event.subject === roomId)!
     const { data: requested, ...request } = of('RoomCreationRequested')
     const common = {
@@ -161,7 +161,7 @@ describe('the events in the feed', () => {
     })
   })
 
-  it('carry notbefore only if a reconciliation check found them', () => {
+  it('include the notbefore attribute only when detected by reconciliation', () => {
     const lost = events.filter(({ subject }) => subject === `${prefix}-lost`)
     const lastOfAnna = lost.findLast(({ data }) => data['owner'] === 'anna')!
     const found = lost.find(({ type, data }) => type === 'room-ledger.OwnerChanged' && /^erased:\d+$/.test(String(data['to'])))!
@@ -184,7 +184,7 @@ describe('the events in the feed', () => {
     expect(body.items.map(({ type }: { type: string }) => type).toSorted()).toEqual(roomEventTypes.toSorted())
   })
 
-  it('use PUBLIC_URL, as do the schemas and both API descriptions', async () => {
+  it('use PUBLIC_URL, like the schemas and the OpenAPI and AsyncAPI documents', async () => {
     await world.restart({ PUBLIC_URL: 'https://ledger.test/rooms/' })
     const { body: page } = await world.api('get', '/v1/events?limit=1').expect(200)
     const { body: schemas } = await world.anonymous.get('/schemas').expect(200)

@@ -112,7 +112,7 @@ describe('consumer ownership', () => {
     await as('warehouse', 'post', '/unknown/seek').send({ to: 'now' }).expect(404)
   })
 
-  it('starts at the first event recorded at or after the time in after=', async () => {
+  it('starts at the first event stored at or after the timestamp in the after parameter', async () => {
     const page = (after: string) =>
       world.anonymous.get(`/v1/events?after=${encodeURIComponent(after)}`).set('Authorization', 'Bearer warehouse')
     const before = new Date().toISOString()

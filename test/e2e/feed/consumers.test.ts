@@ -92,7 +92,7 @@ describe('named consumers', () => {
     await ack('patient', (await waiting).cursor).expect(200)
   })
 
-  it("gives all events to both readers of one name, and rejects the slower reader's older acknowledgment", async () => {
+  it('delivers all events to two readers that share a consumer, and rejects a stale acknowledgment', async () => {
     await put('shared', { from: 'now' }).expect(201)
     await twoEvents('consumed-5')
     await readSome('shared', 2)
@@ -102,7 +102,7 @@ describe('named consumers', () => {
     expect((await ack('shared', one.body.cursor).expect(409)).body).toMatchObject(problem('ack-backwards'))
   })
 
-  it('loses nothing if the service restarts before an acknowledgment, and keeps the position that now resolved to', async () => {
+  it('redelivers unacknowledged events after a restart and retains the position that "now" resolved to', async () => {
     await put('restarted', { from: 'now' }).expect(201)
     await twoEvents('consumed-6')
     await world.restart()
@@ -117,7 +117,7 @@ describe('named consumers', () => {
     expect((await put('restarted', { from: 'now' }).expect(200)).body.position).toBe(page.cursor)
   })
 
-  it('accepts a repeated registration with the same settings and rejects other settings, also concurrently', async () => {
+  it('accepts a repeated registration with the same settings and rejects different settings, even under concurrency', async () => {
     await put('settings', { from: 'start', types: ['RoomCreated', 'OwnerChanged'] }).expect(201)
     await put('settings', { from: 'start', types: ['OwnerChanged', 'RoomCreated'] }).expect(200)
     for (const other of [
@@ -135,7 +135,7 @@ describe('named consumers', () => {
     expect(raced.filter(({ status }) => status === 201)).toHaveLength(1)
   })
 
-  it('leaves nothing of a deleted consumer for the next consumer with that name', async () => {
+  it('does not carry state over from a deleted consumer to a new one with the same name', async () => {
     await put('renewed', { from: 'start' }).expect(201)
     await ack('renewed', (await read('renewed', 'limit=2')).body.cursor).expect(200)
     await world.api('delete', '/v1/consumers/renewed').expect(204)
@@ -178,7 +178,7 @@ describe('named consumers', () => {
     expect(metrics).toMatch(/^room_ledger_feed_streams 0$/m)
   })
 
-  it('keeps consumer activity out of the feed and does not affect anything else', async () => {
+  it('does not expose consumer activity in the feed or elsewhere', async () => {
     const before = await lastCursor()
     await put('unseen', { from: 'start' }).expect(201)
     await ack('unseen', (await read('unseen')).body.cursor).expect(200)
@@ -203,17 +203,17 @@ describe('named consumers', () => {
     })
 
     it.each<[string, unknown, string]>([
-      ['nothing', {}, 'from'],
+      ['an empty object', {}, 'from'],
       ['no body', undefined, 'body'],
-      ['null', { from: null }, 'from'],
-      ['a number', { from: 1 }, 'from'],
-      ['an unreadable cursor', { from: 'nonsense' }, 'from'],
-      ['a cursor too long for one', { from: 'a'.repeat(201) }, 'from'],
+      ['a null start position', { from: null }, 'from'],
+      ['a numeric start position', { from: 1 }, 'from'],
+      ['a malformed cursor', { from: 'nonsense' }, 'from'],
+      ['an overlong cursor', { from: 'a'.repeat(201) }, 'from'],
       ['an unknown field', { from: 'start', roomId: 'a' }, 'roomId'],
-      ['no type at all', { from: 'start', types: [] }, 'types'],
+      ['an empty list of types', { from: 'start', types: [] }, 'types'],
       ['an unknown type', { from: 'start', types: ['OwnerChanged', 'Unheard'] }, 'types'],
-      ['types as text', { from: 'start', types: 'OwnerChanged' }, 'types'],
-      ['types of null', { from: 'start', types: null }, 'types'],
+      ['types as a string', { from: 'start', types: 'OwnerChanged' }, 'types'],
+      ['types set to null', { from: 'start', types: null }, 'types'],
     ])('rejects a registration with %s and names the field', async (_, body, field) => {
       const answer = await put('refused', body as object)
       expect([answer.status, answer.body.type, Object.keys(answer.body.errors)]).toEqual([400, '/problems/invalid-request', [field]])
@@ -241,19 +241,19 @@ describe('named consumers', () => {
     })
 
     it.each<[string, () => unknown]>([
-      ['nothing', () => undefined],
+      ['undefined', () => undefined],
       ['null', () => null],
       ['now', () => 'now'],
-      ['what is no cursor', () => 'nonsense'],
+      ['an invalid cursor', () => 'nonsense'],
     ])('rejects an acknowledgment of %s and names the field', async (_, of) => {
       const answer = await ack('refusing', of())
       expect([answer.status, Object.keys(answer.body.errors)]).toEqual([400, ['cursor']])
     })
 
     it.each<[string, () => string, string]>([
-      ['a cursor of another ledger', foreign, 'cursor-of-another-ledger'],
+      ['a cursor from another ledger', foreign, 'cursor-of-another-ledger'],
       ['a cursor beyond the end', unheld, 'cursor-not-in-ledger'],
-    ])('responds with 409 to %s, both as a starting point and in an acknowledgment', async (_, of, type) => {
+    ])('returns 409 for %s, whether used as a start position or in an acknowledgment', async (_, of, type) => {
       expect((await put('refused', { from: of() }).expect(409)).body).toMatchObject({
         ...problem(type),
         errors: { from: [expect.any(String)] },
@@ -261,7 +261,7 @@ describe('named consumers', () => {
       expect((await ack('refusing', of()).expect(409)).body).toMatchObject({ ...problem(type), errors: { cursor: [expect.any(String)] } })
     })
 
-    it('responds with 409 to acknowledging an undelivered event, and accepts it after delivery', async () => {
+    it('returns 409 when an undelivered event is acknowledged, and accepts the acknowledgment after delivery', async () => {
       await put('eager', { from: 'now' }).expect(201)
       await twoEvents('consumed-9')
       const last = await lastCursor()

@@ -26,7 +26,7 @@ const get = (query: string) => world.api('get', `/v1/events?${query}`)
 const owners = (events: readonly { data: { to?: string } }[]): (string | undefined)[] => events.map(({ data }) => data.to)
 
 describe('polling the feed', () => {
-  it('returns a request and its outcome in recording order, with a cursor for the next page', async () => {
+  it('returns a request and its outcome in the order they were stored, with a cursor for the next page', async () => {
     const cursor = await now()
     await world.api('put', '/v1/rooms/feed-paged/owner').send({ newOwner: 'bob' })
     const { body } = await get(`after=${cursor}&roomId=feed-paged`)
@@ -38,7 +38,7 @@ describe('polling the feed', () => {
     expect((await get(`after=${body.cursor}&roomId=feed-paged`)).body).toEqual({ events: [], cursor: body.cursor })
   })
 
-  it('returns out-of-order facts in recording order, page by page, also after a restart', async () => {
+  it('pages through out-of-order events in the order they were stored, even after a restart', async () => {
     const cursor = await now()
     for (const n of [3, 1, 2, 0, 4]) {
       await change('feed-pages', n)
@@ -110,7 +110,7 @@ describe('polling the feed', () => {
     expect([status, body.type, Object.keys(body.errors)]).toEqual([400, '/problems/invalid-request', [field]])
   })
 
-  it('responds with a specific 409 to a cursor from another ledger and to a cursor for a missing event', async () => {
+  it('returns distinct 409 errors for a cursor from another ledger and a cursor to a missing event', async () => {
     await change('feed-cursors', 1)
     const { roomId, recordedAt } = decodeFeedCursor(await now())!
     const foreign = '1774546156000_12-sDQ9VwSYRQ7exoV-SJ8woxtT7KiZUCXrS74IH6IgqPfA'
@@ -170,7 +170,7 @@ describe('streaming the feed', () => {
     expect(performance.now() - began).toBeLessThan(8_000)
   })
 
-  it('responds with a problem instead of a stream to an invalid cursor or filter', async () => {
+  it('returns an error instead of opening a stream when the cursor or filter is invalid', async () => {
     const refused = (query: string, lastEventId?: string) =>
       open(query, [], lastEventId).then(
         () => undefined,

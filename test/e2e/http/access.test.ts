@@ -57,7 +57,7 @@ describe('route access', () => {
     expect(routes.length).toBeGreaterThan(25)
   })
 
-  it('responds with 401 without a credential on every route that is not public', async () => {
+  it('returns 401 on every non-public route when credentials are missing', async () => {
     for (const route of closed()) {
       const { status, headers } = await ask(route)
       expect([route, status, headers['www-authenticate']]).toEqual([route, 401, 'Bearer'])
@@ -77,7 +77,7 @@ describe('route access', () => {
     }
   })
 
-  it('has no public route that writes, except for signing in and out', () => {
+  it('has no public write routes other than sign-in and sign-out', () => {
     expect(
       routes
         .filter((route) => isOpen(route) && route.url !== '/session')

@@ -95,16 +95,16 @@ describe('a blank query parameter', () => {
     expect(await listRooms('owner=&q=no-such-room')).toEqual([])
   })
 
-  it('is still rejected if the route does not know it', async () => {
+  it('is still rejected when the route does not support the parameter', async () => {
     await world.api('get', '/v1/rooms?onwer=').expect(400)
   })
 
-  it('does not turn a dry run into an erasure', async () => {
+  it('does not turn a dry run into a real erasure', async () => {
     const { body } = await world.api('post', '/v1/erasures?dryRun=').send({ account: 'anna', reason: 'Request' }).expect(400)
     expect(Object.keys(body.errors)).toEqual(['dryRun'])
   })
 
-  it('is recorded as sent if it is the reason of a command', async () => {
+  it("is stored unchanged when it is a command's reason", async () => {
     await stepsIn(world).prepare('destroy-room', 'blank-reason')
     const { body } = await world.api('delete', '/v1/rooms/blank-reason?reason=')
     expect(body.reason).toBe('')

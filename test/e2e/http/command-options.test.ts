@@ -11,7 +11,7 @@ describe('command headers', () => {
   })
   afterAll(() => world.close())
 
-  it('responds with 200 confirmed if the client waits for a slow callback, and with 202 immediately if it does not', async () => {
+  it('returns 200 when the client waits for a slow callback, and 202 immediately when it does not wait', async () => {
     await steps.prepare('change-owner', 'wait')
     await steps.faults({ delayMs: 1500 })
     const waited = await steps.giveTo('wait', 'ben').set('Prefer', 'respond-async, wait=10')
@@ -39,7 +39,7 @@ describe('command headers', () => {
     expect((await steps.giveTo('star', 'carla').set('If-Match', 'W/"1"')).status).toBe(412)
   })
 
-  it('records On-Behalf-Of in the operation and the trail, and rejects it if it is too long or the key may not use it', async () => {
+  it('stores On-Behalf-Of in the operation and owner history, and rejects an overlong or unauthorized value', async () => {
     await steps.prepare('change-owner', 'behalf')
     const given = await steps.giveTo('behalf', 'ben').set('On-Behalf-Of', 'zoe@support').set('Prefer', 'wait=10')
     const requestedBy = { kind: 'apiKey', id: 'all', onBehalfOf: 'zoe@support' }
@@ -118,7 +118,7 @@ describe('settings for commands and callbacks', () => {
     expect(await steps.room('spelled')).toMatchObject({ owner: 'anna' })
   })
 
-  it('stores only the commands in LIVE_CALLBACK_KEEP, once each and in full', async () => {
+  it('stores only the callback types listed in LIVE_CALLBACK_KEEP, in full and without duplicates', async () => {
     const path = `/callbacks/live/${secret}`
     const battle = { CallbackCommand: kept, RoomId: 'battles', Operator_Account: 'anna' }
     for (let i = 0; i < 2; i += 1) {

@@ -13,7 +13,7 @@ describe('clients that abuse connections', () => {
   afterAll(() => world.close())
   const post = (rest: string) => `POST /v1/rooms HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\n${rest}`
 
-  it('serves other clients while 100 connections stall or trickle, and closes each of those with 408', async () => {
+  it('keeps serving other clients while 100 connections stall, and closes the stalled ones with 408', async () => {
     const began = performance.now()
     const kinds = [
       { begin: '', drip: '' },
@@ -45,7 +45,7 @@ describe('clients that abuse connections', () => {
     ['one header of 20 KiB', { 'X-Long': 'x'.repeat(20 * 1024) }],
     ['a thousand headers', Object.fromEntries(Array.from({ length: 1000 }, (_, i) => [`X-${i}`, 'x'.repeat(20)]))],
     ['a credential of 17 KiB', { Authorization: `Bearer ${'x'.repeat(17 * 1024)}` }],
-  ])('responds to %s with a 431 problem and closes the connection', async (_, headers) => {
+  ])('returns 431 and closes the connection for %s', async (_, headers) => {
     const answer = await getRaw(world.url, '/v1/rooms', headers)
     expect([answer.status, problemOf(answer).type]).toEqual([431, '/problems/headers-too-large'])
     expect(answer.head).toMatch(/connection: close/i)
@@ -57,18 +57,15 @@ describe('clients that abuse connections', () => {
   })
 
   it.each([
-    ['no HTTP', 'HELO room-ledger\r\n\r\n'],
-    ['TLS', '\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03\r\n\r\n'],
-    ['two lengths', post('Content-Length: 2\r\nContent-Length: 50\r\n\r\n{}')],
-    [
-      'a length and chunks, of which two servers may think differently',
-      post('Content-Length: 2\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n'),
-    ],
-    ['a length below zero', post('Content-Length: -1\r\n\r\n')],
+    ['non-HTTP data', 'HELO room-ledger\r\n\r\n'],
+    ['a TLS handshake', '\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03\r\n\r\n'],
+    ['two Content-Length headers', post('Content-Length: 2\r\nContent-Length: 50\r\n\r\n{}')],
+    ['both Content-Length and Transfer-Encoding', post('Content-Length: 2\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n')],
+    ['a negative Content-Length', post('Content-Length: -1\r\n\r\n')],
     ['a header without a name', 'GET /health/live HTTP/1.1\r\nHost: x\r\n: y\r\n\r\n'],
-    ['a line break of its own in a header', 'GET /health/live HTTP/1.1\r\nHost: x\r\nX-A: b\nGET /metrics HTTP/1.1\r\n\r\n'],
+    ['a bare line feed in a header', 'GET /health/live HTTP/1.1\r\nHost: x\r\nX-A: b\nGET /metrics HTTP/1.1\r\n\r\n'],
     ['NUL in a header', 'GET /health/live HTTP/1.1\r\nHost: x\r\nX-A: b\0c\r\n\r\n'],
-    ['no host', 'GET /health/live HTTP/1.1\r\n\r\n'],
+    ['a missing Host header', 'GET /health/live HTTP/1.1\r\n\r\n'],
   ])('responds to %s with a single 400 and closes the connection', async (_, text) => {
     const { status, head, body } = await sendRaw(world.url, text)
     expect(status).toBe(400)

@@ -32,34 +32,34 @@ describe('forged tokens', () => {
   })
 
   it.each<[string, () => string | Promise<string>]>([
-    ['HS256 with the PEM of a public key for its secret', () => signedWith(issuer.publicKeyPem)],
-    ['HS256 with the JWK of a public key for its secret', () => signedWith(JSON.stringify(issuer.publicKey))],
-    ['HS256 with nothing but the modulus for its secret', () => signedWith(String(issuer.publicKey.n))],
-    ['the algorithm none', () => new UnsecuredJWT(claims()).encode()],
-    ['the algorithm None, and a signature', () => withHeader({ alg: 'None', kid: 'ES256' })],
-    ['the algorithm none, and a signature', () => withHeader({ alg: 'none' })],
+    ["an HS256 signature keyed with the public key's PEM", () => signedWith(issuer.publicKeyPem)],
+    ["an HS256 signature keyed with the public key's JWK", () => signedWith(JSON.stringify(issuer.publicKey))],
+    ["an HS256 signature keyed with the public key's modulus", () => signedWith(String(issuer.publicKey.n))],
+    ['alg "none"', () => new UnsecuredJWT(claims()).encode()],
+    ['alg "None" and a signature', () => withHeader({ alg: 'None', kid: 'ES256' })],
+    ['alg "none" and a signature', () => withHeader({ alg: 'none' })],
     ['no signature', async () => (await issuer.token({ scope: 'admin' })).replace(/[^.]*$/, '')],
     ['a header that names another algorithm', () => withHeader({ alg: 'RS256', kid: 'RS256' })],
-    ['a header that demands what nobody knows', () => withHeader({ alg: 'ES256', kid: 'ES256', crit: ['eve'], eve: true })],
+    ['an unknown critical header', () => withHeader({ alg: 'ES256', kid: 'ES256', crit: ['eve'], eve: true })],
     [
-      'a key of its own',
+      'a signature from an untrusted key',
       async () => {
         const { privateKey } = await generateKeyPair('ES256')
         return new SignJWT(claims()).setProtectedHeader({ alg: 'ES256', kid: 'ES256' }).sign(privateKey)
       },
     ],
-    ['an end that is past', () => issuer.token({ exp: now() - 1 })],
-    ['a beginning to come', () => issuer.token({ nbf: now() + 60 })],
-    ['a type that is that of an ID token', () => issuer.token({}, 'ES256', 'ES256', { typ: 'id+jwt' })],
-    ['a key of its holder that it is bound to', () => issuer.token({ cnf: { jkt: 'x' } })],
-    ['a number for its subject', () => issuer.token({ sub: 7 as unknown as string })],
-    ['no end', () => issuer.token({ exp: undefined })],
+    ['an expiration time in the past', () => issuer.token({ exp: now() - 1 })],
+    ['a not-before time in the future', () => issuer.token({ nbf: now() + 60 })],
+    ['the type of an ID token', () => issuer.token({}, 'ES256', 'ES256', { typ: 'id+jwt' })],
+    ['a proof-of-possession (cnf) claim', () => issuer.token({ cnf: { jkt: 'x' } })],
+    ['a numeric subject', () => issuer.token({ sub: 7 as unknown as string })],
+    ['no expiration time', () => issuer.token({ exp: undefined })],
     ['another audience', () => issuer.token({ aud: 'somebody-else' })],
     ['no audience', () => issuer.token({ aud: undefined })],
     ['another issuer', () => issuer.token({ iss: 'https://id.example.org' })],
-    ['the issuer with a slash more', () => issuer.token({ iss: `${issuer.url}/` })],
+    ['a trailing slash on the issuer', () => issuer.token({ iss: `${issuer.url}/` })],
     ['no issuer', () => issuer.token({ iss: undefined })],
-  ])('responds to a token with %s with a 401 that gives the reason but no part of the token', async (_, make) => {
+  ])('rejects a token with %s, giving the reason in the 401 without echoing the token', async (_, make) => {
     const token = await make()
     const { status, body, headers } = await show(token)
     expect([status, headers['www-authenticate']]).toEqual([401, `Bearer error="invalid_token", error_description="${body.detail}"`])
@@ -97,7 +97,7 @@ describe('guessed credentials', () => {
     await guess(102).expect(429)
   })
 
-  it('still responds with 401 to a missing credential and still serves public routes after too many guesses', async () => {
+  it('keeps serving public routes and returning 401 for missing credentials after too many failed attempts', async () => {
     await guesses(31)
     await world.anonymous.get('/v1/rooms').expect(401)
     await world.anonymous.get('/health/live').expect(200)
@@ -135,7 +135,7 @@ describe('guessed credentials', () => {
     await guess(101).set('X-Forwarded-For', '198.51.100.1').expect(429)
   })
 
-  it('enforces METRICS_SCOPE and DOCS_SCOPE for every spelling of the URL, and counts guesses there', async () => {
+  it('enforces METRICS_SCOPE and DOCS_SCOPE for every variant of the URL, and counts failed attempts', async () => {
     const file = await writeKeysFile(world.folder, { admin: ['admin'], auditor: ['audit:read'] })
     await world.restart({ API_KEYS_FILE: file, METRICS_SCOPE: 'admin', DOCS_SCOPE: 'audit:read' })
     const get = (path: string, key?: string) =>

@@ -5,7 +5,7 @@ import { createWorld, eventually, type World } from '../../support/world.js'
 const statusesIn = (text: string): number[] => [...text.matchAll(/HTTP\/1\.1 (\d{3}) /g)].map(([, status]) => Number(status))
 const idsIn = (text: string): string[] => [...text.matchAll(/\r\nx-request-id: (\S+)\r\n/gi)].map(([, id]) => id!)
 
-describe('a client that pipelines requests', () => {
+describe('HTTP pipelining', () => {
   let world: World
   beforeAll(async () => void (world = await createWorld()))
   afterAll(() => world.close())
@@ -24,9 +24,9 @@ describe('a client that pipelines requests', () => {
 
   it.each([
     ['all at once', 400, Infinity],
-    ['in pieces of 7 bytes', 40, 7],
+    ['in 7-byte chunks', 40, 7],
     ['a byte at a time', 8, 1],
-  ])('gets all responses in order for many requests sent %s', async (_, count, piece) => {
+  ])('returns responses in order when many requests are sent %s', async (_, count, piece) => {
     const socket = await openSocket(world.url)
     socket.setNoDelay(true)
     const answer = readUntilClosed(socket)
@@ -42,7 +42,7 @@ describe('a client that pipelines requests', () => {
     expect(statusesIn(all)).toEqual([...Array.from({ length: count }, (_, n) => [200, 400, 400, 404][n % 4]), 200])
   })
 
-  it('does not get its second request started before the first has finished', async () => {
+  it('does not start the second request until the first has finished', async () => {
     const socket = await openSocket(world.url)
     const answer = readUntilClosed(socket)
     const headers = `Host: x\r\nAuthorization: Bearer ${world.secret}\r\nContent-Type: application/json\r\n`
@@ -55,7 +55,7 @@ describe('a client that pipelines requests', () => {
   })
 
   it.each(['/openapi.json', '/metrics', '/v1/rooms?limit=500'])(
-    'cannot block other clients or exhaust memory with 16 connections that each request %s 1,500 times and never read',
+    'does not block other clients or exhaust memory when 16 connections each request %s 1,500 times without reading',
     async (path) => {
       const before = process.memoryUsage().rss
       const sockets = await Promise.all(Array.from({ length: 16 }, () => openSocket(world.url)))

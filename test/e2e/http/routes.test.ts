@@ -93,7 +93,7 @@ describe('every route', () => {
     }
   })
 
-  it('responds to a missing credential with an uncacheable 401 that has the same request ID in header and body', async () => {
+  it('returns an uncacheable 401 for missing credentials, with the same request ID in the header and the body', async () => {
     for (const method of methods.filter((one) => one !== 'HEAD')) {
       for (const path of api(method)) {
         const { status, head, body } = await raw(method, path)

@@ -18,13 +18,13 @@ describe('security headers', () => {
   afterAll(() => world.close())
 
   it.each([
-    ['an answer', '/v1/rooms', 200],
-    ['a refusal', '/v1/rooms?colour=red', 400],
-    ['a room nobody knows', '/v1/rooms/nobody', 404],
-    ['an address nobody knows', '/nowhere', 404],
-    ['an address that is none', '/v1/rooms/%zz', 400],
+    ['a successful response', '/v1/rooms', 200],
+    ['a validation error', '/v1/rooms?colour=red', 400],
+    ['an unknown room', '/v1/rooms/nobody', 404],
+    ['an unknown path', '/nowhere', 404],
+    ['a malformed URL', '/v1/rooms/%zz', 400],
     ['metrics', '/metrics', 200],
-    ['a page', '/problems/not-found', 200],
+    ['an HTML page', '/problems/not-found', 200],
   ])('forbid scripts, framing, and content sniffing for %s', async (_, path, status) => {
     const { headers } = await world.api('get', path).set('Accept', 'text/html').expect(status)
     expect(headers).toMatchObject({
@@ -58,7 +58,7 @@ describe('security headers', () => {
     expect(await by('https')).toBeUndefined()
   })
 
-  it('allow everything that the API page needs, but no inline scripts', async () => {
+  it('allow the API docs page to load its resources while blocking inline scripts', async () => {
     const { text, headers } = await world.anonymous.get('/docs').expect(200)
     const policy = policyOf(headers['content-security-policy']!)
     expect(policy.get('script-src')).toEqual(["'self'"])

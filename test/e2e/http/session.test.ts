@@ -55,26 +55,26 @@ describe('a browser session', () => {
     await get(pair.replace('__Host-', '')).set('X-Forwarded-Proto', 'https').expect(401)
   })
 
-  it('shows an anonymous visitor the sign-in options but no details of the service', async () => {
+  it('shows an anonymous visitor the sign-in options without revealing service details', async () => {
     const { body } = await world.anonymous.get('/session').expect(200)
     expect(body).toEqual({ sandbox: false, oidc: false, user: null, service: null })
   })
 
-  it('is not started for an unknown key, which gets the usual 401', async () => {
+  it('is not created for an unknown API key (401)', async () => {
     const { body, headers } = await post({ apiKey: 'guess' }).expect(401)
     const elsewhere = await world.anonymous.get('/v1/rooms').set('Authorization', 'Bearer guess').expect(401)
     expect([body.detail, headers['set-cookie']]).toEqual([elsewhere.body.detail, undefined])
   })
 
   it.each([{}, { apiKey: 'a', token: 'b' }, { apiKey: null }, { apiKey: 7 }, { password: 'a' }])(
-    'is not started for the body %j, and the 400 names the field',
+    'is not created for the invalid body %j (400 naming the field)',
     async (body) => {
       const answer = await post(body).expect(400)
       expect(Object.keys(answer.body.errors)).toEqual([Object.keys(body).find((name) => name !== 'token') ?? 'apiKey'])
     },
   )
 
-  it("can read, and can write only from the service's own origin", async () => {
+  it("allows reads, and allows writes only from the service's own origin", async () => {
     const cookie = await signIn()
     await get(cookie).expect(200)
     const create = (roomId: string, headers: Record<string, string>) =>
@@ -167,7 +167,7 @@ describe('a browser session', () => {
     await get(cookie).expect(401)
   })
 
-  it('is not recognized from an altered cookie', async () => {
+  it('is rejected when its cookie has been tampered with', async () => {
     const cookie = await signIn()
     const altered = [
       cookie.slice(0, -2),

@@ -57,23 +57,23 @@ describe('signing in with OIDC', () => {
   })
 
   it.each([
-    ['nothing, which means client_secret_basic (OpenID Connect Discovery 1.0, section 3)', undefined, 'client_secret_basic'],
-    ['client_secret_basic alone', ['client_secret_basic'], 'client_secret_basic'],
-    ['client_secret_post alone', ['client_secret_post'], 'client_secret_post'],
+    ['no methods, which implies client_secret_basic (OpenID Connect Discovery 1.0, section 3)', undefined, 'client_secret_basic'],
+    ['only client_secret_basic', ['client_secret_basic'], 'client_secret_basic'],
+    ['only client_secret_post', ['client_secret_post'], 'client_secret_post'],
     [
-      'both, and takes one from this client (as Ory Hydra does: appsup-dart/openid_client#69)',
+      'both methods but accepts only client_secret_basic (as Ory Hydra does: appsup-dart/openid_client#69)',
       ['client_secret_post', 'client_secret_basic'],
       'client_secret_basic',
     ],
-    ['both, and takes the other one', ['client_secret_basic', 'client_secret_post'], 'client_secret_post'],
-  ])('authenticates the client with %s if the issuer advertises it', async (_, announced, taken) => {
+    ['both methods but accepts only client_secret_post', ['client_secret_basic', 'client_secret_post'], 'client_secret_post'],
+  ])('authenticates the client when the issuer advertises %s', async (_, announced, taken) => {
     Object.assign(issuer.state, { announced, taken })
     await world.restart()
     const begun = await begin()
     await comeBack(await issuer.signIn(begun.headers['location']!, await issuer.token()), cookiesOf(begun)).expect(200)
   })
 
-  it('starts no session for another browser, a wrong state, or a used code', async () => {
+  it('does not create a session for a different browser, a wrong state parameter, or a reused code', async () => {
     const begun = await begin()
     const address = await issuer.signIn(begun.headers['location']!, await issuer.token())
     const otherState = new URL(address)
@@ -93,9 +93,9 @@ describe('signing in with OIDC', () => {
   })
 
   it.each([
-    ['of another audience', () => issuer.token({ aud: 'somebody-else' }), 'The token was issued for a different audience (aud).'],
-    ['that nobody but the issuer can read', () => 'opaque', 'not a JWT'],
-  ])('explains the failure for an access token %s', async (_, make, reason) => {
+    ['has the wrong audience', () => issuer.token({ aud: 'somebody-else' }), 'The token was issued for a different audience (aud).'],
+    ['is opaque', () => 'opaque', 'not a JWT'],
+  ])('explains the failure when the access token %s', async (_, make, reason) => {
     const begun = await begin()
     const back = await comeBack(await issuer.signIn(begun.headers['location']!, await make()), cookiesOf(begun)).expect(401)
     expect([back.text, cookiesOf(back)]).toEqual([expect.stringContaining(reason), ''])

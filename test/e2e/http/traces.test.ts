@@ -49,7 +49,7 @@ describe('tracing', () => {
     }
   })
 
-  it("adds a command to the caller's trace, and lets the callback lead to that trace", async () => {
+  it("adds a command to the caller's trace and links the callback to that trace", async () => {
     const [caller, parent] = ['0af7651916cd43dd8448eb211c80319c', 'b7ad6b7169203331']
     const { spans, named, callback } = await changeOwner({ traceparent: `00-${caller}-${parent}-01` })
     const { spanId } = named(command)

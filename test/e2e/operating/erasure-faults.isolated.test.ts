@@ -104,7 +104,7 @@ const forEachWrite = async (when: WriteFault['when'], scenario: (fixture: Fixtur
   }
 }
 
-describe('an erasure whose store fails', () => {
+describe('an erasure interrupted by a store failure', () => {
   /** Puts the account into a room ID, a shared room, a request with an Idempotency-Key, the access log, and the progress of a webhook. */
   const fill = async ({ account, unique, recordFact, recordLife, append }: Fixture) => {
     const createdId = await recordLife(`live_${account}`, account)
@@ -137,7 +137,7 @@ describe('an erasure whose store fails', () => {
 
   describe.each(['before', 'after'] as const)('%s a write takes effect', (when) => {
     it.each(['waits', 'retries at once', 'retries later'] as const)(
-      'ends with one alias and no trace if the operator %s',
+      'leaves a single alias and no trace of the account when the operator %s',
       async (operator) => {
         const writes = await forEachWrite(when, async (fixture, fault) => {
           const { traces, sharedId } = await fill(fixture)
@@ -174,7 +174,7 @@ describe('an erasure whose store fails', () => {
     )
   })
 
-  it('is listed as running without the name, keeps deliveries paused, and also erases what was written meanwhile', async () => {
+  it('is listed as running without the account name, keeps deliveries paused, and also erases data written in the meantime', async () => {
     const fixture = await openFixture()
     const { account, recordFact, append } = fixture
     const { traces, sharedId } = await fill(fixture)
@@ -208,7 +208,7 @@ describe('an erasure whose store fails', () => {
     expect(await Array.fromAsync(store.readStream(`room-live_${account}`))).toMatchObject([{ data: { owner: 'carla' } }, {}])
   })
 
-  it('is continued with the same alias by a new process that gets the same request', async () => {
+  it('resumes with the same alias when a new process receives the same request', async () => {
     const fixture = await openFixture()
     await fill(fixture)
     const { faultyStore } = withWriteFault(fixture.store, { write: 3, when: 'before' })
@@ -261,26 +261,29 @@ describe('retention', () => {
     return retention
   }
 
-  it.each(['before', 'after'] as const)('empties, records, and compacts every room if a write fails %s it takes effect', async (when) => {
-    const writes = await forEachWrite(when, async (fixture, fault) => {
-      const { account, folder, forgotten } = fixture
-      const roomIds = [`a_${account}`, `b_${account}`]
-      for (const roomId of roomIds) {
-        await fixture.recordLife(roomId, account)
-      }
-      const { faultyStore, hasFailed } = withWriteFault(fixture.store, fault)
-      const retention = startRetention(faultyStore, fixture, roomIds)
-      await expect.poll(() => [retention.status()?.rooms, forgotten.isCompacted, filesWith(folder, account)], soon).toEqual([2, true, []])
-      await retention.stop()
+  it.each(['before', 'after'] as const)(
+    'empties, logs, and compacts every expired room when a write fails %s it takes effect',
+    async (when) => {
+      const writes = await forEachWrite(when, async (fixture, fault) => {
+        const { account, folder, forgotten } = fixture
+        const roomIds = [`a_${account}`, `b_${account}`]
+        for (const roomId of roomIds) {
+          await fixture.recordLife(roomId, account)
+        }
+        const { faultyStore, hasFailed } = withWriteFault(fixture.store, fault)
+        const retention = startRetention(faultyStore, fixture, roomIds)
+        await expect.poll(() => [retention.status()?.rooms, forgotten.isCompacted, filesWith(folder, account)], soon).toEqual([2, true, []])
+        await retention.stop()
 
-      const events = await fixture.events()
-      expect(textOf(events)).not.toContain(account)
-      expectRecorded(events, 4)
-      expect(forgotten.isRebuilt || forgotten.streams.size === 2).toBe(true)
-      return hasFailed()
-    })
-    expect(writes).toBeGreaterThanOrEqual(3)
-  })
+        const events = await fixture.events()
+        expect(textOf(events)).not.toContain(account)
+        expectRecorded(events, 4)
+        expect(forgotten.isRebuilt || forgotten.streams.size === 2).toBe(true)
+        return hasFailed()
+      })
+      expect(writes).toBeGreaterThanOrEqual(3)
+    },
+  )
 
   it('continues past rooms that cannot be emptied, even a whole batch of them', async () => {
     const fixture = await openFixture()
@@ -295,7 +298,7 @@ describe('retention', () => {
     expect(await Array.fromAsync(fixture.store.readStream(`room-${stuck}`))).toHaveLength(3)
   })
 
-  it('finishes at startup a batch that a crash left unrecorded, even if an erasure has followed it', async () => {
+  it('completes a batch interrupted by a crash at the next startup, even if an erasure ran after it', async () => {
     const fixture = await openFixture()
     const { account, store, parts } = fixture
     await fixture.recordLife(account, account)

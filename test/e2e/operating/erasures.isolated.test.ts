@@ -84,7 +84,7 @@ describe('erasing an account', () => {
   })
   afterAll(() => world.close())
 
-  it('responds with 409 and the room if the account owns an active room, and with 400 if the reason contains the account', async () => {
+  it('returns 409 if the account owns an active room, and 400 if the reason contains the account name', async () => {
     await create('busy', ann)
     const refused = await erase({ account: ann, reason: 'asked for' }).expect(409)
     expect(refused.body).toMatchObject({ type: '/problems/account-in-use', errors: { account: ['is in use in room busy'] } })
@@ -145,14 +145,14 @@ describe('erasing an account', () => {
     expect((await get('/v1/accounts/erased:1/ownerships')).items).toHaveLength(4)
   })
 
-  it('does not record the name again when someone later queries it', async () => {
+  it('does not store the account name again when someone searches for it later', async () => {
     await world.api('get', `/v1/audit/export?account=${ann}&roomId=live_${ann}`).expect(404)
     expect(await exported('?account=ben')).toContain('ben')
     const queries = (await get('/v1/audit/access-log')).items.map(({ query }: { query: object }) => query)
     expect(queries).toEqual(expect.arrayContaining([{ account: '[unknown]', roomId: '[unknown]' }, { account: 'ben' }]))
   })
 
-  it('leaves the account in no file once the erasure is done', async () => {
+  it('removes the account from every file', async () => {
     await callback('AfterDestroyRoom', { RoomId: `live_${ann}a`, EventType: 'DestroyByUser', Operator_Account: `${ann}a` })
     await erase({ account: `${ann}a`, reason: 'Asked for' }).expect(202)
     await eventually(
@@ -175,7 +175,7 @@ describe('erasing an account', () => {
     await world.api('get', '/v1/erasures/none').expect(404)
   })
 
-  it('returns the remaining parts of the operation for the Idempotency-Key of an erased request', async () => {
+  it('returns the redacted operation when the Idempotency-Key of an erased request is reused', async () => {
     const again = await change().expect(200)
     expect(again.body).toMatchObject({
       operationId: asked.body.operationId,

@@ -10,7 +10,7 @@ describe('the metrics for projections and the room index', () => {
   const metrics = async () => (await world.anonymous.get('/metrics').expect(200)).text
   const samples = (text: string) => text.match(/^room_ledger_(projection|directory)_.*$/gm) ?? []
 
-  it('report no lag and running projections once caught up, and name their units', async () => {
+  it('report running projections and zero lag once caught up, and include units in their names', async () => {
     await stepsIn(world).create('measured').set('Prefer', 'wait=10').expect(200)
     const text = await eventually(metrics, (found) => {
       const shown = samples(found)
@@ -30,7 +30,7 @@ describe('the metrics for projections and the room index', () => {
   })
 })
 
-it('are omitted promptly while the server is unavailable, and return when it is back', async () => {
+it('are omitted without delay while the server is unavailable, and reappear when it recovers', async () => {
   const double = await startDouble()
   const world = await createWorld({ EVENT_STORE_URL: double.url })
   const scrape = async () => (await world.anonymous.get('/metrics').expect(200)).text

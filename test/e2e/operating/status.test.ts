@@ -9,7 +9,7 @@ describe('the service status', () => {
 
   const status = async () => (await world.api('get', '/v1/status').expect(200)).body
 
-  it('reports every part as healthy and lists the open checklist items', async () => {
+  it('reports every component as healthy and lists the open checklist items', async () => {
     await stepsIn(world).create('status-1', { reason: 'a test' }).set('Prefer', 'wait=10').expect(200)
     await world.api('put', '/v1/consumers/warehouse').send({ from: 'start' }).expect(201)
     const found = await eventually(status, ({ consumers, checkpoint }) => consumers.greatestLag >= 3 && checkpoint.last !== null)

@@ -38,7 +38,7 @@ describe.each(['SIGTERM', 'SIGINT'])('%s right after startup', (signal) => {
   it.each([
     ['the process', 'process.pid'],
     ['the process group', '-process.pid'],
-  ])('stops serve with exit code 0 if %s is signaled while the demo rooms are created', async (_, target) => {
+  ])('exits the serve command with code 0 when %s is signaled while demo rooms are being created', async (_, target) => {
     const signalOnFirstRequest = `
       const { fetch } = globalThis
       globalThis.fetch = (...args) => {
@@ -50,7 +50,7 @@ describe.each(['SIGTERM', 'SIGINT'])('%s right after startup', (signal) => {
     expect(await runWithScript(signalOnFirstRequest, 'apps/cli/src/main.js', 'serve')).toEqual(cleanExit)
   })
 
-  it('stops serve with exit code 0 while its sandbox is starting', async () => {
+  it('exits the serve command with code 0 while its sandbox is starting', async () => {
     const signalOnFork = `
       import { subscribe } from 'node:diagnostics_channel'
       subscribe('child_process', () => process.kill(process.pid, '${signal}'))`

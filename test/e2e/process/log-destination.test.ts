@@ -111,7 +111,7 @@ const expectRecovery = async (service: Service, readOutput: () => string): Promi
 }
 
 describe('a log destination that does not accept writes', () => {
-  it.runIf(existsSync('/dev/full'))('blocks neither requests nor shutdown if the disk is full', async () => {
+  it.runIf(existsSync('/dev/full'))('does not block requests or shutdown when the disk is full', async () => {
     const file = openSync('/dev/full', 'w')
     onTestFinished(() => closeSync(file))
     const service = await startService(file)
@@ -120,7 +120,7 @@ describe('a log destination that does not accept writes', () => {
     await service.stop()
   })
 
-  it('blocks neither startup, requests, nor shutdown if nobody reads the pipe', async () => {
+  it('does not block startup, requests, or shutdown when the pipe is never read', async () => {
     const { path, reader, writer } = createPipe()
     onTestFinished(() => closeSync(reader))
     fillPipe(path)

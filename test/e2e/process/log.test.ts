@@ -77,7 +77,7 @@ describe('the process log', () => {
     EventTime: at,
   })
 
-  it('contains no secret, wherever in a request it was sent', async () => {
+  it('never contains a secret, regardless of where it appears in the request', async () => {
     const call = callWith(apiKey)
     expect((await call(`${url}/v1/rooms`, 'POST', { roomId: 'logged', seatTemplate: 'Karaoke', owner: 'anna' })).status).toBe(202)
     expect(await callback(updated('logged'))).toBe(200)

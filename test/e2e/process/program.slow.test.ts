@@ -119,17 +119,17 @@ describe('the program', () => {
 
     it.each([
       [
-        'a vendor',
+        'invalid vendor settings',
         { ...bad, LIVE_BASE_URL: 'ftp://vendor' },
         [...wrong, 'LIVE_BASE_URL', 'LIVE_SDK_APP_ID', 'LIVE_ADMIN_ACCOUNT', 'API_KEYS_FILE'],
       ],
       [
-        'what speaks of a vendor, but does not name it',
+        'vendor settings without LIVE_BASE_URL',
         { ...bad, LIVE_SDK_APP_ID: 'mine' },
         [...wrong, 'LIVE_BASE_URL', 'LIVE_SDK_APP_ID', 'LIVE_ADMIN_ACCOUNT', 'API_KEYS_FILE'],
       ],
-      ['no vendor but a port in words', { PORT: 'abc' }, ['PORT']],
-    ])('reports %s in one message that names each variable but no secret, and exits with 78', async (_, env, names) => {
+      ['a non-numeric port in sandbox mode', { PORT: 'abc' }, ['PORT']],
+    ])('reports %s in one message that names each variable without revealing secrets, and exits with 78', async (_, env, names) => {
       const program = start(env)
       expect(await program.ended).toMatchObject({ code: 78 })
       expect(program.stdout()).toBe('')

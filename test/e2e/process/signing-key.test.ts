@@ -67,7 +67,7 @@ describe('the signing key', () => {
     return { code: (await rotation.ended).code, stdout: rotation.stdout(), stderr: rotation.stderr() }
   }
 
-  it('is replaced at the next startup after a rotation, with the old key vouching for the new one and both available', async () => {
+  it('is replaced at the next startup after a rotation, and the old key signs the new one and remains available', async () => {
     const first = await start()
     expect(statSync(key).mode & 0o777).toBe(0o600)
     const old = verifierOf(await first.text('public-key?format=vkey'))
@@ -100,7 +100,7 @@ describe('the signing key', () => {
     expect(await refusal()).toMatch(/AUDIT_SIGNING_KEY_FILE .*contains key .*signed with key/)
   })
 
-  it('prevents startup if it is different, missing, from another ledger, or has another origin, and the error names the setting', async () => {
+  it('fails startup with an error naming the setting if the key is wrong, missing, from another ledger, or has a different origin', async () => {
     await start()
     await stop()
     const kept = `${key}.kept`
@@ -121,7 +121,7 @@ describe('the signing key', () => {
   })
 
   it.each<[string, RegExp, (file: string) => void]>([
-    ['text', /cannot be read: it is not an unencrypted private key in PEM/, (file) => writeFileSync(file, 'a-secret text')],
+    ['arbitrary text', /cannot be read: it is not an unencrypted private key in PEM/, (file) => writeFileSync(file, 'a-secret text')],
     ['nothing', /cannot be read: it is not an unencrypted private key in PEM/, (file) => writeFileSync(file, '')],
     [
       'a public key',
@@ -129,7 +129,7 @@ describe('the signing key', () => {
       (file) => writeFileSync(file, createPublicKey(createKeyFile(`${file}.x`)).export({ type: 'spki', format: 'pem' })),
     ],
     [
-      'a key of another kind',
+      'a key of the wrong type',
       /a key of type x25519, not Ed25519/,
       (file) => writeFileSync(file, generateKeyPairSync('x25519').privateKey.export({ type: 'pkcs8', format: 'pem' })),
     ],
@@ -142,7 +142,7 @@ describe('the signing key', () => {
     expect(readFileSync(key).equals(before)).toBe(true)
   })
 
-  it('causes one message that names the setting if it cannot be created', async () => {
+  it('produces a single error naming the setting when it cannot be created', async () => {
     writeFileSync(join(folder, 'file'), '')
     expect(await refusal({ AUDIT_SIGNING_KEY_FILE: join(folder, 'file', 'key.pem') })).toMatch(/AUDIT_SIGNING_KEY_FILE .*(ENOTDIR|EEXIST)/)
   })
@@ -157,7 +157,7 @@ describe('the signing key', () => {
     }
   })
 
-  it('makes rotate-key report a missing key, and lets rotate-key use a given file', async () => {
+  it('is reported as missing by rotate-key, which also accepts an explicit key file', async () => {
     expect(await rotate()).toMatchObject({ code: 1, stderr: expect.stringMatching(/AUDIT_SIGNING_KEY_FILE: .*does not exist/) })
     const own = join(folder, 'own.pem')
     createKeyFile(own)

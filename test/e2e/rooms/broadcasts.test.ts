@@ -66,7 +66,7 @@ describe('broadcasts', () => {
   })
   afterAll(() => world.close())
 
-  it('lists each life of a reused room ID as a row with its duration, owners, and totals', async () => {
+  it('lists each broadcast of a reused room ID as a row with its duration, owners, and totals', async () => {
     const { items } = await get('', { roomId: 'b-maya', sort: 'startedAt' })
     expect(items).toMatchObject([
       {
@@ -86,7 +86,7 @@ describe('broadcasts', () => {
     ])
   })
 
-  it('credits time to each owner and the totals to the longest owner', async () => {
+  it('credits airtime to each owner, and the totals to whoever owned the room longest', async () => {
     const { items } = await get('/summary', { by: 'owner', from: '2026-03-29T09:00:00Z', to: '2026-03-30T00:00:00Z' })
     expect(items).toMatchObject([
       { key: 'ben', seconds: 3600, broadcasts: 1, withoutStatistics: 1 },
@@ -123,7 +123,7 @@ describe('broadcasts', () => {
     expect(await sums({ owner: 'nobody' })).toEqual([])
   })
 
-  it('splits time at midnight, also on a 23-hour day, and assigns the totals to the day of the end', async () => {
+  it('splits airtime at midnight, even on a 23-hour day, and assigns the totals to the day the broadcast ended', async () => {
     const period = { from: '2026-03-27T23:00:00Z', to: '2026-03-29T22:00:00Z' }
     const days = await get('/summary', { by: 'day', zone: 'Europe/Berlin', ...period })
     expect(days.items).toMatchObject([
@@ -153,7 +153,7 @@ describe('broadcasts', () => {
     await world.api('get', '/v1/broadcasts/summary?by=day&zone=Mars').expect(400)
   })
 
-  it('orders equally long lives of one room by life number, across pages', async () => {
+  it("orders a room's broadcasts of equal duration by sequence number across pages", async () => {
     for (const [sort, lives] of [
       ['seconds', [1, 2]],
       ['-seconds', [2, 1]],
@@ -165,7 +165,7 @@ describe('broadcasts', () => {
     }
   })
 
-  it('shows no end for a live broadcast, and includes its time so far in the summary', async () => {
+  it('shows no end time for a live broadcast and includes its elapsed time in the summary', async () => {
     const from = new Date(Date.now() - hour).toISOString()
     await broadcast({ roomId: 'b-live', from, owners: [['zoe']] })
     expect((await get('', { status: 'live', owner: 'zoe' })).items).toMatchObject([{ status: 'live', endedAt: null, seconds: null }])
@@ -174,7 +174,7 @@ describe('broadcasts', () => {
     expect(Math.abs(sum.seconds - 3600)).toBeLessThan(60)
   })
 
-  it('reports what lost callbacks leave unknown instead of guessing, and corrects the row when one arrives late', async () => {
+  it('reports values as unknown when callbacks are lost, and corrects the row when a late callback arrives', async () => {
     await broadcast({ roomId: 'b-lost', from: '2026-02-01T10:00:00Z', owners: [['ann']] })
     await broadcast({ roomId: 'b-lost', from: '2026-02-01T12:00:00Z', to: '2026-02-01T13:00:00Z', owners: [['ann']] })
     const before = await get('', { roomId: 'b-lost', sort: 'startedAt' })
@@ -199,7 +199,7 @@ describe('broadcasts', () => {
     expect(corrected.items[0]).toMatchObject({ life: 1, seconds: 3600, cause: 'DestroyBySystem', uncertain: false })
   })
 
-  it('exports one CSV line per broadcast, with IDs that a spreadsheet leaves unchanged', async () => {
+  it('exports one CSV line per broadcast, with IDs protected from spreadsheet reformatting', async () => {
     await broadcast({ roomId: '0042', from: '2026-01-01T10:00:00Z', to: '2026-01-01T11:00:00Z', owners: [['7123456789012345678']] })
     const { text, headers } = await world.api('get', '/v1/broadcasts?format=csv&roomId=0042').expect(200)
     expect(headers['content-type']).toContain('text/csv')
@@ -212,7 +212,7 @@ describe('broadcasts', () => {
     await world.api('get', '/v1/broadcasts?bom=true').expect(400)
   })
 
-  it('shows nothing to a key without the scope', async () => {
+  it('denies access to a key without the required scope', async () => {
     expect((await steps.room('b-talk')).status).toBe('destroyed')
     await world.anonymous.get('/v1/broadcasts').expect(401)
   })

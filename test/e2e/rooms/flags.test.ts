@@ -43,7 +43,7 @@ describe('flags and filters in lists', () => {
     expect(vendorHeardAt).toBe(recordedAt)
   })
 
-  it('misses no room for a client that polls with recordedUntil while late callbacks arrive', async () => {
+  it('does not skip rooms when a client polls with recordedUntil while late callbacks arrive', async () => {
     const rooms = Array.from({ length: 60 }, (_, n) => `polled-${n}`)
     const told = Promise.all(
       rooms.map((RoomId, n) =>

@@ -80,7 +80,7 @@ describe('cursors for erased events', () => {
   })
   afterAll(() => world.close())
 
-  it('never contained a name', () => {
+  it('do not contain an account name', () => {
     for (const opaque of [position, ...before.map(({ cursor }) => cursor)]) {
       expect(Buffer.from(opaque, 'base64url').toString('latin1')).not.toMatch(/ann|music/)
     }
@@ -97,7 +97,7 @@ describe('cursors for erased events', () => {
     }
   })
 
-  it('continue a list of owners after the erased owner, or restart the list', async () => {
+  it('continue an owner list after the erased owner, or restart the list', async () => {
     const [{ eventId, link }] = owners.items as [(typeof owners.items)[0]]
     const ownersFrom = async (cursor: string) =>
       (await world.api('get', `/v1/rooms/music/owners?cursor=${cursor}`).expect(200)).body.items.map(({ to }: { to: string }) => to)
@@ -105,19 +105,19 @@ describe('cursors for erased events', () => {
     expect(await ownersFrom(Buffer.from(JSON.stringify([eventId, link])).toString('base64url'))).toEqual(['erased:1', 'ben'])
   })
 
-  it('let a consumer continue, and let its client register it again', async () => {
+  it('still work for a consumer, which can also be registered again', async () => {
     const { events } = (await world.api('get', '/v1/consumers/reader/events?limit=500').expect(200)).body
     expect(events).toEqual((await read('start')).slice(2))
     await world.api('put', '/v1/consumers/reader').send({ from: before[1]!.cursor }).expect(200)
   })
 
-  it('let a read wait for a position in a renamed room', async () => {
+  it('still work as the position to wait for when reading a renamed room', async () => {
     expect((await world.api('get', `/v1/rooms?minPosition=${position}`)).status).toBe(200)
   })
 })
 
 describe('pending deliveries for a room whose owner is erased', () => {
-  it('continue, and their stored state names nobody', async () => {
+  it('continue without the account name in their stored state', async () => {
     const receiver = await startReceiver(({ body }) => (body.includes('xyzzy') ? 500 : 204))
     const world = await createWorld({ LIVE_CALLBACK_FORWARD_URL: receiver.url, DELIVERY_ALLOW: '127.0.0.1' })
     await world.api('put', '/v1/webhooks/reader').send({ url: receiver.url, from: 'start' }).expect(201)

@@ -21,7 +21,7 @@ describe('a ledger file that is lost while the service runs', () => {
 
   it.each<[string, () => void]>([
     ['deleted', () => rmSync(file)],
-    ['deleted with all that belongs to it', () => ['', '-wal', '-shm', '-head', '-lock'].forEach((end) => rmSync(`${file}${end}`))],
+    ['deleted along with its auxiliary files', () => ['', '-wal', '-shm', '-head', '-lock'].forEach((end) => rmSync(`${file}${end}`))],
     ['moved away', () => renameSync(file, `${file}.old`)],
     [
       'replaced by a backup',
@@ -30,7 +30,7 @@ describe('a ledger file that is lost while the service runs', () => {
         renameSync(`${file}.backup`, file)
       },
     ],
-  ])('makes callbacks, commands, and readiness respond with 503 when it is %s, while reads continue', async (_, lose) => {
+  ])('returns 503 for callbacks, commands, and readiness but keeps serving reads when the file is %s', async (_, lose) => {
     expect([(await tell()).status, await ready()]).toEqual([200, 200])
     lose()
     const refused = await eventually(tell, ({ status }) => status !== 200)
@@ -43,7 +43,7 @@ describe('a ledger file that is lost while the service runs', () => {
     expect((await tell()).status).toBe(503)
   })
 
-  it('lets the service recover by itself once it is put back', async () => {
+  it('recovers automatically once the file is restored', async () => {
     await tell().expect(200)
     renameSync(file, `${file}.away`)
     await eventually(ready, (status) => status === 503)

@@ -36,7 +36,7 @@ const asProgram: Start = async (folder, env) => {
 describe.each<[string, () => Promise<TestCheckpointSink>, Start]>([
   ['a directory', createDirectoryTestSink, inThisProcess],
   // Node loads extra certificate authorities only at process start.
-  ['an HTTPS address', startHttpsTestSink, asProgram],
+  ['an HTTPS endpoint', startHttpsTestSink, asProgram],
 ])('checkpoints that are copied to %s', (_, openSink, usual) => {
   let folder: string
   let file: string
@@ -86,7 +86,7 @@ describe.each<[string, () => Promise<TestCheckpointSink>, Start]>([
   const files = ['', '-head']
   const leftovers = ['-wal', '-shm']
 
-  it('stops signing after a backup is restored, reports that everywhere, and still serves rooms', async () => {
+  it('stops signing and reports the problem after a backup is restored, but keeps serving rooms', async () => {
     const first = await start()
     await first.send(5)
     await eventually(
@@ -141,7 +141,7 @@ describe.each<[string, () => Promise<TestCheckpointSink>, Start]>([
     expect(await sink.read('latest.txt')).toBe(last)
   })
 
-  it('detects an altered row with a valid checksum from an earlier checkpoint when the tree is rebuilt', async () => {
+  it('uses an earlier checkpoint to detect a tampered row with a valid checksum when the Merkle tree is rebuilt', async () => {
     const first = await start()
     await first.send(5)
     expect((await first.latest()).status).toBe(200)

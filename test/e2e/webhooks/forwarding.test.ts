@@ -35,8 +35,8 @@ describe('callback forwarding', () => {
   it.each([
     ['recorded', 'Live.CallbackAfterDestroyRoom'],
     ['not recorded', 'Live.CallbackAfterMemberStateChanged'],
-    ['not recognised', 'Live.CallbackAfterNews'],
-  ])('forwards the original query, headers, and body of a callback that is %s', async (_, command) => {
+    ['not recognized', 'Live.CallbackAfterNews'],
+  ])('forwards the original query string, headers, and body of a callback that is %s', async (_, command) => {
     const body = `\uFEFF{"CallbackCommand":"${command}",  "RoomId":"as \\u0061\u2028 \u{1F600}","EventTime":${Date.now()} }\r\n`
     const sent = await world
       .callback(body, { command, query: { OptPlatform: 'a b+c%' } })
@@ -73,7 +73,7 @@ describe('callback forwarding', () => {
     expect(namesOf(backend, 'again')).toEqual(['name 1', 'name 2'])
   })
 
-  it('delivers all recorded callbacks in order per room after the backend was down during a restart', async () => {
+  it('delivers all stored callbacks in per-room order after the backend was down during a restart', async () => {
     isDown = true
     const rooms = ['down-1', 'down-2']
     for (let n = 0; n < 5; n += 1) {

@@ -5,7 +5,7 @@ import { eventually } from '../../support/world.js'
 describe('skipping webhook events', () => {
   const { as, put, post, look, rename, eventsOf, arrived, receiver } = webhookSteps()
 
-  it('blocks only the room of an undeliverable event until the event is skipped', async () => {
+  it('blocks only the affected room until an undeliverable event is skipped', async () => {
     const poison = 'poisoned'
     const one = await receiver(({ body }) => (body.includes(`"subject":"${poison}","time"`) && body.includes('"revision":1') ? 500 : 204))
     await put('skips', { url: one.url, from: 'now' }).expect(201)
@@ -29,7 +29,7 @@ describe('skipping webhook events', () => {
     await as('analytics', 'delete', '/skips').expect(204)
   })
 
-  it('continues a room after a skipped event that had not been sent yet, and omits nothing else', async () => {
+  it("skips an event that has not been sent yet and still delivers the room's other events", async () => {
     const one = await receiver()
     await put('ahead', { url: one.url, from: 'now' }).expect(201)
     await post('ahead/pause').expect(200)
@@ -47,7 +47,7 @@ describe('skipping webhook events', () => {
     await as('analytics', 'delete', '/ahead').expect(204)
   })
 
-  it('rejects skipping an event of another room for a single-room webhook', async () => {
+  it("does not let a single-room webhook skip another room's event", async () => {
     await rename('foreign')
     await put('one-room', { url: 'https://example.com/', roomId: 'skipping', from: 'now' }).expect(201)
     const { body } = await post('one-room/skip', { cursor: (await eventsOf('foreign'))[0]!.cursor }).expect(400)

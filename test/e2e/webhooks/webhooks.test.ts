@@ -12,7 +12,7 @@ describe('webhooks', () => {
 
   const made = async (name: string, settings: object) => (await world.api('put', `/v1/webhooks/${name}`).send(settings).expect(201)).body
 
-  it("delivers a room's events in order and signed", async () => {
+  it("delivers a room's events in order with valid signatures", async () => {
     const receiver = await startReceiver()
     const { secret } = await made('signed', { url: receiver.url, from: 'now', roomId: 'signed-1' })
     await stepsIn(world).create('signed-1').set('Prefer', 'wait=10').expect(200)

@@ -1,0 +1,247 @@
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { beforeAll, describe, expect, it } from 'vitest'
+import { needing } from '../support/needing.js'
+import { eventually } from '../support/eventually.js'
+import { stepsIn } from '../support/steps.js'
+import { expectAccessible, openConsole, setUpBrowserAndService } from './console.js'
+
+interface Interval {
+  readonly since: string | null
+  readonly sinceWithin?: { readonly after: string | null; readonly by: string }
+  readonly until: string | null
+  readonly untilWithin?: { readonly by: string }
+}
+
+needing(['chromium'], 'the Audit page', () => {
+  describe('the Audit page', () => {
+    const setup = setUpBrowserAndService({ AUDIT_CHECKPOINT_INTERVAL_MS: '200' })
+    const roomId = 'audited'
+    beforeAll(async () => {
+      const { create, act, faults, reconcile } = stepsIn(setup.world)
+      await create(roomId).set('Prefer', 'wait=10').expect(200)
+      // anna transfers the room to ben, who transfers it to carla. Only the second callback arrives.
+      await faults({ drop: 1 })
+      await act('transferOwner', roomId, { newOwner: 'ben' })
+      await faults()
+      await act('transferOwner', roomId, { account: 'ben', newOwner: 'carla' })
+      await reconcile(roomId).expect(200)
+    })
+
+    const lookUpOwner = async (at: string) => {
+      const page = await openConsole(setup.browser, setup.world, '/audit')
+      const form = page.locator('form').filter({ has: page.getByRole('button', { name: 'Find' }) })
+      await form.getByLabel('Room').fill(roomId)
+      await form.getByLabel('Date and time').fill(at)
+      await form.getByRole('button', { name: 'Find' }).click()
+      return page
+    }
+
+    it('names the owner at a given time and shows the evidence', async () => {
+      const page = await lookUpOwner(new Date().toISOString())
+      await page.getByText(/The owner of room audited at .+ was carla, who has owned it since .+ and still does\./).waitFor()
+      await page.getByRole('row', { name: 'carla' }).first().waitFor()
+      await page.getByRole('link', { name: 'First', exact: true }).waitFor()
+
+      // The result survives a reload, so the URL can be shared.
+      await page.reload()
+      await page.getByText(/The owner of room audited at .+ was carla/).waitFor()
+      expect(await page.getByLabel('Room', { exact: true }).inputValue()).toBe(roomId)
+
+      // The page offers the files needed to verify an export offline.
+      const integrity = page.getByRole('region', { name: 'Ledger integrity' })
+      const files = { 'Public key': 'key.txt', Checkpoint: 'checkpoint.txt', 'Offline verifier': 'verify.html' }
+      for (const [name, file] of Object.entries(files)) {
+        const [saved] = await Promise.all([page.waitForEvent('download'), integrity.getByText(name, { exact: true }).click()])
+        expect(saved.suggestedFilename()).toBe(file)
+      }
+    })
+
+    it('lists the possible owners and marks the timeline when the owner is unknown', async () => {
+      const { items } = (await setup.world.api('get', `/v1/rooms/${roomId}/owners`)).body
+      const { after, by } = items.find(({ link }: { link: string }) => link === 'inferred').sinceWithin
+      const between = new Date((Date.parse(after) + Date.parse(by)) / 2).toISOString()
+      const page = await lookUpOwner(between)
+      await page.getByText('is unknown: it was anna or ben, or somebody in between whom nobody reported.').first().waitFor()
+      await page.getByRole('link', { name: 'View room details' }).click()
+      await page
+        .getByRole('list', { name: 'Owners over time' })
+        .getByText('Unknown: anna, ben, or someone else')
+        .waitFor({ state: 'attached' })
+    })
+
+    it('filters the anomalies and their counts by kind and by review status', async () => {
+      const page = await openConsole(setup.browser, setup.world, '/audit')
+      await page.getByLabel('Kind').selectOption('Gap in the owner trail')
+      await page.getByText(/^Gap in the owner trail: 1$/).waitFor()
+      expect(new URL(page.url()).search).toBe('?kind=owner-gap')
+      await page.getByLabel('Review status').selectOption('Reviewed')
+      await page.getByText('No anomalies match these filters.').waitFor()
+      await page.getByLabel('Review status').selectOption('Not reviewed')
+      await page.getByRole('table', { name: 'Anomalies' }).getByRole('link', { name: roomId }).waitFor()
+    })
+
+    it('adds one review note to several anomalies and clears the inbox and the menu badge', async () => {
+      const page = await openConsole(setup.browser, setup.world, '/rooms')
+      await page.getByTitle(/^\d+ anomal(y|ies) to review$/).waitFor()
+      await page.getByRole('link', { name: 'Audit', exact: true }).click()
+      await page.getByRole('link', { name: /to review$/ }).click()
+      await page.getByRole('checkbox', { name: /^Select all \d+$/ }).check()
+      const selectedCount = await page.getByRole('table', { name: 'Anomalies' }).getByRole('checkbox', { checked: true }).count()
+      expect(selectedCount).toBeGreaterThan(1)
+      await page.getByLabel('Review note').fill('The network was down.')
+      await expectAccessible(page)
+      await page.getByRole('button', { name: `Save note for ${selectedCount} anomalies` }).click()
+      await page.getByText('No anomalies need review.').waitFor()
+      await page.getByTitle(/to review$/).waitFor({ state: 'detached' })
+      await page.getByLabel('Review status').selectOption('Reviewed')
+      await eventually(
+        () => page.getByText('The network was down.').count(),
+        (count) => count === selectedCount,
+      )
+    })
+
+    it('agrees with the API and the report on 20 owner lookups involving lost, late, and reconciled changes', async () => {
+      const { world } = setup
+      const { create, act, faults, reconcile, destroy, owners } = stepsIn(world)
+      await create('found').set('Prefer', 'wait=10').expect(200)
+      await faults({ drop: 1 })
+      await act('transferOwner', 'found', { newOwner: 'mia' })
+      await act('transferOwner', 'found', { account: 'mia', newOwner: 'noah' })
+      await reconcile('found').expect(200)
+      await faults()
+      await create('late').set('Prefer', 'wait=10').expect(200)
+      await faults({ delayMs: 300 })
+      await act('transferOwner', 'late', { newOwner: 'mia' })
+      await faults()
+      await act('transferOwner', 'late', { account: 'mia', newOwner: 'noah' })
+      await destroy('late').set('Prefer', 'wait=10').expect(200)
+      await eventually(
+        () => owners('late'),
+        ({ items }) => items.length === 3 && items[2].until !== null,
+      )
+      const boundaryTimesOf = async (room: string): Promise<string[]> => {
+        const { items } = await owners(room)
+        const known = items.flatMap(({ since, sinceWithin, until, untilWithin }: Interval) =>
+          [since, sinceWithin?.after, sinceWithin?.by, until, untilWithin?.by].filter(Boolean),
+        )
+        const times = known.map((time: string) => Date.parse(time))
+        return [...new Set<number>([Math.min(...times) - 5000, ...times, ...times.map((time: number) => time - 1)])].map((time) =>
+          new Date(time).toISOString(),
+        )
+      }
+      const rooms = [roomId, 'found', 'late', 'nowhere']
+      const lookups = (
+        await Promise.all(rooms.slice(0, 3).map(async (room) => (await boundaryTimesOf(room)).map((at) => ({ room, at }))))
+      ).flat()
+      const questions = [...lookups.slice(0, 19), { room: 'nowhere', at: new Date().toISOString() }]
+      expect(questions).toHaveLength(20)
+      const page = await openConsole(setup.browser, world, '/audit')
+      const errors: string[] = []
+      page.on('console', (message) => void (message.type() === 'error' && errors.push(message.text())))
+      const form = page.locator('form').filter({ has: page.getByRole('button', { name: 'Find' }) })
+      for (const { room, at } of questions) {
+        await form.getByLabel('Room').fill(room)
+        await form.getByLabel('Date and time').fill(at)
+        const [result] = await Promise.all([
+          page.waitForResponse((response) => response.url().includes('/v1/audit/owner')),
+          form.getByRole('button', { name: 'Find' }).click(),
+        ])
+        const zone = new URL(result.url()).searchParams.get('zone')!
+        const { sentence } = (await world.api('get', '/v1/audit/owner').query({ roomId: room, at, zone })).body
+        await page.getByRole('status').getByText(sentence, { exact: true }).waitFor()
+        const report = await world.api('get', '/v1/audit/report').query({ roomId: room, at, zone })
+        // There is no report for a time before the room's first event.
+        expect(report.status === 404 || report.text.includes(sentence)).toBe(true)
+      }
+      expect(errors).toEqual([])
+    })
+
+    it('asks the user to disambiguate a time in the repeated hour at the end of daylight saving time', async () => {
+      const page = await openConsole(setup.browser, setup.world, '/audit')
+      const chromium = await page.context().newCDPSession(page)
+      await chromium.send('Emulation.setTimezoneOverride', { timezoneId: 'Europe/Berlin' })
+      await page.evaluate(() => localStorage.setItem('preferences', '{"language":"en","zone":"local"}'))
+      await page.reload()
+      await page.getByLabel('Room', { exact: true }).fill(roomId)
+      await page.getByLabel('Date and time').fill('2025-10-26 02:30')
+      await page.getByRole('button', { name: '2025-10-26 02:30+01:00' }).click()
+      await page.getByRole('button', { name: 'Find' }).click()
+      await page.waitForURL((url) => url.searchParams.get('at') === '2025-10-26T01:30:00.000Z')
+    })
+
+    it('hides the previous result when the user types a different room', async () => {
+      const page = await lookUpOwner(new Date().toISOString())
+      const result = page.getByRole('status').filter({ hasText: 'carla' })
+      await result.waitFor()
+      await page
+        .locator('form')
+        .filter({ has: page.getByRole('button', { name: 'Find' }) })
+        .getByLabel('Room')
+        .fill('another')
+      await result.waitFor({ state: 'detached' })
+    })
+
+    /** Fetches a path with the API key and returns the response body. */
+    const fetchText = async (path: string): Promise<string> =>
+      (await fetch(`${setup.world.url}${path}`, { headers: { Authorization: `Bearer ${setup.world.secret}` } })).text()
+    const writeExports = async () => {
+      const text = await fetchText(`/v1/audit/export?roomId=${roomId}`)
+      const genuine = join(setup.world.folder, 'genuine.ndjson')
+      const forged = join(setup.world.folder, 'forged.ndjson')
+      await writeFile(genuine, text)
+      await writeFile(forged, text.replace('"to":"carla"', '"to":"mallory"'))
+      return { genuine, forged }
+    }
+
+    it('verifies a genuine export and reports a forged copy as altered', async () => {
+      const { genuine, forged } = await writeExports()
+      const page = await openConsole(setup.browser, setup.world, '/audit')
+      await page.getByLabel('Export to verify').setInputFiles(genuine)
+      await page.getByText(/^Verified/).waitFor()
+      await page.getByLabel('Export to verify').setInputFiles(forged)
+      await page.getByText(/^Not verified/).waitFor()
+      await page.getByText('was altered: its content does not match its hash').waitFor()
+    })
+
+    it('verifies exports in the standalone page, from disk or from the service, without further requests', async () => {
+      const { genuine, forged } = await writeExports()
+      const file = join(setup.world.folder, 'verify.html')
+      await writeFile(file, await (await fetch(`${setup.world.url}/verify.html`)).text())
+      for (const url of [pathToFileURL(file).href, `${setup.world.url}/verify.html`]) {
+        const page = await setup.browser.open()
+        const requests: string[] = []
+        page.on('request', (request) => requests.push(request.url()))
+        await page.goto(url)
+        await page.getByLabel('Export to verify').setInputFiles(genuine)
+        await page.getByLabel('Public key').fill(await fetchText('/v1/audit/public-key?format=vkey'))
+        await page.getByText(/^Verified/).waitFor()
+        await page.getByLabel('Export to verify').setInputFiles(forged)
+        await page.getByText(/^Not verified/).waitFor()
+        await page.getByText('was altered: its content does not match its hash').waitFor()
+        await expectAccessible(page)
+        expect(requests.filter((url) => !url.endsWith('/favicon.ico'))).toEqual([url])
+        await page.close()
+      }
+    })
+
+    it('reports on a second visit that the ledger is consistent with the saved checkpoint', async () => {
+      const page = await openConsole(setup.browser, setup.world, '/audit')
+      await page.getByText(/events? and was signed on/).waitFor()
+      await page.reload()
+      await page.getByText('consistent with the checkpoint from').waitFor()
+    })
+
+    it('shows owner lookups in the access log and hides automatic requests', async () => {
+      const page = await openConsole(setup.browser, setup.world, '/audit')
+      const log = page.getByRole('region', { name: 'Access log' })
+      await log.getByRole('button', { name: 'Show' }).click()
+      await log.getByRole('row').getByText('/v1/audit/owner').first().waitFor()
+      // Requests that the page makes automatically are hidden by default.
+      expect(await log.getByText('/v1/audit/checkpoints').count()).toBe(0)
+      const { items } = (await setup.world.api('get', '/v1/audit/access-log?automatic=true&limit=500')).body
+      expect(items.map(({ call }: { call: string }) => call)).toContain('GET /v1/audit/checkpoints')
+    })
+  })
+})

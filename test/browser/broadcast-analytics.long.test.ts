@@ -1,0 +1,215 @@
+import { execFileSync } from 'node:child_process'
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { Page } from 'playwright-core'
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { createDemoCallbacks } from '../../apps/cli/src/serve/demo.js'
+import { codeOf, startForeign } from '../support/how-to.js'
+import { needing } from '../support/needing.js'
+import { openConsole, setUpBrowserAndService } from './console.js'
+
+type Line = Readonly<Record<string, string>>
+type By = 'owner' | 'room' | 'day'
+const figures = ['seconds', 'broadcasts', 'viewers', 'giftsSent', 'giftCoins', 'likes'] as const
+type Figure = (typeof figures)[number]
+
+interface Question {
+  readonly text: string
+  /** The grouping, row, and column that hold the answer. Without a key, the answer is in the total row. */
+  readonly by: By
+  readonly key?: string
+  readonly figure: Figure
+  readonly sql: string
+  /** Calculates the answer from the rows of the CSV export. */
+  readonly csv: (lines: readonly Line[]) => number
+}
+
+const now = Date.now()
+/**
+ * Simulates unreliable delivery: every callback arrives twice, and every second one arrives late. The first broadcast's destroy
+ * callback is lost, and its last event is an update one hour after the start.
+ */
+const withUnreliableDelivery = ([begin, , ...others]: readonly string[]): readonly string[] => {
+  const { body } = JSON.parse(begin!) as { readonly body: { readonly EventTime: number } }
+  const update = { ...body, CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', EventTime: body.EventTime + 3_600_000 }
+  const [late, onTime] = [1, 0].map((rest) => others.filter((_, index) => index % 2 === rest))
+  return [begin!, JSON.stringify({ body: update }), ...onTime!, ...late!].flatMap((line) => [line, line])
+}
+const fourDaysAgo = new Date(now - 4 * 86_400_000).toISOString().slice(0, 10)
+const sum = (lines: readonly Line[], valueOf: (line: Line) => unknown): number =>
+  lines.reduce((total, line) => total + Number(valueOf(line) ?? 0), 0)
+/** Extracts the seconds for which an account owned a broadcast from a column such as `maya: 3600; ben: 60`. */
+const ownedBy = (account: string) => (line: Line) => new RegExp(`(?:^|; )${account}: (\\d+)`).exec(line['owners']!)?.[1]
+/** A broadcast's statistics count toward the account that owned it the longest. */
+const ledBy = (account: string) => (line: Line) => Number(ownedBy(account)(line) ?? 0) > Number(line['seconds']) / 2
+
+const secondsOn = (day: string, since: string, until: string): number => {
+  const begin = Date.parse(day)
+  return Math.max(0, Math.min(begin + 86_400_000, Date.parse(until)) - Math.max(begin, Date.parse(since))) / 1000
+}
+
+const questions: readonly Question[] = [
+  {
+    text: 'How long was maya live?',
+    by: 'owner',
+    key: 'maya',
+    figure: 'seconds',
+    sql: "SELECT sum(seconds) FROM broadcast_owners WHERE account = 'maya'",
+    csv: (lines) => sum(lines, ownedBy('maya')),
+  },
+  {
+    text: 'How many broadcasts did ben own at some point?',
+    by: 'owner',
+    key: 'ben',
+    figure: 'broadcasts',
+    sql: "SELECT count(DISTINCT (room, life)) FROM broadcast_owners WHERE account = 'ben'",
+    csv: (lines) => lines.filter(ownedBy('ben')).length,
+  },
+  {
+    text: "How many people watched maya's broadcasts?",
+    by: 'owner',
+    key: 'maya',
+    figure: 'viewers',
+    sql: "SELECT sum(viewers) FROM broadcasts WHERE owner = 'maya'",
+    csv: (lines) => sum(lines.filter(ledBy('maya')), ({ viewers }) => viewers),
+  },
+  {
+    text: 'How many gift coins did dora receive?',
+    by: 'owner',
+    key: 'dora',
+    figure: 'giftCoins',
+    sql: "SELECT sum(gift_coins) FROM broadcasts WHERE owner = 'dora'",
+    csv: (lines) => sum(lines.filter(ledBy('dora')), ({ giftCoins }) => giftCoins),
+  },
+  {
+    text: 'How long was open-stage live?',
+    by: 'room',
+    key: 'open-stage',
+    figure: 'seconds',
+    sql: "SELECT sum(seconds) FROM broadcasts WHERE room = 'open-stage'",
+    csv: (lines) =>
+      sum(
+        lines.filter(({ roomId }) => roomId === 'open-stage'),
+        ({ seconds }) => seconds,
+      ),
+  },
+  {
+    text: 'How many likes did night-radio get?',
+    by: 'room',
+    key: 'night-radio',
+    figure: 'likes',
+    sql: "SELECT sum(likes) FROM broadcasts WHERE room = 'night-radio'",
+    csv: (lines) =>
+      sum(
+        lines.filter(({ roomId }) => roomId === 'night-radio'),
+        ({ likes }) => likes,
+      ),
+  },
+  {
+    text: 'How many gifts were sent across all rooms?',
+    by: 'room',
+    figure: 'giftsSent',
+    sql: 'SELECT sum(gifts_sent) FROM broadcasts',
+    csv: (lines) => sum(lines, ({ giftsSent }) => giftsSent),
+  },
+  {
+    text: 'How many broadcasts were there?',
+    by: 'room',
+    figure: 'broadcasts',
+    sql: 'SELECT count(*) FROM broadcasts',
+    csv: (lines) => lines.length,
+  },
+  {
+    text: 'What was the total broadcast time four days ago?',
+    by: 'day',
+    key: fourDaysAgo,
+    figure: 'seconds',
+    // One of the broadcasts started the evening before.
+    sql: `SELECT sum(extract(epoch FROM least(ended, day + INTERVAL 1 DAY) - greatest(started, day)))
+      FROM broadcasts CROSS JOIN (SELECT TIMESTAMPTZ '${fourDaysAgo}T00:00:00Z' AS day) AS asked
+      WHERE started < day + INTERVAL 1 DAY AND ended > day`,
+    csv: (lines) => sum(lines, ({ startedAt, endedAt, endedAfter }) => secondsOn(fourDaysAgo, startedAt!, endedAt! || endedAfter!)),
+  },
+  {
+    text: 'How many people watched four days ago?',
+    by: 'day',
+    key: fourDaysAgo,
+    figure: 'viewers',
+    sql: `SELECT sum(viewers) FROM broadcasts WHERE CAST(ended AT TIME ZONE 'UTC' AS date) = '${fourDaysAgo}'`,
+    csv: (lines) =>
+      sum(
+        lines.filter(({ endedAt }) => endedAt!.startsWith(fourDaysAgo)),
+        ({ viewers }) => viewers,
+      ),
+  },
+]
+
+needing(['chromium', 'curl', 'duckdb'], 'broadcast analytics', () => {
+  const setup = setUpBrowserAndService()
+  let directory: string
+  let lines: readonly Line[]
+  let page: Page
+  /** The rows of each totals table, keyed by their first cell. */
+  const tables = new Map<By, ReadonlyMap<string, readonly string[]>>()
+
+  const readTable = async (by: By, label: string): Promise<void> => {
+    const table = page.getByRole('table', { name: label })
+    await table.getByText('Total').waitFor()
+    const rows = await table.locator('tbody tr').evaluateAll((all) => all.map((row) => [...row.children].map((cell) => cell.textContent)))
+    tables.set(by, new Map(rows.map((cells) => [cells[0]!, cells])))
+  }
+
+  beforeAll(async () => {
+    const { world, browser } = setup
+    await world
+      .api('post', '/v1/callbacks/import')
+      .send({ lines: withUnreliableDelivery(createDemoCallbacks(now)) })
+      .expect(200)
+    const { text } = await world.api('get', '/v1/broadcasts?format=csv').expect(200)
+    const [header, ...rows] = text
+      .trim()
+      .split('\r\n')
+      .map((line) => line.split(','))
+    lines = rows.map((cells) => Object.fromEntries(header!.map((name, index) => [name, cells[index]!])))
+
+    directory = await mkdtemp(join(tmpdir(), 'room-ledger-analyst-'))
+    await writeFile(join(directory, 'load.sh'), await codeOf('docs/how-to/load-a-warehouse.md', 'load-duckdb.sh:'))
+    await startForeign('sh', ['load.sh'], { cwd: directory, env: { LEDGER_URL: world.url, API_KEY: world.secret } }).ended
+    execFileSync('duckdb', ['warehouse.duckdb'], { cwd: directory, input: await readFile('docs/warehouse-views.sql') })
+
+    page = await openConsole(browser, world, '/broadcasts')
+    await page.getByText('Show as table').click()
+    // Tables render only the visible rows, so make the viewport tall enough for all of them.
+    await page.setViewportSize({ width: 1440, height: 4000 })
+    await readTable('owner', 'By owner')
+    await readTable('day', 'Broadcast time per day')
+    await page.getByLabel('Group by').selectOption('Room')
+    await readTable('room', 'By room')
+  })
+  afterAll(() => rm(directory, { recursive: true, force: true }))
+
+  it.each(questions)('the API, CSV export, warehouse, and console agree on the question $text', async ({ by, key, figure, sql, csv }) => {
+    const { body } = await setup.world.api('get', `/v1/broadcasts/summary?by=${by}`).expect(200)
+    const sums = (body.items as Readonly<Record<string, number | string>>[]).filter((item) => key === undefined || item['key'] === key)
+    const answer = sums.reduce((total, item) => total + Number(item[figure]), 0)
+    expect(answer).toBeGreaterThan(0)
+
+    const inWarehouse = execFileSync('duckdb', ['-noheader', '-list', 'warehouse.duckdb', sql], { cwd: directory, encoding: 'utf8' })
+    const name =
+      key === undefined
+        ? 'Total'
+        : by === 'day'
+          ? new Intl.DateTimeFormat('en-GB', { dateStyle: 'full', timeZone: 'UTC' }).format(new Date(key))
+          : key
+    const cell = tables.get(by)!.get(name)![1 + figures.indexOf(figure)]!.replace('at least ', '')
+    const onScreen = cell.includes(':')
+      ? cell.split(':').reduce((all, part) => all * 60 + Number(part), 0)
+      : Number(cell.replaceAll(',', ''))
+    expect({ csv: csv(lines), warehouse: Number(inWarehouse), console: onScreen }).toEqual({
+      csv: answer,
+      warehouse: answer,
+      console: answer,
+    })
+  })
+})

@@ -1,0 +1,33 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { stepsIn, type CommandKind } from '../../support/steps.js'
+import { createWorld, type World } from '../../support/world.js'
+
+const cases: readonly [CommandKind, string][] = [
+  ['change-owner', 'OwnerChanged'],
+  ['update-room', 'RoomUpdated'],
+  ['destroy-room', 'RoomDestroyed'],
+]
+
+describe('a command whose callback was lost', () => {
+  let world: World
+  let steps: ReturnType<typeof stepsIn>
+  beforeAll(async () => {
+    world = await createWorld()
+    steps = stepsIn(world)
+  })
+  afterAll(() => world.close())
+
+  it.each(cases)('attributes %s to its requester when manual reconciliation detects the change first', async (kind, type) => {
+    const roomId = `ours-${kind}`
+    await steps.faults()
+    await steps.prepare(kind, roomId)
+    await steps.faults({ drop: 1 })
+    const { operationId } = (await steps.command(kind, roomId).expect(202)).body
+    await steps.reconcile(roomId).expect(200)
+    const entry = (await steps.history(roomId)).find(
+      (one: { type: string; source: string }) => one.type === type && one.source !== 'callback',
+    )
+    expect(entry).toMatchObject({ operationId, requestedBy: { kind: 'apiKey', id: 'all' } })
+    expect(await steps.operation(operationId)).toMatchObject({ status: 'confirmed', confirmation: { source: 'reconciliation' } })
+  })
+})

@@ -1,0 +1,64 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { createWorld, type World } from '../../support/world.js'
+
+/** Opens a stream and reads only its beginning. */
+const begin = async (url: string, headers: Record<string, string> = {}) => {
+  const gone = new AbortController()
+  const answer = await fetch(url, { headers, signal: gone.signal })
+  const text = answer.ok ? new TextDecoder().decode((await answer.body!.getReader().read()).value) : await answer.text()
+  gone.abort()
+  return { status: answer.status, headers: answer.headers, text }
+}
+
+describe('an API key in the event stream URL', () => {
+  let world: World
+  beforeAll(async () => void (world = await createWorld({ EVENTS_KEY_IN_QUERY: 'allow' })))
+  afterAll(() => world.close())
+  const stream = (key = world.secret) => `${world.url}/v1/events/stream?access_token=${key}`
+
+  it('starts the stream when allowed, with headers that forbid caching and referrers', async () => {
+    const { status, headers, text } = await begin(stream())
+    expect([status, headers.get('content-type')]).toEqual([200, 'text/event-stream; charset=utf-8'])
+    expect(headers.get('cache-control')).toMatch(/\bno-store\b/)
+    expect(headers.get('referrer-policy')).toBe('no-referrer')
+    expect(text).toMatch(/^retry: /)
+  })
+
+  it('responds to HEAD with headers only', async () => {
+    const { status, headers } = await fetch(stream(), { method: 'HEAD', signal: AbortSignal.timeout(5_000) })
+    expect([status, headers.get('content-type')]).toEqual([200, 'text/event-stream; charset=utf-8'])
+  })
+
+  it('still rejects a wrong key, two keys, and invalid parameters', async () => {
+    const wrong = await begin(stream('hidden-guess'))
+    const two = await begin(stream(), { Authorization: `Bearer ${world.secret}` })
+    const odd = await begin(`${stream()}&types=Nothing`)
+    expect([wrong.status, two.status, odd.status]).toEqual([401, 400, 400])
+    expect(wrong.headers.get('cache-control')).toBe('no-store')
+    for (const { text } of [wrong, two, odd]) {
+      expect(JSON.parse(text).instance).toBe('/v1/events/stream')
+      expect(text).not.toMatch(new RegExp(`hidden|${world.secret}`))
+    }
+  })
+
+  it.each(['/v1/events', '/v1/rooms', '/v1/operations'])('is rejected by %s', async (path) => {
+    const answer = await world.anonymous.get(`${path}?access_token=${world.secret}`)
+    expect([answer.status, answer.text.includes(world.secret)]).toEqual([401, false])
+    await world.api('get', `${path}?access_token=${world.secret}`).expect(400)
+  })
+
+  it("is omitted from the route's metrics", async () => {
+    await begin(stream())
+    const { text } = await world.anonymous.get('/metrics').expect(200)
+    expect(text).not.toMatch(new RegExp(`access_token|${world.secret}`))
+  })
+
+  it('is rejected when the feature is disabled, with an error that names the setting and omits the key', async () => {
+    await world.restart({ EVENTS_KEY_IN_QUERY: '' })
+    const { status, headers, text } = await begin(stream())
+    expect([status, headers.get('www-authenticate'), headers.get('cache-control')]).toEqual([401, 'Bearer', 'no-store'])
+    expect(JSON.parse(text).detail).toContain('EVENTS_KEY_IN_QUERY')
+    expect(text).not.toContain(world.secret)
+    expect((await begin(`${world.url}/v1/events/stream`, { Authorization: `Bearer ${world.secret}` })).status).toBe(200)
+  })
+})

@@ -1,0 +1,87 @@
+import { join } from 'node:path'
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { createSandbox, type Sandbox } from '../../../apps/sandbox/src/index.js'
+import { startService } from '../../../apps/service/src/startup/start.js'
+import { startDouble } from '../../double/index.js'
+import { keyForTests } from '../../support/audit-key.js'
+import { settingsFor, writeKey } from '../../support/settings-for.js'
+import { type Program } from '../../support/program.js'
+import { startedPrograms } from '../../support/started-programs.js'
+import { adminAccount, sdkAppId, secretKey, token } from '../../support/world.js'
+
+const { start, folder } = startedPrograms()
+
+/** Expects exit code 78, and a message that has each of the variables at the start of a line. */
+const refusalOf = async (program: Program) => {
+  expect(await program.ended).toMatchObject({ code: 78 })
+  expect(program.stdout()).toBe('')
+  for (const secret of [secretKey, token]) {
+    expect(program.output()).not.toContain(secret)
+  }
+  return { says: program.stderr(), names: [...program.stderr().matchAll(/^ {2}(\S+) /gm)].map(([, name]) => name!) }
+}
+
+describe('protection against mixing real and sandbox data', () => {
+  let vendor: Sandbox
+  let real: Record<string, string>
+  beforeEach(async () => {
+    vendor = createSandbox({ sdkAppId, secretKey, adminAccounts: [adminAccount] })
+    await vendor.listen(0)
+    await writeKey(folder())
+    real = settingsFor(folder(), vendor.url)
+  })
+  afterEach(() => vendor.close())
+  /** Starts and stops the service with a vendor, as `room-ledger serve` would. */
+  const serveOnce = async (env: Record<string, string>): Promise<void> => (await startService({ ...env, LOG_LEVEL: 'fatal' })).stop()
+  const endOf = async (program: Program) => {
+    program.kill('SIGTERM')
+    expect(await program.ended).toMatchObject({ code: 0 })
+  }
+
+  it('does not fall back to the sandbox if only LIVE_BASE_URL is missing or misspelled', async () => {
+    const { LIVE_BASE_URL, ...rest } = real
+    const lost = await refusalOf(start(rest))
+    expect(lost.names).toEqual(['LIVE_BASE_URL'])
+    expect(lost.says).toContain('LIVE_SDK_APP_ID, LIVE_ADMIN_ACCOUNT, LIVE_SECRET_KEY, LIVE_CALLBACK_TOKEN')
+    const misspelt = await refusalOf(start({ ...rest, LIVE_BASEURL: LIVE_BASE_URL! }))
+    expect(misspelt.names).toEqual(['LIVE_BASE_URL', 'LIVE_BASEURL'])
+    expect(misspelt.says).toContain('Did you mean LIVE_BASE_URL?')
+  })
+
+  it('refuses to open a production ledger until the missing vendor settings are restored', async () => {
+    await serveOnce({ ...real, DATA_DIR: join(folder(), 'real') })
+    const { names, says } = await refusalOf(start({ PORT: '0', DATA_DIR: join(folder(), 'real') }))
+    expect(names).toEqual(['LIVE_BASE_URL'])
+    expect(says).toContain(`application ${sdkAppId}`)
+    await serveOnce({ ...real, DATA_DIR: join(folder(), 'real') })
+  })
+
+  it('refuses to open a sandbox ledger with the real vendor, but still opens it with the sandbox', async () => {
+    const first = start({ PORT: '0', DATA_DIR: join(folder(), 'tried') })
+    await first.shows(/\/stream\n/)
+    expect(first.stdout()).toContain('SANDBOX')
+    await endOf(first)
+    expect((await refusalOf(start({ ...real, DATA_DIR: join(folder(), 'tried') }))).names).toEqual(['EVENT_STORE_URL'])
+    await start({ PORT: '0', DATA_DIR: join(folder(), 'tried') }).shows(/\/stream\n/)
+  })
+
+  it('refuses to open a ledger that belongs to another vendor application, regardless of its checkpoint origin', async () => {
+    await serveOnce(real)
+    expect((await refusalOf(start({ ...real, LIVE_SDK_APP_ID: '1400000001' }))).names).toEqual(['LIVE_SDK_APP_ID'])
+  })
+
+  it('runs a sandbox on EventStoreDB only if that is explicitly allowed', async () => {
+    const double = await startDouble()
+    try {
+      const tried = { PORT: '0', EVENT_STORE_URL: double.url }
+      const { names, says } = await refusalOf(start(tried))
+      expect([names, says]).toEqual([['EVENT_STORE_URL'], expect.stringContaining('SANDBOX=allow')])
+      const allowed = start({ ...tried, SANDBOX: 'allow' })
+      await allowed.shows(/\/stream\n/)
+      await endOf(allowed)
+      expect((await refusalOf(start({ ...real, ...tried, AUDIT_SIGNING_KEY_FILE: keyForTests() }))).names).toEqual(['EVENT_STORE_URL'])
+    } finally {
+      await double.close()
+    }
+  })
+})

@@ -1,0 +1,79 @@
+import { once } from 'node:events'
+import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
+import { join } from 'node:path'
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { buildLoadCallback, createCallbackClient } from '../../support/vendor-load.js'
+import { createDirectoryTestSink, type TestCheckpointSink } from '../../support/checkpoint-sinks.js'
+import { settingsFor, writeKey } from '../../support/settings-for.js'
+import { urlOf } from '../../support/program.js'
+import { startedPrograms } from '../../support/started-programs.js'
+import { connectStubbornClient } from '../../support/stubborn-client.js'
+import { eventually } from '../../support/world.js'
+
+describe('shutdown', () => {
+  const { start, folder } = startedPrograms()
+  let sink: TestCheckpointSink
+  beforeEach(async () => void (sink = await createDirectoryTestSink()))
+  afterEach(() => sink.close())
+
+  it('exits with 0 in time despite stalled and slow clients, and covers all events with a checkpoint', async () => {
+    const { secret } = await writeKey(folder())
+    const program = start({
+      ...settingsFor(folder()),
+      EVENT_STORE_URL: `sqlite:${join(folder(), 'room-ledger.db')}`,
+      ...sink.env,
+    })
+    const url = await urlOf(program)
+    const vendor = createCallbackClient(url, 4)
+    const startedAt = Date.now() - 60_000
+    for (let n = 0; n < 20; n += 1) {
+      await vendor.send(buildLoadCallback(5, n, startedAt).body)
+    }
+
+    const headers = `Host: x\r\nAuthorization: Bearer ${secret}\r\nContent-Type: application/json\r\n`
+    const clients = await Promise.all([
+      connectStubbornClient(url, '', ''),
+      connectStubbornClient(url, `GET /v1/rooms HTTP/1.1\r\n${headers}X-Slow: `, 'x'),
+      connectStubbornClient(url, `POST /v1/rooms HTTP/1.1\r\n${headers}Content-Length: 10000\r\n\r\n`, 'x'),
+      connectStubbornClient(url, `GET /v1/events?after=now&wait=30 HTTP/1.1\r\n${headers}\r\n`, ''),
+      connectStubbornClient(url, `GET /v1/events/stream?after=now HTTP/1.1\r\n${headers}\r\n`, ''),
+    ])
+    const { hostname, port } = new URL(url)
+    const neverRead: Socket[] = ['/openapi.json', '/v1/events/stream?after=start', '/v1/audit/export'].map((path) => {
+      const socket = connect(Number(port), hostname).on('error', () => undefined)
+      socket.pause()
+      socket.write(`GET ${path} HTTP/1.1\r\n${headers}\r\n`.repeat(1_000))
+      return socket
+    })
+    await eventually(
+      () => clients[4]!.text(),
+      (text) => text.startsWith('HTTP/1.1 200'),
+    )
+
+    const asked = performance.now()
+    program.kill('SIGTERM')
+    expect(await program.ended).toMatchObject({ code: 0, signal: null })
+    expect(performance.now() - asked).toBeLessThan(10_000)
+    for (const socket of neverRead) {
+      socket.destroy()
+    }
+    await vendor.close()
+    const [, size] = (await sink.read('latest.txt'))!.split('\n')
+    expect(Number(size)).toBeGreaterThanOrEqual(20)
+    expect(program.stderr()).toBe('')
+  })
+
+  it('exits with 0 when stopped while waiting for the store at startup', async () => {
+    await writeKey(folder())
+    const silent = createServer().listen(0, '127.0.0.1')
+    const reached = once(silent, 'connection')
+    await once(silent, 'listening')
+    const { port } = silent.address() as AddressInfo
+    const program = start({ ...settingsFor(folder()), EVENT_STORE_URL: `esdb://127.0.0.1:${port}?tls=false` })
+    const [connection] = (await reached) as [Socket]
+    program.kill('SIGTERM')
+    expect(await program.ended).toMatchObject({ code: 0, signal: null })
+    connection.destroy()
+    silent.close()
+  })
+})

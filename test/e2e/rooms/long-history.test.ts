@@ -1,0 +1,121 @@
+import { rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { DatabaseSync } from 'node:sqlite'
+import fc from 'fast-check'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { isFact, toRoomEvent } from '#room'
+import { createRoomSnapshotStore } from '../../../libs/index/src/room-snapshots.js'
+import { referenceHistory } from '../../../libs/room/test/reference/history.js'
+import { referenceTrail } from '../../../libs/room/test/reference/owners.js'
+import { referenceRoom } from '../../../libs/room/test/reference/room.js'
+import { callbackAt } from '../../bench/generator/series.js'
+import { casesOf } from '../../support/random-cases.js'
+import { stepsIn } from '../../support/steps.js'
+import { readLogOf } from '../../support/test-store.js'
+import { createWorld, eventually, type World } from '../../support/world.js'
+
+describe('a room with a long history', () => {
+  let world: World
+  beforeAll(async () => {
+    world = await createWorld()
+    // The vendor knows none of these rooms, so a reconciliation check would add facts.
+    await stepsIn(world).faults({ http502: 1 })
+  })
+  afterAll(() => world.close())
+
+  const startedAt = Date.now() - 3_600_000
+  let rooms = 0
+  /** Builds a room with ten callbacks per broadcast. */
+  const newRoom = () => {
+    const run = `long-${startedAt}-${(rooms += 1)}`
+    const bodyOf = (n: number) => ({ ...callbackAt({ run, shape: 'reused', rooms: 1, startedAt }, n), EventTime: startedAt + n * 400 })
+    return { roomId: `${run}-0`, send: (n: number) => world.callback(bodyOf(n)).expect(200) }
+  }
+  const get = async (path: string) => (await world.api('get', `/v1/rooms/${path}`).expect(200)).body
+  const everyPage = async (path: string, cursor?: string): Promise<unknown[]> => {
+    const { items, nextCursor } = await get(`${path}?limit=30${cursor === undefined ? '' : `&cursor=${cursor}`}`)
+    return nextCursor === null ? items : [...items, ...(await everyPage(path, nextCursor))]
+  }
+  const openIndex = () => new DatabaseSync(join(world.folder, 'derived', 'directory.db'), { timeout: 60_000 })
+  const summaryOf = (roomId: string) => {
+    using db = openIndex()
+    return createRoomSnapshotStore(db).read(roomId)
+  }
+
+  it('matches the reference model after lost, late, and duplicate callbacks and a restart', async () => {
+    const length = 160
+    const mishaps = fc.array(fc.record({ n: fc.nat(length - 1), delay: fc.nat(length), kind: fc.constantFrom('lost', 'late', 'again') }))
+    let summarised = 0
+    await fc.assert(
+      fc.asyncProperty(mishaps, fc.nat(length), async (odd, restartAt) => {
+        const { roomId, send } = newRoom()
+        const inTime = Array.from({ length }, (_, n) => ({ n, delay: 0 })).filter(
+          ({ n }) => !odd.some((one) => one.n === n && one.kind !== 'again'),
+        )
+        const order = [...inTime, ...odd.filter(({ kind }) => kind !== 'lost')].toSorted((a, b) => a.n + a.delay - b.n - b.delay)
+        for (const [index, { n }] of order.entries()) {
+          if (index === restartAt) {
+            await world.restart()
+          }
+          await send(n)
+        }
+
+        const facts = (await readLogOf(world.store.url, `room-${roomId}`)).map(toRoomEvent).filter(isFact)
+        expect(facts).toHaveLength(new Set(order.map(({ n }) => n)).size)
+        const { cause: destroyCause, ...room } = referenceRoom(facts)!.room
+        const shown = await get(roomId)
+        expect(shown).toMatchObject({ ...room, destroyCause })
+        await eventually(async () => (await world.api('get', `/v1/rooms?minPosition=${shown.position}`)).ok)
+        expect(await everyPage(`${roomId}/owners`)).toMatchObject(referenceTrail(facts).items)
+        const history = referenceHistory(facts).toSorted((a, b) => a.revision - b.revision)
+        expect(await everyPage(`${roomId}/history`)).toMatchObject(
+          history.map((entry) => ({ ...entry, changes: expect.arrayContaining(entry.changes.map((one) => expect.objectContaining(one))) })),
+        )
+        if (summaryOf(roomId)) {
+          summarised += 1
+        }
+      }),
+      { numRuns: casesOf(20), endOnFailure: true },
+    )
+    expect(summarised).toBeGreaterThan(0)
+    // Thousands of sequential callbacks take five minutes on the EventStoreDB double when the machine is busy.
+  }, 900_000)
+
+  /** Creates a room in its eighth life that has a snapshot in the index and is not cached by the service. */
+  const summarisedRoom = async () => {
+    const room = newRoom()
+    for (let n = 0; n < 75; n += 1) {
+      await room.send(n)
+    }
+    await eventually(() => summaryOf(room.roomId))
+    await world.restart()
+    return room
+  }
+
+  it('responds correctly and rebuilds the snapshot if the snapshot was corrupted', async () => {
+    const { roomId } = await summarisedRoom()
+    using db = openIndex()
+    db.prepare(`UPDATE room_states SET state = json_set(state, '$.life.life', 70) WHERE room_id = ?`).run(roomId)
+    expect(await get(roomId)).toMatchObject({ life: 8 })
+    expect(await eventually(() => summaryOf(roomId))).toMatchObject({ state: { life: { life: 8 } } })
+  })
+
+  it('detects and rebuilds a wrong snapshot with a valid checksum when the whole room is read', async () => {
+    const { roomId } = await summarisedRoom()
+    const { state, ...place } = summaryOf(roomId)!
+    using db = openIndex()
+    createRoomSnapshotStore(db).write(roomId, { ...place, state: { ...state, life: { ...state.life!, life: 70 } } })
+    expect((await get(roomId)).life).toBeGreaterThanOrEqual(70)
+    expect(await get(`${roomId}?at=${world.startedAt}`)).toMatchObject({ life: 8 })
+    await expect.poll(() => get(roomId)).toMatchObject({ life: 8 })
+    expect(summaryOf(roomId)).toMatchObject({ state: { life: { life: 8 } } })
+  })
+
+  it('accepts callbacks and builds the snapshots if they are missing at startup', async () => {
+    const { roomId, send } = await summarisedRoom()
+    await world.restart({}, () => rmSync(join(world.folder, 'derived'), { recursive: true }))
+    await send(75)
+    expect(await get(roomId)).toMatchObject({ life: 8, owner: 'host-3' })
+    expect(await eventually(() => summaryOf(roomId))).toMatchObject({ state: { life: { life: 8 } } })
+  })
+})

@@ -1,0 +1,194 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { createWorld, eventually, type World } from '../../support/world.js'
+
+describe('the room lifecycle', () => {
+  let world: World
+  beforeAll(async () => void (world = await createWorld()))
+  afterAll(() => world.close())
+
+  const create = (roomId: string) =>
+    world
+      .api('post', '/v1/rooms')
+      .set('Prefer', 'wait=10')
+      .send({ roomId, seatTemplate: 'Karaoke', owner: 'anna', roomName: 'First', reason: 'opening night' })
+
+  it('fetches a new room from the vendor when it was created with a field that callbacks omit', async () => {
+    await world
+      .api('post', '/v1/rooms')
+      .set('Prefer', 'wait=10')
+      .send({ roomId: 'main-0', seatTemplate: 'Karaoke', activityStatus: 3 })
+      .expect(200)
+    const { body } = await eventually(
+      () => world.api('get', '/v1/rooms/main-0'),
+      (answer) => answer.body.info.activityStatus !== undefined,
+    )
+    expect(body.info.activityStatus).toBe(3)
+  })
+
+  it('confirms an owner change and shows it in the room, its event history, and its owner history', async () => {
+    const created = await create('main-1')
+    expect(created.status).toBe(200)
+    expect(created.body).toMatchObject({
+      kind: 'create-room',
+      status: 'confirmed',
+      confirmation: { source: 'callback', attribution: 'unique' },
+    })
+
+    const changed = await world
+      .api('put', '/v1/rooms/main-1/owner')
+      .set('Prefer', 'wait=10')
+      .send({ newOwner: 'ben', reason: 'anna is ill' })
+    expect(changed.status).toBe(200)
+    expect(changed.headers['location']).toBe(`/v1/operations/${changed.body.operationId}`)
+    expect(changed.body).toMatchObject({
+      roomId: 'main-1',
+      kind: 'change-owner',
+      status: 'confirmed',
+      parameters: { newOwner: 'ben' },
+      requestedBy: { kind: 'apiKey', id: 'all' },
+    })
+
+    const room = await world.api('get', '/v1/rooms/main-1')
+    expect(room.body).toMatchObject({
+      roomId: 'main-1',
+      life: 1,
+      status: 'active',
+      origin: 'created',
+      owner: 'ben',
+      info: { roomName: 'First' },
+      pendingOperations: [],
+    })
+    expect(room.headers['etag']).toBe(`"${room.body.revision}"`)
+
+    const query = `minPosition=${changed.body.position}`
+    const history = await world.api('get', `/v1/rooms/main-1/history?${query}`)
+    expect(history.body.items.map((entry: { type: string }) => entry.type)).toEqual(['RoomCreated', 'OwnerChanged'])
+    expect(history.body.items[1]).toMatchObject({
+      life: 1,
+      timeSource: 'eventTime',
+      source: 'callback',
+      operationId: changed.body.operationId,
+      changes: [{ field: 'owner', before: 'anna', after: 'ben', applied: true }],
+      late: false,
+      afterDestroy: false,
+    })
+
+    const owners = await world.api('get', `/v1/rooms/main-1/owners?${query}`)
+    expect(owners.body).toMatchObject({ continuous: true, gaps: [] })
+    expect(owners.body.items).toMatchObject([
+      { from: null, to: 'anna', link: 'first', until: owners.body.items[1].since },
+      {
+        from: 'anna',
+        to: 'ben',
+        link: 'continuous',
+        until: null,
+        reason: 'anna is ill',
+        requestedBy: { id: 'all' },
+        attribution: 'unique',
+      },
+    ])
+
+    const found = await world.api('get', `/v1/rooms?owner=ben&q=main-&${query}`)
+    expect(found.body.items).toMatchObject([{ roomId: 'main-1', owner: 'ben' }])
+    expect((await world.api('get', '/v1/search?q=main-1').expect(200)).body.rooms).toMatchObject([{ roomId: 'main-1', owner: 'ben' }])
+    const ownerships = await world.api('get', `/v1/accounts/anna/ownerships?limit=500&${query}`)
+    expect(ownerships.body.items).toContainEqual(expect.objectContaining({ roomId: 'main-1', until: owners.body.items[1].since }))
+  })
+
+  it('confirms an update of the notice by reading the room, because no callback reports it', async () => {
+    await create('main-2')
+    const updated = await world
+      .api('patch', '/v1/rooms/main-2')
+      .set('Prefer', 'wait=10')
+      .send({ roomName: 'Second', notice: 'On air at seven' })
+    expect(updated.body).toMatchObject({ status: 'confirmed', confirmation: { source: 'reconciliation' } })
+    expect(updated.body.confirmation.unverified).toBeUndefined()
+    const room = await world.api('get', '/v1/rooms/main-2')
+    expect(room.body.info).toMatchObject({ roomName: 'Second', notice: 'On air at seven' })
+  })
+
+  it('confirms a command that changes nothing', async () => {
+    await create('main-3')
+    const updated = await world.api('patch', '/v1/rooms/main-3').set('Prefer', 'wait=10').send({ roomName: 'First' })
+    expect(updated.body).toMatchObject({ status: 'confirmed' })
+    const again = await world.api('put', '/v1/rooms/main-3/owner').set('Prefer', 'wait=10').send({ newOwner: 'anna' })
+    expect(again.body).toMatchObject({ status: 'confirmed' })
+  })
+
+  it("starts a second broadcast when a destroyed room's ID is reused", async () => {
+    await create('main-4')
+    const destroyed = await world.api('delete', '/v1/rooms/main-4?reason=over').set('Prefer', 'wait=10')
+    expect(destroyed.body).toMatchObject({ kind: 'destroy-room', status: 'confirmed', reason: 'over' })
+    const gone = await world.api('get', '/v1/rooms/main-4')
+    expect(gone.body).toMatchObject({
+      status: 'destroyed',
+      destroyCause: 'DestroyByUser',
+      statistics: { totalViewers: 0 },
+      statisticsSource: 'callback',
+    })
+    await create('main-4')
+    const room = await world.api('get', '/v1/rooms/main-4')
+    expect(room.body).toMatchObject({ status: 'active', life: 2, owner: 'anna', destroyedAt: null })
+  })
+
+  it('returns an error that identifies the operation when the room does not exist at the vendor', async () => {
+    const refused = await world.api('delete', '/v1/rooms/nowhere')
+    expect(refused.status).toBe(404)
+    expect(refused.headers['content-type']).toContain('application/problem+json')
+    expect(refused.body).toMatchObject({ type: '/problems/room-not-at-vendor', status: 404, vendor: { errorCode: 100004 } })
+    const operation = await world.api('get', `/v1/operations/${refused.body.operationId}`)
+    expect(operation.body).toMatchObject({ status: 'rejected', roomId: 'nowhere' })
+    expect((await world.api('get', '/v1/rooms/nowhere')).status).toBe(404)
+  })
+
+  it('returns the same operation for a repeated Idempotency-Key, and rejects the key with another body', async () => {
+    await create('main-5')
+    const send = (newOwner: string) =>
+      world.api('put', '/v1/rooms/main-5/owner').set('Idempotency-Key', 'k-1').set('Prefer', 'wait=10').send({ newOwner })
+    const [first, second] = await Promise.all([send('carla'), send('carla')])
+    expect(first.body.operationId).toBe(second.body.operationId)
+    const third = await send('dora')
+    expect(third.status).toBe(422)
+    expect(third.body.type).toBe('/problems/idempotency-key-reused')
+    const operations = await world.api('get', '/v1/rooms/main-5/operations')
+    expect(operations.body.items.map((operation: { kind: string }) => operation.kind)).toEqual(['change-owner', 'create-room'])
+  })
+
+  it('accepts a current If-Match and returns 412 for a stale one', async () => {
+    await create('main-6')
+    const { etag } = (await world.api('get', '/v1/rooms/main-6')).headers
+    await world.api('put', '/v1/rooms/main-6/owner').set('If-Match', etag!).set('Prefer', 'wait=10').send({ newOwner: 'ben' }).expect(200)
+    const refused = await world.api('put', '/v1/rooms/main-6/owner').set('If-Match', etag!).send({ newOwner: 'carla' })
+    expect(refused.status).toBe(412)
+    expect(refused.body.type).toBe('/problems/precondition-failed')
+  })
+
+  it('serves the same rooms, owner histories, ETags, and lists after a restart', async () => {
+    const read = async () => {
+      const bodies = await Promise.all(
+        [
+          '/v1/rooms/main-1',
+          '/v1/rooms/main-1/history',
+          '/v1/rooms/main-1/owners',
+          '/v1/rooms?sort=roomId&q=main-',
+          `/v1/operations?limit=500&since=${world.startedAt}`,
+        ].map((path) => world.api('get', path)),
+      )
+      return bodies.map(({ body, headers }) => ({ body: body as unknown, etag: headers['etag'] }))
+    }
+    const before = await read()
+    const caughtUp = () =>
+      eventually(
+        () => world.api('get', '/v1/projections'),
+        ({ body: { items } }) => items.every((projection: { caughtUp: boolean }) => projection.caughtUp),
+      )
+    const { body } = await caughtUp()
+    await world.restart()
+    expect(await read()).toEqual(before)
+    const after = await caughtUp()
+    // A projection that had restarted from the beginning would have processed the events again.
+    expect(after.body.items).toMatchObject(
+      body.items.map(({ name, epoch, eventsProcessed }: Record<string, unknown>) => ({ name, epoch, eventsProcessed })),
+    )
+  })
+})

@@ -1,0 +1,221 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { createWorld, eventually, type World } from '../../support/world.js'
+import { stepsIn } from '../../support/steps.js'
+
+const t0 = Date.UTC(2026, 2, 26, 12)
+/** Returns the time that is this many seconds after noon. */
+const at = (seconds: number): string => new Date(t0 + 1000 * seconds).toISOString()
+
+describe('uncertain values', () => {
+  let world: World
+  let steps: ReturnType<typeof stepsIn>
+  beforeAll(async () => {
+    world = await createWorld({ RECONCILE_RATE: '0' })
+    steps = stepsIn(world)
+  })
+  afterAll(() => world.close())
+
+  const tell = async (command: string, seconds: number | undefined, body: object) => {
+    const name = `Live.CallbackAfter${command}`
+    const time = seconds === undefined ? {} : { EventTime: t0 + 1000 * seconds }
+    await world.callback({ CallbackCommand: name, Operator_Account: 'agnes', ...time, ...body }).expect(200)
+  }
+  const created = (RoomId: string, seconds: number | undefined, Owner_Account: string | undefined, more: object = {}) =>
+    tell('CreateRoom', seconds, {
+      RoomInfo: { RoomId, RoomName: 'First', RoomType: 'Live', ...(Owner_Account && { Owner_Account }), ...more },
+    })
+  const changed = (RoomId: string, seconds: number, from: string, to: string) =>
+    tell('ChangeOwner', seconds, { RoomId, OriginalOwner_Account: from, CurrentOwner_Account: to })
+  const destroyed = (RoomId: string, seconds: number, RoomInfo?: object) =>
+    tell('DestroyRoom', seconds, { RoomId, EventType: 'DestroyByUser', ...(RoomInfo && { RoomInfo }) })
+
+  const get = async (path: string, query: object = {}) => (await world.api('get', path).query(query)).body
+  const room = (id: string, query: object = {}) => get(`/v1/rooms/${id}`, query)
+  const owners = (id: string, query: object = {}) => get(`/v1/rooms/${id}/owners`, query)
+  const owned = async (account: string, query: object = {}) => (await get(`/v1/accounts/${account}/ownerships`, query)).items
+
+  it('reports the owner as uncertain during the interval in which an owner change was lost', async () => {
+    await created('unknown-gap', 0, 'gap-anna')
+    await changed('unknown-gap', 10, 'gap-ben', 'gap-carla')
+    const within = { after: at(0), by: at(10) }
+    expect(await room('unknown-gap', { at: at(5) })).toMatchObject({
+      owner: null,
+      status: 'active',
+      uncertain: [{ field: 'owner', candidates: ['gap-anna', 'gap-ben'], ...within }],
+    })
+    const trail = await owners('unknown-gap', { at: at(5) })
+    expect(trail).toMatchObject({ continuous: false, gaps: [{ life: 1, expected: 'gap-anna', found: 'gap-ben' }] })
+    expect(trail.items).toMatchObject([
+      { to: 'gap-anna', since: at(0), until: null, untilWithin: within },
+      { to: 'gap-ben', link: 'inferred', since: null, sinceWithin: within, until: null },
+    ])
+    expect(trail.notes).toEqual([
+      `Life 1: owner unknown between ${at(0)} and ${at(10)}: gap-anna or gap-ben, or somebody in between whom nobody reported.`,
+    ])
+    expect(await owned('gap-ben', { at: at(5) })).toMatchObject([{ roomId: 'unknown-gap', certain: false, sinceWithin: within }])
+    expect(await owned('gap-anna', { at: at(5) })).toMatchObject([{ roomId: 'unknown-gap', certain: false, untilWithin: within }])
+    expect(await owned('gap-ben')).toMatchObject([{ link: 'inferred', since: null, until: at(10) }])
+  })
+
+  it('reports a definite owner at both ends of the interval in which an owner change was lost', async () => {
+    const early = await room('unknown-gap', { at: at(0) })
+    expect([early.owner, early.uncertain]).toEqual(['gap-anna', undefined])
+    const late = await room('unknown-gap', { at: at(10) })
+    expect([late.owner, late.uncertain]).toEqual(['gap-carla', undefined])
+    expect(await owned('gap-anna', { at: at(0) })).toMatchObject([{ certain: true }])
+    expect(await owned('gap-carla', { at: at(10) })).toMatchObject([{ certain: true }])
+    expect(await owned('gap-anna', { at: at(10) })).toEqual([])
+  })
+
+  it('closes the gap and removes the uncertainty when the lost change arrives', async () => {
+    await created('unknown-closed', 0, 'anna')
+    await changed('unknown-closed', 10, 'ben', 'carla')
+    await changed('unknown-closed', 4, 'anna', 'ben')
+    expect((await room('unknown-closed', { at: at(5) })).owner).toBe('ben')
+    expect((await owners('unknown-closed')).continuous).toBe(true)
+  })
+
+  it('shows an owner who appears only in the destroy callback, even when sent as a JSON number', async () => {
+    const body = `{"CallbackCommand":"Live.CallbackAfterDestroyRoom","Operator_Account":"admin","RoomId":"unknown-last","EventType":"DestroyByUser","EventTime":${t0},"RoomInfo":{"RoomName":"n","Owner_Account":144115216631667826}}`
+    await world.callback(body, { command: 'Live.CallbackAfterDestroyRoom' }).expect(200)
+    expect(await room('unknown-last')).toMatchObject({ owner: '144115216631667826', status: 'destroyed' })
+    expect(await owners('unknown-last')).toMatchObject({
+      continuous: true,
+      items: [{ to: '144115216631667826', link: 'inferred', since: null, sinceWithin: { after: null, by: at(0) }, until: at(0) }],
+    })
+  })
+
+  it('reports a gap when the destroy callback names a different owner than the owner history', async () => {
+    await created('unknown-other', 0, 'anna')
+    await destroyed('unknown-other', 9, { Owner_Account: 'ben', RoomName: 'Last' })
+    expect(await room('unknown-other')).toMatchObject({ owner: 'ben', info: { roomName: 'Last' } })
+    expect(await owners('unknown-other')).toMatchObject({
+      continuous: false,
+      gaps: [{ life: 1, expected: 'anna', found: 'ben' }],
+      items: [
+        { to: 'anna', until: null, untilWithin: { after: at(0), by: at(9) } },
+        { to: 'ben', link: 'inferred', until: at(9) },
+      ],
+    })
+    expect(await room('unknown-other', { at: at(5) })).toMatchObject({
+      owner: null,
+      info: { roomName: null },
+      uncertain: [
+        { field: 'owner', candidates: ['anna', 'ben'] },
+        { field: 'roomName', candidates: ['First', 'Last'], after: at(0), by: at(9) },
+      ],
+    })
+  })
+
+  it('marks each field changed by reconciliation as uncertain during the interval in which it may have changed', async () => {
+    await steps.create('unknown-look').set('Prefer', 'wait=10').expect(200)
+    const before = new Date().toISOString()
+    await steps.faults({ drop: 1 })
+    await steps.act('transferOwner', 'unknown-look', { newOwner: 'ben' })
+    await steps.act('rename', 'unknown-look', { account: 'ben', roomName: 'Second' })
+    const between = new Date(Date.now() + 1).toISOString()
+    await new Promise((resolve) => setTimeout(resolve, 10))
+    const { body } = await steps.reconcile('unknown-look')
+    expect(body).toMatchObject({ owner: 'ben', info: { roomName: 'Second' } })
+    const then = await room('unknown-look', { at: between })
+    expect(then).toMatchObject({ owner: null, info: { roomName: null } })
+    expect(then.uncertain.map(({ field, candidates }: { field: string; candidates: unknown }) => [field, candidates])).toEqual([
+      ['owner', ['anna', 'ben']],
+      ['roomName', ['First', 'Second']],
+    ])
+    for (const { after, by } of then.uncertain) {
+      expect(after < before && by > between).toBe(true)
+    }
+    expect((await owners('unknown-look')).items).toMatchObject([
+      { to: 'anna', until: null, untilWithin: {} },
+      { from: null, to: 'ben', link: 'gap', since: null, sinceWithin: {}, until: null },
+    ])
+
+    await steps.act('dissolve', 'unknown-look', { account: 'ben' })
+    const inBetween = new Date(Date.now() + 1).toISOString()
+    await new Promise((resolve) => setTimeout(resolve, 10))
+    await steps.reconcile('unknown-look').expect(200)
+    await steps.faults()
+    expect(await room('unknown-look', { at: inBetween })).toMatchObject({
+      status: null,
+      uncertain: [{ field: 'status', candidates: ['active', 'destroyed'] }],
+    })
+    const gone = await owners('unknown-look')
+    expect(gone.items.at(-1)).toMatchObject({ to: 'ben', until: null, untilWithin: {} })
+    expect(gone.notes.at(-1)).toMatch(/^Life 1: end of the room unknown between /)
+  })
+
+  it.each(Array.from({ length: 6 }, (_, n) => [n]))(
+    'correctly orders two or three owner changes in the same millisecond regardless of arrival order (%i)',
+    async (n) => {
+      const links: readonly (readonly [from: string, to: string])[] = [
+        ['a', 'b'],
+        ['b', 'c'],
+        ['c', 'd'],
+      ]
+      const order = [0, 1, 2].toSorted((x, y) => ((x * 7 + n * 5) % 3) - ((y * 7 + n * 5) % 3) || (n % 2 ? x - y : y - x))
+      for (const [id, count] of [
+        [`unknown-tie-${n}-2`, 2],
+        [`unknown-tie-${n}-3`, 3],
+      ] as const) {
+        await created(id, 0, 'a')
+        for (const place of order.filter((link) => link < count)) {
+          const [from, to] = links[place]!
+          await changed(id, 5, from, to)
+          await tell('UpdateRoomInfo', 5, { RoomInfo: { RoomId: id, RoomName: `Name ${place}` } })
+        }
+        expect((await room(id)).owner).toBe(count === 2 ? 'c' : 'd')
+        expect(await owners(id)).toMatchObject({ continuous: true, gaps: [] })
+      }
+    },
+  )
+
+  it('starts the second broadcast when the first one ends if the room is destroyed and re-created within the same second', async () => {
+    await created('unknown-second', 0, 'anna')
+    await destroyed('unknown-second', 5.3)
+    await created('unknown-second', undefined, 'ben', { CreateTime: (t0 + 5000) / 1000 })
+    expect(await room('unknown-second', { at: at(5.1) })).toMatchObject({ life: 1, status: 'active', owner: 'anna' })
+    expect(await room('unknown-second')).toMatchObject({ life: 2, owner: 'ben', createdAt: at(5.3) })
+    expect((await owners('unknown-second')).items).toMatchObject([{ until: at(5.3) }, { life: 2, since: at(5.3) }])
+    const bens = await owned('ben', { at: at(5.1) })
+    expect(bens.map(({ roomId }: { roomId: string }) => roomId)).not.toContain('unknown-second')
+    const history = await eventually(
+      () => steps.history('unknown-second'),
+      (items) => items.length === 3,
+    )
+    expect(history[2]).toMatchObject({ type: 'RoomCreated', occurredAt: at(5.3), life: 2 })
+  })
+
+  it('shows the requester, On-Behalf-Of user, and reason in the history only for commands sent through this service', async () => {
+    await steps.create('unknown-asked').set('Prefer', 'wait=10').expect(200)
+    const by = { kind: 'apiKey', id: 'all', onBehalfOf: 'mia' }
+    const change = world.api('put', '/v1/rooms/unknown-asked/owner').set('Prefer', 'wait=10').set('On-Behalf-Of', 'mia')
+    await change.send({ newOwner: 'ben', reason: 'holiday' }).expect(200)
+    await steps.act('rename', 'unknown-asked', { account: 'ben', roomName: 'Other' })
+    await world.sandbox.idle()
+    const entries = await eventually(
+      async () => (await get('/v1/rooms/unknown-asked/history', { include: 'operations' })).items,
+      (items) => items.some(({ type }: { type: string }) => type === 'RoomUpdated'),
+    )
+    const of = (type: string) => entries.findLast((entry: { type: string }) => entry.type === type)
+    expect(of('OwnerChanged')).toMatchObject({ requestedBy: by, reason: 'holiday' })
+    expect(of('OwnerChangeRequested')).toMatchObject({ requestedBy: by, reason: 'holiday' })
+    expect(of('RequestAccepted')).toMatchObject({ requestedBy: by })
+    expect(of('RoomCreated').requestedBy).toEqual({ kind: 'apiKey', id: 'all' })
+    expect(of('RoomUpdated')).not.toHaveProperty('requestedBy')
+    expect(of('RoomUpdated')).not.toHaveProperty('reason')
+  })
+
+  it('explains a lost callback in the printed report and the export', async () => {
+    const report = await world.api('get', '/v1/audit/report').query({ roomId: 'unknown-gap' }).expect(200)
+    const words = `unknown between ${at(0)} and ${at(10)}`
+    expect(report.text).toContain(`Life 1: owner ${words}: gap-anna or gap-ben, or somebody in between whom nobody reported.`)
+    expect(report.text.replaceAll(/<.?time>/g, '').split(words).length - 1).toBeGreaterThanOrEqual(3)
+    const ndjson = await fetch(`${world.url}/v1/audit/export?roomId=unknown-gap`, { headers: { Authorization: `Bearer ${world.secret}` } })
+    expect(JSON.parse((await ndjson.text()).split('\n')[0]!).notes).toEqual([
+      `Life 1: owner ${words}: gap-anna or gap-ben, or somebody in between whom nobody reported.`,
+    ])
+    const csv = await world.api('get', '/v1/audit/export').query({ roomId: 'unknown-gap', format: 'csv' }).expect(200)
+    expect(csv.text).toContain(words)
+  })
+})
