@@ -3,7 +3,7 @@ import { createNonRoomEvent, type EventStore, type JsonObject } from '#store'
 
 const eventIdNamespace = '5d0a4f52-6a2b-5f0e-8f67-2f1b0f6c3a90'
 
-/** `identity` distinguishes competing records for the same revision. The event ID is derived from it, so a retried append is idempotent. */
+/** The event ID is derived from `identity`, so a retried append is idempotent and different records for one revision get different IDs. */
 type AuditRecord = Readonly<{ type: string; data: JsonObject; recordedAt: string; identity: string }>
 
 /**

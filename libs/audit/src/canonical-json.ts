@@ -5,7 +5,7 @@ const stringify = configure({ circularValue: Error })
 
 /**
  * Serializes a JSON value in the canonical form of RFC 8785. The RFC rejects lone surrogates, but this function escapes them as
- * JSON.stringify does, because events that other programs wrote to the store also need a leaf.
+ * JSON.stringify does. Other programs can write such strings to the store, and their events must still be hashed.
  *
  * @param value A parsed JSON value of any depth.
  */

@@ -127,7 +127,7 @@ describe('proof verification', () => {
     )
   })
 
-  it('rejects a proof of the wrong length, even with roots computed from that proof', () => {
+  it('rejects a proof of the wrong length, even if the roots were computed from it', () => {
     const [a, b, c, d, e] = ['a', 'b', 'c', 'd', 'e'].map((leaf) => hashLeaf(leaf)) as [Buffer, Buffer, Buffer, Buffer, Buffer]
     const ab = hashNode(a, b)
     const [three, four] = [hashNode(ab, c), hashNode(ab, hashNode(c, d))]

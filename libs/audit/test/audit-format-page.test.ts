@@ -38,7 +38,7 @@ describe('the examples in audit-format.md', () => {
     expect(page).toContain(`\`${createHash('sha256').update(Buffer.of(0)).update(leaf).digest('hex')}\``)
   })
 
-  it('show an erased event that keeps its leaf, with the correct hash of its remaining content', () => {
+  it('show an unchanged leaf and the correct content hash for an erased event', () => {
     const content = examples('erased')[0]!.trim()
     const event = JSON.parse(content) as RecordedEvent
     expect(toMerkleLeaf(event)).toMatchObject({
@@ -49,7 +49,7 @@ describe('the examples in audit-format.md', () => {
     expect(page).toContain(`\`${createHash('sha256').update(content).digest('base64')}\``)
   })
 
-  it('show a valid checkpoint for a log with only that leaf', () => {
+  it('show a valid checkpoint for a log that contains only the example event', () => {
     const leaf = examples('leaf')[0]!.trim()
     expect(verifyCheckpoint(examples('note')[0]!, [verifier])).toMatchObject({
       ok: true,

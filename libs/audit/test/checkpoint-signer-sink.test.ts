@@ -8,7 +8,7 @@ import { formatCheckpoint, openCheckpointSink, signNote, type CheckpointSink } f
 import { adoptTestKey, expectCaughtUp, createTestDirectory, origin, appendToStreams, computeExpectedRoot } from './support/ledger.js'
 import { createTestSigner, captureRefusal, readCheckpointSizes, type TestSigningKey } from './support/checkpoint-signer.js'
 
-describe('a checkpoint signer with a sink', () => {
+describe('a checkpoint signer with external checkpoint storage (a sink)', () => {
   const noteOf = (key: TestSigningKey, size: number, root: Buffer, name = origin): string =>
     signNote(formatCheckpoint({ origin: name, size, root }), { name: origin, privateKey: key.privateKey })
   const setUp = async (events = 3) => {
@@ -31,7 +31,7 @@ describe('a checkpoint signer with a sink', () => {
     expect([latestIn(directory), signer.status().sinkFailure]).toEqual([note, undefined])
   })
 
-  it('refuses to sign while the sink has a checkpoint that is larger than the log', async () => {
+  it("refuses to sign while the sink's checkpoint covers more events than the log contains", async () => {
     const { store, key, directory, sink } = await setUp()
     const complete = createMemoryStore()
     const events = await Array.fromAsync(store.readAll({ prefixes: ['room-'] }))
@@ -96,7 +96,7 @@ describe('a checkpoint signer with a sink', () => {
     expect(filesIn(directory)).toEqual(['checkpoint-4.txt', 'latest.txt'])
   })
 
-  it("waits for the sink's first response, tolerates later outages, and backfills missed checkpoints", async () => {
+  it('waits for the sink at startup, then tolerates outages and backfills missed checkpoints', async () => {
     const { store, key } = await setUp()
     let away = true
     const storedNotes = new Map<number | 'latest', string>()
@@ -131,7 +131,7 @@ describe('a checkpoint signer with a sink', () => {
     expect(signer.messages).toEqual(['Could not use the checkpoint sink: disk full'])
   })
 
-  it('logs a repeated refusal only once', async () => {
+  it('logs only once when it repeatedly refuses to sign', async () => {
     const { store, key, directory, sink } = await setUp()
     mkdirSync(directory)
     writeFileSync(join(directory, 'latest.txt'), 'hello')
@@ -144,7 +144,7 @@ describe('a checkpoint signer with a sink', () => {
 })
 
 describe('a Merkle tree that does not match an earlier checkpoint', () => {
-  it('stops signing if the rebuilt tree shows that an event was altered', async () => {
+  it('suspends signing if rebuilding the tree shows that an event was altered', async () => {
     const store = createMemoryStore()
     const key = await adoptTestKey(store)
     await appendToStreams(store, 'room-a', 'room-b', 'room-c')
@@ -166,7 +166,7 @@ describe('a Merkle tree that does not match an earlier checkpoint', () => {
     expect(signer.messages.join('\n')).toContain('rebuilt')
   })
 
-  it('is rebuilt without stopping signing if only its file is wrong', async () => {
+  it('is rebuilt, and signing continues, if only the tree file is corrupt', async () => {
     const store = createMemoryStore()
     const key = await adoptTestKey(store)
     await appendToStreams(store, 'room-a', 'room-b', 'room-c')

@@ -75,7 +75,7 @@ describe('the checkpoint signer', () => {
   it.each<[string, () => Promise<EventStore>]>([
     ['in memory', async () => createMemoryStore()],
     ['on EventStoreDB', onServer],
-  ])('signs once per interval and once per size across two instances %s', async (_, open) => {
+  ])('does not sign duplicate or extra checkpoints when two instances share a store (%s)', async (_, open) => {
     const store = await open()
     const key = await adoptTestKey(store)
     const [a, b] = [await createTestSigner(store, key, { intervalMs: 200 }), await createTestSigner(store, key, { intervalMs: 200 })]
@@ -94,7 +94,7 @@ describe('the checkpoint signer', () => {
     expect(sizes).toEqual([...new Set(sizes)].toSorted((x, y) => x - y))
   })
 
-  it('returns the larger checkpoint that another instance signed concurrently', async () => {
+  it('returns the newer checkpoint when another instance signs concurrently', async () => {
     const store = createMemoryStore()
     const key = await adoptTestKey(store)
     const other = await createTestSigner(store, key)
@@ -115,7 +115,7 @@ describe('the checkpoint signer', () => {
     expect([size, note, await readCheckpointSizes(store)]).toEqual([2, other.status().last?.note, [2]])
   })
 
-  it('stores every returned checkpoint, in increasing size, under concurrent requests to two instances', async () => {
+  it('stores all checkpoints in order when two instances handle concurrent requests', async () => {
     const store = createMemoryStore()
     const key = await adoptTestKey(store)
     const signers = [await createTestSigner(store, key), await createTestSigner(store, key)]

@@ -60,7 +60,7 @@ describe('a key file', () => {
     ],
     ['a key of another type', generateKeyPairSync('x25519').privateKey.export({ type: 'pkcs8', format: 'pem' }).toString()],
     ['nothing', ''],
-  ])('is rejected, without quoting its content, if it contains %s', (_, text) => {
+  ])('is rejected without leaking its content if it contains %s', (_, text) => {
     const file = join(createTestDirectory(), 'key.pem')
     writeFileSync(file, text)
     const read = readKeyFile(file)
@@ -73,7 +73,7 @@ describe('a key file', () => {
   })
 })
 
-describe('key adoption', () => {
+describe('registering a signing key', () => {
   it('accepts the first key unconditionally and records it only once', async () => {
     const store = createMemoryStore()
     const key = newKey()
@@ -100,7 +100,7 @@ describe('key adoption', () => {
     expect(await adopt(store, old)).toMatchObject({ ok: false, problem: 'other-key' })
   })
 
-  it('adopts every key in a chain of statements, in any order and among unrelated statements', async () => {
+  it('follows a chain of rotation statements, even if they are unordered or mixed with unrelated ones', async () => {
     const store = createMemoryStore()
     const [a, b, c, d] = [newKey(), newKey(), newKey(), newKey()]
     await adopt(store, a)
@@ -157,7 +157,7 @@ describe('key file rotation', () => {
     expect([oldPrivateFile, existsSync(`${file}.${first.keyId}.old`)]).toEqual([undefined, false])
   })
 
-  it('lets the ledger adopt both keys after two rotations without a restart', async () => {
+  it('registers both new keys when the key is rotated twice between restarts', async () => {
     const { file, first } = setUp()
     const store = createMemoryStore()
     await adopt(store, { verifier: first })

@@ -42,7 +42,7 @@ describe("an event's Merkle leaf", () => {
     )
   })
 
-  it("commits to the event's content without its salt and store position", () => {
+  it("hashes the event's content, excluding its salt and store position", () => {
     const { leaf, salt, content } = toMerkleLeaf(event)
     const { position: _, ...rest } = event
     const { metadata, ...others } = JSON.parse(content)
@@ -76,7 +76,7 @@ describe("an event's Merkle leaf", () => {
     ['not base64', { salt: 'not base64!' }],
     ['base64 with stray bits', { salt: `${salt.slice(0, -2)}9=` }],
     ['base64url', { salt: '-_-_' }],
-  ])('uses an empty salt and commits to all metadata if the salt is %s', (_, other) => {
+  ])('uses an empty salt and hashes all metadata if the salt is %s', (_, other) => {
     const { leaf, salt, content } = toMerkleLeaf({ ...event, metadata: other })
     expect(salt).toBe('')
     expect(JSON.parse(content).metadata).toEqual(other)
@@ -111,7 +111,7 @@ describe("an event's Merkle leaf", () => {
     ['no commitment', { erasure: { id: erasureId } }, ''],
     ['a commitment of the wrong length', { erasure: { id: erasureId, commitment: 'AAAA' } }, ''],
     ['a null erasure field', { erasure: null }, ''],
-  ])('commits to the content if the event looks erased but has %s', (_, odd, expected) => {
+  ])('treats an event as not erased if it has an erasure field and %s', (_, odd, expected) => {
     const found = toMerkleLeaf({ ...event, metadata: { erasure: { id: erasureId, commitment: salt }, ...odd } })
     expect(found).toMatchObject({ salt: expected })
     expect(found).not.toHaveProperty('erasure')

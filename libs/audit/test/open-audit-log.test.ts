@@ -24,7 +24,7 @@ const audited = ['room-a', 'room-b', 'callbackQuarantine-x', 'callbackKept-y', '
 const others = ['roomHistory-a', 'ownerTrail-a', 'consumers-1', 'auditCheckpoints', 'auditKeys', 'auditAccessToo', 'erasures-1']
 
 describe('the audit log', () => {
-  it('adds only the events of covered streams as leaves, in recording order', async () => {
+  it('adds only events from audited streams to the Merkle tree, in recording order', async () => {
     const store = await openTestStore()
     const auditLog = await startAuditLog(store)
     const ids = await appendToStreams(store, ...audited, ...others, ...audited.toReversed(), ...others)

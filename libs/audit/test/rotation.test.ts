@@ -12,7 +12,7 @@ const rotation = { origin, from: old.verifier.vkey, to: next.verifier.vkey, at: 
 const statement = signRotationStatement(rotation, old.signer)
 const body = statement.slice(0, statement.indexOf('\n\n') + 1)
 
-describe('a rotation statement', () => {
+describe('a key rotation statement', () => {
   it('yields the new key when verified with the old key', () => {
     const read = verifyRotation(statement, old.verifier)
     expect(read).toMatchObject({ ok: true, rotation, to: { name: origin, vkey: next.verifier.vkey } })

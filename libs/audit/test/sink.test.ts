@@ -11,8 +11,8 @@ import { makeCertificate, type Certificate } from '../../../test/double/certific
 import { openCheckpointSink } from '../src/index.js'
 import { createTestDirectory } from './support/ledger.js'
 
-describe('a directory sink', () => {
-  it('stores each note under its size and returns the most recent note', async () => {
+describe('checkpoint storage in a directory', () => {
+  it('stores each checkpoint in a file named after its size, and returns the latest checkpoint', async () => {
     const directory = join(createTestDirectory(), 'deep', 'sink')
     const sink = openCheckpointSink(directory)
     expect(await sink.latest(false)).toBeUndefined()
@@ -36,7 +36,7 @@ describe('a directory sink', () => {
   })
 })
 
-describe('an HTTPS sink', () => {
+describe('checkpoint storage over HTTPS', () => {
   const defaultCertificates = getCACertificates('default')
   let certificate: Certificate
   let server: Server | undefined
@@ -59,7 +59,7 @@ describe('an HTTPS sink', () => {
     return openCheckpointSink(`https://user:secret@127.0.0.1:${(server.address() as AddressInfo).port}/of/this?token=secret`)
   }
 
-  it('stores notes and returns the most recent note', async () => {
+  it('stores checkpoints and returns the latest checkpoint', async () => {
     const place = await startHttpsTestSink()
     setDefaultCACertificates([...defaultCertificates, readFileSync(place.env['NODE_EXTRA_CA_CERTS']!, 'utf8')])
     try {
@@ -78,7 +78,7 @@ describe('an HTTPS sink', () => {
     ['redirects', (_, response) => void response.writeHead(302, { Location: 'https://127.0.0.1:1/' }).end(), /responded with 302/],
     ['hangs up', (request) => void request.socket.destroy(), /did not respond/],
     ['fails', (_, response) => void response.writeHead(500).end(), /responded with 500/],
-  ])('fails without revealing the password or query if the server %s', async (_, listener, says) => {
+  ])('fails without revealing the password or query string if the server %s', async (_, listener, says) => {
     const sink = await startSink(listener)
     for (const asked of [sink.latest(true), sink.put(1, 'note')]) {
       const error = await asked.then(

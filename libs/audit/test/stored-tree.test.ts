@@ -30,7 +30,7 @@ it('rolls back a batch that fails midway, and appends the next batch correctly',
   db.close()
 })
 
-it('accepts only sizes that are valid and within the tree', () => {
+it('rejects a tree size that is invalid or exceeds the number of leaves', () => {
   const db = createDerivedFile(':memory:', auditTables)
   createStoredTreeWriter(db, ['room-']).writeBatch([event(0), event(1)])
   const { within } = createStoredTreeReader(db)

@@ -66,7 +66,7 @@ describe('the incremental Merkle tree', () => {
 })
 
 describe('Merkle proofs', () => {
-  it('match the reference and verify for every leaf and prefix up to size 40', () => {
+  it('are valid and match the reference implementation for all trees of up to 40 leaves', () => {
     const all = leafNames(40)
     const { readNode } = buildTree(all)
     for (let size = 1; size <= all.length; size += 1) {
@@ -84,7 +84,7 @@ describe('Merkle proofs', () => {
     }
   })
 
-  it('match the reference and verify for random trees', () => {
+  it('are valid and match the reference implementation for random trees', () => {
     fc.assert(
       fc.property(trees, ({ leaves, index, from }) => {
         const { readNode } = buildTree(leaves)
@@ -120,7 +120,7 @@ describe('Merkle proofs', () => {
     [0.5, 5],
     [0, Number.NaN],
     [2 ** 53, 2 ** 54],
-  ])('do not exist for leaf %d in a tree of size %d', (index, size) => {
+  ])('cannot be built for leaf %d in a tree of size %d', (index, size) => {
     const { readNode } = buildTree(leafNames(5))
     expect(() => buildInclusionProof(index, size, readNode)).toThrow(RangeError)
     expect(verifyInclusion({ index, size, leafHash: emptyRoot, proof: [], root: emptyRoot })).toBe(false)
@@ -131,7 +131,7 @@ describe('Merkle proofs', () => {
     [-1, 5],
     [1.5, 5],
     [1, Number.POSITIVE_INFINITY],
-  ])('do not exist from size %d to size %d', (from, to) => {
+  ])('cannot be built from size %d to size %d', (from, to) => {
     const { readNode } = buildTree(leafNames(5))
     expect(() => buildConsistencyProof(from, to, readNode)).toThrow(RangeError)
     expect(verifyConsistencyProof({ from, to, fromRoot: emptyRoot, toRoot: emptyRoot, proof: [] })).toBe(false)

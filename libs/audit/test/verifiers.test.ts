@@ -6,7 +6,7 @@ import { parseNoteVerifier, signNote, verifyNote, createNoteVerifier } from '../
 const vkey = 'PeterNeumann+c74f20a3+ARpc2QcUPDhMQegwxbzhKqiBfsVkmqq/LDE4izWy10TW'
 const pem = (key: KeyObject): string => key.export({ format: 'pem', type: key.type === 'private' ? 'pkcs8' : 'spki' }).toString()
 
-describe('a verifier string', () => {
+describe('a public key in verifier string format', () => {
   it('round-trips the published example', () => {
     const read = parseNoteVerifier(`${vkey}\n`)
     expect(read).toMatchObject({ ok: true, verifier: { name: 'PeterNeumann', keyId: 'c74f20a3', vkey } })
@@ -63,13 +63,13 @@ describe('a PEM public key', () => {
     ['a private key', pem(privateKey), 'k', /private key; provide the public key/],
     ['a key of another type', pem(generateKeyPairSync('x25519').publicKey), 'k', /not an Ed25519/],
     ['a corrupt file', pem(publicKey).replace('MCow', 'AAAA'), 'k', /not an Ed25519/],
-  ])('reports %s without quoting the key', (_, text, name, why) => {
+  ])('reports %s without including the key in the error', (_, text, name, why) => {
     const read = parseNoteVerifier(text, name)
     expect(read).toEqual({ ok: false, why: expect.stringMatching(why) })
     expect(JSON.stringify(read)).not.toContain(text.split('\n')[1])
   })
 
-  it('cannot be replaced by a private key or a key of another type', () => {
+  it('must be an Ed25519 public key', () => {
     expect(() => createNoteVerifier('k', privateKey)).toThrow(TypeError)
     expect(() => createNoteVerifier('k', createPublicKey(generateKeyPairSync('x25519').privateKey))).toThrow(TypeError)
   })

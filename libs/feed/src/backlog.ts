@@ -11,7 +11,7 @@ const maxCounted = 10_000
 /** The number of events that may be scanned for each reader, even after the budget is used up. */
 const minScanned = 100
 
-/** Limits the total cost of counting for all readers. A count that the budget cuts short is marked `isAtLeast`. */
+/** Limits the total cost of counting pending events for all readers. If the budget runs out, the count is marked `isAtLeast`. */
 export interface BacklogBudget {
   /** The maximum number of events to scan. */
   readonly events: number
@@ -19,7 +19,7 @@ export interface BacklogBudget {
   readonly ms: number
 }
 
-/** A reader's location and filter. */
+/** A feed reader's position in the log, and its event filter. */
 interface FeedReader extends FeedFilter {
   readonly from: FeedLocation
 }

@@ -48,8 +48,8 @@ export interface CloudEvent {
    */
   readonly time: string
   /**
-   * For a change found by a reconciliation check: the last time at which the previous state was known. The change happened between this
-   * time and `time`, which is the time of the check. Omitted if `time` is when the change happened.
+   * Set if a reconciliation check found the change. This is the last time the room was known to be in its previous state, so the change
+   * happened between this time and `time` (the time of the check). Omitted if `time` is the exact time of the change.
    * @format date-time
    */
   readonly notbefore?: string
@@ -72,8 +72,8 @@ export interface CloudEvent {
    */
   readonly revision: number
   /**
-   * For a fact: the life of the room that the fact belongs to, as known when it was recorded. 0 marks a reconciliation check on a room
-   * that never existed. Omitted if the stored event has no life number.
+   * Numbers the room's incarnations (each runs from creation to destruction), as known when the event was recorded. Only facts have this
+   * number. It is 0 for a reconciliation check on a room that never existed, and is omitted if the stored event has no number.
    * @asType integer
    */
   readonly life?: number
@@ -93,15 +93,15 @@ export interface CloudEvent {
   readonly authid: string
   /** The room ID. Use it as the partition key to keep each room's events in order. */
   readonly partitionkey: string
-  /** The operation ID, shared by a request, its outcomes, and the fact that confirms it. Any other fact has its own event ID here. */
+  /** The operation ID, shared by a request, its outcomes, and the event that confirms it. Other room events use their own event ID. */
   readonly correlationid?: string
   /** The ID of the event that caused this event. */
   readonly causationid?: string
   /** The ID of the operation that this event belongs to. */
   readonly operationid?: string
-  /** For a fact with an `operationid`: `ambiguous` if another operation could also have caused the fact. */
+  /** Set on room events that confirm an operation. It is `ambiguous` if another operation could also have caused the event. */
   readonly attribution?: 'unique' | 'ambiguous'
-  /** If the event named an account that has since been erased: the ID of the most recent such erasure. */
+  /** The ID of the most recent erasure that removed an account from this event. Omitted if the event was never erased. */
   readonly erasureid?: string
   readonly data: RoomEvent['data']
 }

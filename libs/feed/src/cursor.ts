@@ -22,7 +22,7 @@ interface Cursor {
   readonly revision: number
   /** Unix time in milliseconds. */
   readonly recordedAt?: number | undefined
-  /** Legacy cursors have two ID prefixes instead of a time: one from the ledger's first room event, and one from the event itself. */
+  /** Legacy cursors have two event ID prefixes instead of a time. They identify the ledger's first room event and the cursor's event. */
   readonly ids?: readonly [first: string, event: string] | undefined
 }
 
@@ -51,7 +51,7 @@ const parseCursor = (text: string): Cursor | undefined => {
   return time === undefined ? { ...common, ids: [firstIdPrefix!, eventIdPrefix!] } : { ...common, recordedAt: Number(time) }
 }
 
-/** Decodes a cursor from any ledger that this process has open. Returns undefined for any other string. */
+/** Decodes a cursor issued by any ledger that is open in this process. Returns undefined for any other string. */
 export const decodeFeedCursor = (text: string): Cursor | undefined => parseCursor(decryptCursor(text) ?? '')
 
 /** A point in the log, directly after the event that the cursor identifies. */
@@ -73,7 +73,10 @@ export type LocateCursorResult =
 
 const isErased = ({ metadata }: RecordedEvent): boolean => metadata['erasure'] !== undefined
 
-/** An erasure gives events new IDs and replaces the ID prefixes in stored cursors with dashes. Both cases count as a match. */
+/**
+ * Compares an event's ID with a cursor's ID prefix. An erasure changes event IDs and replaces stored prefixes with dashes, so erased
+ * events and dashed prefixes always match.
+ */
 const matchesIdPrefix = (prefix: string, event: RecordedEvent): boolean =>
   prefix.startsWith('-') || isErased(event) || event.id.toLowerCase().startsWith(prefix)
 
@@ -87,7 +90,10 @@ const emptiedPrefix = 'emptied-'
  */
 export const createCursorResolver = (store: EventStore, timeIndexStream: string | undefined) => {
   const readEvent = async (stream: string, from: number) => (await Array.fromAsync(store.readStream(stream, { from, limit: 1 })))[0]
-  /** Returns the revision of the last marker that precedes all events recorded at or after the time, or -1 if there is no such marker. */
+  /**
+   * Returns the revision of the last time marker that is safely before the given time, allowing for clock skew. Returns -1 if there is
+   * none.
+   */
   const findMarkerBefore = async (time: number): Promise<number> => {
     if (timeIndexStream === undefined) {
       return -1
@@ -179,7 +185,7 @@ export const createCursorResolver = (store: EventStore, timeIndexStream: string 
      */
     locateTime: async (time: string): Promise<FeedLocation> => {
       const timeMs = Date.parse(time)
-      // A location is identified by the event before it. Double the distance searched until such an event is found.
+      // The cursor must point to the preceding event. Search backward, doubling the distance each time, until that event is found.
       for (let marker = await findMarkerBefore(timeMs), step = 1; ; marker -= step, step *= 2) {
         const after = await getMarkerPosition(marker)
         let last: RecordedEvent | undefined

@@ -58,7 +58,8 @@ export const createCollectorFactory = (store: EventStore, cursors: CursorResolve
       readStore: async (buffer: RingBuffer, from: FeedLocation): Promise<ScanResult> => {
         // Start only one scan per event loop iteration, however many readers there are, so that other work can run in between.
         await mutex.runExclusive('read', yieldToEventLoop)
-        // Capture this before reading. If the read then reaches the end, it has passed every event that was buffered at this point.
+        // Capture the end of the buffer first. If the store read reaches the end of the log, the cursor can safely advance at least this
+        // far.
         const bufferEnd = buffer.last()
         let encodeCursor: ((event: RecordedEvent) => string) | undefined
         let lastEvent: RecordedEvent | undefined

@@ -8,7 +8,7 @@ import { createRingBuffer, type RingBuffer } from './ring-buffer.js'
 /** How many readers to wake before yielding to the event loop. */
 const wakeBatchSize = 20
 const maxCooldownMs = 250
-/** An estimate. Metadata is about the same size for every event. */
+/** The estimated size of an event's metadata, which is about the same for every event. */
 const metadataBytes = 1_000
 
 /**
@@ -27,7 +27,7 @@ export const createLogTail = (
   let buffer: Promise<RingBuffer> | undefined
   const waiters = new Set<() => void>()
 
-  /** Wakes all readers, then pauses for as long as that took. Events that arrive during the pause share the next wake-up. */
+  /** Wakes all readers, then sleeps for as long as waking them took (up to 250 ms). Events that arrive meanwhile are batched. */
   const wakeAll = async (): Promise<void> => {
     const startedAt = performance.now()
     for (const [index, wake] of [...waiters].entries()) {
@@ -92,7 +92,8 @@ export const createLogTail = (
           if (signal.aborted) {
             return
           }
-          // The next reader starts a new subscription. The woken readers access the store themselves, so they see its error.
+          // The next reader starts a new subscription. Wake the waiting readers so that they query the store and receive the error
+          // themselves.
           buffer = undefined
           logger?.error({ err: error }, 'The feed lost its subscription to the event log')
           scheduleWake()

@@ -24,7 +24,7 @@ const formatSseEvent = (event: CloudEvent): string =>
 const formatHeartbeat = (cursor: string | undefined): string =>
   cursor === undefined ? ': still here\n\n' : `: still here\nid: ${cursor}\n\n`
 
-/** A subscriber that stops reading uses memory for at most one batch, plus the buffers of its connection. */
+/** Limits the size of a batch. A stalled subscriber holds at most one batch in memory, plus its connection's buffers. */
 const batchLimits = { maxScanned: 256, maxEvents: 256, maxChars: 256 * 1024 }
 
 interface Batch extends ScanResult {

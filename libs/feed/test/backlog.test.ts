@@ -102,7 +102,7 @@ describe('the backlog count', () => {
     feed.stop()
   })
 
-  it('is marked as a lower bound when the budget runs out', async () => {
+  it('is marked as a lower bound when the scan budget runs out', async () => {
     const store = createMemoryStore()
     const feed = createFeed({ store })
     await store.append(

@@ -70,7 +70,7 @@ const action = fc.oneof(
 const story = fc.array(fc.array(action, { minLength: 1, maxLength: 4 }), { maxLength: 25 })
 
 describe('a named consumer', () => {
-  it('receives every event in order and never moves backward, despite concurrent readers, conflicts, and restarts', async () => {
+  it('receives every event in order despite concurrent readers, write conflicts, and restarts', async () => {
     await fc.assert(
       fc.asyncProperty(story, fc.array(fc.nat({ max: 3 }), { minLength: 1, maxLength: 7 }), async (what, pauses) => {
         const store = createMemoryStore()

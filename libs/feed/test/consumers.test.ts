@@ -36,7 +36,7 @@ const interrupted = (by: () => Promise<unknown>, times = 1): EventStore => ({
 })
 
 describe('the consumer registry', () => {
-  it('registers a new name, and accepts a repeated registration only with the same settings', async () => {
+  it('accepts a duplicate registration only if its settings are identical', async () => {
     const types = ['OwnerChanged', 'RoomCreated']
     expect(await consumers.register({ ...request, types })).toBe('new')
     expect(await consumers.register({ ...request, types: [...types, ...types].toReversed(), cursor: 'another by now' })).toBe('same')
@@ -51,7 +51,7 @@ describe('the consumer registry', () => {
     })
   })
 
-  it('rejects a new consumer at the total limit until one is removed', async () => {
+  it('rejects new consumers once the global limit is reached, until one is removed', async () => {
     const by = (n: number) => ({ kind: 'apiKey', id: String(n % 10) })
     for (let n = 0; n < maxConsumers; n += 1) {
       expect(await consumers.register({ ...request, name: `n${n}`, createdBy: by(n) })).toBe('new')
@@ -85,12 +85,12 @@ describe('the consumer registry', () => {
 describe("a consumer's progress", () => {
   beforeEach(() => consumers.register(request))
 
-  it('allows acknowledging only the starting cursor before anything is delivered', async () => {
+  it('rejects acknowledgments beyond the starting cursor until an event is delivered', async () => {
     expect(await consumers.acknowledge(name, await place(1))).toEqual({ ok: false, problem: 'beyond-delivery' })
     expect(await consumers.acknowledge(name, await locateOrThrow(feed, 'start'))).toEqual({ ok: true, acked: 'start', delivered: 'start' })
   })
 
-  it('allows acknowledging any delivered event, but not moving backward', async () => {
+  it('accepts an acknowledgment of any delivered event, and rejects moving backward', async () => {
     const [first, second] = [await cursorOf(1), await cursorOf(2)]
     await consumers.markDelivered(name, await place(2))
     await consumers.markDelivered(name, await place(1))
@@ -110,7 +110,7 @@ describe("a consumer's progress", () => {
     expect(await store.head()).toBe(head)
   })
 
-  it('keeps a concurrent update from another instance', async () => {
+  it('does not overwrite a concurrent update from another instance', async () => {
     await consumers.markDelivered(name, await place(2))
     const slower = openConsumers(interrupted(async () => consumers.markDelivered(name, await place(3))))
     expect(await slower.acknowledge(name, await place(1))).toEqual({ ok: true, acked: await cursorOf(1), delivered: await cursorOf(3) })
@@ -124,7 +124,7 @@ describe("a consumer's progress", () => {
     await expect(slower.acknowledge(name, await place(1))).rejects.toThrow(ConcurrencyExhausted)
   })
 
-  it('does not carry over when the consumer is removed and registered again during an update', async () => {
+  it('starts fresh if the consumer is deleted and re-created during an update', async () => {
     const registerAgain = async () => {
       await consumers.remove(name, null)
       await consumers.register(request)
@@ -144,7 +144,7 @@ describe("a consumer's progress", () => {
     expect((await consumers.find(name))?.progress).toEqual({ acked: 'start', delivered: await cursorOf(3) })
   })
 
-  it('is preserved when the consumer is registered again between the two reads of an update', async () => {
+  it('is not lost if the consumer is re-created while an update is reading it', async () => {
     await consumers.markDelivered(name, await place(1))
     let reads = 0
     const between: EventStore = {
@@ -164,7 +164,7 @@ describe("a consumer's progress", () => {
     expect((await consumers.find(name))?.progress).toEqual({ acked: await cursorOf(2), delivered: await cursorOf(3) })
   })
 
-  it('restarts delivery after a seek backward, and rejects acknowledgments of earlier deliveries', async () => {
+  it('redelivers events after a rewind, and rejects acknowledgments of earlier deliveries', async () => {
     await consumers.markDelivered(name, await place(3))
     await consumers.acknowledge(name, await place(2))
     const first = await cursorOf(1)
@@ -180,7 +180,7 @@ describe("a consumer's progress", () => {
     expect(await consumers.acknowledge(name, await place(2))).toMatchObject({ ok: true })
   })
 
-  it('is not advanced by a page that was requested before a seek backward', async () => {
+  it('is not advanced by a page that was requested before a rewind', async () => {
     await consumers.markDelivered(name, await place(2))
     await consumers.acknowledge(name, await place(2))
     const slower = openConsumers(interrupted(async () => consumers.seek(name, await locateOrThrow(feed, 'start'))))
@@ -217,7 +217,7 @@ describe("a consumer's progress", () => {
     expect(readCount).toBe(1)
   })
 
-  it('can be changed only by a seek if its cursor is no longer in the ledger', async () => {
+  it('requires a seek if its cursor points to an event that no longer exists', async () => {
     await consumers.markDelivered(name, await place(3))
     await consumers.acknowledge(name, await place(3))
     const lost = createMemoryStore()

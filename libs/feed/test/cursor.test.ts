@@ -63,7 +63,7 @@ describe('a feed cursor', () => {
     expect(rest.place.cursor).toBe((await a.locate('now').then((found) => found.ok && found.place.cursor)) as string)
   })
 
-  it('resolves both `start` and `now` to the start in an empty ledger', async () => {
+  it('resolves both `start` and `now` to the beginning of an empty ledger', async () => {
     const { feed } = await ledgerOf()
     for (const text of ['start', 'now']) {
       expect(await feed.locate(text)).toEqual({ ok: true, place: { position: -1n, cursor: 'start' } })
@@ -122,7 +122,7 @@ describe('a cursor created before an erasure', () => {
   const roomIds = ['live_ann', 'ann', 'live_bob', 'old']
   const log = fc.array(fc.tuple(fc.constantFrom(...roomIds), fc.nat({ max: 3 })), { minLength: 1, maxLength: 20 })
 
-  it('resumes at or before its event after events are erased and rooms are renamed', async () => {
+  it('does not skip events after an erasure rewrites events and renames rooms', async () => {
     await fc.assert(
       fc.asyncProperty(log, async (steps) => {
         let time = 0

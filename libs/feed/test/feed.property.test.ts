@@ -32,7 +32,7 @@ const rounds = async (count: number): Promise<void> => {
 }
 
 describe('the feed', () => {
-  it('gives slow, reconnecting, and lagging readers each matching event once and in order', async () => {
+  it('delivers each matching event once and in order, even to slow or reconnecting readers', async () => {
     await fc.assert(
       fc.asyncProperty(actions, readers, fc.integer({ min: 1, max: 8 }), async (what, who, maxEntries) => {
         const store = createMemoryStore()

@@ -14,7 +14,7 @@ const createFixture = async (...types: readonly string[]) => {
 const whole = { filter: {}, limit: 10 }
 const never = new AbortController().signal
 
-describe('live readers', () => {
+describe('live feed readers', () => {
   it('receive a new event in a pending long poll', async () => {
     const { store, feed } = await createFixture('RoomCreated')
     const waiting = feed.readPage({ ...whole, from: await locateOrThrow(feed, 'now'), waitMs: 10_000, signal: never })
@@ -23,7 +23,7 @@ describe('live readers', () => {
     expect((await waiting).events.map((text) => JSON.parse(text))).toMatchObject([{ type: 'room-ledger.OwnerChanged' }])
   })
 
-  it('are released when the feed stops', async () => {
+  it('stop waiting when the feed shuts down', async () => {
     const { feed } = await createFixture('RoomCreated')
     const from = await locateOrThrow(feed, 'now')
     const page = feed.readPage({ ...whole, from, waitMs: 60_000, signal: never })
@@ -34,7 +34,7 @@ describe('live readers', () => {
     expect(parseStream(Buffer.concat(await stream).toString())).toEqual([])
   })
 
-  it('share one buffer of bytes when they have the same cursor and filter', async () => {
+  it('share the serialized output when they have the same cursor and filter', async () => {
     const { store, feed } = await createFixture('RoomCreated')
     const from = await locateOrThrow(feed, 'now')
     const waiting = feed.readPage({ ...whole, from, waitMs: 10_000, signal: never })
@@ -52,7 +52,7 @@ describe('live readers', () => {
     expect(other).toBe(one)
   })
 
-  it('see operation attributes only on a fact that confirms an operation', async () => {
+  it('receive operation attributes only on events that were caused by an operation', async () => {
     const { store, feed } = await createFixture('RoomCreated')
     const event = buildEvent()
     const more = { operationId: 'o1', attribution: 'ambiguous', $correlationId: 'o1', $causationId: 'r1' }

@@ -22,7 +22,7 @@ describe('the published event schemas', () => {
     }
   })
 
-  it('include a self-contained schema for each event type that rejects unknown fields', () => {
+  it('include a strict, self-contained schema for each event type', () => {
     expect(eventSchemas.map(({ type }) => type).toSorted()).toEqual(roomEventTypes.toSorted())
     for (const { type, version, id } of eventSchemas) {
       const schema = findEventSchema(type, version)!

@@ -17,7 +17,7 @@ export interface CheckpointSignerOptions {
   readonly auditLog: AuditLog
   readonly store: EventStore
   readonly privateKey: KeyObject
-  /** The public key for `privateKey`. It must have been adopted with `adoptKey`. Its name is the origin of the checkpoints. */
+  /** The public key for `privateKey`, already registered with `adoptKey`. The key's name is used as each checkpoint's `origin`. */
   readonly verifier: NoteVerifier
   readonly sink?: CheckpointSink | undefined
   readonly intervalMs: number
@@ -27,7 +27,7 @@ export interface CheckpointSignerOptions {
 }
 
 const minIntervalMs = 50
-/** The signer's share of the service's ten-second shutdown budget. */
+/** How long to wait for the final checkpoint. It must fit within the service's ten-second shutdown timeout. */
 const shutdownTimeoutMs = 3_000
 const maxAttempts = 10
 
@@ -44,7 +44,9 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
   const sink = options.sink && createSinkPublisher(options.sink, checkpoints, origin, logger)
   const assertContinuity = createContinuityCheck(auditLog, logger)
   let last: SignedCheckpoint | undefined
-  /** The largest checkpoint that this process has seen. It reveals a store that is replaced with an older copy at run time. */
+  /**
+   * The largest checkpoint that this process has seen. It is used to detect that the store was replaced with an older copy at run time.
+   */
   let largest: SignedCheckpoint | undefined
   let sinkReachedAt: string | undefined
   let refused: { readonly kind: CheckpointRefusalKind; readonly reason: string } | undefined
@@ -60,7 +62,7 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
         `the signing key has been replaced by ${keys.at(-1)?.vkey}; restart this instance with the new key`,
       )
     }
-    // Read the checkpoints before the tree catches up. In the other order, a checkpoint signed in between would be ahead of the tree.
+    // Read the last checkpoint before updating the tree. Otherwise, a checkpoint signed in between could be ahead of the tree.
     last = await checkpoints.last()
     if (last && last.size >= (largest?.size ?? 0)) {
       largest = last
@@ -123,7 +125,7 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
     },
     run: () => sign('if-due'),
     onError: (error) => {
-      // `sign` has already logged a refusal.
+      // `sign` has already logged `CheckpointRefused` errors.
       if (!(error instanceof CheckpointRefused)) {
         logger.warn({ err: error }, 'Could not sign a checkpoint')
       }

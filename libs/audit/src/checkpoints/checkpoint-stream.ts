@@ -15,7 +15,7 @@ export interface SignedCheckpoint {
   readonly revision: number
 }
 
-/** Reads and appends the checkpoints in the event store. Each checkpoint is larger than the one before it. */
+/** Reads and appends the checkpoints in the event store. Each checkpoint covers more events than the previous checkpoint. */
 export type CheckpointStream = ReturnType<typeof openCheckpointStream>
 
 /** Every method can throw `StoreUnavailable`. */

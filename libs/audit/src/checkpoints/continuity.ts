@@ -24,7 +24,7 @@ export class CheckpointRefused extends Error {
 
 export type TreeHead = Pick<Checkpoint, 'size' | 'root'>
 
-/** Earlier checkpoints, keyed by where each is stored. Messages use the key, such as "the sink". */
+/** Earlier checkpoints, keyed by a description of their location, such as "the sink". The keys appear in error messages. */
 type TreeHeadsBySource = Readonly<Record<string, TreeHead | undefined>>
 
 const catchUpTimeoutMs = 10_000

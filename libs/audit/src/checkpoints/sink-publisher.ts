@@ -47,8 +47,8 @@ export const createSinkPublisher = (sink: CheckpointSink, checkpoints: Checkpoin
   return {
     failure: () => failure,
     /**
-     * Returns the newest checkpoint in the sink. Once the sink has responded, later outages are tolerated and the last known checkpoint
-     * is returned, because the log has only grown since.
+     * Returns the newest checkpoint in the sink. If the sink is down but has responded before, this returns the last known checkpoint.
+     * That is safe because the log is append-only.
      * @param last The store's last checkpoint. If there is one, the sink has been used before and must exist.
      * @throws CheckpointRefused
      */
@@ -68,7 +68,7 @@ export const createSinkPublisher = (sink: CheckpointSink, checkpoints: Checkpoin
       }
       return latest
     },
-    /** Sends the checkpoints that the sink does not have yet. It does not throw, and the next call retries after a failure. */
+    /** Sends the checkpoints that the sink does not have yet. It never throws. Failed uploads are retried on the next call. */
     publish: async (last: SignedCheckpoint): Promise<void> => {
       try {
         for (const checkpoint of await readUnpublished(last)) {

@@ -2,17 +2,17 @@ import { mkdir, open, readFile, stat } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { replaceFileAtomically } from '../replace-file.js'
 
-/** Stores checkpoints outside the event store, out of reach of anyone who restores or alters the store. */
+/** Stores checkpoints outside the event store, so that restoring or tampering with the store does not affect them. */
 export interface CheckpointSink {
   /** Identifies the sink in messages. It contains no secrets. */
   readonly name: string
   /**
-   * Returns the most recently written note, or undefined if there is none yet.
+   * Returns the most recently written signed checkpoint, or undefined if there is none yet.
    * @param mustExist True if the sink has been used before. A missing sink is then an error.
    * @throws Error if the sink cannot be read.
    */
   latest(mustExist: boolean): Promise<string | undefined>
-  /** @throws Error if the note may not have been stored. */
+  /** @throws Error if the write fails or cannot be confirmed. */
   put(size: number, note: string): Promise<void>
 }
 
@@ -68,7 +68,7 @@ const createDirectorySink = (path: string): CheckpointSink => {
 
 const timeoutMs = 10_000
 
-/** A real note is only a few hundred bytes long. */
+/** The response size limit. A valid signed checkpoint is only a few hundred bytes long. */
 const maxNoteBytes = 64 * 1024
 
 /**

@@ -7,9 +7,9 @@ export type Bytes = Buffer
 /** An Ed25519 public key. */
 export type PublicKey = KeyObject
 
-/** Wraps the same memory as `Bytes`, without copying it. */
+/** Returns a `Bytes` view of the array, without copying it. */
 export const asBytes = ({ buffer, byteOffset, byteLength }: Uint8Array): Bytes => Buffer.from(buffer, byteOffset, byteLength)
-/** Concatenates the parts into a new copy. */
+/** Concatenates the parts into a new buffer. */
 export const joinBytes = (parts: readonly Uint8Array[]): Bytes => Buffer.concat(parts)
 export const areBytesEqual = (a: Uint8Array, b: Uint8Array): boolean => Buffer.compare(a, b) === 0
 

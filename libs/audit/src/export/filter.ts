@@ -19,7 +19,7 @@ type EventContent = Pick<RecordedEvent, 'stream' | 'type' | 'data' | 'metadata'>
 
 export const hasExportFilter = (filter: ExportFilter): boolean => Object.values(filter).some((value) => value !== undefined)
 
-/** Returns true if the filter selects one room and nothing else. A missing revision then means that the export is incomplete. */
+/** Returns true if `roomId` is the only filter. Such an export must contain the room's revisions without gaps. */
 export const selectsWholeRoom = ({ roomId, ...others }: ExportFilter): boolean => roomId !== undefined && !hasExportFilter(others)
 
 /** Tests an event against the filter. An event without `occurredAt` never matches a filter that has a time range. */
@@ -58,8 +58,8 @@ export const getFieldAtPath = (value: unknown, path: string): unknown =>
   path.split('.').reduce((inner, name) => (inner as Readonly<Record<string, unknown>> | null | undefined)?.[name], value)
 
 /**
- * Extracts the commitments from an erasure record (docs/reference/audit-format.md), or returns undefined for any other event. `remains`
- * lists the base64 SHA-256 hash of each erased event's remaining content.
+ * Parses an erasure record (docs/reference/audit-format.md), or returns undefined for any other event. `remains` lists the base64 SHA-256
+ * hash of each erased event's remaining content.
  */
 export const parseErasureRecord = ({ data, metadata }: Pick<EventContent, 'data' | 'metadata'>) => {
   const [erasureId, remains] = [getFieldAtPath(data, 'erasureId'), getFieldAtPath(metadata, 'remains')]
@@ -67,11 +67,12 @@ export const parseErasureRecord = ({ data, metadata }: Pick<EventContent, 'data'
 }
 
 /**
- * Selects the events for an export. Pass each event to `select` in recording order. An export that contains an erased event also includes
- * the later records of that erasure, regardless of its type, time, and account filters. Only those records prove that it was not tampering.
+ * Selects the events for an export. Pass each event to `select` in recording order. If an erased event is selected, the records of that
+ * erasure are selected too, regardless of the type, time, and account filters. They prove that the change was an erasure and not
+ * tampering.
  */
 export const createExportSelector = (filter: ExportFilter) => {
-  /** For each erasure that affected a selected event, tracks whether one of the erasure's records has also been selected. */
+  /** Maps the ID of each erasure that affected a selected event to whether a record of that erasure has been selected too. */
   const hasRecordByErasureId = new Map<unknown, boolean>()
   const isRequiredErasureRecord = (event: EventContent): boolean => {
     const record = parseErasureRecord(event)
@@ -92,7 +93,7 @@ export const createExportSelector = (filter: ExportFilter) => {
       }
       return true
     },
-    /** Returns true if the event is the record of an erasure that affected an event in the export. */
+    /** Returns true if the event is an erasure record that is needed to verify an erased event in the export. */
     isRequiredErasureRecord,
     hasErasedEvents: (): boolean => hasRecordByErasureId.size > 0,
     /** Returns true if the export contains events affected by this erasure, but no record of the erasure. */

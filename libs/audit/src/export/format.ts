@@ -8,7 +8,7 @@ import type { ExportFilter } from './filter.js'
 /** The format versions that the verifier supports. Version 2 can contain erased events. A ledger without erasures writes version 1. */
 export const supportedExportVersions: readonly number[] = [1, 2]
 
-/** The first line, which describes what was requested. */
+/** The first line of an export. It describes the format version and the filter. */
 export interface ExportHeader {
   readonly roomLedgerExport: number
   readonly filtered: boolean
@@ -17,35 +17,35 @@ export interface ExportHeader {
   readonly size?: number
   /** The ledger's origin, which is its name in checkpoints. */
   readonly origin?: string
-  /** True if the last line has a seal. This makes it possible to detect a removed seal. */
+  /** True if the last line has a seal (a signature over the whole export). This makes it possible to detect a removed seal. */
   readonly sealed?: boolean
-  /** For a single-room export: descriptions of any gaps in the room's history. */
+  /** Describes any periods in which the room's changes were not reported. Only single-room exports have notes. */
   readonly notes?: readonly string[]
 }
 
-/** The line for one event. */
+/** A line of an export that contains one event. */
 export interface ExportRow {
   /** The exact canonical JSON string that was hashed into the tree. */
   readonly leaf: string
-  /** The salt in base64. An erased event has no salt, and has its erasure ID in `erasure` instead. */
+  /** The salt in base64. Erased events have an `erasure` ID instead of a salt. */
   readonly salt?: string
   readonly erasure?: string
   /** The event without its salt. */
   readonly content: Omit<RecordedEvent, 'position'>
-  /** Only in filtered exports: the event's leaf index, and its inclusion proof as base64 hashes. */
+  /** The event's leaf index, and its inclusion proof as base64 hashes. Only filtered exports have these fields. */
   readonly index?: number
   readonly proof?: readonly string[]
 }
 
-/** The last line. A file without this line has been truncated. */
+/** The last line of an export. A file without this line has been truncated. */
 export interface ExportFooter {
   /** The signed checkpoint of the tree at the time of the export. */
   readonly checkpoint: string
   /** The number of events before this line. */
   readonly events: number
-  /** The first four bytes of each leaf hash, concatenated and in base64. They help to locate an alteration, but prove nothing. */
+  /** The first four bytes of each leaf hash, concatenated and in base64. They are used only to locate an alteration, not as proof. */
   readonly leaves?: string
-  /** A signed note that covers all lines before this line. See `formatSealBody`. */
+  /** A signature over all preceding lines, in the signed note format. See `formatSealBody`. */
   readonly seal?: string
 }
 
@@ -58,8 +58,8 @@ export const formatExportRow = (row: Omit<ExportRow, 'content'> & Pick<MerkleLea
 }
 
 /**
- * Formats the body of the note that seals an export. With the seal, the ledger vouches for the whole file, including its filter. The
- * second line is not a number, so a seal cannot be mistaken for a checkpoint.
+ * Formats the text that is signed to seal an export. The signature covers the whole file, including its filter. The second line of the
+ * text is not a number, so a seal cannot be mistaken for a checkpoint.
  *
  * @param linesHash The SHA-256 hash of every byte before the last line.
  * @param hints The decoded `leaves` field of the last line.
@@ -73,10 +73,10 @@ export const formatSealBody = (
 
 export const formatLeavesLine = (hints: Uint8Array): string => `leaves ${toBase64(sha256(hints))}\n`
 
-/** A hint is the first bytes of a leaf hash. The last line of an export lists one hint per event. */
+/** The length in bytes of a hint, which is a truncated leaf hash. The last line of an export lists one hint per event. */
 const hintSize = 4
 
-/** Collects the hint for each leaf. The list needs only four bytes of memory per event. */
+/** Collects the truncated hash (hint) of each leaf. The list needs only four bytes of memory per event. */
 export const createLeafHintList = () => {
   let buffer = new Uint8Array(1024 * hintSize)
   let length = 0
@@ -96,8 +96,7 @@ export const createLeafHintList = () => {
 }
 
 /**
- * Finds the first difference between the hints listed in an export's last line and the hints computed from its events. It does not
- * report later differences.
+ * Finds the first difference between the truncated leaf hashes in an export's last line and the hashes computed from its events.
  * @returns The zero-based index and the kind of change, or undefined if the lists are equal.
  */
 export const findFirstLeafDifference = (listed: Uint8Array, found: Uint8Array) => {
@@ -116,6 +115,6 @@ export const findFirstLeafDifference = (listed: Uint8Array, found: Uint8Array) =
   return { index, kind: isExtra ? 'inserted' : 'moved' } as const
 }
 
-/** Converts each hint to a number for easy comparison. */
+/** Converts each four-byte hash prefix to a number for easy comparison. */
 const toUint32Array = (hints: Uint8Array): Uint32Array =>
   new Uint32Array(new Uint8Array(hints).buffer, 0, Math.floor(hints.length / hintSize))

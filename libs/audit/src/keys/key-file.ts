@@ -7,7 +7,7 @@ import { replaceFileAtomically } from '../replace-file.js'
 
 /**
  * Reads an unencrypted Ed25519 private key in PKCS#8 PEM format.
- * @returns The key, or the reason for the failure in `why`. That phrase is meant to follow the file name and never quotes the content.
+ * @returns The key, or an error description in `why`. Print `why` after the file name. It never includes the file's content.
  */
 export const readKeyFile = (file: string) => {
   const unreadable = (why: string) => ({ ok: false, problem: 'unreadable', why }) as const
@@ -30,7 +30,7 @@ export const readKeyFile = (file: string) => {
   }
 }
 
-/** The rotation file stores the previous key's rotation statement until the ledger has adopted the new key. */
+/** Returns the path of the file that stores signed key rotation statements until the ledger has switched to the new key. */
 export const getRotationFilePath = (keyFile: string): string => `${keyFile}.rotation`
 
 const toPem = (privateKey: KeyObject): string => privateKey.export({ type: 'pkcs8', format: 'pem' }).toString()
@@ -63,8 +63,8 @@ interface RotationRequest {
 }
 
 /**
- * Replaces the key in a file, and writes a rotation statement next to it in which the old key vouches for the new key. The order of the
- * writes matters: after a crash, either the old key is still in place, or the new key is in place along with its statement.
+ * Replaces the key in a file. It also writes a rotation statement, which names the new key and is signed with the old key. The order of
+ * the writes matters: after a crash, either the old key is still in place, or the new key is in place along with its statement.
  *
  * @returns Both public keys and the paths of the additional files, or `why` if the existing key cannot be used.
  * @throws Error if the files cannot be written.

@@ -7,7 +7,7 @@ const keyStream = 'auditKeys'
 
 interface AdoptedKey {
   readonly verifier: NoteVerifier
-  /** The rotation statement in which the previous key vouches for this key. It is null for the first key. */
+  /** The rotation statement that authorizes this key, signed with the previous key. It is null for the first key. */
   readonly statement: string | null
   /** An RFC 3339 timestamp. */
   readonly adoptedAt: string

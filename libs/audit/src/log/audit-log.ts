@@ -9,8 +9,8 @@ export interface AuditLogOptions extends ProjectorOptions {
 }
 
 /**
- * A Merkle tree (RFC 6962) over the events of the covered streams, in recording order. The tree is stored in a file, but it is derived
- * data: the event log is the source of truth, and the tree can be rebuilt from it.
+ * A Merkle tree (RFC 6962) over the events of the audited streams, in recording order. The tree is stored in a file, but the event log is
+ * the source of truth, and the tree can be rebuilt from it.
  */
 export type AuditLog = ReturnType<typeof openAuditLogReader>
 

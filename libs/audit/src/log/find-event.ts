@@ -10,8 +10,8 @@ interface FindEventDeps {
 }
 
 /**
- * Finds an event by its ID, which the store does not index. The tree gives the event's leaf index. The last checkpoint that does not
- * cover that leaf is usually shortly before the event in the log, so the scan starts there.
+ * Finds an event by its ID. The store has no index on IDs, so this looks up the event's leaf index in the Merkle tree, and then scans the
+ * log from the last checkpoint before that leaf. The checkpoint is usually close to the event.
  * @returns Undefined if the event is not in the tree yet.
  * @throws StoreUnavailable
  */
@@ -21,7 +21,7 @@ export const findEventById = async ({ store, log, checkpoints }: FindEventDeps, 
     return undefined
   }
   const isBeforeTarget = ({ id }: RecordedEvent): boolean => (log.indexOf(id) ?? Infinity) < index
-  // An event recorded while the checkpoint was being signed precedes it in the log. If a scan misses, start from an earlier checkpoint.
+  // An event recorded during signing appears before the checkpoint in the log. If the scan misses it, retry from an earlier checkpoint.
   for (let revision = (await checkpoints.atMost(index))?.revision ?? -1, step = 1; ; revision -= step, step *= 2) {
     const after = revision < 0 ? -1n : await checkpoints.positionOf(revision)
     for await (const event of store.readAll({ after, prefixes: log.streams })) {

@@ -86,7 +86,7 @@ export const createStoredTreeWriter = (db: DatabaseSync, streams: readonly strin
       offset = 0
     }
   }
-  /** Adds the events of covered streams and saves the log position, in one transaction. */
+  /** Adds the events of audited streams to the tree and saves the log position, in one transaction. */
   const appendEvents = (events: readonly RecordedEvent[]): void => {
     try {
       inTransaction(db, () => {

@@ -1,6 +1,6 @@
 import { joinBytes, sha256, type Bytes } from '#audit/crypto'
 
-// RFC 6962 §2.1: leaves and inner nodes are hashed with different prefix bytes, so that neither can be passed off as the other.
+// RFC 6962 §2.1: leaves and inner nodes are hashed with different prefix bytes, so that a leaf cannot be forged from an inner node.
 const leafPrefix = Uint8Array.of(0)
 const nodePrefix = Uint8Array.of(1)
 
@@ -55,7 +55,7 @@ const countOneBits = (size: number): number => size.toString(2).replaceAll('0', 
 export const isNonNegativeInteger = (n: number): boolean => Number.isSafeInteger(n) && n >= 0
 
 /**
- * Creates a tree that appends a leaf in O(log n). It keeps only its peaks in memory: the roots of its complete subtrees, at most 53.
+ * Creates a tree that appends a leaf in O(log n). Only the roots of its complete subtrees (at most 53 "peaks") stay in memory.
  * @param size The number of leaves that are already stored. Defaults to 0.
  * @param readNode Required if `size` is greater than 0.
  */

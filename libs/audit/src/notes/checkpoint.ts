@@ -31,7 +31,9 @@ export const parseCheckpoint = (body: string): Checkpoint | undefined => {
   return origin !== undefined && root?.length === hashSize && Number.isSafeInteger(size) ? { origin, size, root } : undefined
 }
 
-/** Verifies a signed note and parses its checkpoint. `no-checkpoint` means that the signature is valid but the body is something else. */
+/**
+ * Verifies a signed note and parses its checkpoint. `no-checkpoint` means that the signature is valid but the body is not a checkpoint.
+ */
 export const verifyCheckpoint = (note: string, verifiers: readonly NoteVerifier[]) => {
   const verified = verifyNote(note, verifiers)
   if (!verified.ok) {

@@ -5,13 +5,13 @@ import { isValidKeyName, readKeyId, type NoteVerifier } from './verifier.js'
 /**
  * - `malformed`: the text is not a signed note.
  * - `bad-signature`: a signature by a trusted key does not match the body.
- * - `no-known-key`: the note is signed, but not by any trusted key.
+ * - `no-known-key`: none of the signatures is from a trusted key.
  */
 type NoteProblem = 'malformed' | 'bad-signature' | 'no-known-key'
 
 type VerifyNoteResult = { readonly ok: true; readonly body: string } | { readonly ok: false; readonly problem: NoteProblem }
 
-/** Real notes are far smaller. Anything larger is rejected as malformed. */
+/** The size limit for a signed note. Valid notes are far smaller, so anything larger is rejected as malformed. */
 const maxBytes = 1_000_000
 const maxSignatures = 100
 

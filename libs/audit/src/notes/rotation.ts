@@ -1,7 +1,9 @@
 import { verifyNote } from './note.js'
 import { parseNoteVerifier, type NoteVerifier } from './verifier.js'
 
-/** The first line of a rotation statement. It cannot be mistaken for a checkpoint, whose second line is a number. */
+/**
+ * The first line of a key rotation statement. A statement cannot be mistaken for a checkpoint, because its second line is not a number.
+ */
 export const rotationHeader = 'room-ledger key rotation v1'
 
 export interface KeyRotation {
@@ -14,7 +16,10 @@ export interface KeyRotation {
   readonly at: string
 }
 
-/** Verifies that the old key signed a rotation statement, and returns the new key. `other-key` means that it rotates a different key. */
+/**
+ * Verifies that the old key signed a rotation statement, and returns the new key. Fails with `other-key` if the statement replaces a
+ * different key.
+ */
 export const verifyRotation = (note: string, old: NoteVerifier) => {
   const verified = verifyNote(note, [old])
   if (!verified.ok) {
@@ -40,7 +45,9 @@ export const parseRotation = (body: string): { rotation: KeyRotation; to: NoteVe
   return { rotation: { origin, from, to, at }, to: result.verifier }
 }
 
-/** A trusted key. For every key except the first, `by` is the key that vouches for it, and `statement` is the note in which it does. */
+/**
+ * A trusted key. `statement` is the rotation statement that authorized it, and `by` is the key that signed it. The first key has neither.
+ */
 export interface TrustedKey {
   readonly verifier: NoteVerifier
   readonly by?: TrustedKey
@@ -48,7 +55,7 @@ export interface TrustedKey {
 }
 
 /**
- * Returns the first key, followed by every key that can be reached from it through a chain of rotation statements.
+ * Returns the first key and all of its successors, found by following the chain of signed rotation statements.
  * @param statements Signed rotation statements, in any order. Statements by untrusted keys are ignored.
  */
 export const collectTrustedKeys = (first: NoteVerifier, statements: readonly string[]): readonly TrustedKey[] => {

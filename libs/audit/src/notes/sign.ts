@@ -25,7 +25,7 @@ export const signNote = (body: string, { name, privateKey }: NoteSigner): string
 }
 
 /**
- * Creates a signed note that names both keys, in which the old key vouches for the new key.
+ * Creates a key rotation statement, which names the old and new keys and is signed with the old key.
  *
  * @param old The private key that corresponds to `from`.
  * @throws TypeError if `old` does not match `from`, or a field is invalid.

@@ -36,14 +36,14 @@ const tidy = ({ head, rows, end }: Parts): void => {
 }
 
 /** The attacker has only the file, and wants to hide or replace events while every remaining inclusion proof stays valid. */
-describe('a sealed, filtered export that was tampered with', () => {
+describe('a signed, filtered export that was tampered with', () => {
   it.each<[string, (parts: Parts) => void]>([
     ['no events', tidy],
     ['all events', (parts) => (parts.rows.splice(0), tidy(parts))],
     ['the last event', (parts) => (parts.rows.pop(), tidy(parts))],
     ['the first event', (parts) => (parts.rows.shift(), tidy(parts))],
     ['an event in the middle', (parts) => (parts.rows.splice(4, 1), tidy(parts))],
-  ])('fails verification after removing the seal and %s', async (_, change) => {
+  ])('fails verification when its signature is stripped and events are removed (%s)', async (_, change) => {
     for (const text of [room, named]) {
       expect((await ledger.verify(alter(text, change))).ok).toBe(false)
     }
@@ -85,7 +85,7 @@ describe('a sealed, filtered export that was tampered with', () => {
     }
   })
 
-  it('passes with only a warning if allowUnsealed is set and the newest events are removed', async () => {
+  it('passes with a warning when allowUnsealed is set, even if the newest events were removed', async () => {
     const bare = alter(room, (parts) => (parts.rows.splice(5), tidy(parts)))
     const { ok, events, notes } = await ledger.verify(bare, { allowUnsealed: true })
     expect([ok, events, notes[0]]).toEqual([true, 5, { code: 'unsealed-filtered' }])
@@ -108,7 +108,7 @@ describe('export detection', () => {
   ])('does not treat %j as an altered export', async (text) => {
     expect(await ledger.verify(text)).toMatchObject({ ok: false, isExport: false })
   })
-  it('treats a fragment of an export as an export', async () => {
+  it('recognizes a fragment of an export file', async () => {
     const lines = room.split('\n')
     for (const text of ['', '{"ro', lines[0]!, `x\n${lines[1]}\n`, room.slice(0, 50), `x${room}`]) {
       expect(await ledger.verify(text)).toMatchObject({ ok: false, isExport: true })

@@ -51,7 +51,7 @@ describe('an export of a ledger with erased events', () => {
     ])
   })
 
-  it('is unaffected by erasures after its checkpoint that changed none of its events', async () => {
+  it('is not affected by a later erasure of unrelated events', async () => {
     const size = before.length
     const earlier = createFakeLedger(
       withErasure(before, () => false),
@@ -78,7 +78,7 @@ describe('an export of a ledger with erased events', () => {
     expect((await readVerdictLines(ledger, filter)).join()).not.toMatch('erased')
   })
 
-  it('reports both erasures when events and their erasure records are erased again', async () => {
+  it('reports both erasures when the same events are erased twice', async () => {
     const again = withErasure(events, isOfRoom('room-r1'), 2)
     expect(again.some(({ type, metadata }) => type === 'SubjectErased' && metadata['salt'] === undefined)).toBe(true)
     const notes = await readVerdictLines(createFakeLedger(again, signer))
@@ -88,7 +88,7 @@ describe('an export of a ledger with erased events', () => {
     expect((await readVerdictLines(createFakeLedger(again, signer), narrow))[0]).toMatch(/^Verified/)
   })
 
-  it('reports the ten most recent erasure days separately', async () => {
+  it('reports separate erasure counts for the ten most recent days with erasures', async () => {
     let many: readonly RecordedEvent[] = buildEvents(36)
     for (let n = 1; n <= 12; n += 1) {
       many = withErasure(
@@ -106,7 +106,7 @@ describe('an export of a ledger with erased events', () => {
     ])
   })
 
-  it('identifies the line of an event that was redacted without an erasure', async () => {
+  it('reports the line of a redacted event that has no erasure record', async () => {
     const forged = createFakeLedger(events.with(3, redactEvent(events[3]!, buildNumberedEvent(-1, '', 0).id)), signer)
     for (const filter of [{}, { roomId: 'r0' }, { types: ['OwnerChanged'] }]) {
       const { findings } = await forged.verify(await forged.export(filter))
@@ -123,7 +123,7 @@ describe('an export of a ledger with erased events', () => {
     }
   })
 
-  it('fails instead of implying tampering while an erasure is in progress', async () => {
+  it('throws ErasedAfterCheckpoint while an erasure is in progress', async () => {
     const erasureId = buildNumberedEvent(-3, '', 0).id
     const halfway = createFakeLedger(events.with(3, redactEvent(events[3]!, erasureId)), signer)
     const readStream: FakeLedger['store']['readStream'] = (stream, options) =>
@@ -136,7 +136,7 @@ describe('an export of a ledger with erased events', () => {
     await expect(Array.fromAsync(writeNdjson(source, request))).rejects.toThrow(ErasedAfterCheckpoint)
   })
 
-  it('fails instead of omitting erased events that the tree cannot look up yet', async () => {
+  it('throws ErasedAfterCheckpoint if an erased event is not yet indexed in the Merkle tree', async () => {
     const source = {
       ...ledger,
       log: { ...ledger.log, indexOf: (id: string) => (id === events[7]!.id ? undefined : ledger.log.indexOf(id)) },
@@ -147,7 +147,7 @@ describe('an export of a ledger with erased events', () => {
     }
   })
 
-  it('matches each of thousands of erased events once, and lists the unmatched lines in order', () => {
+  it('matches thousands of erased events to their erasure records, and lists unmatched lines in order', () => {
     const lines = createErasedLineTable()
     const hashes = Array.from({ length: 5_000 }, (_, n) => hash('sha256', String(n), 'buffer'))
     for (const [n, hash] of hashes.entries()) {

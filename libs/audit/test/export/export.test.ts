@@ -42,7 +42,7 @@ const linesOfText = (text: string) =>
     .map((line) => JSON.parse(line))
 
 describe('an export', () => {
-  it('has a header, one line per event, and a footer whose root can be recomputed with SHA-256 alone', async () => {
+  it('has a header, one line per event, and a footer with an independently verifiable root hash', async () => {
     const ledger = createFakeLedger(buildEvents(13))
     const [head, ...rows] = linesOfText(await ledger.export())
     const end = rows.pop()
@@ -107,7 +107,7 @@ describe('an export', () => {
     expect(linesOfText(await ledger.export({ roomId: 'r0' }, { size: 5 })).slice(1, -1)).toHaveLength(2)
   })
 
-  it('omits events from streams that the tree does not cover', async () => {
+  it('omits events from streams that are not audited', async () => {
     const ledger = createFakeLedger(buildEvents(3))
     const readAll = async function* () {
       for (const event of buildEvents(3)) {
@@ -131,7 +131,7 @@ describe('an export', () => {
     await expect(ledger.export({ roomId: 'r2' }, { after: buildEvents(1)[0]!.id })).rejects.toThrow(ResumePointNotFound)
   })
 
-  it('stops before its last line if the store does not match the tree', async () => {
+  it('fails before writing the footer if the store does not match the Merkle tree', async () => {
     const ledger = createFakeLedger(buildEvents(6))
     const altered = buildEvents(6).with(3, buildNumberedEvent(3, 'room-r0', 1, { data: { to: 'somebody else' } }))
     const source = { ...ledger, store: createFakeLedger(altered).store }
@@ -147,7 +147,7 @@ describe('an export', () => {
     await expect(Array.fromAsync(writeNdjson(shorter, request))).rejects.toThrow(LedgerAltered)
   })
 
-  it('verifies with unusual event content', async () => {
+  it('passes verification when events have unusual content', async () => {
     const odd = [
       buildNumberedEvent(0, 'room-ü 💥', 0, {
         data: { '10': 1, '9': 2, __proto__x: '\u2028\u0000\ud800', deep: [[[{}]]], n: 1e21, m: -1.5e-7 },

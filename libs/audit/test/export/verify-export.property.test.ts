@@ -105,7 +105,7 @@ describe('export verification under random changes', () => {
     )
   })
 
-  it('reports any proper prefix as truncated', async () => {
+  it('reports truncation wherever the file is cut off', async () => {
     await fc.assert(
       fc.asyncProperty(aText, pick, async (text, at) => {
         // The final line break is optional, so removing only that is not a truncation.
@@ -145,7 +145,7 @@ const erasures: Readonly<Record<string, (row: ExportRow, n: number) => string | 
   },
 }
 
-describe('verification of an export with erased events but no seal or leaf list', () => {
+describe('verification of an unsigned export that has erased events and no leaf hash list', () => {
   const bare = filters.map(async (filter) => {
     const [head, ...rows] = (await erased.export(filter, { sealed: false })).trimEnd().split('\n')
     const { checkpoint, events } = JSON.parse(rows.pop()!) as ExportFooter
@@ -211,7 +211,7 @@ describe('findFirstLeafDifference', () => {
     ['inserted', [1, 4, 2, 3, 4, 5]],
     ['moved', [1, 4, 3, 2, 5]],
     ['moved', [1, 3, 4, 5, 2]],
-  ])('reports a leaf as %s in %j', (kind, found) => {
+  ])('reports the change as %s when the leaves are %j', (kind, found) => {
     expect(findFirstLeafDifference(hints(Uint32Array.of(1, 2, 3, 4, 5)), hints(Uint32Array.from(found)))).toEqual({ index: 1, kind })
   })
 

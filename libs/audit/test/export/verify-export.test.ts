@@ -51,7 +51,7 @@ describe('export verification', () => {
     expect(await getFindings(text)).toEqual([['altered', 7, idOf(5)]])
   })
 
-  it('identifies altered content even if its commitment and leaf were recomputed', async () => {
+  it('identifies altered content even if its hashes were recomputed', async () => {
     const event = buildNumberedEvent(5, 'room-r2', 1, { data: { to: 'mallory' } })
     expect(await getFindings(alter(whole, (lines) => void (lines[7] = formatExportRow(toMerkleLeaf(event)))))).toEqual([
       ['altered', 7],
@@ -59,7 +59,7 @@ describe('export verification', () => {
     ])
   })
 
-  it('detects an altered event by the root hash even if the leaf list was updated to match', async () => {
+  it('detects an altered event even if the list of leaf hashes was updated to match', async () => {
     const event = buildNumberedEvent(5, 'room-r2', 1, { data: { to: 'mallory' } })
     const text = alterEnd(
       alter(whole, (lines) => void (lines[7] = formatExportRow(toMerkleLeaf(event)))),
@@ -96,7 +96,7 @@ describe('export verification', () => {
     expect(await getFindings(text)).toContainEqual(['moved', 5])
   })
 
-  it('detects alterations by the root hash and revisions when there is no seal or leaf list', async () => {
+  it('detects alterations in an unsigned export that has no list of leaf hashes', async () => {
     const bare = alter(await ledger.export({}, { sealed: false }), (lines) => {
       const { checkpoint, events } = JSON.parse(lines.at(-1)!)
       lines[lines.length - 1] = JSON.stringify({ checkpoint, events })
@@ -149,12 +149,12 @@ describe('export verification', () => {
     expect(await getFindings(next)).toContainEqual(['not-an-export', 1])
   })
 
-  it('reports the first line after the footer', async () => {
+  it('reports extra lines after the footer', async () => {
     expect(await getFindings(`${whole}${invented(1)}\n\n`)).toEqual([['trailing', 33]])
     expect(await getFindings(`${whole}x`)).toEqual([['trailing', 33]])
   })
 
-  it('distinguishes a checkpoint from another key, a checkpoint from another ledger, and an altered checkpoint', async () => {
+  it('reports distinct errors for a checkpoint with the wrong key, the wrong ledger, or altered content', async () => {
     const other = createFakeLedger(buildEvents(30), createSigner(generateKey()))
     const elsewhere = createFakeLedger(buildEvents(30), createSigner(generateKey(), 'other.example/1'))
     const message = async (text: string, options = {}) => (await ledger.verify(text, options)).findings[0]!
@@ -190,7 +190,7 @@ describe('export verification', () => {
     expect(createTrustedKeyLookup('-----BEGIN nonsense').ok).toBe(false)
   })
 
-  it('trusts the current key through rotation statements from an old key', async () => {
+  it('trusts a new key if a trusted old key signed its rotation statement', async () => {
     const keys = [createSigner(generateKey()), createSigner(generateKey()), ledger.signer]
     const at = '2026-01-01T00:00:00.000Z'
     const statements = [1, 0].map((n) =>
@@ -204,7 +204,7 @@ describe('export verification', () => {
     expect(await getFindings(whole, { trust: trustSigner(keys[0]!, forged) })).toContainEqual(['key', 32])
   })
 
-  it('requires the export to extend an older checkpoint', async () => {
+  it('requires the export to be consistent with an older checkpoint', async () => {
     for (const size of [0, 1, 16, 17, 30]) {
       expect(await getFindings(whole, { old: ledger.checkpoint(size) })).toEqual([])
     }
@@ -248,7 +248,7 @@ describe('export verification', () => {
     ])
   })
 
-  it('detects a changed filter or a removed seal', async () => {
+  it('detects a changed filter or a removed signature', async () => {
     const filter = (name: string) => alter(room, (lines) => void (lines[1] = lines[1]!.replace('"roomId":"r1"', name)))
     expect(await getFindings(filter('"roomId":"r2"'))).toContainEqual(['filter', 2, idOf(1)])
     expect(await getFindings(filter('"account":"x"'))).toContainEqual(['filter', 2, idOf(1)])
@@ -292,7 +292,7 @@ describe('export verification', () => {
     expect(await getFindings(end)).toContainEqual(['key', 32])
   })
 
-  it('identifies an added field that the leaf does not cover', async () => {
+  it('detects an added field that is not included in the leaf hash', async () => {
     const added = (line: string, path: 'row' | 'content' | 'metadata'): string => {
       const row = JSON.parse(line)
       Object.assign({ row, content: row.content, metadata: row.content.metadata }[path], {

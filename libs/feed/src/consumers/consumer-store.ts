@@ -9,10 +9,10 @@ import {
   type RegistrationRequest,
 } from './registry.js'
 
-/** The streams that store one kind of consumer. Consumers of different kinds may have the same name. */
+/** The names of the streams for one kind of consumer, such as webhooks. Consumers of different kinds may have the same name. */
 interface ConsumerStreams {
   readonly registry: string
-  /** The prefix of each consumer's progress stream, followed by its name. The last event contains the complete current progress. */
+  /** Each consumer's progress stream is named with this prefix plus the consumer's name. Its last event holds the current progress. */
   readonly progress: string
 }
 const feedStreams: ConsumerStreams = { registry: 'feedConsumers', progress: 'feedConsumer-' }
@@ -22,7 +22,7 @@ interface ConsumerStoreOptions {
   readonly locate: (cursor: string) => Promise<LocateCursorResult>
   /** Returns the current time in RFC 3339 format. */
   readonly now: () => string
-  /** Defaults to the streams for consumers that pull their events. */
+  /** The streams to store the consumers in. Defaults to the streams for pull-based feed consumers. */
   readonly streams?: ConsumerStreams
 }
 
@@ -32,11 +32,13 @@ interface Progress<Location = string> {
   readonly acked: Location
   /** Every event up to this location has been delivered at least once. */
   readonly delivered: Location
-  /** For consumers that events are pushed to: the delivery state, such as the rooms that are behind. `seek` clears it. */
+  /** The delivery state of a push-based consumer, including the rooms whose deliveries are delayed. `seek` clears it. */
   readonly standing?: JsonObject | undefined
 }
 
-/** `unknown` means that no consumer has this name. Cursor problems refer to the consumer's stored cursors. */
+/**
+ * Why a consumer's cursor could not be moved. `unknown` means that no consumer has this name. Cursor errors refer to its stored cursors.
+ */
 type MoveProblem = 'unknown' | 'backwards' | 'beyond-delivery' | Extract<LocateCursorResult, { ok: false }>['problem']
 export type ConsumerMoveResult = ({ readonly ok: true } & Progress) | { readonly ok: false; readonly problem: MoveProblem }
 /** The consumer's new progress, the reason why it cannot move, or undefined if nothing changes. */
@@ -75,8 +77,8 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
    * @throws StoreUnavailable
    */
   const find = async (name: string): Promise<ConsumerRecord | undefined> => {
-    // Read the progress before the registry. The consumer that wrote the progress is then already in the registry, so it cannot be
-    // mistaken for an earlier consumer with the same name.
+    // Read the progress before the registry. This guarantees that the registry already contains the consumer that wrote the progress.
+    // Otherwise, the progress could be attributed to an earlier consumer with the same name.
     const [last] = await readNewestEvents(name, 1)
     const registration = (await registry.load(streams.registry)).state.get(name)
     return registration && { registration, progress: toProgress(registration, last?.data), revision: last?.revision ?? -1 }
@@ -197,8 +199,8 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
     /**
      * Marks the events up to `upTo` as delivered. Call this before sending them, so that the consumer can acknowledge them even if the
      * service restarts in between.
-     * @param from Where the read started. If this is ahead of `delivered`, the read started before the consumer was moved back. The call
-     *   is then ignored, because the events in between still have to be delivered.
+     * @param from Where the read started. If this is ahead of `delivered`, the consumer was rewound during the read. The call is then
+     *   ignored, because the events in between still have to be delivered.
      * @throws StoreUnavailable
      */
     markDelivered: (name: string, upTo: FeedLocation, from: FeedLocation = feedStart): Promise<ConsumerMoveResult> =>

@@ -4,7 +4,7 @@ import { decodeFeedCursor } from '../cursor.js'
 
 /** The maximum number of consumers that can be registered at the same time. */
 export const maxConsumers = 1_000
-/** The limit per credential is lower, so that one credential cannot use up the total. */
+/** The maximum number of consumers per credential. It prevents one credential from using up the global limit. */
 export const maxConsumersPerOwner = 100
 
 /** A registered consumer. It is independent of any removed consumer that had the same name. */
@@ -21,7 +21,7 @@ export interface ConsumerRegistration {
   readonly createdAt: string
   /** The credential that registered the consumer. */
   readonly createdBy: Json
-  /** Where events are pushed to. Undefined for consumers that pull their events. */
+  /** The destination for pushed events. Undefined for pull-based consumers. */
   readonly target?: JsonObject | undefined
   /** The push settings that can be changed after registration. */
   readonly push?: JsonObject | undefined
@@ -50,7 +50,7 @@ export const evolveConsumerRegistry = (registry: ConsumerRegistry, events: reado
   return next
 }
 
-/** Identifies a consumer's owner: the credential that registered it, regardless of the person on whose behalf it acted. */
+/** Returns a key for the credential that registered a consumer. The person on whose behalf the credential was used is ignored. */
 export const getConsumerOwner = ({ createdBy }: Pick<ConsumerRegistration, 'createdBy'>): string => {
   const { kind, id } = (createdBy ?? {}) as { readonly kind?: Json; readonly id?: Json }
   return JSON.stringify([kind, id])
@@ -63,7 +63,7 @@ export const checkRegistration = (
 ): 'new' | 'same' | 'exists' | 'too-many' | 'too-many-of-one' => {
   const existing = registry.get(name)
   if (existing) {
-    // An erasure rewrites stored cursors, but not the copies that clients have. `cursor` is what the client's copy resolves to now.
+    // An erasure rewrites the stored cursors, but a client may still send the old cursor. Compare the resolved `cursor` in that case.
     const hasSameStart =
       from === existing.from || (decodeFeedCursor(from) !== undefined && normalizeCursor(cursor) === normalizeCursor(existing.from))
     const hasSameSettings = hasSameStart && existing.types?.join() === types?.join() && isDeepStrictEqual(existing.target, target)

@@ -6,9 +6,9 @@ import type { ForwardResult } from './best-effort-forwarder.js'
 /** The vendor waits 2 s for our response. The timeout covers connecting, sending, and reading the whole response. */
 const timeoutMs = 1_900
 const maxResponseBytes = 1024 * 1024
-/** The connection limit per target. It is high enough that a hook does not spend its timeout waiting for a free connection. */
+/** The connection limit per target. It is high so that requests do not time out while waiting for a free connection. */
 const maxConnections = 2_000
-/** The headers that the vendor needs to read the body. */
+/** The response headers that are passed back to the vendor, which needs them to decode the body. */
 const relayedHeaders = ['content-type', 'content-encoding']
 
 export interface HookResponse {
@@ -17,7 +17,9 @@ export interface HookResponse {
   readonly body: Buffer
 }
 
-/** `unreachable` also covers a connection that broke and a response that cannot be relayed. */
+/**
+ * The target's response, or the reason why there is none. `unreachable` includes broken connections and invalid or oversized responses.
+ */
 export type RelayResult = HookResponse | 'unreachable' | 'timeout'
 
 interface Target {
@@ -26,7 +28,10 @@ interface Target {
   readonly agent: Agent
 }
 
-/** Sends each before-hook to every forward target exactly once. It never retries, because the target may already have charged the user. */
+/**
+ * Relays before-hooks (callbacks in which the vendor asks for approval of an action) to every forwarding target. It never retries, because
+ * the target may already have charged the user.
+ */
 export class BeforeHookRelay {
   private readonly targets: readonly Target[]
   private readonly inFlight = new Set<Promise<RelayResult>>()
@@ -35,7 +40,7 @@ export class BeforeHookRelay {
     urls: readonly string[],
     private readonly onAttempt?: (target: string, result: ForwardResult) => void,
   ) {
-    // Separate connection pools keep a hanging target, or a backlog of recorded callbacks, from delaying a hook.
+    // Each target gets a dedicated connection pool, so that a hanging target or a backlog of other callbacks cannot delay a hook.
     this.targets = [...new Set(urls)].map((url) => ({
       url,
       name: getForwardTargetName(url),
@@ -53,7 +58,7 @@ export class BeforeHookRelay {
     return results[0]
   }
 
-  /** Waits for the hooks in flight, then closes the connections. */
+  /** Waits for in-flight requests to finish, then closes the connections. */
   async close(): Promise<void> {
     await Promise.all(this.inFlight)
     await Promise.all(this.targets.map(({ agent }) => agent.destroy()))

@@ -10,11 +10,11 @@ const maxPendingBytes = 16 * 1024 * 1024
 /** The estimated memory that a pending callback uses in addition to its body. */
 const overheadBytes = 4 * 1024
 
-/** `taken` means delivered. `lost` means that an unrecorded callback was not delivered and will not be retried. */
+/** `taken`: the target accepted the callback. `failed`: one attempt failed. `lost`: the callback was dropped and will not be retried. */
 export type ForwardResult = 'taken' | 'failed' | 'lost'
 
 /**
- * Forwards unrecorded callbacks to one target. Each callback gets up to three attempts within ten seconds, and is then dropped.
+ * Forwards callbacks that the ledger does not store to one target. A callback is dropped after three attempts or ten seconds.
  * @param shutdownSignal After this signal aborts, callbacks are no longer retried.
  */
 export const createBestEffortForwarder = (
@@ -28,7 +28,7 @@ export const createBestEffortForwarder = (
   const sendWithRetries = async (callback: ForwardedCallback): Promise<void> => {
     const startedAt = performance.now()
     const elapsedMs = (): number => performance.now() - startedAt
-    /** The earliest offset that the target's `Retry-After` header allows. */
+    /** The earliest time that `Retry-After` allows for the next attempt, in milliseconds since the first attempt. */
     let notBeforeMs = 0
     for (const [index, offsetMs] of attemptOffsetsMs.entries()) {
       const endMs = attemptOffsetsMs[index + 1] ?? totalTimeoutMs

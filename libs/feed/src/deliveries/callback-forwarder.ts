@@ -93,14 +93,14 @@ export const createCallbackForwarder = ({ urls, consumers, instanceId, logger, o
       }
     }
   }
-  /** Returns the display cursor of the next callback after a cursor, either in one lane or in all lanes. */
+  /** Returns the user-facing cursor of the first callback after `after`. If `lane` is set, only that stream is searched. */
   const findNextCallback = async (after: string, lane?: string): Promise<string | null> => {
     const { items } = await createCallbackSource(sourceDeps).read({ after, lane, limit: 500, waitMs: 0, signal: shutdown.signal })
     return items[0] ? toDisplayCursor(items[0].cursor) : null
   }
 
   return {
-    /** The names of the forward targets. */
+    /** The names of the forwarding targets. */
     targets: urls.map(getForwardTargetName),
     /**
      * Registers the targets. A new target starts at the end of the log, and a known target resumes from its saved cursor. Call this
@@ -130,11 +130,11 @@ export const createCallbackForwarder = ({ urls, consumers, instanceId, logger, o
       }
     },
     /**
-     * Pauses forwarding during the task. Afterward, it reloads each target's progress, because the task may have renamed rooms.
-     * Calls may overlap: forwarding resumes after the last task.
+     * Pauses forwarding while the task runs. Each target's progress is reloaded afterward, because the task may have renamed rooms. If
+     * calls overlap, forwarding resumes when the last task finishes.
      */
     pauseDuring: (task: () => Promise<void>): Promise<void> => pause.run(task),
-    /** Forwards a callback that the ledger does not record, without waiting for the result. */
+    /** Forwards a callback that the ledger does not store. Does not wait for the result. */
     forwardUnrecorded: (callback: ForwardedCallback): void => {
       for (const target of targets) {
         target.bestEffort.send(callback)
@@ -168,8 +168,8 @@ export const createCallbackForwarder = ({ urls, consumers, instanceId, logger, o
           /** The next callback to forward, or null if there is none. The streams in `waiting` are retried separately. */
           next: await findNextCallback(state.place),
           /**
-           * The streams (rooms or stored callback commands) whose next callback is failing, longest wait first. Other streams are not
-           * affected.
+           * The streams whose next callback keeps failing, starting with the oldest failure. Each stream holds the callbacks of one room
+           * or one callback command. Other streams are not affected.
            */
           waiting,
           lastAnswers: attempts
@@ -180,7 +180,7 @@ export const createCallbackForwarder = ({ urls, consumers, instanceId, logger, o
     /**
      * Skips a callback and all earlier pending callbacks in its stream.
      * @param cursor A cursor returned by `list`, or `now` to skip all pending callbacks.
-     * @returns Undefined on success, `target` or `callback` if that was not found, or the reason why the skip failed.
+     * @returns Undefined on success, `target` for an unknown target, `callback` for an unknown callback, or another failure reason.
      * @throws StoreUnavailable
      */
     skip: async (name: string, cursor: string): Promise<'target' | 'callback' | SkipFailureReason | undefined> => {

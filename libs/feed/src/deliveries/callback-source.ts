@@ -2,7 +2,7 @@ import { bisectStream, type EventStore, type RecordedEvent } from '#store'
 import { isBeforeHook, type CallbackEvidence, type CallbackRequest } from '#room'
 import type { DeliveryItem, DeliverySource } from './delivery-source.js'
 
-/** The parts of a vendor callback that are sent to a forward target. */
+/** The parts of a vendor callback that are sent to a forwarding target. */
 export interface ForwardedCallback extends Pick<CallbackRequest, 'query' | 'headers'> {
   /** The body as received. A compressed body stays compressed. */
   readonly body: string | Uint8Array
@@ -15,7 +15,7 @@ export const toCallbackCursor = ({ stream, revision, metadata }: Pick<RecordedEv
 /** Removes the time from a callback cursor. This shorter form is shown to users. */
 export const toDisplayCursor = (cursor: string): string => cursor.replace(/^\d+\.(?=\d+@)/, '')
 
-/** Returns undefined if the string is not a callback cursor. Display cursors and legacy cursors have no time. */
+/** Parses a callback cursor, or returns undefined if it is invalid. User-facing and legacy cursors do not include a time. */
 const parseCursor = (cursor: string) => {
   const [, time, revision, stream] = /^(?:(\d{1,15})\.)?(\d{1,15})@(.+)$/s.exec(cursor) ?? []
   if (stream === undefined) {
@@ -42,8 +42,8 @@ export const readEventAtCursor = async (store: EventStore, cursor: string): Prom
 }
 
 /**
- * Resolves a callback cursor to a log position. If the event is no longer in its stream, the cursor's time gives an earlier position.
- * Returns undefined if the event is missing and the cursor has no time.
+ * Resolves a callback cursor to a log position. If the event is no longer in its stream, this falls back to an earlier position based on
+ * the cursor's time. Returns undefined if the event is missing and the cursor has no time.
  */
 export const locateCallback = async ({ store, since }: CallbackSourceDeps, cursor: string): Promise<bigint | undefined> => {
   if (cursor === callbackStartCursor) {
@@ -57,7 +57,7 @@ export const locateCallback = async ({ store, since }: CallbackSourceDeps, curso
   return recordedAt === undefined ? undefined : (await since(new Date(recordedAt).toISOString())).position
 }
 
-/** Supplies the recorded callbacks with their original query and headers. Each stream is a lane. */
+/** Reads stored callbacks for delivery, with their original query string and headers. Order is preserved within each stream. */
 export const createCallbackSource = (deps: CallbackSourceDeps): DeliverySource<ForwardedCallback> => {
   const { store, prefixes } = deps
   let lastRead = { cursor: callbackStartCursor, position: -1n }
@@ -71,7 +71,7 @@ export const createCallbackSource = (deps: CallbackSourceDeps): DeliverySource<F
     }
     return position
   }
-  /** Returns the revision of the lane's first event after the cursor. */
+  /** Returns the revision of the first event after the cursor in the stream named by `lane`. */
   const findNextRevision = async (lane: string, after: string): Promise<number> => {
     const { stream, revision } = parseCursor(after) ?? {}
     if (stream === lane) {
@@ -80,7 +80,7 @@ export const createCallbackSource = (deps: CallbackSourceDeps): DeliverySource<F
     const position = await locate(after)
     return bisectStream(store, lane, (event) => event.position <= position)
   }
-  /** Reads past events that are not forwarded, so that an empty result always means the end of the lane. */
+  /** Reads one stream's callbacks. It skips events that are not forwarded, so an empty result always means the end of the stream. */
   const readLane = async (lane: string, after: string, limit: number) => {
     let from = await findNextRevision(lane, after)
     for (;;) {
@@ -128,7 +128,7 @@ const toItems = (event: RecordedEvent): readonly DeliveryItem<ForwardedCallback>
   if (!request || body === undefined || command === undefined) {
     return []
   }
-  // Earlier releases stored before-hooks with their request. Sending one again would charge for a gift twice.
+  // Earlier releases also stored before-hooks (approval requests). Never resend them, because a user could be charged twice for a gift.
   if (isBeforeHook(command, body)) {
     return []
   }

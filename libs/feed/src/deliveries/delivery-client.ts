@@ -3,7 +3,7 @@ import type { IncomingHttpHeaders } from 'node:http'
 import { Agent, buildConnector, request } from 'undici'
 import { type DeliveryAllowlist, assertHostAllowed, createRestrictedLookup } from './target-allowlist.js'
 
-/** A target that asks for a longer delay is still retried after one hour. */
+/** Caps the `Retry-After` delay at one hour. */
 const maxRetryAfterMs = 3_600_000
 
 /**
@@ -16,7 +16,7 @@ const parseRetryAfter = (status: number, headers: IncomingHttpHeaders): number |
   if (value === undefined || (status !== 429 && status !== 503)) {
     return undefined
   }
-  // Compare a date with the response's own `Date` header, so that it does not matter if the target's clock is wrong.
+  // Compute the delay relative to the response's `Date` header, so that it is correct even if the target's clock is wrong.
   const delayMs = /^\d+$/.test(value) ? Number(value) * 1000 : parseHttpDate(value) - (parseHttpDate(headers.date ?? '') || Date.now())
   return delayMs > 0 ? Math.min(delayMs, maxRetryAfterMs) : undefined
 }
@@ -33,11 +33,11 @@ export type PostResult = ({ readonly status: number } | { readonly failure: stri
 export const isSuccessResponse = (result: PostResult): result is Extract<PostResult, { status: number }> =>
   'status' in result && result.status >= 200 && result.status < 300
 
-/** Covers the whole attempt, from the DNS lookup to the end of the response. */
+/** The timeout for a whole attempt, from the DNS lookup to the end of the response. */
 const defaultTimeoutMs = 10_000
 /** How long a hanging target may delay shutdown. */
 const shutdownGraceMs = 2_000
-/** Up to this much of a response body is read and discarded, so that the connection can be reused. */
+/** The maximum number of response bytes to read and discard. Draining the body allows the connection to be reused. */
 const maxDiscardedBytes = 64 * 1024
 
 interface PostOptions {

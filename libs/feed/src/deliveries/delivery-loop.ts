@@ -50,10 +50,10 @@ interface DeliveryOptions<Payload> extends Omit<PusherOptions<Payload>, 'saveSta
 
 /** How often to check whether any instance has changed the consumer. */
 const pollIntervalMs = 1_000
-/** An instance is presumed dead if it has work to do but writes nothing for this long. A healthy instance writes every two seconds. */
+/** Another instance takes over if deliveries are due but no state is saved for this long. A healthy instance saves every two seconds. */
 const takeoverTimeoutMs = 6_000
 
-/** The stored form of the state also contains the attempts made since the previous write. */
+/** The delivery state as it is stored, including the attempts made since the previous write. */
 type StoredDeliveryState = DeliveryState & { readonly attempts?: readonly DeliveryAttempt[] }
 
 export const getDeliveryState = ({ progress: { acked, standing } }: Pick<ConsumerRecord, 'progress'>): StoredDeliveryState => ({
@@ -132,8 +132,8 @@ export const runDeliveryLoop = async <Payload>(signal: AbortSignal, options: Del
     return (await source.read({ after: state.place, limit: 1, waitMs: 0, signal })).items.length > 0
   }
   /**
-   * Waits until no other instance is delivering, or until that instance has stopped writing even though work is due. This needs no clock
-   * comparison between instances, and no writes while there is nothing to deliver.
+   * Waits until no other instance owns the deliveries, or until the owner stops saving its state while deliveries are due. This approach
+   * does not compare clocks between instances, and an idle owner does not have to write heartbeats.
    * @returns The consumer, or undefined if it no longer exists or the signal has aborted.
    */
   const waitForOwnership = async (): Promise<ConsumerRecord | undefined> => {
@@ -189,7 +189,7 @@ export const runDeliveryLoop = async <Payload>(signal: AbortSignal, options: Del
         superseded.abort()
       }
     }
-    // A failed check does not need to be reported, because the next write also detects a takeover or an unavailable store.
+    // Polling errors can be ignored, because the next write also detects a takeover or an unavailable store.
     const takeoverWatch = new PeriodicTask({ intervalMs: pollIntervalMs, run: checkForOtherWriters, onError: () => undefined })
     takeoverWatch.start()
     const pusherSignal = AbortSignal.any([signal, superseded.signal])

@@ -1,16 +1,16 @@
 export interface DeliveryItem<Payload> {
   /** The stream that the item belongs to, such as a room's stream. Items in the same lane are delivered in order. */
   readonly lane: string
-  /** The item's position in its lane. Later items have higher revisions. */
+  /** The item's position in its stream. Later items have higher revisions. */
   readonly revision: number
-  /** The cursor for reading the items after this item. */
+  /** The cursor from which to read the following items. */
   readonly cursor: string
   readonly payload: Payload
 }
 
 interface ReadOptions {
   readonly after: string
-  /** Reads only this lane. Defaults to all lanes. */
+  /** Restricts the read to this stream. Defaults to all streams. */
   readonly lane?: string
   readonly limit: number
   /** How long to wait if there are no items yet. */

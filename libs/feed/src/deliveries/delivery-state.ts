@@ -11,11 +11,11 @@ export interface FailureStreak {
 }
 
 /**
- * A lane that has fallen behind while the other lanes continue. Its undelivered items that the main cursor has moved past are its
- * backlog. The lane reads those items again later.
+ * A lane is the ordered delivery queue of one stream. A lane is waiting when it has fallen behind, usually after a failed delivery. The
+ * main cursor moves on without it, and the skipped items form the lane's backlog, which is read again later.
  */
 export interface WaitingLane extends FailureStreak {
-  /** The lane's own cursor. Its items up to this cursor have been delivered. */
+  /** The cursor up to which this stream's items have been delivered. */
   readonly after: string
   /** The revision of the last item in the backlog, or -1 if the backlog is empty. */
   readonly upTo: number
@@ -25,12 +25,12 @@ export interface WaitingLane extends FailureStreak {
 
 /** The progress of deliveries to one target. It contains everything that must survive a crash. */
 export interface DeliveryState {
-  /** The main cursor. Every item up to this cursor has been delivered, except for the backlogs of waiting lanes. */
+  /** The main cursor. Every item up to it has been delivered, except for the backlogs tracked in `lanes`. */
   readonly place: string
   readonly lanes: Readonly<Record<string, WaitingLane>>
-  /** The ID of the delivering instance. If it is null, any instance may claim the deliveries. */
+  /** The ID of the instance that owns the deliveries. If it is null, any instance may take ownership. */
   readonly by: string | null
-  /** The target has asked for no requests until this RFC 3339 time. */
+  /** No requests are sent until this RFC 3339 time, because the target responded with `Retry-After`. */
   readonly restsUntil?: string
 }
 
@@ -39,15 +39,16 @@ export const isTargetThrottled = ({ restsUntil = '' }: DeliveryState, now: strin
 export const createDeliveryState = (place: string): DeliveryState => ({ place, lanes: {}, by: null })
 
 /**
- * Returns the waiting lanes that have a backlog. The other lanes need no entry, because their items are read again from the main cursor.
- * Keeping them could stall deliveries: their items may be far ahead, and reading pauses while too many lanes are waiting.
+ * Returns the lanes (per-stream delivery queues) that have undelivered items behind the main cursor. Other lanes can be dropped, because
+ * their items will be read again from the main cursor. Retaining them could stall deliveries: their items may be far ahead, and reading
+ * pauses while too many lanes are waiting.
  */
 export const getLanesWithBacklog = ({ lanes }: DeliveryState): DeliveryState['lanes'] =>
   Object.fromEntries(Object.entries(lanes).filter(([, { waiting }]) => waiting > 0))
 
 /**
- * Creates a waiting lane that can be tried immediately.
- * @param after The cursor up to which the lane has been delivered.
+ * Creates the retry state for a stream that has fallen behind. Its first attempt is due immediately.
+ * @param after The cursor up to which the stream's items have been delivered.
  */
 export const createWaitingLane = (after: string, now: string): WaitingLane => ({
   after,
@@ -59,7 +60,7 @@ export const createWaitingLane = (after: string, now: string): WaitingLane => ({
   why: '',
 })
 
-/** Makes every waiting lane due immediately and restarts its give-up timer. Use this after a target has been repaired. */
+/** Schedules all pending retries immediately and resets their failure history. Use this after a target has been repaired. */
 export const resetRetries = (state: DeliveryState, now: string): DeliveryState => {
   const { restsUntil: _, ...rest } = state
   const lanes = Object.entries(state.lanes).map(([name, lane]) => [name, { ...lane, failures: 0, since: now, retryAt: now }])
@@ -67,8 +68,8 @@ export const resetRetries = (state: DeliveryState, now: string): DeliveryState =
 }
 
 /**
- * Call this when a target recovers. Lanes that started failing during the outage become due immediately. Lanes that were already
- * failing before the outage keep their backoff.
+ * Reschedules retries after a target recovers. Streams that started failing during the outage are retried immediately. Streams that were
+ * already failing before the outage stay on their backoff schedule.
  * @param downSince The start of the outage, as Unix time in milliseconds.
  */
 export const expediteRetriesAfterOutage = (state: DeliveryState, downSince: number, now: string): DeliveryState => ({
@@ -81,7 +82,7 @@ export const expediteRetriesAfterOutage = (state: DeliveryState, downSince: numb
   ),
 })
 
-/** Lists the lanes whose last delivery failed, starting with the lane that has been failing longest. */
+/** Lists the lanes (per-stream delivery queues) whose last delivery failed, starting with the oldest failure. */
 export const listFailingLanes = ({ lanes }: DeliveryState): readonly (WaitingLane & { readonly lane: string })[] =>
   Object.entries(lanes)
     .filter(([, { failures }]) => failures > 0)

@@ -9,8 +9,8 @@ import {
 } from './delivery-state.js'
 
 /**
- * Tracks which items from a source have been delivered. An item stays in memory from when it is read until it is delivered, or until
- * the main cursor moves past it because its lane is waiting.
+ * Tracks which items from a source have been delivered. An item stays in memory until it is delivered. If its stream falls behind, the
+ * item is dropped from memory and read again later.
  * @param onChange Called with the new state whenever it needs to be saved.
  */
 export const createDeliveryTracker = <Payload>(initialState: DeliveryState, onChange: (state: DeliveryState) => void) => {
@@ -19,7 +19,7 @@ export const createDeliveryTracker = <Payload>(initialState: DeliveryState, onCh
   /** Maps each pending item to the cursor before it, in recording order. */
   const pending = new Map<DeliveryItem<Payload>, string>()
 
-  /** Advances the main cursor to the oldest pending item. It skips the items of waiting lanes, which read those items again later. */
+  /** Advances the main cursor to the oldest pending item. Items of delayed streams are moved to their backlog, to be read again later. */
   const advance = (updatedLanes: DeliveryState['lanes']): void => {
     let lanes = updatedLanes
     for (const item of pending.keys()) {
@@ -46,7 +46,7 @@ export const createDeliveryTracker = <Payload>(initialState: DeliveryState, onCh
     state: (): DeliveryState => state,
     /** Applies an update that changes only retry times. It does not trigger a save. */
     reschedule: (update: (state: DeliveryState) => DeliveryState): void => void (state = update(state)),
-    /** Records that the target has asked for no requests until the given time. */
+    /** Suspends requests until the given time, as the target requested with `Retry-After`. */
     throttleUntil: (until: string): void => {
       if (isTargetThrottled(state, until)) {
         return
@@ -84,16 +84,16 @@ export const createDeliveryTracker = <Payload>(initialState: DeliveryState, onCh
       advance(lanes)
     },
     /**
-     * Records a failed delivery, and marks the item's lane as waiting if it is not already.
-     * @param addFailure Computes the new failure streak from the lane's previous state.
+     * Records a failed delivery, and marks the item's stream as waiting for a retry.
+     * @param addFailure Computes the new failure streak from the stream's previous retry state.
      */
     markFailed: (item: DeliveryItem<Payload>, now: string, addFailure: (previous: WaitingLane) => FailureStreak): void => {
       const waitingLane = state.lanes[item.lane] ?? createWaitingLane(pending.get(item)!, now)
       advance({ ...state.lanes, [item.lane]: { ...waitingLane, ...addFailure(waitingLane) } })
     },
-    /** Returns the lane of the oldest pending item. */
+    /** Returns the stream name of the oldest pending item. */
     oldestLane: (): string | undefined => pending.keys().next().value?.lane,
-    /** Marks the lane of the oldest pending item as waiting, so that the main cursor can move past that item. */
+    /** Marks the stream of the oldest pending item as delayed, so that the main cursor can move past that item. */
     deferOldestLane: (now: string): void => {
       const [oldest] = pending.entries()
       if (oldest) {
@@ -101,9 +101,9 @@ export const createDeliveryTracker = <Payload>(initialState: DeliveryState, onCh
         advance({ ...state.lanes, [item.lane]: createWaitingLane(cursorBeforeItem, now) })
       }
     },
-    /** Records that a waiting lane has no undelivered items left behind the main cursor. */
+    /** Removes a stream's retry state once its backlog has been delivered. */
     markCaughtUp: (lane: string): void => advance(withoutLane(lane)),
-    /** Advances a waiting lane's own cursor over a range that contains none of its items. */
+    /** Advances a delayed stream's cursor past a range that contains none of its items. */
     advanceLane: (lane: string, after: string): void => advance({ ...state.lanes, [lane]: { ...state.lanes[lane]!, after } }),
   }
 }

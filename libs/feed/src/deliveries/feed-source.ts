@@ -10,13 +10,13 @@ export interface SerializedFeedEvent {
 }
 
 /**
- * Supplies the feed events that match a filter. Each room is a lane. Lanes are named after the room's stream, because they are used as
- * object keys and a room ID could be `constructor`.
+ * Reads the feed events that match a filter, for delivery. Each room has its own ordered queue (lane). A lane uses the room's stream name
+ * instead of the room ID, because it is used as an object key and a room ID could be `constructor`.
  *
  * Reading throws if the consumer's cursor is not in this ledger. The consumer must then be moved to a valid cursor.
  */
 export const createFeedSource = (feed: Feed, filter: FeedFilter): DeliverySource<SerializedFeedEvent> => {
-  /** Cached because resolving a cursor reads the store, and most reads continue where the previous read ended. */
+  /** Where the previous read ended. Caching it saves a store lookup, because most reads continue from there. */
   let lastRead: FeedLocation | undefined
   const locate = async (cursor: string): Promise<FeedLocation> => {
     if (lastRead?.cursor === cursor) {

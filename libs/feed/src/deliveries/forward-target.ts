@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto'
 
-/** The name of a forward target in metrics, logs, and the API. It omits the query, which may contain a secret. */
+/** Returns a forwarding target's name for metrics, logs, and the API. It omits the query string, which may contain a secret. */
 export const getForwardTargetName = (url: string): string =>
   `${new URL(url).host.replaceAll(/[^\w.-]/g, '-')}-${createHash('sha256').update(url).digest('hex').slice(0, 8)}`
 
-/** Appends the vendor's query to the URL of a forward target. */
+/** Appends the query string of the vendor's request to the URL of a forwarding target. */
 export const appendQuery = (url: string, query: string): string => url + (query && (url.includes('?') ? '&' : '?') + query)

@@ -17,36 +17,36 @@ export interface PusherOptions<Payload> {
    */
   readonly saveState: (state: DeliveryState) => Promise<boolean>
   readonly source: DeliverySource<Payload>
-  /** Sends one delivery. The items may come from several lanes if `batch` is greater than 1. It must not throw. */
+  /** Sends one delivery. The items may come from several streams if `batch` is greater than 1. It must not throw. */
   readonly send: (items: readonly DeliveryItem<Payload>[]) => Promise<DeliveryOutcome>
   /**
-   * Called once, and awaited, when the target responds with 410 or a lane has been failing for `giveUpMs`. Without this callback, 410
-   * is treated as an ordinary failure.
+   * Called once, and awaited, when the target responds with 410 or a stream's deliveries have been failing for `giveUpMs`. Without this
+   * callback, 410 is treated as an ordinary failure.
    */
   readonly onEnd?: (reason: 'gone' | 'failed') => void | Promise<void>
   /** The maximum number of items per delivery. Defaults to 1. */
   readonly batch?: number | undefined
   readonly retryDelays: RetryDelays
-  /** How long a lane may keep failing before the pusher gives up. By default, it never gives up. */
+  /** How long a stream's deliveries may keep failing before the pusher gives up. By default, it never gives up. */
   readonly giveUpMs?: number | undefined
 }
 
 /** The maximum number of items per read from the source. */
 const pageSize = 500
-/** The maximum number of lanes with a delivery in flight. */
+/** The maximum number of streams that can have a delivery in flight at the same time. */
 const maxConcurrentLanes = 32
-/** At this limit, no new items are sent until some waiting lanes have caught up. This bounds the size of the stored state. */
+/** When this many streams are behind, no new items are sent until some of them catch up. This bounds the size of the stored state. */
 const maxWaitingLanes = 100
 export const hasMaxWaitingLanes = ({ lanes }: DeliveryState): boolean => Object.keys(lanes).length >= maxWaitingLanes
-/** How often to check whether a waiting lane is due for a retry. */
+/** How often to check whether a retry is due. */
 const tickIntervalMs = 250
 /** The longest interval between saves while deliveries are in flight. Other instances take over if the saves stop. */
 const maxSaveIntervalMs = 2_000
 
 /**
- * Delivers items from a source to one target, at least once and in order within each lane. It runs until the signal aborts or another
- * instance takes over. A lane whose delivery fails waits for a retry while the other lanes continue. At most two pages of items and the
- * delivery state are kept in memory.
+ * Delivers items from a source to one target, at least once and in order within each lane (a per-stream queue). It runs until the signal
+ * aborts or another instance takes over. After a failed delivery, only that lane waits for a retry, and the other lanes continue. At most
+ * two pages of items and the delivery state are kept in memory.
  * @returns The final delivery state.
  * @throws StoreUnavailable Items sent since the last save will be delivered again.
  */
@@ -67,7 +67,7 @@ export const runPusher = async <Payload>(
   const stateWriter = createStateWriter(saveOrStop, fatalError.reject, signal)
   const tracker = createDeliveryTracker<Payload>(initialState, stateWriter.save)
   const busyLanes = new Map<string, Promise<void>>()
-  /** Lanes that have failed, possibly because of another lane in the same batch. They are sent separately until they succeed. */
+  /** Streams that were part of a failed delivery. They are not batched with other streams again until a delivery succeeds. */
   const isolatedLanes = new Set(Object.keys(initialState.lanes))
 
   let onEndResult: void | Promise<void> | undefined
@@ -77,7 +77,7 @@ export const runPusher = async <Payload>(
     }
     controller.abort()
   }
-  /** The Unix time, in milliseconds, of the first failure since the last success. It starts at 0 because no success is known yet. */
+  /** The Unix time, in milliseconds, of the first failure since the last success. It is 0 until the first delivery succeeds. */
   let failingSince: number | undefined = 0
   const handleSuccess = (items: readonly DeliveryItem<Payload>[]): void => {
     const downSince = failingSince
@@ -90,7 +90,7 @@ export const runPusher = async <Payload>(
     }
     tracker.markDelivered(items)
   }
-  // All lanes use the same jitter, so lanes that fail together are retried together and saved in one write.
+  // All streams use the same jitter, so deliveries that fail together are retried together and saved in one write.
   const jitter = Math.random()
   const handleFailure = (items: readonly DeliveryItem<Payload>[], { why, retryAfter }: Extract<DeliveryOutcome, { ok: false }>): void => {
     failingSince ??= Date.now()
@@ -101,7 +101,7 @@ export const runPusher = async <Payload>(
       isolatedLanes.add(lane)
     }
     const [first] = items
-    // If the batch mixed several lanes, any of them could be the cause. Each lane is retried separately, without a delay.
+    // If the batch mixed several streams, any of them could have caused the failure. Retry each stream separately, without a delay.
     if (items.some(({ lane }) => lane !== first!.lane)) {
       return
     }
@@ -126,14 +126,14 @@ export const runPusher = async <Payload>(
     }
     return outcome.ok
   }
-  /** Delivers a waiting lane's backlog: its items that the main cursor has already moved past. */
+  /** Delivers a delayed stream's backlog, which consists of the undelivered items behind the main cursor. */
   const catchUp = async (lane: string): Promise<void> => {
     const { after, upTo } = tracker.state().lanes[lane]!
     const page = await source.read({ after, lane, limit: pageSize, waitMs: 0, signal })
     const items = page.items.filter(({ revision }) => revision <= upTo)
-    // If the backlog grew during the read, the page may lack the new items. The next read finds them.
+    // If the backlog grew during the read, the page may not include the new items. The next read will return them.
     if (items.length === 0 && tracker.state().lanes[lane]!.upTo === upTo) {
-      // An empty page with a new cursor is not the end of the lane, because a source can scan many items without finding a match.
+      // An empty page with a new cursor is not the end of the stream, because a source can scan many items without finding a match.
       if (page.items.length > 0 || page.cursor === after) {
         tracker.markCaughtUp(lane)
       } else {
@@ -147,7 +147,7 @@ export const runPusher = async <Payload>(
     }
   }
 
-  /** Selects up to one batch of items that can be sent now, in recording order, from lanes with no delivery in flight. */
+  /** Selects the next batch of items that can be sent now, in recording order. It skips streams that have a delivery in flight. */
   const selectNextBatch = (): readonly DeliveryItem<Payload>[] => {
     const now = currentTime()
     const state = tracker.state()
@@ -197,7 +197,7 @@ export const runPusher = async <Payload>(
       return
     }
     const waitingLanes = Object.entries(tracker.state().lanes)
-    // Waiting lanes go first, but get only half of the slots, because the target may hang on all of them.
+    // Retries go first, but may use only half of the concurrency slots, because all of them could hang.
     let retrySlots = maxConcurrentLanes / 2 - waitingLanes.filter(([lane]) => busyLanes.has(lane)).length
     for (const [lane, waitingLane] of waitingLanes) {
       if (retrySlots <= 0 || busyLanes.size >= maxConcurrentLanes) {
@@ -241,7 +241,7 @@ export const runPusher = async <Payload>(
       if (tick % (maxSaveIntervalMs / tickIntervalMs) > 0) {
         continue
       }
-      // If one slow lane has blocked the main cursor since the previous check, mark it as waiting so that the others can move on.
+      // If one slow stream has blocked the main cursor since the previous check, defer that stream so that the others can continue.
       if (previousOldestLane !== undefined && previousOldestLane === tracker.oldestLane() && busyLanes.has(previousOldestLane)) {
         tracker.deferOldestLane(currentTime())
       }
@@ -265,7 +265,7 @@ export const runPusher = async <Payload>(
 
 const currentTime = (): string => new Date().toISOString()
 
-/** Saves the state as it changes, until the signal aborts. Changes during a write, or the delay after it, are combined into one write. */
+/** Saves the state whenever it changes, until the signal aborts. Writes are throttled, and rapid changes are combined into one write. */
 const createStateWriter = (
   saveState: (state: DeliveryState) => Promise<unknown>,
   onError: (error: unknown) => void,
@@ -280,7 +280,7 @@ const createStateWriter = (
       unsavedState = undefined
       delayController = new AbortController()
       await saveState(state)
-      // The state grows with the number of waiting lanes, so write less often when there are many.
+      // The state grows with the number of delayed streams, so write less often when there are many.
       const delayMs = Math.min(maxSaveIntervalMs, 100 + 20 * Object.keys(state.lanes).length)
       await pauseFor(delayMs, AbortSignal.any([signal, delayController.signal]))
     }

@@ -1,10 +1,10 @@
 interface Pausable {
-  /** Stops the deliveries, and resolves when none is in flight. */
+  /** Stops the deliveries, and resolves when all in-flight requests have finished. */
   readonly suspend: () => Promise<unknown>
   readonly resume: () => void | Promise<void>
 }
 
-/** A pause that several tasks can share, whether they are nested or concurrent. It begins with the first task and ends with the last. */
+/** A reference-counted pause for nested or concurrent tasks. Deliveries stop when the first task starts and resume when the last ends. */
 export class SharedPause {
   readonly #deliveries: Pausable
   #tasks = 0
@@ -18,7 +18,7 @@ export class SharedPause {
     return this.#tasks > 0
   }
 
-  /** Runs the task once no delivery is in flight. */
+  /** Pauses deliveries, waits for in-flight requests to finish, and then runs the task. */
   async run(task: () => Promise<void>): Promise<void> {
     this.#tasks += 1
     try {

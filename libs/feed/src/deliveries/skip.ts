@@ -17,15 +17,15 @@ interface SkipOptions {
   readonly now: string
 }
 
-/** Limits how many other streams a skip may move past, because each of them becomes a waiting lane with its own stored cursor. */
+/** Limits how many other streams a skip may move past. Each of them needs its own stored cursor so that its events are still delivered. */
 export const maxStreamsPassedBySkip = 200
 
 /** `lost` means that the main cursor cannot be resolved. `too-far` means that the skip would move past too many other streams. */
 export type SkipFailureReason = 'lost' | 'too-far'
 
 /**
- * Skips an event. If the event is ahead of the main cursor, the cursor moves to it, and the other streams with events in between become
- * waiting lanes.
+ * Skips the delivery of an event. If the event is ahead of the main cursor, the cursor moves to it. Events of other streams in between are
+ * added to those streams' backlogs, so they are still delivered.
  * @returns The new state, or the same object if the event is no longer pending.
  */
 export const skipDelivery = async (

@@ -10,7 +10,7 @@ interface UnerasedCopiesDeps {
 }
 
 /**
- * Lists the copies that an erasure cannot reach, as instructions for the operator.
+ * Returns instructions that tell the operator how to delete the copies of an account's data that an erasure cannot remove.
  * @throws StoreUnavailable
  */
 export const listUnerasedCopies = async ({ consumers, webhooks, keepsOriginals }: UnerasedCopiesDeps): Promise<readonly string[]> => {

@@ -9,7 +9,7 @@ import { createFeedSource, type SerializedFeedEvent } from './feed-source.js'
 import { SharedPause } from './shared-pause.js'
 import { createSignatureHeaders } from './signature.js'
 
-/** `url`, `roomId`, and `batch` come from the registration's `target` and cannot change. The other fields come from its `push`. */
+/** `url`, `roomId`, and `batch` are fixed at registration and stored in `target`. The other fields can change and are stored in `push`. */
 type WebhookSettings = {
   readonly url: string
   readonly roomId?: string
@@ -129,7 +129,7 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
   }
 
   let state: 'idle' | 'started' | 'stopped' = 'idle'
-  /** Incremented by `stopLoops`. A list of webhooks that was requested in an earlier generation is stale. */
+  /** Incremented by `stopLoops`, so that a sync that is already running can detect that its list of webhooks is stale. */
   let generation = 0
 
   /** Starts and stops delivery loops so that they match the registered webhooks. */
@@ -191,8 +191,8 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
       return sync()
     },
     /**
-     * Pauses deliveries during the task. Afterward, it reloads each webhook and its progress, because the task may have renamed rooms.
-     * Calls may overlap: deliveries resume after the last task.
+     * Pauses deliveries while the task runs. Each webhook and its progress are reloaded afterward, because the task may have renamed
+     * rooms. If calls overlap, deliveries resume when the last task finishes.
      */
     pauseDuring: (task: () => Promise<void>): Promise<void> => pause.run(task),
     /** Sends a test event to check that the receiver is reachable and accepts the signature. The event is not recorded in the ledger. */

@@ -64,7 +64,7 @@ const resolvingTo = (...addresses: string[]): typeof dnsLookup =>
     )) as unknown as typeof dnsLookup
 
 describe('target address checks', () => {
-  it('does not connect to a host name that now resolves to private addresses', async () => {
+  it('does not connect to a host name that resolves to a private address at delivery time', async () => {
     const { port, connections } = await target((socket) => socket.end('HTTP/1.1 204 OK\r\n\r\n'))
     const lookup = resolvingTo('127.0.0.1', '::1', '::ffff:127.0.0.1', '10.0.0.1', '169.254.169.254')
     const answer = await createTestClient(emptyAllowlist, { lookup })(`http://hooks.example.org:${port}/`)
@@ -115,7 +115,7 @@ describe('missing and endless responses', () => {
     expect(await createTestClient(loopback, { lookup })('http://hooks.example.org/', 300)).toEqual({ failure: 'no response within 0.3 s' })
   })
 
-  it('returns the status at the timeout when the body trickles in', async () => {
+  it('returns the status when the timeout expires during a slow response body', async () => {
     const { url } = await target((socket) => trickle(socket, 'HTTP/1.1 200 OK\r\nContent-Length: 9999\r\n\r\n', 'x'))
     // Start the 300 ms timer only after the status arrives. On a busy machine, that alone can take longer.
     const { promise: hasStatus, resolve } = Promise.withResolvers<unknown>()
@@ -152,7 +152,7 @@ describe('missing and endless responses', () => {
     expect(process.memoryUsage().rss - before).toBeLessThan(200e6)
   })
 
-  it('reports a non-HTTP response without quoting it', async () => {
+  it('reports a non-HTTP response without including its content in the error', async () => {
     const { url } = await target((socket) => socket.end('220 secret-words ESMTP\r\n'))
     const answer = JSON.stringify(await createTestClient()(url))
     expect(answer).toMatch(/does not match the HTTP/)
@@ -175,7 +175,7 @@ describe('Retry-After (RFC 9110, section 10.2.3)', () => {
     ['503 Busy', 'Retry-After: soon', undefined],
     ['503 Busy', 'Retry-After: -5', undefined],
     ['500 Broken', 'Retry-After: 120', undefined],
-  ])('parses %s with %j as a delay of %s ms', async (status, headers, retryAfter) => {
+  ])('parses status %s with headers %j as a delay of %s ms', async (status, headers, retryAfter) => {
     const { url } = await target((socket) => socket.end(`HTTP/1.1 ${status}\r\n${headers}\r\nContent-Length: 0\r\n\r\n`))
     expect(await createTestClient()(url)).toEqual({ status: Number(status.slice(0, 3)), retryAfter })
   })

@@ -67,7 +67,7 @@ const createFixture = async (answer: (body: string) => number, { isStarted = tru
 }
 
 describe('callback forwarding', () => {
-  it('forwards recorded callbacks in order, with their original query', async () => {
+  it('forwards stored callbacks in order, with their original query string', async () => {
     const { delivered, forwarding, record } = await createFixture(() => 200)
     await record('a', 'one', 1)
     await record('a', 'two', 2)
@@ -75,7 +75,7 @@ describe('callback forwarding', () => {
     await expect.poll(forwarding.measureLag).toMatchObject([{ seconds: 0 }])
   })
 
-  it('lists a failing callback without blocking other rooms, and resumes its room after a skip', async () => {
+  it('blocks only the affected room until a failing callback is skipped', async () => {
     const { delivered, forwarding, record, name } = await createFixture((body) => (body === 'bad' ? 500 : 200))
     await record('a', 'bad', 1)
     await record('b', 'good', 2)
@@ -101,7 +101,7 @@ describe('callback forwarding', () => {
     expect(requestTimes[1]! - requestTimes[0]!).toBeGreaterThanOrEqual(1_990)
   })
 
-  it("resumes from the cursor's time when the cursor's room has expired", async () => {
+  it("resumes from the cursor's timestamp when retention has removed the cursor's room", async () => {
     const { delivered, consumers, forwarding, record, name } = await createFixture(() => 200)
     await record('a', 'one', 1)
     await expect.poll(() => delivered).toHaveLength(1)
@@ -113,13 +113,13 @@ describe('callback forwarding', () => {
     await expect.poll(async () => (await forwarding.list())[0]!.lastAnswers[0]?.callback).toBe('1@room-a')
   })
 
-  it('forwards an unrecorded callback', async () => {
+  it('forwards a callback that the ledger does not store', async () => {
     const { forwarding, delivered } = await createFixture(() => 200)
     forwarding.forwardUnrecorded({ query: '', headers: {}, body: 'a member entered' })
     await expect.poll(() => delivered.at(-1)).toMatch('a member entered')
   })
 
-  it('never forwards a stored before-hook, even if only its body names the command', async () => {
+  it('never forwards a stored before-hook callback, even if its command appears only in the body', async () => {
     const { delivered, record } = await createFixture(() => 200)
     await record('a', '{"CallbackCommand":"Live.CallbackBeforeSendGift"}', 1)
     await record('a', '{"CallbackCommand":"Live.Pk.Callback\\u0042eforeInvite"}', 2)
@@ -137,7 +137,7 @@ describe('pausing forwarding', () => {
     return { forwarding, record, delivered, loopStarts: vi.spyOn(consumers, 'find') }
   }
 
-  it('resumes once, after the outer of two nested pauses', async () => {
+  it('resumes only when the outermost nested pause ends', async () => {
     const { forwarding, loopStarts, record, delivered } = await setUp()
     await forwarding.pauseDuring(async () => {
       loopStarts.mockClear()
@@ -149,7 +149,7 @@ describe('pausing forwarding', () => {
     await expect.poll(() => delivered).toEqual(['/im?app=ours&Sign=a one'])
   })
 
-  it('resumes once, after the last of two overlapping pauses, even if the first one fails', async () => {
+  it('resumes only when all overlapping pauses end, even if a task fails', async () => {
     const { forwarding, loopStarts } = await setUp()
     const secondTask = Promise.withResolvers<void>()
     const first = forwarding.pauseDuring(async () => {
@@ -164,7 +164,7 @@ describe('pausing forwarding', () => {
     expect(loopStarts).toHaveBeenCalledOnce()
   })
 
-  it('starts one loop if pauses come before and during the start', async () => {
+  it('defers starting the delivery loop until the pause ends', async () => {
     const { forwarding, loopStarts } = await setUp({ isStarted: false })
     await forwarding.pauseDuring(noTask)
     await forwarding.pauseDuring(async () => {

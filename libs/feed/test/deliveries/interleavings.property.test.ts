@@ -36,7 +36,7 @@ describe('deliveries in simulated time', () => {
   afterEach(() => void vi.useRealTimers())
   const pass = (ms: number) => vi.advanceTimersByTimeAsync(ms)
 
-  it('delivers every event in order per room and then goes idle, despite failures, restarts, and skips', async () => {
+  it("delivers each room's events in order despite failures, restarts, and skips", async () => {
     const batches = fc.integer({ min: 1, max: 20 })
     await fc.assert(
       fc.asyncProperty(aLog, aTarget, batches, restarts, async (ofLog, { failing, ...trouble }, batch, before) => {
@@ -75,7 +75,7 @@ describe('deliveries in simulated time', () => {
     )
   })
 
-  it('batches state writes for 300 waiting rooms, but writes often enough to prevent a takeover', async () => {
+  it('throttles state writes when 300 rooms are waiting, without triggering a failover', async () => {
     const rooms = Array.from({ length: 300 }, (_, number) => `room ${number}`)
     const { source } = createGrowingLog({ rooms: [...rooms, ...rooms], every: 0, looksAt: 1_000 })
     const now = new Date().toISOString()

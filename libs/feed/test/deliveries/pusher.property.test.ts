@@ -42,8 +42,8 @@ const firstSent = async (source: DeliverySource<number>, state: DeliveryState): 
   return sent
 }
 
-describe('the pusher', () => {
-  it('delivers every event, first arrivals in order per room, despite failures, crashes, and batching', async () => {
+describe('push delivery', () => {
+  it('delivers every event at least once and in order per room, despite failures, crashes, and batching', async () => {
     const room = fc.constantFrom(...'abcdefghijklmnop')
     await fc.assert(
       fc.asyncProperty(
@@ -100,7 +100,7 @@ describe('the pusher', () => {
     )
   })
 
-  it('loses no event when many rooms fail before the first delivery succeeds', async () => {
+  it('does not lose events when many rooms fail before the first delivery succeeds', async () => {
     const lanes = Array.from({ length: 100 }, (_, number) => `room ${number}`)
     const arrived = new Set<number>()
     const tried = new Set<number>()
@@ -148,7 +148,7 @@ describe('the pusher', () => {
     expect(tried).toEqual(['0,1,2'])
   })
 
-  it('delivers other rooms during a slow response, and does not resend the slow event', async () => {
+  it('continues delivering events for other rooms during a slow response, without resending the slow event', async () => {
     const log = createLog(['slow', 'well'])
     const source = { read: (query: Parameters<typeof log.read>[0]) => log.read({ ...query, limit: 1 }) }
     const stopping = new AbortController()
@@ -197,7 +197,7 @@ describe('the pusher', () => {
     await runPusher(createDeliveryState('0'), { source, send, saveState: async () => true, onEnd: () => undefined, retryDelays }, signal)
     expect(taken).toEqual(['well'])
   })
-  it('retries each waiting room once, immediately, when the target recovers', async () => {
+  it('immediately retries each failed room once when the target recovers', async () => {
     const since = new Date(Date.now() - 3_600_000).toISOString()
     const retryAt = new Date(Date.now() + 3_600_000).toISOString()
     const waitingLane = (after: string) => ({ after, upTo: 0, waiting: 1, failures: 9, since, retryAt, why: '500' })
@@ -221,7 +221,7 @@ describe('the pusher', () => {
     )
     expect(tried.toSorted()).toEqual(['a', 'b', 'c', 'd'])
   })
-  it("keeps a room's backlog when the first read of that room returns an empty page", async () => {
+  it("does not drop a room's backlog when the first read returns an empty page", async () => {
     const log = createLog(['a', 'b', 'b', 'a'])
     const source: DeliverySource<number> = {
       read: async (query) => (query.lane === 'a' && query.after === '0' ? { items: [], cursor: '2' } : log.read(query)),
@@ -231,7 +231,7 @@ describe('the pusher', () => {
     expect(await firstSent(source, { ...createDeliveryState('4'), lanes: { a: waitingLane } })).toEqual([3])
   })
 
-  it("keeps an event that joins a room's backlog while the backlog is being read", async () => {
+  it("does not lose an event that is added to a room's backlog during a read", async () => {
     const log = createLog(['a', 'b', 'a'])
     const looking = Promise.withResolvers<void>()
     const passed = Promise.withResolvers<void>()
@@ -253,7 +253,7 @@ describe('the pusher', () => {
     expect(await firstSent(source, { ...createDeliveryState('2'), lanes: { a: waitingLane } })).toEqual([2])
   })
 
-  it('resumes after a crash that left many failed rooms ahead of the main cursor', async () => {
+  it('resumes after a crash when the saved state lists many failed rooms', async () => {
     const rooms = Array.from({ length: 100 }, (_, number) => `room ${number}`)
     const log = createLog(['slow', ...rooms])
     const source = { read: (query: Parameters<typeof log.read>[0]) => log.read({ ...query, limit: 1 }) }
@@ -274,7 +274,7 @@ describe('the pusher', () => {
     await runPusher(state, { source, send, saveState: async () => true, onEnd: () => undefined, retryDelays }, signal)
     expect(arrived.size).toBe(101)
   })
-  it('delivers a healthy room while the target hangs on many waiting rooms', async () => {
+  it('delivers events for a healthy room while retries for many other rooms hang', async () => {
     const hanging = Array.from({ length: 60 }, (_, number) => `hanging ${number}`)
     const now = new Date().toISOString()
     const waitingLane = { after: '0', upTo: 0, waiting: 1, failures: 1, since: now, retryAt: now, why: '500' }

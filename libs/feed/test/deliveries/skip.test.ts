@@ -28,17 +28,17 @@ const createLog = (rooms: readonly string[]) => {
 const fresh = { failures: 0, since: now, retryAt: now, why: '' }
 const failing = { failures: 3, since: '2026-03-26T17:00:00.000Z', retryAt: '2026-03-26T18:00:00.000Z', why: '500' }
 
-describe('skipping an event', () => {
+describe('skipping the delivery of an event', () => {
   const log = createLog(['a', 'b', 'a', 'c', 'a', 'b'])
 
-  it('moves the main cursor to the event, and marks the rooms in between as waiting', async () => {
+  it("moves the cursor to the skipped event, and queues other rooms' earlier events for delivery", async () => {
     expect(await log.skip(createDeliveryState('start'), 4)).toEqual({
       ...createDeliveryState('4'),
       lanes: { b: { ...fresh, after: 'start', upTo: 0, waiting: 1 }, c: { ...fresh, after: 'start', upTo: 0, waiting: 1 } },
     })
   })
 
-  it("makes the rest of a waiting room's backlog due immediately", async () => {
+  it("schedules the room's remaining events for immediate delivery", async () => {
     const waitingLane = { ...createDeliveryState('5'), lanes: { a: { ...failing, after: 'start', upTo: 2, waiting: 3 } } }
     expect(await log.skip(waitingLane, 2)).toEqual({
       ...createDeliveryState('5'),
@@ -53,7 +53,7 @@ describe('skipping an event', () => {
     expect(await log.skip(state, 0)).toBe(state)
   })
 
-  it('fails if the main cursor cannot be resolved or too many rooms are in between', async () => {
+  it('fails if the cursor cannot be resolved or the skip would pass too many other rooms', async () => {
     expect(await log.skip(createDeliveryState('99'), 1)).toBe('lost')
     const wide = createLog(Array.from({ length: maxStreamsPassedBySkip + 2 }, (_, n) => `room-${n}`))
     expect(await wide.skip(createDeliveryState('start'), maxStreamsPassedBySkip + 1)).toBe('too-far')

@@ -69,7 +69,7 @@ describe('a failing webhook', () => {
     expect(requestTimes[1]! - requestTimes[0]!).toBeGreaterThanOrEqual(990)
   })
 
-  it('is marked as failed, and loses no events when it is resumed', async () => {
+  it('is marked as failed, and delivers all pending events when it is resumed', async () => {
     const store = createMemoryStore()
     let isRepaired = false
     const one = await createFixture(store, () => (isRepaired ? 204 : 500))
@@ -110,7 +110,7 @@ describe('webhook delivery loops', () => {
     return { webhooks, consumers, loopStarts: vi.spyOn(consumers, 'find') }
   }
 
-  it('resume once, after the outer of two nested pauses', async () => {
+  it('resume only when the outermost nested pause ends', async () => {
     const { webhooks, loopStarts } = await setUp()
     await webhooks.syncNow()
     await webhooks.pauseDuring(async () => {
@@ -144,7 +144,7 @@ describe('webhook delivery loops', () => {
     expect(task).toHaveBeenCalledOnce()
   })
 
-  it('do not queue syncs behind a hanging sync, and stop without waiting for it', { timeout: 10_000 }, async () => {
+  it('do not queue more reloads or delay shutdown when reloading the webhook list hangs', { timeout: 10_000 }, async () => {
     const { webhooks, consumers } = await setUp()
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
     onTestFinished(() => void vi.useRealTimers())

@@ -6,7 +6,8 @@ import type { ScannedExport } from './scan-export.js'
 import { verifyTrustedCheckpoint, type TrustedKeyLookup } from './trust.js'
 
 /**
- * Checks the scanned export against its last line. Returns that line's checkpoint, even if it is untrusted, or undefined if there is none.
+ * Verifies the scanned export against its footer (the last line).
+ * @returns The footer's checkpoint, even if it is untrusted, or undefined if there is none.
  */
 export const checkExportFooter = (
   findings: FindingCollector,
@@ -58,7 +59,7 @@ export const checkExportFooter = (
 }
 
 /**
- * Checks the seal, if there is one, and reports the first event that differs from the list of leaves in the last line.
+ * Verifies the export's seal (signature), if present. Also reports the first event that does not match the footer's leaf hashes.
  * @param trusted The keys that may sign the seal.
  * @returns False if the seal has a valid signature but covers different content.
  */

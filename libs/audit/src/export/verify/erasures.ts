@@ -3,10 +3,10 @@ import { parseErasureRecord } from '../filter.js'
 import type { ExportRow } from '../format.js'
 import type { VerifierMessage } from './messages.js'
 
-/** A verdict lists erasures separately for this many of the most recent days that have any. Earlier erasures are summed up. */
+/** The maximum number of days for which erasures are reported separately. Older erasures are reported as one total. */
 const maxDays = 10
 
-/** Matches each erased event to its erasure record. The record comes later in the log and commits to the event's remaining content. */
+/** Matches each erased event to its erasure record, which comes later in the log and contains a hash of the event's remaining content. */
 export const createErasureTracker = () => {
   const lines = createErasedLineTable()
   /** The number of erased events, by the day on which the erasure was recorded. */

@@ -16,7 +16,10 @@ export type ExportFindingKind =
   | 'root'
   | 'unsealed'
   | 'not-an-export'
-  /** Problems with the ledger. `key`: the provided key did not sign it. `inconsistent`: it does not extend the older checkpoint. */
+  /**
+   * Problems with the ledger. `key`: a signature does not match the provided key. `inconsistent`: the log conflicts with the older
+   * checkpoint.
+   */
   | 'key'
   | 'origin'
   | 'inconsistent'

@@ -7,7 +7,7 @@ export interface RawLine {
   readonly ended: boolean
 }
 
-/** No valid export has a longer line. Reading stops at this limit to bound memory use. */
+/** The maximum line length, which bounds memory use. Lines in a valid export never exceed it. */
 const maxLineBytes = 256 * 1024 * 1024
 
 /**
@@ -35,7 +35,7 @@ export async function* readExportLines(chunks: AsyncIterable<Uint8Array>): Async
 }
 
 const [tab, lineFeed, carriageReturn, space] = [0x09, 0x0a, 0x0d, 0x20]
-/** Limits the consecutive blank lines kept in memory. Even one blank line between other lines is reported, so dropping more is safe. */
+/** Limits the consecutive blank lines buffered in memory. Dropping the rest is safe, because one blank line already fails verification. */
 const maxBlankLines = 1_000
 
 /** Removes a byte order mark, and converts the content to UTF-8 if the mark indicates UTF-16. */
@@ -69,7 +69,7 @@ export async function* transcodeToUtf8(chunks: AsyncIterable<Uint8Array>): Async
   }
 }
 
-/** Converts CR and CRLF to LF, and also a run of CRs followed by LF. In an export, a raw CR can only be part of a line ending. */
+/** Converts CR, CRLF, and repeated CRs followed by LF to a single LF. In an export, a raw CR can only be part of a line ending. */
 async function* normalizeLineEndings(chunks: AsyncIterable<Bytes>): AsyncGenerator<Bytes> {
   let isAfterReturn = false
   for await (const chunk of chunks) {

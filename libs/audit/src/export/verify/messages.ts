@@ -55,7 +55,7 @@ export const englishMessages = {
   'events-lost': 'The older checkpoint covers {older} events, but the ledger had only {size} when this export was made: events were lost.',
   'events-rewritten': 'The first {older} events do not match the older checkpoint.',
 
-  // A successful verdict, and notes on what it proves.
+  // Messages for a successful verification, including notes on what it proves.
   verified: 'Verified: {events} events. This is the complete ledger {origin}, which had {size} events at the time of the export.',
   'verified-filtered': 'Verified: {events} events from the ledger {origin}, which had {size} events at the time of the export.',
   root: 'Root hash: {root}',
@@ -73,7 +73,7 @@ export const englishMessages = {
   'continuation-open':
     'A filtered export cannot prove that the ledger extends the older checkpoint. Request a consistency proof to check this.',
 
-  // The first and last lines of a failed verdict, and reasons why verification could not run.
+  // Summary lines for a failed verification, and reasons why verification could not run.
   'one-wrong': 'NOT VERIFIED: 1 problem was found.',
   'not-verified': 'NOT VERIFIED: {count} problems were found.',
   more: '… and {count} more.',

@@ -40,7 +40,7 @@ export const parseExportLine = (bytes: Uint8Array): ParsedExportLine => {
 
 const linePrefixes = ['{"roomLedgerExport":', '{"leaf":', '{"checkpoint":']
 
-/** Returns true if a line starts like a line of an export, even if it is truncated within that prefix. */
+/** Returns true if the line starts with a known export line prefix, or is a truncated part of such a prefix. */
 export const looksLikeExportLine = (bytes: Uint8Array): boolean => {
   const text = String.fromCharCode(...bytes.subarray(0, 20))
   return text !== '' && linePrefixes.some((prefix) => text.startsWith(prefix) || prefix.startsWith(text))

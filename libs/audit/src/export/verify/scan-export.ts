@@ -111,7 +111,7 @@ const checkHeader = (line: Exclude<ParsedExportLine, { is: 'end' }>, findings: F
   return line.head
 }
 
-/** Stands in for the leaf hash of an unreadable line, so that later leaves keep their indexes. */
+/** A placeholder for the leaf hash of an unreadable line, so that the indexes of later leaves do not shift. */
 const placeholderLeafHash = asBytes(new Uint8Array(hashSize).fill(0xff))
 
 /**

@@ -8,8 +8,8 @@ import type { VerifierMessageCode, VerifierMessage } from './messages.js'
 export type TrustedKeyLookup = (origin: string) => readonly NoteVerifier[]
 
 /**
- * Trusts one key, and every key that can be reached from it through rotation statements.
- * @param key A verifier string or PEM. PEM has no key name, so without `name`, the key is trusted for any origin.
+ * Creates a lookup that trusts the given key and its successors, as established by signed key rotation statements.
+ * @param key A verifier string or PEM. A PEM key has no name, so it is trusted for any origin unless `name` is provided.
  * @param statements Signed rotation statements, in any order. Statements by untrusted keys are ignored.
  */
 export const createTrustedKeyLookup = (key: string, statements: readonly string[] = [], name?: string) => {
@@ -39,7 +39,7 @@ export const parseRotationStatements = (response: string): readonly string[] | u
 /**
  * Verifies a checkpoint against the trusted keys.
  * @param what Names the checkpoint in error messages.
- * @returns The flaw, if there is one, and the parsed checkpoint. An untrusted checkpoint is returned too, so that other checks can run.
+ * @returns The parsed checkpoint and any problem found. An untrusted checkpoint is returned too, so that other checks can run.
  */
 export const verifyTrustedCheckpoint = (note: string, trust: TrustedKeyLookup, what: VerifierMessage) => {
   const checkpoint = parseCheckpoint(note.slice(0, note.lastIndexOf('\n\n') + 1))

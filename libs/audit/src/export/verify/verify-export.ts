@@ -10,21 +10,21 @@ import type { VerifierMessage } from './messages.js'
 
 export interface VerifyExportOptions {
   readonly trust: TrustedKeyLookup
-  /** An older checkpoint, as a signed note, that the export must extend. */
+  /** An older signed checkpoint. If it is provided, the export must be consistent with it. */
   readonly old?: string | undefined
-  /** Accepts an export without a seal, even though lines may have been removed from it undetected. Defaults to false. */
+  /** Accepts an export without a seal (signature), even though removed lines may then go undetected. Defaults to false. */
   readonly allowUnsealed?: boolean | undefined
 }
 
-/** Restores a note's line endings. Files and clipboards often convert them, or drop the final newline. */
+/** Normalizes the line endings of a signed note. Editors and clipboards often convert them, or drop the final newline. */
 const normalizeNote = (note: string): string => `${note.replace(/\r{0,9}\n|\r/g, '\n').trim()}\n`
 
 export type ExportVerdict = Awaited<ReturnType<typeof verifyExport>>
 
 /**
- * Verifies an export line by line. Memory use grows by four bytes per event, by more for each erased event, and slightly for each stream.
- * The verdict depends only on SHA-256 and on the signatures of the checkpoint and the seal. The list of leaves in the last line serves
- * only to locate an alteration.
+ * Verifies an export line by line. It uses four bytes of memory per event, plus a small amount per erased event and per stream. The result
+ * depends only on SHA-256 and on the signatures of the checkpoint and the seal. The leaf hashes in the last line are used only to locate
+ * an alteration.
  */
 export const verifyExport = async (lines: AsyncIterable<RawLine>, { trust, old, allowUnsealed = false }: VerifyExportOptions) => {
   const findings = createFindingCollector()
@@ -97,7 +97,7 @@ const buildNotes = ({ head, end, events }: ScannedExport, older: Checkpoint | un
   return notes
 }
 
-/** Converts a verdict to messages. The first message says whether the export is verified. */
+/** Converts a verification result to messages. The first message says whether verification succeeded. */
 export const describeVerdict = ({
   ok,
   findings,

@@ -11,11 +11,11 @@ export interface ExportSource {
 
 export interface ExportRequest {
   readonly filter: ExportFilter
-  /** The checkpoint that the export is based on. It goes into the last line, and the events are proven against it. */
+  /** The checkpoint that the export is based on. It is written to the last line, and all proofs refer to its root hash. */
   readonly checkpoint: { readonly size: number; readonly note: string; readonly origin: string }
-  /** Signs the export's seal. Without a seal, the ledger does not vouch for the filter. */
+  /** The key that signs (seals) the export. Without a seal, changes to the filter cannot be detected. */
   readonly signer?: NoteSigner | undefined
-  /** Descriptions of gaps in the exported room's history, each with the event that reveals the gap. */
+  /** Describes the periods in which the room's changes were not reported. `eventId` is the event that revealed the missing change. */
   readonly notes?: readonly { readonly eventId: string; readonly text: string }[] | undefined
   /** Resumes an export after the event with this ID. The header and all earlier events are omitted. */
   readonly after?: string | undefined
@@ -26,7 +26,7 @@ export class LedgerAltered extends Error {
   override readonly name = 'LedgerAltered'
 }
 
-/** Events in the export were erased after its checkpoint, so the export cannot include the erasure record. A new export can. */
+/** Thrown if exported events were erased after the checkpoint was signed, so the erasure record cannot be included. Retry the export. */
 export class ErasedAfterCheckpoint extends Error {
   override readonly name = 'ErasedAfterCheckpoint'
   constructor() {
@@ -65,7 +65,7 @@ export async function* selectLeaves(
     if (index === undefined && getFieldAtPath(event.metadata, 'erasure') !== undefined) {
       throw new ErasedAfterCheckpoint()
     }
-    // Any other event that is not in the tree yet is newer than every checkpoint.
+    // Otherwise, an event that is missing from the tree was recorded after the checkpoint, so the export ends here.
     if (index === undefined || index >= size) {
       break
     }
@@ -89,7 +89,7 @@ export async function* selectLeaves(
         throw new ErasedAfterCheckpoint()
       }
     }
-    // An erasure is announced in this stream before any event is changed. Its records are written afterward.
+    // Detect an erasure in progress. It is written to this stream before any event changes, but its records are written afterward.
     for await (const { data } of store.readStream('erasing')) {
       if (selector.lacksRecordOf(data['erasureId'])) {
         throw new ErasedAfterCheckpoint()

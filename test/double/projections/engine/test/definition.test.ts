@@ -10,7 +10,7 @@ describe('EventStoreDB compatibility: definition phase', () => {
     expect(run.stateOf()).toEqual({ types: Array(8).fill('undefined') })
   })
 
-  it('provides emit, linkTo, linkStreamTo, and copyTo only to handlers, and log in both phases', () => {
+  it('exposes emit, linkTo, linkStreamTo, and copyTo only inside handlers, and log everywhere', () => {
     const run = project(`var before = [typeof emit, typeof linkTo, typeof linkStreamTo, typeof copyTo, typeof log]
       fromAll().when({ Happened: function (s, e) {
         s.before = before
@@ -41,11 +41,11 @@ describe('EventStoreDB compatibility: definition phase', () => {
     ],
     [`fromAll().outputState().transformBy(function (s) { return s }); on_any(function () {})`],
     [`fromCategory('a').partitionBy(function (e) { return 1 }).when({ A: function () {} }).outputState()`],
-  ])('accepts the chain %s', (source) => {
+  ])('accepts the method chain %s', (source) => {
     expect(() => project(source)).not.toThrow()
   })
 
-  it('registers handlers with on_event and on_any just as with when', () => {
+  it('treats on_event() and on_any() as equivalent to when()', () => {
     const named = project(`fromAll(); on_event('Happened', function (s) { s.n = (s.n || 0) + 1 })`)
     named.feed({}, { type: 'Other' })
     expect(named.stateOf()).toEqual({ n: 1 })
@@ -88,7 +88,7 @@ describe('EventStoreDB compatibility: definition phase', () => {
     expect(() => project('while (true) {}')).toThrow(/500 ms/)
   })
 
-  it('provides no eval, Function constructor, require, timers, or console', () => {
+  it('does not expose eval, the Function constructor, require, timers, or console', () => {
     expect(() => project(`eval('1')`)).toThrow(/EvalError/)
     expect(() => project(`new Function('return 1')()`)).toThrow(/EvalError/)
     const run = project(`var types = [typeof require, typeof process, typeof setTimeout, typeof console, typeof fetch]

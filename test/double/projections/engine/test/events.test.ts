@@ -4,7 +4,7 @@ import { project } from './run.js'
 const counting = '.when({ $any: function (s, e) { s.seen = (s.seen || []).concat(e.eventType) } })'
 
 describe('EventStoreDB compatibility: event sources', () => {
-  it('matches fromCategory against the whole stream name before the first dash', () => {
+  it('matches fromCategory exactly against the part of the stream name before the first dash', () => {
     const run = project(`fromCategory('room')${counting}`)
     run.feed(
       { stream: 'room-a-b', type: 'A' },
@@ -38,7 +38,7 @@ describe('EventStoreDB compatibility: event sources', () => {
     expect(run.stateOf()).toEqual({ seen: ['A', 'C'] })
   })
 
-  it('calls named handlers only for their event type, and creates no partition for other events', () => {
+  it('ignores events that have no handler, without creating a partition', () => {
     const run = project(`fromAll().foreachStream().when({ A: function (s) { s.a = 1 } })`)
     run.feed({ stream: 'x-1', type: 'B' }, { stream: 'x-2', type: 'A' })
     expect([...run.partitions.keys()]).toEqual(['x-2'])

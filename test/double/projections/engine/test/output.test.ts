@@ -73,7 +73,7 @@ describe('EventStoreDB compatibility: results', () => {
     ])
   })
 
-  it("writes a partition's result to its own stream, links it into the shared stream, and lists the partition", () => {
+  it("writes each partition's result to its own stream and links to it from the shared result stream", () => {
     const run = project(`fromAll().foreachStream().when({ Happened: function (s) { s.n = (s.n || 0) + 1 } }).outputState()`)
     run.feed({ stream: 'a' }, { stream: 'a' })
     expect(run.emitted.map(({ stream, type, data }) => [stream, type, data])).toEqual([
@@ -85,7 +85,7 @@ describe('EventStoreDB compatibility: results', () => {
     ])
   })
 
-  it('outputs transformed results without outputState, and removes a result when its filter stops returning true', () => {
+  it('writes transformed results without outputState, and removes results that no longer pass the filter', () => {
     const run = project(`fromAll().when({ Set: function (s, e) { s.v = e.body.v } })
       .transformBy(function (s) { return { doubled: s.v * 2 } }).filterBy(function (r) { return r.doubled > 2 ? true : 'almost' })`)
     run.feed(...[1, 2, 1, 1].map((v) => ({ type: 'Set', data: { v } })))

@@ -24,13 +24,13 @@ describe('EventStoreDB compatibility: state', () => {
     expect(run.stateOf('room-a')).toEqual({ n: 1 })
   })
 
-  it('is replaced by any other value that the handler returns', () => {
+  it("is replaced by the handler's return value unless that is undefined", () => {
     const run = perStream('{ Happened: function (s) { s.n = 1; return { other: 2 } } }')
     run.feed(a)
     expect(run.stateOf('room-a')).toEqual({ other: 2 })
   })
 
-  it("passes a null state to the partition's next event, but reinitializes it after a partition switch", () => {
+  it('retains a null state until the partition changes, then reinitializes it', () => {
     const handlers = `{ $init: function () { return { fresh: true } }, ToNull: function () { return null }, Look: function (s) { return { saw: s } } }`
     const same = perStream(handlers)
     same.feed({ ...a, type: 'ToNull' }, { ...a, type: 'Look' })
@@ -41,7 +41,7 @@ describe('EventStoreDB compatibility: state', () => {
   })
 
   const dates = `{ Begin: function (s) { s.at = new Date(0); s.gone = undefined }, Look: function (s) { s.kind = typeof s.at; s.has = 'gone' in s } }`
-  it('stays a live object between consecutive events of one partition', () => {
+  it('is not serialized between consecutive events of the same partition', () => {
     const run = perStream(dates)
     run.feed({ ...a, type: 'Begin' }, { ...a, type: 'Look' })
     expect(run.stateOf('room-a')).toMatchObject({ kind: 'object', has: true })
@@ -93,7 +93,7 @@ describe('EventStoreDB compatibility: $created', () => {
   const handlers = `{ $init: function () { return {} }, $created: function (s, e) { s.by = e.eventId; emit('begun', 'Begun', { of: e.partition }); return { not: 'used' } },
     Happened: function (s) { emit('begun', 'Handled', {}) } }`
 
-  it('runs once per partition, emits before the event handler, and has its return value ignored', () => {
+  it('runs once per partition before the event handler, and its return value is ignored', () => {
     const run = perStream(handlers)
     run.feed({ ...a, id: 'e-1' }, { ...a, id: 'e-2' }, { ...b, id: 'e-3' }, { ...a, id: 'e-4' })
     expect(run.stateOf('room-a')).toEqual({ by: 'e-1' })
@@ -144,7 +144,7 @@ describe('EventStoreDB compatibility: faults', () => {
     expect(() => run.feed({})).toThrow(/took more than 250 ms/)
   })
 
-  it('does not fault when a handler spends most of its time waiting on a busy machine', () => {
+  it('does not count time spent waiting for the CPU toward the handler timeout', () => {
     const napping = new Int32Array(new SharedArrayBuffer(4))
     const nap = (): void => void Atomics.wait(napping, 0, 0, 150)
     const run = project(`fromAll().when({ Happened: function (s) { log('a'); log('b'); s.done = true } })`, { onLog: nap })
