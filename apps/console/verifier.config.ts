@@ -9,7 +9,7 @@ const licenses = ['@noble/ed25519', '@noble/hashes', 'safe-stable-stringify']
   .map((name) => `${name}:\n${readFileSync(`node_modules/${name}/LICENSE`, 'utf8')}`)
   .join('\n')
 
-/** Inlines the script and styles into the page, with a CSP that allows only those two and blocks all connections. */
+/** Inlines the script and styles into the page. Adds a CSP that allows only this inline content and blocks all connections. */
 const singleFilePage: Plugin = {
   name: 'single-file-page',
   generateBundle(_, bundle) {

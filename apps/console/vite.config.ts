@@ -25,7 +25,7 @@ const precompress: Plugin = {
 /** The running service that `npm run console` proxies API requests to. */
 const service = `http://127.0.0.1:${process.env['PORT'] ?? 3000}`
 
-/** `npm run build` builds the console along with the service. `npm run console` serves the sources in front of a running service. */
+/** `npm run build` builds the console along with the service. `npm run console` starts a dev server that proxies to the service. */
 export default defineConfig(({ command }) => ({
   root: import.meta.dirname,
   plugins: [precompress],

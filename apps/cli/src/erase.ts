@@ -13,7 +13,7 @@ interface EraseOptions {
 }
 
 /**
- * Runs `room-ledger erase`, the equivalent of `POST /v1/erasures` for when the service is stopped.
+ * Runs `room-ledger erase`, which does the same as `POST /v1/erasures` while the service is stopped.
  * @throws UserError
  */
 export const eraseAccount = async (account: string, { reason, dryRun = false }: EraseOptions): Promise<void> => {
@@ -26,7 +26,7 @@ export const eraseAccount = async (account: string, { reason, dryRun = false }: 
   const exiting = new AbortController()
   try {
     const feed = createFeed({ store })
-    // The service rebuilds these files when it starts.
+    // It is safe to delete the read-model databases, because the service rebuilds them when it starts.
     const removeDerivedFiles = async (): Promise<void> =>
       ['directory', 'audit'].forEach((name) => removeDerivedFile(settings.dataDir, name))
     const erasures = createErasures({
@@ -35,7 +35,7 @@ export const eraseAccount = async (account: string, { reason, dryRun = false }: 
       derivedFiles: [{ rewrite: removeDerivedFiles, rebuild: removeDerivedFiles, compact: async () => undefined }],
       loadCursorEncoder: feed.getCursorEncoder,
       onRewritten: () => undefined,
-      // The command exits instead of retrying. Running it again, or starting the service, continues a failed erasure.
+      // The command exits instead of retrying. A failed erasure resumes when the command is run again or the service starts.
       shutdownSignal: exiting.signal,
       logger,
     })
@@ -53,7 +53,7 @@ export const eraseAccount = async (account: string, { reason, dryRun = false }: 
       return await printResult(await erasures.count(account))
     }
     const erasure = await erasures.erase({ account, reason, by: { kind: 'apiKey', id: 'room-ledger erase' } })
-    // Even a rejected request first finishes interrupted erasures.
+    // Wait even if this request was rejected, because it may have resumed an earlier erasure that was interrupted.
     await erasures.waitForCompaction()
     if (isRefusal(erasure)) {
       throw new UserError(explainRejection(erasure))

@@ -3,15 +3,15 @@ import module from 'node:module'
 import { dirname } from 'node:path'
 import { restartWithServiceFlags } from './node-flags.js'
 
-// This comes before the program is loaded, because a restart repeats everything up to here.
+// Restart before importing the rest of the program, so that it is not loaded twice.
 if (process.argv[2] === 'serve') {
   restartWithServiceFlags()
 }
 
-// Only the owner may read the files that the program creates, including those of SQLite.
+// Make every new file accessible only to its owner, including the files that SQLite creates.
 process.umask(0o077)
 
-// The compile cache makes every command start a third faster. The variable passes it on to worker threads and the sandbox.
+// The compile cache speeds up startup by about a third. NODE_COMPILE_CACHE enables it for worker threads and the sandbox too.
 const { directory } = module.enableCompileCache()
 if (directory !== undefined) {
   process.env['NODE_COMPILE_CACHE'] ??= dirname(directory)

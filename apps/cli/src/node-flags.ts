@@ -1,5 +1,5 @@
 /**
- * The Node flags of the service, however it is started. docs/reference/performance.md has the measurements.
+ * The Node flags that the service always runs with. See docs/reference/performance.md for the measurements behind them.
  * `bin/room-ledger.js` also loads this file on Node 20.
  */
 export const serviceNodeFlags: readonly string[] = ['--max-old-space-size=1536', '--max-semi-space-size=8']

@@ -5,7 +5,7 @@ import type { VerifyOptions } from './verify.js'
 import type * as Webhooks from './webhooks.js'
 
 /**
- * Imports a command's code only when it runs, because most commands need neither Nest, the store, nor the vendor client.
+ * Imports a command's code only when it runs, because most commands do not need Nest, the store, or the vendor client.
  * @param userErrorExitCode the exit code if the command throws a `UserError`
  */
 const lazy =

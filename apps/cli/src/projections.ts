@@ -40,7 +40,7 @@ const getLag = ({ position, head, caughtUp }: ProjectionStatus): bigint => (caug
 
 const toTableRow = (state: ProjectionStatus): readonly string[] => {
   const { name, status, version, epoch, position, head, stateReason } = state
-  // A negative position means that there is no event yet.
+  // Show a dash for a negative position, which means that no event has been stored or processed yet.
   return [name, status, version, epoch, position < 0n ? '-' : position, head < 0n ? '-' : head, getLag(state), stateReason ?? ''].map(
     String,
   )

@@ -29,8 +29,8 @@ export const reportFailure = (error: unknown, exitCode: number): void => {
 }
 
 /**
- * If the work fails, tells the user that running the command again will resume it. A `UserError` is left as is, because it would
- * recur.
+ * Adds a hint to the error message that running the command again will resume the work. A `UserError` gets no hint, because the same
+ * error would occur again.
  */
 export const withResumeHint = <Result>(work: Promise<Result>): Promise<Result> =>
   work.catch((error: unknown) => {

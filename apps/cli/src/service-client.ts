@@ -12,7 +12,7 @@ export interface ServiceFailure {
   readonly retryAfterMs: number | undefined
 }
 
-/** A command-line value together with the name of its option, which error messages need. */
+/** A command-line value and the name of its option. The name is used in error messages. */
 export type OptionValue<Option extends string> = readonly [option: Option, value: string]
 
 export type ServiceClient = ReturnType<typeof createServiceClient>

@@ -18,7 +18,7 @@ export const withSandboxDefaults = (env: Environment) => ({
   LIVE_SECRET_KEY: randomBytes(32).toString('hex'),
   LIVE_CALLBACK_TOKEN: randomBytes(32).toString('hex'),
   LOG_LEVEL: env['LOG_LEVEL'] || 'warn',
-  // A sandbox runs as a single instance, so the signing key can be local to it.
+  // Sandbox mode runs a single instance, so the signing key does not need to be shared.
   AUDIT_SIGNING_KEY_FILE: env['AUDIT_SIGNING_KEY_FILE'] || join(env['DATA_DIR'] || 'data', 'audit-key.pem'),
   API_KEYS_FILE: env['API_KEYS_FILE'] || join(env['DATA_DIR'] || 'data', 'made later'),
 })

@@ -7,7 +7,7 @@ import { logger } from './logger.js'
 import { UserError } from './run-command.js'
 
 /**
- * Opens the configured ledger in this process. With SQLite, no service may be running. With EventStoreDB, services can keep running.
+ * Opens the configured ledger in this process. With SQLite, the service must be stopped. With EventStoreDB, it can keep running.
  * @param inUseHint tells the user what to do instead if a service has the file open
  * @throws UserError
  */

@@ -128,7 +128,7 @@ export const listWebhookAttempts = async (name: string, options: WebhookOptions)
   printResult(options, items, formatAttempts(items))
 }
 
-/** Skips the failing event that blocks a room. Without a room ID, it picks the room that has been blocked longest. */
+/** Skips the undeliverable event that blocks a room's webhook deliveries. Defaults to the room that has been blocked longest. */
 export const skipWebhookEvent = async (name: string, roomId: string | undefined, options: WebhookOptions): Promise<void> => {
   const webhook = await callService<Webhook>(options, 'GET', webhookPath(name))
   const waiting = webhook.waitingRooms.find((room) => roomId === undefined || room.roomId === roomId)
@@ -141,7 +141,7 @@ export const skipWebhookEvent = async (name: string, roomId: string | undefined,
     query.set('types', webhook.types.join(','))
   }
   const { events } = await callService<{ events: readonly { cursor: string }[] }>(options, 'GET', `/v1/events?${query}`)
-  // The event was delivered in the meantime.
+  // The event has since been delivered, so there is nothing to skip.
   if (!events[0]) {
     return showWebhook(name, options)
   }

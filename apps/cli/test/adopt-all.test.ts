@@ -55,7 +55,7 @@ describe('adoptAllRooms', () => {
     expect(failed.length).toBeLessThan(20)
   })
 
-  it('starts no more rooms after a fatal failure', async () => {
+  it('skips the remaining rooms after a fatal failure', async () => {
     const { adopter, asked: callCounts, advance } = createFakeAdopter(() => ({ outcome: 'fatal', reason: '70009' }))
     const { untried } = await adoptAllRooms(adopter, roomIds(100), advance)
     expect(untried).toBe(100 - callCounts.size)

@@ -63,8 +63,8 @@ const stop = async (service: Program): Promise<void> => {
 }
 const call = callWith('a-key-for-trying')
 
-describe('adopting rooms while the service is stopped', () => {
-  it('adopts the listed rooms, skips comments and duplicates, and reports them as known on a second run', async () => {
+describe('room-ledger adopt while the service is stopped', () => {
+  it('adds the listed rooms, skipping comments and duplicates, and reports them as known on a second run', async () => {
     await createVendorRooms('one', 'room with spaces', 'room+uni')
     const file = writeRoomList('# from the old system', 'one', '', '  room with spaces\r', 'room+uni', 'one', 'nobody')
     const first = await run(file)
@@ -79,7 +79,7 @@ describe('adopting rooms while the service is stopped', () => {
     await stop(service)
   })
 
-  it('adopts all pages of public rooms, but not a hidden room', async () => {
+  it('adds the public rooms from every page and skips hidden rooms', async () => {
     const names = Array.from({ length: 47 }, (_, n) => `room-${n}`)
     await createVendorRooms(...names)
     await act({ action: 'create', roomId: 'hidden', isPublicVisible: false })
@@ -88,7 +88,7 @@ describe('adopting rooms while the service is stopped', () => {
     expect(stderr).toMatch(/^Listing: 47 rooms, \d+\/s\nAdopting: 47 of 47 rooms/)
   })
 
-  it('reports invalid room IDs by line number and adopts nothing', async () => {
+  it('reports invalid room IDs by line number and does not add any rooms', async () => {
     const { code, stdout, stderr } = await run(writeRoomList('one', 'x'.repeat(49), 'tab\there', '界'.repeat(17)))
     expect([code, stdout]).toEqual([1, ''])
     expect(stderr).toMatch(
@@ -111,7 +111,7 @@ describe('adopting rooms while the service is stopped', () => {
     expect([code, stdout, stderr]).toEqual([1, '', expect.stringContaining(message)])
   })
 
-  it('explains how to use the sandbox of a running service if no vendor is configured', async () => {
+  it("suggests using a running service's sandbox when no vendor is configured", async () => {
     delete env['LIVE_BASE_URL']
     const { code, stderr } = await run('--public')
     expect([code, stderr]).toEqual([1, expect.stringMatching(/LIVE_BASE_URL[^]*\n {2}--service http[^]*--key-file .*sandbox-api-key\n$/)])
@@ -134,8 +134,8 @@ describe('adopting rooms while the service is stopped', () => {
   })
 })
 
-describe('adopting rooms while the service is running', () => {
-  it('suggests --service if the SQLite file is in use, and adopts rooms through the service', async () => {
+describe('room-ledger adopt while the service is running', () => {
+  it('suggests --service when the SQLite file is in use, and adds rooms through the service', async () => {
     await createVendorRooms('one', 'two', '../three/?#')
     const file = writeRoomList('one', 'two', '../three/?#', 'nobody')
     const { service, url } = await startService()
@@ -162,7 +162,7 @@ describe('adopting rooms while the service is running', () => {
     }
   })
 
-  it('adopts rooms directly into EventStoreDB, where the service sees them immediately', async () => {
+  it('writes rooms directly to EventStoreDB, where the service sees them immediately', async () => {
     const double = await startDouble()
     onTestFinished(() => double.close())
     Object.assign(env, { EVENT_STORE_URL: double.url, AUDIT_SIGNING_KEY_FILE: keyForTests() })

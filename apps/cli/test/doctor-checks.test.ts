@@ -137,13 +137,13 @@ describe('doctor: file checks', () => {
     expect(checkApiKeys(settings(), false)).toMatchObject({ verdict: 'fix', message: expect.stringMatching(/API_KEYS_FILE.*ENOENT/) })
   })
 
-  it('names DATA_DIR if a file is in place of the directory', () => {
+  it('reports an error when DATA_DIR is a file instead of a directory', () => {
     writeFileSync(join(directory, 'file'), '')
     const finding = checkDataDir(settings({ DATA_DIR: join(directory, 'file', 'data') }))
     expect(finding).toMatchObject({ verdict: 'fix', message: expect.stringMatching(/DATA_DIR.*is not a directory/) })
   })
 
-  it('accepts only an Ed25519 audit key that other users cannot read', () => {
+  it('requires the audit key to be an Ed25519 key that other users cannot read', () => {
     const file = join(directory, 'audit-key.pem')
     const write = (key: ReturnType<typeof generateKeyPairSync>['privateKey'] | string, mode: number) => {
       writeFileSync(file, typeof key === 'string' ? key : (key.export({ type: 'pkcs8', format: 'pem' }) as string))
@@ -193,7 +193,7 @@ describe('doctor: SQLite store check', () => {
     ])
   })
 
-  it('reports a file that is not a ledger, and a path that cannot be created', async () => {
+  it('reports an error for an invalid database file or a path that cannot be created', async () => {
     writeFileSync(path(), 'a letter to my aunt, which is longer than the header of a database'.repeat(10))
     expect(await checkEventStore(settings())).toMatchObject([
       { verdict: 'fix', message: expect.stringMatching(/not a SQLite database.*another file/) },
@@ -220,7 +220,7 @@ describe('doctor: EventStoreDB check', () => {
     await store.close()
   }
 
-  it('deploys no projections, and reports them as running once they are deployed', async () => {
+  it('reports the status of projections without deploying them', async () => {
     for (let time = 0; time < 2; time += 1) {
       expect(await check()).toMatchObject([
         { verdict: 'ok', message: expect.stringMatching(/^EventStoreDB is accessible/) },

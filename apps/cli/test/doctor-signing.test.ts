@@ -33,11 +33,11 @@ const signCheckpoint = (key: KeyObject, size: number): string =>
   signNote(formatCheckpoint({ origin, size, root: emptyRoot }), { name: origin, privateKey: key })
 
 describe('doctor: signing check', () => {
-  it('reports nothing if the ledger has no key yet', async () => {
+  it('returns no findings when the ledger has no signing key yet', async () => {
     expect(await check(join(directory, 'none.pem'))).toEqual([])
   })
 
-  it("accepts the ledger's key, and reports a different key, a missing key, and a different origin", async () => {
+  it("passes with the ledger's own key, and fails for a wrong key, a missing key, or a wrong origin", async () => {
     const { file } = await adoptNewKey()
     createKeyFile(join(directory, 'other.pem'))
     expect(await check(file)).toMatchObject([{ verdict: 'ok' }])
@@ -50,7 +50,7 @@ describe('doctor: signing check', () => {
     expect(await check(file, undefined, 'other.test')).toMatchObject([{ verdict: 'fix', message: expect.stringMatching(/LEDGER_ORIGIN/) }])
   })
 
-  it('accepts an empty or older sink, and reports one that is missing, ahead, foreign, or unreachable', async () => {
+  it('accepts empty or lagging checkpoint storage, and fails if it is missing, unreachable, ahead, or from another ledger', async () => {
     const { file, key } = await adoptNewKey()
     const sink = join(directory, 'sink')
     const sinkFinding = async () => (await check(file, sink))[1]

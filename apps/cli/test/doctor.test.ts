@@ -71,7 +71,7 @@ describe('room-ledger doctor', () => {
     })
   })
 
-  it('passes every check with valid settings, and skips the unconfigured sink', async () => {
+  it('passes with valid settings and skips the checkpoint storage check when it is not configured', async () => {
     const { code, lines, stderr } = await run(await createValidEnv())
     expect([code, stderr]).toEqual([0, ''])
     const [notes, others] = [true, false].map((isNote) => lines.filter((line) => line.startsWith('note') === isNote))

@@ -148,7 +148,7 @@ describe('export and verify', () => {
     expect(existsSync(pathTo('other.ndjson'))).toBe(false)
   })
 
-  it('fails an unsealed export, or only warns with --allow-unsealed', async () => {
+  it('rejects an export without a closing signature, but only warns with --allow-unsealed', async () => {
     const [head, ...rows] = readFileSync(pathTo('cut-twice.ndjson'), 'utf8').trimEnd().split('\n')
     const { checkpoint } = JSON.parse(rows.at(-1)!)
     writeFileSync(pathTo('bare.ndjson'), `${head!.replace(',"sealed":true', '')}\n${JSON.stringify({ checkpoint, events: 0 })}\n`)
@@ -255,7 +255,7 @@ describe('export and verify', () => {
     expect(stderr.trim()).toMatch(/^.+$/)
   })
 
-  it('creates no file for an unknown room or a wrong key', async () => {
+  it('does not create a file when the room is unknown or the API key is wrong', async () => {
     expect(await runExport('x.ndjson', '--room', 'nobody-knows')).toMatchObject({
       code: 2,
       stderr: expect.stringContaining('was not found in the ledger'),

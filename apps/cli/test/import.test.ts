@@ -109,8 +109,8 @@ const eventsInStore = async (): Promise<number> => {
 const counts = (recorded: number, duplicate: number, rejected = 0, quarantined = 0): string =>
   `${recorded} recorded, ${duplicate} duplicates, ${quarantined} quarantined, 0 stored, 0 ignored, ${rejected} rejected.\n`
 
-describe('importing before-hooks', () => {
-  it('stores identical lines separately across batches, and adds nothing when the file is imported again', async () => {
+describe('importing approval callbacks (before-hooks)', () => {
+  it('stores identical lines as separate callbacks across batches, without duplicating them on a second import', async () => {
     const command = 'Live.CallbackBeforeSendGift'
     env['LIVE_CALLBACK_KEEP'] = command
     const line = JSON.stringify({ body: { CallbackCommand: command, RoomId: 'gifts' }, receivedAt: new Date(startedAt).toISOString() })
@@ -130,7 +130,7 @@ describe('importing before-hooks', () => {
 })
 
 describe('importing while the service is stopped', () => {
-  it('rebuilds rooms from lines in any order, and ignores a second import and a live duplicate', async () => {
+  it('imports lines in any order and ignores callbacks that are imported or delivered again', async () => {
     const file = write(`${callbackLines(20).toReversed().join('\n')}\n`)
     expect(await run(file)).toMatchObject({ code: 0, stdout: counts(80, 0) })
     expect(await run(file)).toMatchObject({ code: 0, stdout: counts(0, 80) })
@@ -202,7 +202,7 @@ describe('importing while the service is stopped', () => {
     [['past.ndjson', '--service', 'http://127.0.0.1:9'], 'must be used together'],
     [['past.ndjson', '--service', 'http://127.0.0.1:9', '--key-file', 'keys.json'], 'must contain only the secret'],
     [['past.ndjson', '--service', 'http://127.0.0.1:9', '--key-file', 'secret'], 'no response from'],
-  ])('explains what is wrong with the arguments %j and imports nothing', async (args, message) => {
+  ])('rejects the arguments %j with an explanation and does not import anything', async (args, message) => {
     write(callbackLines(1).join('\n'))
     writeFileSync(join(directory, 'past.zip'), 'PK\u0003\u0004')
     writeFileSync(join(directory, 'cut-off.json'), `[${callbackLines(1).join(',')}`)
@@ -236,7 +236,7 @@ describe('an interrupted import', () => {
   const waitForProgress = (file: string) =>
     eventually(() => existsSync(`${file}.progress`) && JSON.parse(readFileSync(`${file}.progress`, 'utf8')).tally.recorded > 0)
 
-  it('resumes after being killed twice, and records each event and each rejected line once', async () => {
+  it('resumes after being killed twice without duplicating events or rejected lines', async () => {
     const file = write(mixed)
     for (let n = 0; n < 2; n += 1) {
       const program = start(file)

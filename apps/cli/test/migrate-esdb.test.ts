@@ -58,7 +58,7 @@ it('copies every event even if the last entry in the log is a stream tombstone',
   await back.close()
 })
 
-it('loses, duplicates, and reorders nothing if the connection drops before or after a commit', async () => {
+it('does not lose, duplicate, or reorder events when the connection drops before or after a commit', async () => {
   const on = 'append'
   double.faults.random({
     seed: 4,

@@ -79,7 +79,7 @@ describe('stores that cannot be opened', () => {
     await expect(open(esdb, esdb)).rejects.toThrow('--from and --to refer to the same store: esdb://one:2113')
   })
 
-  it('names the option and URL of a server that does not respond in time, and releases the source', async () => {
+  it('reports the option and URL when a server times out, and releases the source store', async () => {
     await createStore('store.db')
     const silentServer = createServer(() => undefined).listen(0, '127.0.0.1')
     await new Promise((resolve) => silentServer.once('listening', resolve))

@@ -42,7 +42,7 @@ describe('migrateLog', () => {
     expect(steps).toEqual({ Copying: [7, 7], Verifying: [14, 14] })
   })
 
-  it('writes nothing on a second run and verifies again', async () => {
+  it('verifies the copy again on a second run without writing any events', async () => {
     const first = await migrateLog(source, target, withoutProgress)
     const head = await target.head()
     expect(await migrateLog(source, target, withoutProgress)).toEqual({ ...first, found: 7, copied: 0 })
@@ -137,7 +137,7 @@ describe('migrateLog', () => {
     expect(migrated.difference).toMatch(/Event 4 of the log/)
   })
 
-  it('copies a log without ledger streams into a store that already has a ledger', async () => {
+  it('allows copying unrelated streams into a store that already contains a ledger', async () => {
     const notes = createMemoryStore()
     await appendToStreams(notes, ['notes-a', 'notes-b'])
     await migrateLog(source, target, withoutProgress)
@@ -175,7 +175,7 @@ describe('migrateLog', () => {
     expect(await readLogContent(target)).toEqual(await readLogContent(source))
   })
 
-  it('stops and reports the gap if the start of the source was removed', async () => {
+  it("fails when the source's earliest events were deleted", async () => {
     const shortened: EventStore = { ...source, readAll: (options = {}) => source.readAll({ ...options, after: 1n }) }
     await expect(migrateLog(shortened, target, withoutProgress)).rejects.toThrow(/room-a: .*revision 1, but the target has 0 events.*gaps/)
   })

@@ -59,7 +59,7 @@ describe('room-ledger projections without a store', () => {
   })
 
   it.each(['postgres://admin:hidden@host/db', 'esdb://admin:hidden@127.0.0.1:1?tls=maybe', 'esdb://admin:hidden@127.0.0.1:1?tls=false'])(
-    'names the variable but not the password for the unusable URL %s',
+    'names the setting without revealing the password when the URL %s is unusable',
     async (url) => {
       const { code, stdout, stderr } = await run({ EVENT_STORE_URL: url }, 'status')
       expect([code, stdout]).toEqual([1, ''])

@@ -55,7 +55,7 @@ describe('reading a file line by line', () => {
     )
   })
 
-  it('returns a line at the size limit in full, and only the start of a longer one with the reason', async () => {
+  it('returns a line at the size limit in full, and truncates and flags a longer line', async () => {
     const lines = await writeAndReadLines(`${'a'.repeat(limit)}\n${'b'.repeat(limit + 1)}\nlast`)
     expect(lines.map(({ text, why }) => [text.length, why])).toEqual([
       [limit, undefined],

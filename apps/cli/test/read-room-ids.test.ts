@@ -44,7 +44,7 @@ it.each<[string, string | Buffer]>([
   expect(await readIdsFrom(content)).toEqual(['show-1', '0042'])
 })
 
-it('reads whole lines as IDs if a list with commas and quotes is not a table', async () => {
+it('treats each line as one ID when a file has commas and quotes but is not a table', async () => {
   expect(await readIdsFrom('a,b\n"c\nd;e\n')).toEqual(['a,b', '"c', 'd;e'])
   expect(await readIdsFrom('a,b')).toEqual(['a,b'])
 })

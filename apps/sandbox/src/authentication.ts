@@ -11,9 +11,9 @@ const signatureErrors: Readonly<Record<Exclude<UserSigVerdict, 'ok'>, readonly [
 }
 
 /**
- * Authenticates a REST call. The checks run in this order: the query format, the application ID, the UserSig, and whether the caller
- * is an App admin.
- * @param query the parameters as received, because their names are case-sensitive (tc 1071/76832)
+ * Authenticates a REST call. The checks run in this order: the query string format, the application ID, the UserSig, and whether the
+ * caller is an App admin.
+ * @param query the parameters as received, because their names are case-sensitive (vendor docs: tc 1071/76832)
  * @returns the caller's identifier
  */
 export function authenticateRestCall({ settings, now }: SandboxContext, query: Readonly<Record<string, unknown>>): string {
@@ -47,7 +47,7 @@ export function authenticateRestCall({ settings, now }: SandboxContext, query: R
   return identifier
 }
 
-/** `get_room_list` has its own, lower rate limit (trtc 63405). */
+/** `get_room_list` has its own, lower rate limit (vendor docs: trtc 63405). */
 const LIST_CALLS_PER_SECOND = 10
 
 /** Returns a function that counts a call and throws if its API has exceeded the rate limit within the last second. */

@@ -7,7 +7,7 @@ import type { SandboxSettings } from './settings.js'
 
 export const supportedCallbackCommands: readonly string[] = [...Object.values(callbackCommands), memberStateChangedCommand]
 
-/** An application's callback URL and subscribed commands. Changes take effect immediately, whereas the vendor takes 2 minutes. */
+/** An application's callback URL and enabled callback types. Changes apply immediately. At the real vendor, they take 2 minutes. */
 export interface CallbackTarget {
   url?: string
   commands: readonly string[]
@@ -15,7 +15,7 @@ export interface CallbackTarget {
   tokenEnabled: boolean
 }
 
-/** The commands whose documented example URL has neither ClientIP nor OptPlatform (trtc 72553, 72554). */
+/** The callback types that omit ClientIP and OptPlatform, as in the vendor's example URLs (vendor docs: trtc 72553, 72554). */
 const commandsWithoutOrigin: ReadonlySet<string> = new Set([callbackCommands.ownerChanged, callbackCommands.adminsChanged])
 
 /** The delivery status of one callback, as listed by `GET /_sandbox/callbacks`. */
@@ -116,8 +116,8 @@ export function createCallbackSender(settings: SandboxSettings, target: Callback
   }
 
   /**
-   * Returns the HTTP status, or undefined if no response arrived in time. Like the vendor, it ignores the response body of
-   * after-hooks.
+   * Posts a callback. Returns the HTTP status, or undefined if no response arrived in time. The response body is ignored, because the
+   * vendor also ignores it for notification callbacks.
    */
   const post = async (command: string, json: string, actor: SandboxActor, signal: AbortSignal): Promise<number | undefined> => {
     if (target.url === undefined) {

@@ -8,13 +8,13 @@ export const defaultSandboxSettings = {
   adminAccounts: ['administrator'] as readonly string[],
   secretKey: SANDBOX_SECRET_KEY,
   // The remaining settings have no environment variable, because only tests need to change them.
-  /** The maximum calls per second to each API, as at the vendor. */
+  /** The maximum calls per second to each API. The default matches the real vendor. */
   rateLimit: 200,
-  /** The minimum interval between two creates of the same room ID, as at the vendor. */
+  /** The minimum time before the same room ID can be created again. The default matches the real vendor. */
   createIntervalMs: 1000,
   /** How long a connection stays open when an injected fault withholds the response. */
   hangMs: 30_000,
-  /** The timeout for a callback response. The vendor documents 2 s for its Chat webhooks (trtc 34354). */
+  /** The timeout for a callback response. The vendor documents 2 s for its Chat webhooks (vendor docs: trtc 34354). */
   callbackTimeoutMs: 2000,
 }
 
@@ -23,7 +23,7 @@ export interface SandboxSettings extends Readonly<typeof defaultSandboxSettings>
   readonly callbackUrl?: string
   readonly callbackToken?: string
   readonly stateFile?: string
-  /** If set, only these accounts and the admin accounts may own rooms. Otherwise, every account counts as imported. */
+  /** If set, only these accounts and the admin accounts may own rooms. Otherwise, any account is accepted. */
   readonly importedAccounts?: readonly string[]
 }
 
@@ -74,7 +74,7 @@ export function readSandboxSettings(env: NodeJS.ProcessEnv): { settings: Sandbox
   return problems.length > 0 ? { problems } : { settings }
 }
 
-/** Returns true if the vendor would accept the value as a callback URL, which must use http or https (trtc 74157). */
+/** Returns true if the vendor would accept the value as a callback URL, which must use http or https (vendor docs: trtc 74157). */
 export function isHttpUrl(value: string): boolean {
   return URL.canParse(value) && /^https?:$/.test(new URL(value).protocol)
 }

@@ -21,7 +21,7 @@ export function registerVendorRoutes(app: FastifyInstance, context: SandboxConte
     if (error instanceof VendorApiError) {
       return reply.send(errorEnvelope(error))
     }
-    // Report Fastify's own rejections, such as an oversized body, as the vendor's format error. Any other error is a bug.
+    // Report Fastify's own request errors, such as an oversized body, as the vendor's "invalid format" error. Other errors are bugs.
     if (request.url.startsWith('/v4/') && (error.statusCode ?? 500) < 500) {
       return reply.code(200).send(errorEnvelope(new VendorApiError(60003, error.message)))
     }
@@ -86,7 +86,7 @@ let sequence = 0
 /** Returns a unique request ID in the vendor's format. */
 const nextRequestId = (): string => `Id-${randomBytes(16).toString('hex')}-O-Seq-${(sequence += 1)}`
 
-// Every response is wrapped in an envelope and has HTTP status 200, whether the call succeeded or failed (trtc 63398).
+// Every response is wrapped in an envelope and has HTTP status 200, whether the call succeeded or failed (vendor docs: trtc 63398).
 const successEnvelope = (Response: object | void) => ({
   ActionStatus: 'OK',
   ErrorInfo: '',

@@ -27,7 +27,7 @@ describe('simulated client actions', () => {
     return (await room())?.['status'] === 'active'
   }
 
-  it('reports the account as the operator, together with its platform', async () => {
+  it('includes the acting account and its platform in the callback', async () => {
     expect((await vendor.act('r', 'alice', 'rename', { roomName: 'New', clientIp: '10.1.2.3' })).status).toBe(200)
     expect(await lastCallback()).toMatchObject({
       query: { CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', OptPlatform: 'Android', ClientIP: '10.1.2.3' },
@@ -37,7 +37,7 @@ describe('simulated client actions', () => {
     expect(await lastCallback()).toMatchObject({ query: { OptPlatform: 'iOS' }, body: { RoomInfo: { CoverURL: 'https://x' } } })
   })
 
-  it('creates, transfers, and dissolves a room', async () => {
+  it('creates, transfers, and destroys a room', async () => {
     await vendor.act('own', 'bob', 'create', { roomName: 'Mine' })
     expect(await lastCallback()).toMatchObject({
       body: { Operator_Account: 'bob', RoomInfo: { RoomId: 'own', RoomName: 'Mine', Owner_Account: 'bob' } },
@@ -51,7 +51,7 @@ describe('simulated client actions', () => {
     expect(await lastCallback()).toMatchObject({ body: { Operator_Account: 'carol', EventType: 'DestroyByUser', RoomId: 'own' } })
   })
 
-  it('sends member callbacks for entering, losing and resuming the heartbeat, and leaving', async () => {
+  it('sends member callbacks when a user enters, goes offline, comes back online, and leaves', async () => {
     await vendor.act('r', 'bob', 'enter')
     for (const action of ['loseHeartbeat', 'loseHeartbeat', 'resumeHeartbeat', 'leave']) {
       await vendor.act('r', 'bob', action)
@@ -121,7 +121,7 @@ describe('simulated client actions', () => {
       })
     })
 
-    it('keeps an empty room until its bots are removed', async () => {
+    it('does not destroy an empty room until its bots are removed', async () => {
       await setTimers({ afterNoUsersMs: 30 })
       await vendor.act('r', 'robo', 'addBot')
       await vendor.act('r', 'bob', 'enter')
@@ -152,7 +152,7 @@ describe('simulated client actions', () => {
       expect(await waitForDestroy()).toBe(true)
     })
 
-    it('keeps a room whose owner is a bot or whose owner has changed', async () => {
+    it('does not destroy a room when its owner is a bot or it has a new owner', async () => {
       await setTimers({ afterOwnerLeaveMs: 50, afterOwnerOfflineMs: 50 })
       await vendor.act('r', 'bob', 'enter')
       await vendor.act('r', 'alice', 'enter')

@@ -26,7 +26,7 @@ describe('callbacks', () => {
     return receiver.received.map((callback) => callback.body)
   }
 
-  it('reports a created room with every documented field', async () => {
+  it('sends every documented field when a room is created', async () => {
     const before = Date.now()
     await vendor.create('r', { Owner_Account: 'alice', RoomName: 'Evening', Category: [1, 2], CoverURL: 'https://x/y.png' })
     const { path, query, headers, body } = await waitForCallback(1)
@@ -60,7 +60,7 @@ describe('callbacks', () => {
     })
   })
 
-  it('reports an update as a snapshot without the notice, and sends nothing if no field changed', async () => {
+  it('sends all fields except Notice after an update, and no callback if the update changed nothing', async () => {
     await vendor.create('r', { RoomName: 'Before' })
     const update = (info: Record<string, unknown>) => vendor.code('update_room_info', { RoomInfo: { RoomId: 'r', ...info } })
     expect(await update({ RoomName: 'Before', Category: [] })).toBe(0)
@@ -84,7 +84,7 @@ describe('callbacks', () => {
     expect(more).toEqual([])
   })
 
-  it('reports an owner change without ClientIP or OptPlatform, and sends nothing if the owner is the same', async () => {
+  it('omits ClientIP and OptPlatform for an owner change, and sends no callback if the owner is unchanged', async () => {
     await vendor.create('r', { Owner_Account: 'alice' })
     await vendor.code('change_room_owner', { RoomId: 'r', NewOwner_Account: 'alice' })
     await vendor.code('change_room_owner', { RoomId: 'r', NewOwner_Account: 'bob' })
@@ -100,7 +100,7 @@ describe('callbacks', () => {
     })
   })
 
-  it('reports a destroyed room with its final state and totals', async () => {
+  it('sends the final state and statistics when a room is destroyed', async () => {
     await vendor.create('r', { Owner_Account: 'alice', CustomInfo: 'c' })
     await vendor.code('destroy_room', { RoomId: 'r' })
     const { query, body } = await waitForCallback(2)
@@ -159,7 +159,7 @@ describe('callbacks', () => {
     expect(query['Sign']).toBe(createHash('sha256').update(`xxxxyyyy${query['RequestTime']}`).digest('hex'))
   })
 
-  it('appends its parameters to the existing query of the callback URL', async () => {
+  it("appends its parameters to the callback URL's existing query string", async () => {
     sandbox.setCallback(`${receiver.url}/hooks/a%20b?tenant=7#top`)
     await vendor.create('r')
     const { path, query } = await waitForCallback(1)
@@ -261,7 +261,7 @@ describe('callbacks', () => {
     },
   )
 
-  it('retries with the same body if retry is set', async () => {
+  it('resends the same body when retries are enabled', async () => {
     await vendor.control('PUT', 'faults', { retry: 2 })
     const statusCodes = [503, 500, 200]
     respond = () => statusCodes.shift() ?? 200

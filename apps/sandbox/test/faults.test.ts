@@ -120,13 +120,13 @@ describe('fault injection', () => {
     expect(await runWithSeed(8, 0)).not.toEqual(first)
   })
 
-  it('fails a call with the given code, without effect', async () => {
+  it('returns the configured error code without executing the call', async () => {
     await setFaults({ rest: { failWith: 100001 } })
     expect((await vendor.create('r')).ErrorCode).toBe(100001)
     expect(await vendor.rooms()).toEqual([])
   })
 
-  it('responds with a gateway 502, without effect', async () => {
+  it('returns a gateway 502 without executing the call', async () => {
     await setFaults({ http502: 1 })
     const response = await vendor.raw('create_room', { RoomInfo: { RoomId: 'r', RoomType: 'Live', SeatTemplate: 'Karaoke' } })
     expect(response.status).toBe(502)
@@ -134,7 +134,7 @@ describe('fault injection', () => {
     expect(await vendor.rooms()).toEqual([])
   })
 
-  it('withholds the response, without effect', async () => {
+  it('leaves a call hanging without executing it', async () => {
     await setFaults({ timeout: 1 })
     await expect(vendor.create('r')).rejects.toThrow()
     expect(await vendor.rooms()).toEqual([])
@@ -194,7 +194,7 @@ describe('fault injection', () => {
       expect(receiver.received.length).toBeLessThan(170)
     })
 
-    it('does not change which calls the other faults hit', async () => {
+    it('does not change which calls are affected by other faults', async () => {
       const codes = async (more: object) => {
         await setFaults({ seed: 5, failWith: { code: 100001, probability: 0.5 }, ...more })
         const all: number[] = []
@@ -224,7 +224,7 @@ describe('fault injection', () => {
     expect(failureCount).toBeLessThan(160)
   })
 
-  it('does not delay shutdown with a hanging call', async () => {
+  it('shuts down without waiting for a hanging call', async () => {
     const { sandbox: other, vendor: caller } = await startSandbox({ hangMs: 60_000 })
     await caller.control('PUT', 'faults', { timeout: 1 })
     const call = caller.create('r').catch(() => 'cut')

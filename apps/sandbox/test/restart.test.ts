@@ -126,7 +126,7 @@ describe('the sandbox process', () => {
     expect(output.text).toContain('SANDBOX_CALLBACK_URL')
   })
 
-  it('reports a port that is in use in one sentence and exits with code 78', async () => {
+  it('prints a short error and exits with code 78 when the port is in use', async () => {
     const { port } = new URL(await waitForUrl(start({}).child))
     const { child, output } = start({ SANDBOX_PORT: port })
     expect(await waitForExit(child)).toBe(78)

@@ -70,7 +70,7 @@ describe('the room commands', () => {
       expect(await vendor.info(roomId)).toMatchObject({ RoomId: roomId })
     })
 
-    it('returns 100010 if the caller or the requested owner has the ID, and 100003 if another account does', async () => {
+    it('returns 100010 if the caller or requested owner already owns the room, and 100003 if someone else does', async () => {
       await vendor.create('taken', { Owner_Account: 'alice' })
       expect((await vendor.create('taken', { Owner_Account: 'alice' })).ErrorCode).toBe(100010)
       expect((await vendor.create('taken', { Owner_Account: 'bob' })).ErrorCode).toBe(100003)
@@ -164,7 +164,7 @@ describe('the room commands', () => {
     await other.close()
   })
 
-  it('rejects a second create of the same ID within the minimum interval', async () => {
+  it('rejects creating the same room ID twice within the minimum interval', async () => {
     const { sandbox: other, vendor: client } = await startSandbox({ createIntervalMs: 60_000 })
     await client.create('again')
     await client.code('destroy_room', { RoomId: 'again' })
@@ -173,7 +173,7 @@ describe('the room commands', () => {
     await other.close()
   })
 
-  it('rejects accounts that were not imported if importedAccounts is set', async () => {
+  it('rejects accounts that are not listed in importedAccounts', async () => {
     const { sandbox: other, vendor: strict } = await startSandbox({ importedAccounts: ['alice'] })
     expect((await strict.create('r', { Owner_Account: 'bob' })).ErrorCode).toBe(70107)
     expect((await strict.create('r', { Owner_Account: 'alice' })).ErrorCode).toBe(0)

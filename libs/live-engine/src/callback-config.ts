@@ -16,7 +16,7 @@ export interface CallbackRequirements {
   readonly callbackPathSecret: string | undefined
   /** The accepted signing tokens. If the list is empty, unsigned callbacks are accepted. */
   readonly callbackTokens: readonly string[]
-  /** The callback commands to store in addition to those that report room facts. */
+  /** Additional callback types to store. Callbacks that report room changes are always stored. */
   readonly callbackKeep: readonly string[]
 }
 
@@ -27,15 +27,15 @@ export const buildCallbackUrl = (publicUrl: string, pathSecret: string | undefin
   `${publicUrl}${callbackPath}${pathSecret === undefined ? '' : `/${pathSecret}`}`
 
 /**
- * Lists the canonical names of the commands that the vendor must send. The non-blocking switch is excluded, because listing it in
- * `callbackKeep` must never turn it on.
+ * Lists the canonical names of the callback types that must be enabled at the vendor. `nonBlockingSwitch` is always excluded, because it
+ * changes the vendor's behavior and must not be enabled through `callbackKeep`.
  */
 export const listRequiredCommands = ({ callbackKeep }: Pick<CallbackRequirements, 'callbackKeep'>): readonly string[] => {
   const keptCommands = callbackKeep.filter((command) => command !== nonBlockingSwitch).map(toCanonicalCommand)
   return [...new Set([...Object.values(callbackCommands), ...keptCommands])]
 }
 
-/** Lists the required commands that the vendor does not send under any of their names. */
+/** Lists the required callback types that are not enabled at the vendor. A type that is enabled under an alias is not missing. */
 export const findMissingCommands = (
   configured: readonly string[],
   requirements: Pick<CallbackRequirements, 'callbackKeep'>,
@@ -50,7 +50,7 @@ export const findMissingCommands = (
  */
 export type CallbackConfigProblem = 'off' | 'other-address' | 'other-path-secret' | 'commands-missing' | 'unsigned' | 'other-token'
 
-/** Finds the problems in the vendor's configuration that keep callbacks from being recorded. */
+/** Finds problems in the vendor's configuration that prevent this service from receiving or accepting callbacks. */
 export const findCallbackConfigProblems = (
   { url, commands, token }: CallbackConfig,
   requirements: CallbackRequirements,

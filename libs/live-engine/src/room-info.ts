@@ -34,7 +34,7 @@ const statisticFields = {
   totalLikesReceived: 'TotalLikesReceived',
 } as const satisfies Record<keyof Statistics, keyof VendorStatistic>
 
-/** The attributes that `update_room_info` can set (tc 1071/76886). */
+/** The attributes that `update_room_info` can set (vendor docs: tc 1071/76886). */
 const settableFields = [
   'roomName',
   'maxMemberCount',
@@ -51,7 +51,7 @@ export type SettableInfo = Pick<RoomInfo, (typeof settableFields)[number]>
 
 /** The attributes that can be set when a room is created. */
 export interface NewRoomInfo extends Omit<SettableInfo, 'notice'> {
-  /** For the `AudioSalon` and `Karaoke` templates. A video template may override it. */
+  /** The number of seats for the `AudioSalon` and `Karaoke` templates. A video template may override it. */
   readonly maxSeatCount?: number
   /** Defaults to true, which makes the room eligible for the vendor's automatic recording. */
   readonly isUnlimitedRoomEnabled?: boolean
@@ -81,8 +81,8 @@ export interface VendorRoom {
 }
 
 /**
- * Reads a room from a REST response, with the same rules as for callbacks. Unreadable fields are omitted, such as the `TakeSeatMode:
- * 1` that one version of the documentation shows (trtc-zh 63420).
+ * Reads a room from a REST response, with the same rules as for callbacks. Unreadable fields are omitted. For example, one version of the
+ * documentation shows a numeric `TakeSeatMode` (vendor docs: trtc-zh 63420).
  * @param requestedRoomId used if the response has no room ID
  */
 export const readVendorRoom = (reader: FieldReader, requestedRoomId?: string): VendorRoom | undefined => {

@@ -16,7 +16,7 @@ export type VendorProblemType =
   /** The vendor itself does not know whether the call took effect. */
   | 'vendor-unclear'
 
-/** The API domain of each region (trtc 63398). */
+/** The API domain of each region (vendor docs: trtc 63398). */
 const domains =
   'console.tim.qq.com (mainland China), adminapisgp.im.qcloud.com (Singapore), adminapiusa.im.qcloud.com (United States), adminapiidn.im.qcloud.com (Jakarta)'
 const wrongKeyRemedy = 'LIVE_SECRET_KEY is not the key of this application: copy it from the vendor console'
@@ -27,8 +27,8 @@ const disabledAppRemedy = 'the application is disabled: enable it in the vendor 
 const wrongProductRemedy = 'the application belongs to another product: enable Live for it in the vendor console, or check LIVE_SDK_APP_ID'
 
 /**
- * Details for individual error codes (trtc 60027, trtc 63398, trtc 34348). `type` overrides the problem type of the code's class.
- * `remedy` tells an operator how to fix an error that blocks all calls.
+ * Details for individual error codes (vendor docs: trtc 60027, trtc 63398, trtc 34348). `type` overrides the problem type of the code's
+ * class. `remedy` tells an operator how to fix an error that blocks all calls.
  */
 const codeDetails: Readonly<Record<number, { readonly type?: VendorProblemType; readonly remedy?: string }>> = {
   60002: { type: 'vendor-configuration', remedy: 'LIVE_BASE_URL must be only the domain, without a path' },
@@ -73,7 +73,7 @@ const codeDetails: Readonly<Record<number, { readonly type?: VendorProblemType; 
   100011: { type: 'room-id-taken' },
   100013: { remedy: `a limit of your plan was reached: ${billingRemedy}` },
   100015: { type: 'vendor-refused-parameters' },
-  // A name or other text contains prohibited words (trtc 63401).
+  // A name or other text contains prohibited words (vendor docs: trtc 63401).
   100026: { type: 'vendor-refused-parameters' },
 }
 
@@ -100,5 +100,5 @@ export const remedyForVendorCode = (code: number): string | undefined => codeDet
 /** Returns true if the vendor reports that the room does not exist. */
 export const isRoomNotFound = ({ errorCode }: VendorAnswer): boolean => errorCode === vendorErrorCodes.roomAbsent
 
-/** Returns true if a create failed because the operator already owns a room with this ID, which may be the requested room. */
+/** Returns true if creating a room failed because the operator account already owns a room with that ID. */
 export const isRoomAlreadyOwned = ({ errorCode }: VendorAnswer): boolean => errorCode === vendorErrorCodes.roomIdTakenByOperator

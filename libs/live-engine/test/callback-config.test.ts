@@ -13,9 +13,9 @@ const validConfig: CallbackConfig = {
   token: 'old',
 }
 
-describe('commands with two names', () => {
+describe('callback type aliases', () => {
   const names = ['Live.CallbackAfterCloudRecordingChanged', 'Follow.CallbackAfterCloudRecordingChanged']
-  it.each([names, names.toReversed()])('accepts a subscription to %s when %s is kept', (subscribed, kept) => {
+  it.each([names, names.toReversed()])('accepts a subscription to %s when callbackKeep lists %s', (subscribed, kept) => {
     const config = { url: 'https://ledger.test/callbacks/live', commands: [...Object.values(callbackCommands), subscribed] }
     expect(findCallbackConfigProblems(config, { callbackPathSecret: undefined, callbackTokens: [], callbackKeep: [kept] })).toEqual([])
   })

@@ -21,7 +21,7 @@ describe('callback signatures', () => {
     expect(verifyCallbackSign({ sign, requestTime }, [token], now + 5000, 4)).toBe('stale')
   })
 
-  it('accepts a signature from any configured token, and no other', () => {
+  it('accepts only signatures made with a configured token', () => {
     expect(verifyCallbackSign({ sign, requestTime }, ['old', token], now)).toBe('ok')
     expect(verifyCallbackSign({ sign, requestTime }, ['old', 'new'], now)).toBe('wrong')
     expect(verifyCallbackSign({ sign, requestTime }, [], now)).toBe('wrong')

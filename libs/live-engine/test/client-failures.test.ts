@@ -117,7 +117,7 @@ describe('vendor error details', () => {
     ['a response without a code', '{"ActionStatus":"FAIL","ErrorInfo":"what?","RequestId":7}', { errorInfo: 'what?', requestId: '7' }],
     ['a response without a status', '{"ErrorCode":"100004","RequestId":"r-9"}', { errorCode: 100004, requestId: 'r-9' }],
     ['an empty response', '{}', undefined],
-  ])('keeps the available details of %s', async (_what, body, vendor) => {
+  ])('preserves the available error details for %s', async (_what, body, vendor) => {
     const { live } = await startClient([text(body)])
     const result = await live.destroyRoom({ roomId: 'r' })
     expect(result.outcome).toBe('unknown')
@@ -148,7 +148,7 @@ describe('vendor error details', () => {
     [404, 'refused'],
     [500, 'unknown'],
     [503, 'unknown'],
-  ])('keeps the details of an HTTP %i response and reports it as %s', async (status, outcome) => {
+  ])('preserves the error details of an HTTP %i response and reports it as %s', async (status, outcome) => {
     const body = '{"ActionStatus":"FAIL","ErrorCode":10010,"ErrorInfo":"group not exist","RequestId":"r-7"}'
     const { live } = await startClient([(response) => response.writeHead(status).end(body)])
     const vendor = { errorCode: 10010, errorInfo: 'group not exist', requestId: 'r-7' }
@@ -207,7 +207,7 @@ describe('calls that the vendor did not execute', () => {
     expect(third! - second!).toBeGreaterThanOrEqual(395)
   })
 
-  it('waits one second before it retries a create that was too frequent', async () => {
+  it('waits one second before retrying a rate-limited room creation', async () => {
     const { live, vendor } = await startClient([fail(100012), ok()])
     expect(await live.createRoom({ roomId: 'r', seatTemplate: 'Karaoke', info: {} })).toMatchObject({ outcome: 'ok' })
     expect(vendor.calls[1]!.at - vendor.calls[0]!.at).toBeGreaterThanOrEqual(995)

@@ -48,7 +48,7 @@ describe('client rate limiting', () => {
     expect(await live.changeRoomOwner({ roomId: 'r', newOwner: 'ben' })).toMatchObject({ outcome: 'ok' })
   })
 
-  it('reserves a slot for a permit until it is used or released', async () => {
+  it('holds a reserved slot until its permit is used or released', async () => {
     const { live } = await startClient([ok()], { rateLimit: 1 })
     const first = await live.admit('destroyRoom')
     const second = await live.admit('destroyRoom')
@@ -84,7 +84,7 @@ describe('client rate limiting', () => {
 })
 
 describe('an unreachable vendor', () => {
-  it('stops sending after ten failures, until a read-only probe succeeds', async () => {
+  it('stops sending calls after ten failures and resumes when a read-only probe succeeds', async () => {
     const { live, vendor, recover } = await startWithVendorDown()
     for (const _ of times(breakerFailureThreshold, Number)) {
       expect(await destroy(live)).toEqual({ outcome: 'unknown', cause: 'http-502' })
@@ -121,7 +121,7 @@ describe('an unreachable vendor', () => {
     expect(probes[1]!.at - probes[0]!.at).toBeGreaterThanOrEqual(1990)
   })
 
-  it('still sends a write that already has a permit, and reports its outcome as unknown', async () => {
+  it('still sends a write that has already reserved a slot, and reports its outcome as unknown', async () => {
     const { live, vendor } = await startWithVendorDown()
     const { permit } = await live.admit('destroyRoom')
     for (const _ of times(breakerFailureThreshold, Number)) {
@@ -159,7 +159,7 @@ describe('an unreachable vendor', () => {
 })
 
 describe('configuration errors', () => {
-  it('reports each code once, does not retry, and keeps the error until a call succeeds', async () => {
+  it('reports each error code once without retrying, and clears the error when a call succeeds', async () => {
     const reported: ConfigurationFault[] = []
     const now = Date.parse('2026-03-26T00:00:00Z')
     const { live, vendor } = await startClient([...times(3, () => fail(70009, 'wrong key')), fail(60010), fail(60009), fail(60009), ok()], {

@@ -51,7 +51,7 @@ describe('EventTime', () => {
     ['" 2025-09-04 11:41 UTC\\n"', '2025-09-04T11:41:00.000Z'],
     ['"Thu, 04 Sep 2025 11:41:01 GMT"', '2025-09-04T11:41:01.000Z'],
     ['"04/Sep/2025:19:41:01 +0800"', '2025-09-04T11:41:01.000Z'],
-  ])('parses %s for every command', (json, occurredAt) => {
+  ])('parses %s for every callback type', (json, occurredAt) => {
     for (const sample of everyCommand) {
       expect(readTimes(withRawJson(withFields(sample, { EventTime: '@' }), json))).toEqual({
         occurredAt,
@@ -110,7 +110,7 @@ describe('CreateTime', () => {
     ['"1703589922"', '2023-12-26T11:25:22.000Z'],
     ['1703589922780', '2023-12-26T11:25:22.780Z'],
     ['"1703589922780"', '2023-12-26T11:25:22.780Z'],
-  ])('uses %s if a create callback has no EventTime', (json, occurredAt) => {
+  ])('uses %s when a room creation callback has no EventTime', (json, occurredAt) => {
     expect(readTimes(withoutEventTime(json))).toEqual({ occurredAt, timeSource: 'createTime', ignored: [] })
   })
 
@@ -154,7 +154,7 @@ describe('implausible times', () => {
     ['whose offset puts it after the year 9999', '"9999-12-31T23:59:59.999-01:00"', '9999-12-31T23:59:59.999Z'],
     ['that overflows to Infinity', `"${'9'.repeat(400)}"`, '9999-12-31T23:59:59.999Z'],
     ['beyond 2^53, with an exponent', '1e20', '9999-12-31T23:59:59.999Z'],
-  ])('uses the receipt time and keeps claimedAt for a time %s', (_what, json, claimedAt) => {
+  ])('falls back to the receipt time and stores the original in claimedAt when given a time %s', (_what, json, claimedAt) => {
     for (const sample of everyCommand) {
       expect(readTimes(withRawJson(withFields(sample, { EventTime: '@' }), json))).toEqual({ ...received, claimedAt, ignored: [] })
     }
@@ -174,7 +174,7 @@ describe('implausible times', () => {
     })
   })
 
-  it('judges plausibility against the receipt time', () => {
+  it('checks plausibility relative to the time the callback was received', () => {
     const body = withFields(samples.ownerChanged, { EventTime: now })
     expect(readTimes(body, iso(now - maxVendorClockLeadMs))).toMatchObject({ timeSource: 'eventTime' })
     expect(readTimes(body, iso(now - maxVendorClockLeadMs - 1))).toMatchObject({ timeSource: 'received', claimedAt: receivedAt })

@@ -53,7 +53,7 @@ describe('the rate limiter', () => {
     )
   })
 
-  it.each([1, 2, 10, 200, 1000])('reaches at least nine tenths of a limit of %i under load', async (perSecond) => {
+  it.each([1, 2, 10, 200, 1000])('achieves at least 90 percent of a limit of %i calls per second under load', async (perSecond) => {
     const callers = Array.from({ length: perSecond * 12 }, (_, n) => ({
       at: Math.floor((n * 10_000) / (perSecond * 12)),
       background: false,
@@ -62,7 +62,7 @@ describe('the rate limiter', () => {
     expect(admitted.filter(({ at }) => at < 10_000).length).toBeGreaterThanOrEqual(Math.floor(perSecond * 10 * 0.9))
   })
 
-  it('limits a burst to a twentieth of the rate', async () => {
+  it('limits a burst to 5 percent of the per-second limit', async () => {
     const { admitted } = await simulate(
       200,
       Array.from({ length: 100 }, () => ({ at: 5000, background: false })),
@@ -111,7 +111,7 @@ describe('the rate limiter', () => {
     expect(order.at(-1)).toBe('late late')
   })
 
-  it('ends all waits when its signal is aborted', async () => {
+  it('cancels all waiting calls when its signal is aborted', async () => {
     const cut = new AbortController()
     const limiter = createRateLimiter(1, maxWaitMs, cut.signal)
     const [first, second] = [limiter.reserve(false).permit!.take(), limiter.reserve(false).permit!.take()]

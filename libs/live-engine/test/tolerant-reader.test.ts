@@ -68,19 +68,16 @@ const withInfo = (sample: string, field: string, json: string): string =>
   JSON.stringify(withInfoFields(sample, { [field]: '@' })).replace(`"${field}":"@"`, `"${field}":${json}`)
 
 describe('optional fields with an undocumented type', () => {
-  it.each(values)(
-    'converts %s = %s in a callback if it is unambiguous, and reports it as ignored otherwise',
-    (field, json, ourName, expected) => {
-      for (const sample of [samples.created, samples.updated, destroyed]) {
-        const { fact, ignored } = translateToFact(withInfo(sample, field, json))
-        const data = fact.data as { info?: Record<string, unknown>; lastInfo?: Record<string, unknown> }
-        const info = (data.info ?? data.lastInfo)!
-        expect(info[ourName]).toEqual(expected)
-        expect(ourName in info).toBe(expected !== undefined)
-        expect(ignored).toEqual(expected === undefined ? [`RoomInfo.${field}`] : [])
-      }
-    },
-  )
+  it.each(values)('converts %s = %s in a callback, or reports it as ignored if it is ambiguous', (field, json, ourName, expected) => {
+    for (const sample of [samples.created, samples.updated, destroyed]) {
+      const { fact, ignored } = translateToFact(withInfo(sample, field, json))
+      const data = fact.data as { info?: Record<string, unknown>; lastInfo?: Record<string, unknown> }
+      const info = (data.info ?? data.lastInfo)!
+      expect(info[ourName]).toEqual(expected)
+      expect(ourName in info).toBe(expected !== undefined)
+      expect(ignored).toEqual(expected === undefined ? [`RoomInfo.${field}`] : [])
+    }
+  })
 
   it.each(values)('reads %s = %s the same way in a get_room_info response', async (field, json, ourName, expected) => {
     const answer = (response: ServerResponse): void =>
@@ -234,7 +231,7 @@ describe('alternative formats of required fields', () => {
     expect(ignored).toHaveLength(100)
   })
 
-  it('uses the valid room ID if the other one has the wrong type', () => {
+  it('uses the valid RoomId when a callback has two and one has the wrong type', () => {
     const inner = translateToFact(withInfoFields(destroyed, { RoomId: {} }))
     expect([inner.roomId, inner.ignored]).toEqual(['436', ['RoomInfo.RoomId']])
     const outer = translateToFact(withFields(samples.created, { RoomId: true }))
@@ -247,7 +244,7 @@ describe('alternative formats of required fields', () => {
     ['empty', '', []],
     ['a number', 7, ['EventType']],
     ['a list', ['DestroyByUser'], ['EventType']],
-  ])('records a null cause for a destroy callback whose EventType is %s', (_what, EventType, ignoredPaths) => {
+  ])("sets the cause to null when a room destruction callback's EventType is %s", (_what, EventType, ignoredPaths) => {
     const { fact, ignored } = translateToFact(withFields(destroyed, { EventType }))
     expect(fact.data).toHaveProperty('cause', null)
     expect(ignored).toEqual(ignoredPaths)
@@ -257,7 +254,7 @@ describe('alternative formats of required fields', () => {
     ['RoomInfo', 'text'],
     ['RoomInfo', ['list']],
     ['Statistic', 5],
-  ])('accepts a destroy callback whose %s is %j', (field, value) => {
+  ])('accepts a room destruction callback whose %s is %j', (field, value) => {
     const { fact, ignored } = translateToFact(withFields(destroyed, { [field]: value }))
     expect(fact).toMatchObject({ type: 'RoomDestroyed', data: { roomId: '436', cause: 'DestroyBySystem' } })
     expect(ignored).toEqual([field])
@@ -271,7 +268,7 @@ describe('alternative formats of required fields', () => {
   })
 
   it.each([7, {}, ['Live.CallbackAfterChangeOwner'], true])(
-    'uses the command from the query if the CallbackCommand in the body is %j',
+    "falls back to the query string when the body's CallbackCommand is %j",
     (CallbackCommand) => {
       const { fact, ignored, callback } = translateToFact(withFields(samples.ownerChanged, { CallbackCommand }), {
         command: 'Live.CallbackAfterChangeOwner',

@@ -18,7 +18,7 @@ describe('inconsistencies in vendor callbacks', () => {
     expect(translateToFact(neither)).toMatchObject({ occurredAt: receivedAt, timeSource: 'received' })
   })
 
-  it('uses the receipt time and a stable ID if any other command has no EventTime', () => {
+  it('uses the receipt time and a stable ID when a callback other than room creation has no EventTime', () => {
     for (const sample of [
       samples.updated,
       samples.ownerChanged,
@@ -33,12 +33,12 @@ describe('inconsistencies in vendor callbacks', () => {
     }
   })
 
-  it('uses CreateTime only for a create callback', () => {
+  it('uses CreateTime only for room creation callbacks', () => {
     const body = withFields(JSON.stringify(withInfoFields(samples.updated, { CreateTime: 1703589922 })), { EventTime: undefined })
     expect(translateToFact(body)).toMatchObject({ occurredAt: receivedAt, timeSource: 'received' })
   })
 
-  it('accepts the RoomType Meeting, which one vendor table shows', () => {
+  it('accepts Meeting as a RoomType, as shown in the vendor documentation', () => {
     expect(translateToFact(withInfoFields(samples.created, { RoomType: 'Meeting' })).fact.data).toHaveProperty('info.roomType', 'Meeting')
   })
 
@@ -71,7 +71,7 @@ describe('inconsistencies in vendor callbacks', () => {
     expect(translateToFact(samples.ownerChanged.replace('"room_id"', '144115216631667826')).roomId).toBe('144115216631667826')
   })
 
-  it('accepts a destroy callback whose RoomInfo, Statistic, or Category is missing or empty', () => {
+  it('accepts a room destruction callback whose RoomInfo, Statistic, or Category is missing or empty', () => {
     const bare = { CallbackCommand: 'Live.CallbackAfterDestroyRoom', RoomId: '436', EventType: 'DestroyBySystem', EventTime: 1756986061775 }
     for (const body of [bare, { ...bare, RoomInfo: null, Statistic: null }, { ...bare, RoomInfo: '', Statistic: '' }]) {
       expect(translateToFact(body).fact.data).toEqual({ roomId: '436', cause: 'DestroyBySystem' })
@@ -84,14 +84,14 @@ describe('inconsistencies in vendor callbacks', () => {
     expect(translateToFact({ ...bare, Statistic: { TotalViewers: 7 } }).fact.data).toHaveProperty('statistics', { totalViewers: 7 })
   })
 
-  it('keeps an undocumented destroy cause', () => {
+  it('preserves an undocumented reason for destroying a room', () => {
     expect(translateToFact(withFields(samples.destroyedInProduction, { EventType: 'DestroyByOwner' })).fact.data).toHaveProperty(
       'cause',
       'DestroyByOwner',
     )
   })
 
-  it('tells metadata set and delete callbacks apart by their fields, whichever command they name', () => {
+  it('distinguishes metadata set and delete callbacks by their fields, regardless of CallbackCommand', () => {
     for (const [queryCommand, bodyCommand] of [
       [set, del],
       [del, set],
@@ -109,7 +109,7 @@ describe('inconsistencies in vendor callbacks', () => {
     }
   })
 
-  it('uses the command in the body if both metadata lists are present, and ignores a null list', () => {
+  it("uses the body's CallbackCommand when both metadata lists are present, and ignores a null list", () => {
     const both = { Keys: ['a'], Metadata: [{ Key: 'b', Value: '' }] }
     expect(translateToFact(withFields(samples.metadataDeleted, both)).fact.type).toBe('RoomMetadataDeleted')
     expect(translateToFact(withFields(samples.metadataSet, both)).fact.type).toBe('RoomMetadataSet')
@@ -117,7 +117,7 @@ describe('inconsistencies in vendor callbacks', () => {
     expect(translateToFact(withFields(samples.metadataSet, { Keys: null })).fact.type).toBe('RoomMetadataSet')
   })
 
-  it('gives a callback the same ID whichever metadata command its query names', () => {
+  it('generates the same event ID for either metadata CallbackCommand in the query string', () => {
     expect(translateToFact(samples.metadataDeleted, { command: set }).id).toBe(
       translateToFact(samples.metadataDeleted, { command: del }).id,
     )
@@ -138,7 +138,7 @@ describe('inconsistencies in vendor callbacks', () => {
     )
   })
 
-  it('accepts a command that appears only in the query or only in the body', () => {
+  it('accepts a CallbackCommand that appears only in the query string or only in the body', () => {
     const body = withFields(samples.ownerChanged, { CallbackCommand: undefined })
     expect(translateToFact(body, { command: 'Live.CallbackAfterChangeOwner' }).fact.type).toBe('OwnerChanged')
     expect(translateToFact(samples.ownerChanged, { command: undefined }).callback.command).toBe('Live.CallbackAfterChangeOwner')

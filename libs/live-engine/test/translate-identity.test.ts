@@ -19,7 +19,7 @@ const reverseKeys = (value: unknown): unknown =>
       : value
 const escapeLetters = (text: string): string => text.replace(/[a-zé/]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`)
 
-describe('the ID of a callback fact', () => {
+describe('the event ID of a callback', () => {
   it('is the same fixed value for every delivery of a callback', () => {
     expect(
       translateToFact(samples.ownerChanged, { receivedAt: '2030-01-01T00:00:00Z', receivedFrom: '203.0.113.9', clientIp: '::1' }).id,
@@ -98,7 +98,7 @@ describe('the ID of a callback fact', () => {
 
 const inside = withFields(JSON.stringify(samples.withInfoFields(samples.created, { EventTime: 1703589922999 })), { EventTime: undefined })
 
-describe('the legacy ID of a callback fact', () => {
+describe('the legacy event ID of a callback', () => {
   const legacyId = (body: string | object) => translateToFact(body).formerId?.()
 
   it('depends on the exact bytes of the body', () => {
@@ -115,7 +115,7 @@ describe('the legacy ID of a callback fact', () => {
     ['set to null', withFields(samples.created, { EventTime: null }), 'd8f6f684-bd24-5807-aaea-92365958d255'],
     ['in seconds', withFields(samples.ownerChanged, { EventTime: 1795906202 }), '93649b9c-2148-5608-9d9a-276ec818ed78'],
     ['next to a number beyond 2^53', samples.destroyed, '79d20b11-e2a0-5cfb-ab51-bf8b22b38934'],
-  ])('keeps its known value with EventTime %s', (_where, body, expectedId) => {
+  ])('matches the expected value with EventTime %s', (_where, body, expectedId) => {
     expect(legacyId(body)).toBe(expectedId)
   })
 })

@@ -4,7 +4,7 @@ import { translateToFact, translate } from './support/callback.js'
 import * as samples from './support/samples.js'
 
 describe("the vendor's documented samples", () => {
-  it('translates a create callback to RoomCreated', () => {
+  it('translates a room creation callback to RoomCreated', () => {
     expect(translateToFact(samples.created)).toMatchObject({
       kind: 'fact',
       roomId: 'tandy-test-rest',
@@ -61,7 +61,7 @@ describe("the vendor's documented samples", () => {
     })
   })
 
-  it('translates a destroy callback and keeps every digit of a numeric owner', () => {
+  it('translates a room destruction callback and preserves every digit of a numeric owner ID', () => {
     expect(translateToFact(samples.destroyed).fact).toEqual({
       type: 'RoomDestroyed',
       data: {
@@ -90,7 +90,7 @@ describe("the vendor's documented samples", () => {
     })
   })
 
-  it('translates an automatic destroy from production, which has no Category or Statistic', () => {
+  it('translates a production callback for an automatically destroyed room without Category or Statistic', () => {
     const { fact, actor, occurredAt } = translateToFact(samples.destroyedInProduction)
     expect(actor).toEqual({ kind: 'system', id: '@TIM#SYSTEM' })
     expect(occurredAt).toBe('2025-09-04T11:41:01.775Z')
@@ -122,7 +122,7 @@ describe("the vendor's documented samples", () => {
   })
 })
 
-describe('callback evidence', () => {
+describe('the stored copy of a callback', () => {
   it('contains the exact body, its hash, and the sender', () => {
     const bytes = Buffer.from(`\uFEFF${samples.destroyed}`)
     const { callback } = translateToFact(samples.destroyed, {

@@ -60,7 +60,7 @@ describe('callbacks with missing or invalid required fields', () => {
     expect(translate(body)).toEqual({ kind: 'unrecognised', command, why })
   })
 
-  it('lists each reason once and includes no values', () => {
+  it('lists each validation error once, without field values', () => {
     const translated = translate(
       withFields(samples.adminsChanged, { RoomId: { secret: 'sesame' }, Admin_Account: [{ sesame: 1 }], opType: 'sesame' }),
     )
@@ -72,8 +72,8 @@ describe('callbacks with missing or invalid required fields', () => {
   })
 })
 
-describe('command classification', () => {
-  it.each([...otherCallbackCommands])('ignores the known command %s, which reports no room fact', (command) => {
+describe('callback type classification', () => {
+  it.each([...otherCallbackCommands])('ignores the known callback type %s, which does not report a room change', (command) => {
     expect(translate({ CallbackCommand: command, RoomId: 7 })).toMatchObject({ kind: 'ignored' })
   })
 
@@ -84,11 +84,11 @@ describe('command classification', () => {
     'Mic.Other',
     'Room.CallbackAfterDestroyRoom',
     'toString',
-  ])('reports the unknown command %s as unrecognized', (command) => {
+  ])('reports the unknown callback type %s as unrecognized', (command) => {
     expect(translate({ CallbackCommand: command })).toEqual({ kind: 'unrecognised', command, why: 'unknown CallbackCommand' })
   })
 
-  it('does not recognize a callback whose query and body name different commands', () => {
+  it('reports a callback as unrecognized when its query string and body have different types', () => {
     const why = 'the address names another CallbackCommand than the body'
     expect(translate(samples.ownerChanged, { command: 'Live.CallbackAfterDestroyRoom' })).toEqual({
       kind: 'unrecognised',

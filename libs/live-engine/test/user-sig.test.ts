@@ -20,7 +20,7 @@ describe('UserSig', () => {
     )
   })
 
-  it('needs no escaping in a query and decodes to the signed claims', () => {
+  it('is URL-safe and decodes to the signed claims', () => {
     const account = fc.stringMatching(/^[A-Za-z0-9_-]{1,32}$/)
     const integer = fc.integer({ min: 0, max: 4_000_000_000 })
     fc.assert(

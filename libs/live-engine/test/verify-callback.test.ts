@@ -9,7 +9,7 @@ describe('createCallbackVerifier', () => {
   const verify = createCallbackVerifier({ sdkAppId: 1400000000, callbackTokens: ['token'] })
   const signed = { SdkAppid: '1400000000', RequestTime: String(second(0)), Sign: signCallback('token', second(0)) }
 
-  it('accepts a signed query with parameter names in any case, and returns its details', () => {
+  it("accepts a signed query string with case-insensitive parameter names and returns the sender's details", () => {
     const upper = Object.fromEntries(Object.entries(signed).map(([name, value]) => [name.toUpperCase(), value]))
     const originParams = { ClientIP: '127.0.0.1', optplatform: 'RESTAPI' }
     const sender = { command: 'c', clientIp: '127.0.0.1', optPlatform: 'RESTAPI' }
@@ -40,7 +40,7 @@ describe('createCallbackVerifier', () => {
 })
 
 describe('createReplayWindow', () => {
-  it.each([0, 5, 60])('accepts a signature for one minute after it is first seen if the clock of the sender is %i s ahead', (ahead) => {
+  it.each([0, 5, 60])("accepts a signature for one minute after first use when the sender's clock is %i s ahead", (ahead) => {
     const isWithinWindow = createReplayWindow()
     expect([0, 30_000, 60_000].map((ms) => isWithinWindow(second(ahead), now + ms))).toEqual([true, true, true])
     // If the clocks agree, the RequestTime check has already rejected the signature by now.

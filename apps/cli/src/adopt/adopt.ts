@@ -8,8 +8,8 @@ import { createLocalAdopter, createRemoteAdopter, type Adopter, type AdoptionRes
 import { readRoomIds } from './read-room-ids.js'
 
 /**
- * Runs `room-ledger adopt`. Returns exit code 0 if every room was adopted, already known, or not found at the vendor. Returns 1 if any
- * room failed or if the vendor has none of the rooms.
+ * Runs `room-ledger adopt`, which adds rooms that already exist at the vendor to the ledger. Returns exit code 0 if every room was added,
+ * already known, or not found at the vendor. Returns 1 if any room failed or if the vendor has none of the rooms.
  */
 export const adoptRooms = async (file: string | undefined, options: ServiceOptions & { readonly public?: boolean }): Promise<number> => {
   const hasOneSource = (file !== undefined) !== Boolean(options.public)
@@ -51,13 +51,13 @@ export const adoptRooms = async (file: string | undefined, options: ServiceOptio
 
 const maxAttempts = 4
 const concurrency = 8
-/** After this many consecutive transient failures, the vendor is assumed to be down, and the remaining rooms would only fail slowly. */
+/** After this many consecutive transient failures, assume that the vendor is down and skip the remaining rooms. */
 const maxConsecutiveFailures = 8
 
 const getRetryDelay = (result: AdoptionResult | RoomListResult): number | undefined =>
   'reason' in result && result.outcome === 'transient' ? (result.retryAfterMs ?? 0) : undefined
 
-/** Adopts the rooms concurrently. If it stops early, `untried` is the number of rooms that were not attempted. */
+/** Adds the vendor's rooms to the ledger concurrently. If the run stops early, `untried` counts the rooms that were not attempted. */
 export const adoptAllRooms = async (adopter: Adopter, roomIds: readonly string[], advance: AdvanceProgress) => {
   const counts = { adopted: 0, known: 0, untried: 0 }
   const absent: string[] = []

@@ -7,7 +7,7 @@ import { UserError } from '../run-command.js'
 import type { ServiceFailure, ServiceClient } from '../service-client.js'
 import { openLocalLedger } from '../stores.js'
 
-/** `failed` affects only this room. `transient` may succeed on a retry. `fatal` means that every other room would fail too. */
+/** A `failed` outcome affects only this room, and a `transient` one can be retried. `fatal` means that all rooms would fail. */
 interface AdoptionFailure {
   readonly outcome: 'failed' | 'transient' | 'fatal'
   readonly reason: string
@@ -29,7 +29,7 @@ export interface Adopter {
 }
 
 /**
- * Creates an adopter that opens the configured ledger in this process.
+ * Creates an adopter that adds the vendor's existing rooms by opening the configured ledger directly, in this process.
  * @throws UserError, SettingsError
  */
 export const createLocalAdopter = async (env: Environment): Promise<Adopter> => {
@@ -86,7 +86,7 @@ const fromVendorFailure = (failure: VendorFailure): AdoptionFailure => {
 /** The timeout is long because the service itself has to wait for its rate limiter and for the vendor. */
 const timeoutMs = 120_000
 
-/** Creates an adopter that asks a running service to adopt the rooms. */
+/** Creates an adopter that adds the vendor's existing rooms through the API of a running service. */
 export const createRemoteAdopter = ({ call }: ServiceClient): Adopter => ({
   adopt: async (roomId) => {
     const request = { method: 'POST', signal: AbortSignal.timeout(timeoutMs) }

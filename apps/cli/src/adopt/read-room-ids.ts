@@ -51,8 +51,8 @@ const readFirstColumn = (text: string): readonly Cell[] => {
 }
 
 /**
- * Parses the text as a table with this delimiter. Returns undefined if the rows differ in width, if there are several columns but only
- * one row, or if there is one column without quotes.
+ * Parses the text as a table with this delimiter. Returns undefined if the text does not look like a table. All rows must have the same
+ * width. A table with several columns needs at least two rows, and a single column needs a quoted value.
  */
 const parseTable = (text: string, delimiter: string): readonly Cell[] | undefined => {
   try {

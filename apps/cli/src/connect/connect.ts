@@ -24,7 +24,7 @@ interface ConnectOptions {
   readonly url: string
   readonly dryRun?: boolean
   readonly yes?: boolean
-  /** Turns on the vendor's switch that allows a gift when its before-hook fails. */
+  /** Makes the vendor allow a gift even if the callback that asks for approval (a before-hook) fails. */
   readonly nonBlocking?: boolean
   /** How many seconds to wait for the first callback. */
   readonly wait: string
@@ -54,7 +54,7 @@ export const connectVendor = async ({ url, dryRun = false, yes = false, nonBlock
     const { config } = current
     const desired = {
       url: buildCallbackUrl(publicUrl, live.callbackPathSecret),
-      // Keep the commands that are already enabled, because extra callbacks are harmless.
+      // Leave the currently enabled callback types on, because extra callbacks are harmless.
       commands: [
         ...new Set([...config.commands, ...findMissingCommands(config.commands, live), ...(nonBlocking ? [nonBlockingSwitch] : [])]),
       ],
@@ -125,7 +125,7 @@ const describeFailure = (failure: VendorFailure, live: Settings['live']): string
   return live.callbackTokens.reduce((text, token) => text.replaceAll(token, '[hidden]'), message)
 }
 
-/** Formats the current configuration and the planned changes. Tokens appear by name, never by value. */
+/** Formats the current configuration and the planned changes. The output names each token but never shows its value. */
 const formatChanges = (config: CallbackConfig, desired: CallbackConfig, tokens: readonly string[]): string => {
   const tokenName = ({ token }: CallbackConfig): string => {
     if (token === undefined) {

@@ -15,8 +15,8 @@ interface TestResponseBody {
 }
 
 /**
- * Sends a test callback to the URL that the vendor uses, signed the same way, and reports whether it arrived. The service records
- * nothing for it.
+ * Sends a test callback and reports whether it arrived. It uses the same URL and signing method as the vendor. The service does not store
+ * test callbacks.
  * @param publicUrl the service's URL, without a trailing slash
  */
 export const sendTestCallback = async (publicUrl: string, live: Settings['live']): Promise<DoctorFinding> => {

@@ -32,7 +32,7 @@ export const updateCallbackConfig = async (
 
 export const hasSameToken = (config: CallbackConfig, desired: CallbackConfig): boolean => config.token === desired.token
 
-/** Returns true if the configuration has the desired URL and includes all desired commands. */
+/** Returns true if the configuration has the desired URL and enables all desired callback types. */
 export const hasUrlAndCommands = (config: CallbackConfig, desired: CallbackConfig): boolean =>
   config.url === desired.url && desired.commands.every((command) => config.commands.includes(command))
 

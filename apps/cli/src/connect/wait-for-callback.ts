@@ -36,8 +36,9 @@ interface CallbackState {
 }
 
 /**
- * Comparing with `serviceTime` rules out old callbacks reported by other instances. It has only one-second precision, so
- * `lastReceivedAt` is needed to rule out an earlier callback within the same second.
+ * Returns true if a callback arrived after the given state was fetched. The comparison with `serviceTime` excludes old callbacks that
+ * other instances report. That time has one-second precision, so `lastReceivedAt` is needed to exclude an earlier callback within the
+ * same second.
  */
 const isNew = (receivedAt: string, { lastReceivedAt, serviceTime }: CallbackState): boolean =>
   receivedAt > (lastReceivedAt ?? '') && Date.parse(receivedAt) >= serviceTime

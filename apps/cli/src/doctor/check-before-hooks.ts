@@ -8,8 +8,8 @@ const listBeforeHooks = (commands: readonly string[]): readonly string[] =>
   commands.filter((command) => isBeforeHookCommand(command) && command !== nonBlockingSwitch)
 
 /**
- * Explains how the before-hooks that the vendor sends to this ledger affect gifts.
- * @param commands the vendor's list of commands
+ * Explains how the enabled before-hooks affect gifts. A before-hook is a callback that asks for approval before the vendor acts.
+ * @param commands the callback types that are enabled at the vendor
  */
 export const checkBeforeHooks = (commands: readonly string[], forwardUrls: readonly string[]): readonly DoctorFinding[] => {
   const isForwarded = forwardUrls.length > 0
@@ -24,7 +24,7 @@ export const checkBeforeHooks = (commands: readonly string[], forwardUrls: reado
     return []
   }
   const waiting = `The vendor waits up to 2 s for the ledger's response to ${hooks.join(', ')}.`
-  // The vendor's chat hooks (`Group.`) are not about gifts, and the switch is documented only for Live.
+  // Chat hooks (`Group.`) do not involve gifts, and the vendor documents the non-blocking switch only for `Live.` hooks.
   if (!hooks.some((command) => command.startsWith('Live.'))) {
     return [noteFinding(topic, `${waiting} While the ledger is down, the vendor applies its own rule for a failed hook.`)]
   }
@@ -37,8 +37,9 @@ export const checkBeforeHooks = (commands: readonly string[], forwardUrls: reado
 }
 
 /**
- * Warns that the ledger is about to approve hooks that another backend decides today.
- * @param commands the commands that the vendor sends to that backend
+ * Warns if another backend currently approves or denies the vendor's before-hooks. After the callback URL changes, this service would
+ * approve all of them.
+ * @param commands the callback types that the vendor sends to that backend
  */
 export const checkHookTakeover = (commands: readonly string[], forwardUrls: readonly string[]): readonly DoctorFinding[] => {
   const hooks = listBeforeHooks(commands)

@@ -28,7 +28,7 @@ export async function* checkConnection(
   yield await sendTestCallback(testTarget === true ? defaultTarget : testTarget, live)
 }
 
-/** Redacts the parts of a callback URL that can contain a secret: credentials, the query, and the path secret. */
+/** Redacts the parts of a callback URL that can contain a secret: the credentials, the query string, and the path secret. */
 export const redactCallbackUrl = (url: string): string =>
   url
     .replace(/\/\/[^/]*@/, '//…@')
@@ -59,7 +59,7 @@ const checkCallbackConfig = (
     return [okFinding('connection', `the vendor sends all required callbacks to ${redactCallbackUrl(url)}`), ...hookFindings]
   }
   const remedy = `room-ledger connect --url ${publicUrl ?? 'https://YOUR-HOST'}`
-  // Disabled callbacks are normal before the service's first start, so they only get a note.
+  // It is normal for callbacks to be disabled before the service's first start, so report a note instead of an error.
   const problemFindings = problems.map((problem) => {
     const createFinding = problem === 'off' && !expectsCallbacks ? noteFinding : fixFinding
     return createFinding('connection', `${messages[problem]}. Run: ${remedy}`)

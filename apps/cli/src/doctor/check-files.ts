@@ -13,8 +13,8 @@ export const checkDataDir = ({ dataDir }: Pick<Settings, 'dataDir'>): DoctorFind
 }
 
 /**
- * Reports the service's files and directories that other users can access. The service restricts them on its next start. The signing
- * key is checked separately.
+ * Reports the service's files and directories that other users can access. The service tightens their permissions on its next start. The
+ * signing key is checked separately.
  */
 export const checkFilePermissions = (settings: Pick<Settings, 'dataDir' | 'eventStore' | 'audit'>): readonly DoctorFinding[] =>
   findExposedFiles(settings)

@@ -14,7 +14,7 @@ import { fixFinding, okFinding, type DoctorFinding } from './finding.js'
 
 type SigningSettings = Pick<Settings, 'audit' | 'ledgerOrigin'>
 
-/** Checks that the signing key belongs to this ledger and that the checkpoint sink matches it. This check is read-only. */
+/** Checks that the signing key belongs to this ledger and matches the checkpoints in external storage. Does not write anything. */
 export const checkSigning = async (settings: SigningSettings, store: EventStore): Promise<readonly DoctorFinding[]> => {
   const keys = (await readAdoptedKeys(store)).map(({ verifier }) => verifier)
   const currentKey = keys.at(-1)

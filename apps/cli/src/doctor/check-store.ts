@@ -19,7 +19,8 @@ export const checkEventStore = async (settings: StoreCheckSettings): Promise<rea
     if (accessProblem !== undefined) {
       return [fixFinding('store', `EVENT_STORE_URL: ${accessProblem}`)]
     }
-    // Opening a missing file would create it. A leftover `-head` file means that the store used to exist, so let the open report that.
+    // Do not open a missing database file, because that would create it. The exception is a leftover `-head` file, which shows that the
+    // database was lost. In that case, opening the store reports the loss.
     if (!existsSync(path) && !existsSync(`${path}-head`)) {
       const otherLedger = await findOtherLedger(settings)
       if (otherLedger) {
@@ -59,14 +60,14 @@ export const checkEventStore = async (settings: StoreCheckSettings): Promise<rea
   }
 }
 
-/** Remedies for the errors whose message does not already include one. */
+/** Suggested fixes for errors whose own message does not say what to do. */
 const remedies: Partial<Record<StoreFileErrorReason, string>> = {
   notADatabase: 'use another file, or restore this one from a backup',
   notOurs: 'use another file',
   inaccessible: 'check the disk and the owner of the file',
 }
 
-/** A locked store file is fine if the process that uses it is the service. */
+/** Checks whether the service is running. If it is, the lock on the database file is expected. */
 const checkLockHolder = async (path: string, { host, port }: StoreCheckSettings): Promise<DoctorFinding> => {
   const url = getLocalUrl(host, port)
   const response = await fetch(`${url}/health/live`, { signal: AbortSignal.timeout(5_000) }).catch(() => undefined)

@@ -2,7 +2,7 @@ import { classifyErrorCode, createLiveEngine, problemForVendorCode, remedyForVen
 import type { Settings } from '#platform/settings'
 import { fixFinding, okFinding, skipFinding, type DoctorFinding } from './finding.js'
 
-/** No room should have this ID. If one does, reading it is harmless. */
+/** The room ID for the test request. The room is not expected to exist, but reading it is harmless if it does. */
 const probeRoomId = 'room-ledger-doctor'
 
 /** Checks the vendor credentials by sending a signed request for a nonexistent room. */
@@ -18,7 +18,7 @@ export const checkVendor = async ({ live: settings }: Pick<Settings, 'live'>): P
 /** Describes a failed vendor call and how to fix it. Returns undefined for an ordinary rejection, such as "room not found". */
 export const explainVendorFailure = (failure: VendorFailure, settings: Settings['live']): string | undefined => {
   const { errorCode, errorInfo = '' } = failure.vendor ?? {}
-  // A failure with code 0 is not a valid vendor response either.
+  // A failure with a missing or zero error code is not a valid vendor response, so report the vendor as unreachable.
   if (!errorCode) {
     return describeUnreachable('cause' in failure ? failure.cause : failure.outcome, settings)
   }
@@ -59,7 +59,7 @@ const describeUnreachable = (cause: string, { baseUrl, timeoutMs }: Settings['li
   return `LIVE_BASE_URL: ${baseUrl}: ${remedy}`
 }
 
-/** Clock skew up to this value is harmless, because callback signatures are valid for a minute (trtc 64412). */
+/** Clock skew up to this value is harmless, because callback signatures are valid for a minute (vendor docs: trtc 64412). */
 const maxSkewMs = 5_000
 const clockTimeoutMs = 5_000
 
@@ -82,7 +82,7 @@ export const checkClock = async ({ live }: Pick<Settings, 'live'>): Promise<Doct
  * @param receivedAt when the response arrived, on our clock
  */
 export const compareClocks = (serverTime: number, sentAt: number, receivedAt: number): DoctorFinding => {
-  // Count only the skew that neither the header's one-second precision nor the request's duration can explain.
+  // Subtract the measurement error, which comes from the header's one-second precision and the request's duration.
   const ahead = Math.max(0, sentAt - (serverTime + 1_000))
   const behind = Math.max(0, serverTime - receivedAt)
   const skewMs = Math.max(ahead, behind)

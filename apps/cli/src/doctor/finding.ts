@@ -1,6 +1,6 @@
 import { toSingleLine } from '../run-command.js'
 
-/** The result of one check. `fix` is a problem, `note` is a decision for the operator, and `skip` means that the check could not run. */
+/** The result of one diagnostic check. `fix` is an error, `note` is advice, and `skip` means that the check could not run. */
 export interface DoctorFinding {
   readonly verdict: 'ok' | 'fix' | 'note' | 'skip'
   readonly topic: string

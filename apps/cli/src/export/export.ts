@@ -145,7 +145,7 @@ const fetchExport = async (options: ExportOptions, partPath: string, advance: Ad
     if (!partial) {
       await rm(partPath, { force: true })
     } else if (partial.bytes > savedBytes) {
-      // The previous attempt made progress, so restart the count.
+      // The previous attempt made progress, so reset the attempt counter.
       attempt = 1
       savedBytes = partial.bytes
     }
@@ -166,7 +166,7 @@ const fetchExport = async (options: ExportOptions, partPath: string, advance: Ad
 
 /**
  * Streams the body of the export.
- * @throws UserError if a retry cannot help, or DownloadInterrupted if it might
+ * @throws UserError if the failure is permanent, or DownloadInterrupted if a retry may succeed
  */
 async function* streamExport({ call }: ServiceClient, query: URLSearchParams): AsyncGenerator<Buffer> {
   const response = await call(`/v1/audit/export?${query}`)

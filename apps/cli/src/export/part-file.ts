@@ -8,7 +8,7 @@ import { UserError } from '../run-command.js'
 /** Only the file's owner may read an export. */
 const mode = 0o600
 const { O_APPEND, O_CREAT, O_EXCL, O_RDWR } = constants
-/** Windows has neither flag, but other users cannot write to a user's directories there. */
+/** These flags do not exist on Windows. That is safe, because Windows does not let other users write to a user's directories. */
 const { O_NOFOLLOW = 0, O_NONBLOCK = 0 } = constants
 
 /**
@@ -53,7 +53,7 @@ const unsafeFileError = (path: string, problem: string): UserError =>
 
 /** The progress of an interrupted NDJSON export. */
 export interface PartialExport {
-  /** The size of the checkpoint that the export is based on. */
+  /** The number of events covered by the signed checkpoint that the export is based on. */
   readonly size: number
   readonly events: number
   readonly bytes: number

@@ -16,7 +16,7 @@ export interface Importer {
    * the ledger is empty or the importer cannot read it.
    */
   readFirstEventId(): Promise<string | undefined>
-  /** The maximum number of lines and of characters in one batch. */
+  /** The maximum size of a batch, as a line count and a character count. */
   readonly batch: { readonly count: number; readonly size: number }
   /**
    * Imports the lines and, once all are on disk, returns their results in the same order.
@@ -26,7 +26,7 @@ export interface Importer {
   close(): Promise<void>
 }
 
-/** An import serves no requests, so this fills in the access settings that validation would otherwise require. */
+/** Fills in the access settings that validation requires. An import does not use them, because it does not serve requests. */
 const withoutAccessChecks = (env: Environment): Environment => ({
   ...env,
   API_KEYS_FILE: env['API_KEYS_FILE'] || 'not read',
@@ -45,7 +45,7 @@ export const createLocalImporter = async (env: Environment): Promise<Importer> =
     'To import through the running service, add --service URL and --key-file FILE.',
   )
   const read = createCallbackReader({ sdkAppId, adminAccount, keep, isPlausible: isPlausibleTime })
-  // No reconciliation is scheduled here. The service finds the rooms to check once it has read the new events.
+  // The import does not schedule reconciliation checks. The service schedules them itself after it reads the new events.
   const receiver = createCallbackReceiver({ ledger, store, now, sdkAppId, read, scheduleReconcile: () => undefined })
   return {
     // Large batches are faster, because their lines share commits and each room is loaded only once.
@@ -60,7 +60,7 @@ export const createLocalImporter = async (env: Environment): Promise<Importer> =
 /** The maximum size of one line after JSON encoding, which makes it longer. The service accepts 256 KiB per request. */
 const maxLineBytes = 250_000
 const timeoutMs = 60_000
-/** With backoff, this many attempts last long enough for the service to restart. */
+/** The maximum number of attempts. With backoff, the retries last long enough for the service to restart. */
 const maxAttempts = 10
 
 /** Creates an importer that sends the lines to a running service. */

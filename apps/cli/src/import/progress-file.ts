@@ -6,14 +6,14 @@ import type { Importer } from './importers.js'
 
 export type ImportCounts = Readonly<Record<ImportResult['result'], number>>
 
-/** The saved progress of an import. Everything up to this point is on disk. */
+/** The saved progress of an import. All input up to the saved offset has been processed and flushed to disk. */
 export interface ImportProgress {
   readonly file: string
   readonly target: string
   readonly firstEvent?: string | undefined
   readonly lines: number
   readonly bytes: number
-  /** The size of the `.rejected` file at this point. A resumed import truncates the file to this size. */
+  /** The size of the `.rejected` file when the progress was saved. A resumed import truncates the file to this size. */
   readonly rejectedBytes: number
   readonly tally: ImportCounts
 }

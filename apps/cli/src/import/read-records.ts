@@ -13,14 +13,14 @@ export interface InputRecord {
   readonly why: string | undefined
 }
 
-/** Enough for the largest accepted body as a string with every character escaped. Longer records are rejected. */
+/** Longer records are rejected. The limit fits the largest allowed callback body, even if every character is JSON-escaped. */
 const maxRecordBytes = 2 * 1024 * 1024
-/** How much of an oversized record is kept, so that the user can find it. */
+/** The number of bytes to retain from an oversized record, so that the user can find it in the file. */
 const previewBytes = 1_000
 
 /**
  * Collects the bytes of one record.
- * @param noun what error messages call a record
+ * @param noun the word for a record in error messages, such as "object"
  */
 const createRecordBuffer = (noun: 'line' | 'object') => {
   let chunks: Buffer[] = []
@@ -139,7 +139,7 @@ const isLineBased = async (file: string): Promise<boolean> => {
   return true
 }
 
-/** Yields enough of the start of the file to contain the largest allowed object. */
+/** Yields the start of the file, up to enough bytes to contain the largest allowed object. */
 async function* takeFileStart(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   let length = 0
   for await (const chunk of chunks) {
@@ -151,10 +151,10 @@ async function* takeFileStart(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buf
   }
 }
 
-/** The array properties whose elements are separate records: CloudWatch's (`filter-log-events` and subscriptions) and common API names. */
+/** Properties that contain an array of records. These are the names that CloudWatch Logs and many other APIs use. */
 const recordArrayNames = ['events', 'logEvents', 'items', 'callbacks', 'records']
 const recordArrayKeyPattern = new RegExp(`"(?:${recordArrayNames.join('|')})"\\s*:\\s*$`)
-/** A record array is recognized only within roughly this many bytes of the start of its enclosing object. */
+/** An array of records is detected only if it starts within roughly this many bytes of the start of its enclosing object. */
 const maxBytesBeforeArray = 100_000
 
 const [quote, backslash, openBrace, closeBrace, openBracket, closeBracket] = Buffer.from('"\\{}[]')
@@ -172,10 +172,10 @@ async function* readObjects(chunks: AsyncIterable<Buffer>, file: string): AsyncG
   }
   let [end, number] = [0, 0]
   const record = createRecordBuffer('object')
-  /** The number of open brackets inside the current object, and outside it. */
+  /** `depth` is the nesting level inside the current object. `outerDepth` counts the open brackets around that object. */
   let [depth, outerDepth] = [0, 0]
   let [isInString, isEscaped] = [false, false]
-  /** The value of `outerDepth` inside a record array, or 0 outside one. Whatever follows the array in its enclosing object is skipped. */
+  /** The `outerDepth` of the current array of records, or 0 if there is none. Properties after that array are skipped. */
   let recordArrayDepth = 0
   let isAfterRecordArray = false
 

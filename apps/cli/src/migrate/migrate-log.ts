@@ -15,9 +15,9 @@ import { compareLogs, digestLog } from './compare-logs.js'
 export const migrateLog = async (source: EventStore, target: EventStore, runWithProgress: RunWithProgress) => {
   const sourceLog = (after = -1n) => filterByPrefix(source.readAll({ after }), (prefix) => !derivedPrefixes.has(prefix))
   const { count, prefixes } = await runWithProgress('Counting', undefined, (advance) => scanSource(sourceLog(), target.engine, advance))
-  // A source without any ledger streams is not a ledger, so it may be copied into a store that already has one.
+  // If the source has events but no ledger streams, it can be copied into a store that already contains a ledger.
   const isLedger = prefixes.size === 0 || evidenceStreams.some((prefix) => prefixes.has(prefix))
-  // The audit proofs cover the ledger's streams, so every event that the target has in them must come from the source.
+  // The audit proofs cover the ledger's streams, so the target must not have extra events in those streams.
   const comparedPrefixes = new Set([...prefixes, ...(isLedger ? evidenceStreams : [])])
   const targetLog = () => filterByPrefix(target.readAll({ prefixes: [...comparedPrefixes] }), (prefix) => comparedPrefixes.has(prefix))
 

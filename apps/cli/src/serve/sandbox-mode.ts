@@ -35,7 +35,7 @@ export const enterSandboxMode = async (env: Environment, check: CheckSettings) =
   const buildCallbackUrl = (servicePort: number): string => `${getLocalUrl(host, servicePort)}/callbacks/live`
   const key = env['API_KEYS_FILE'] ? undefined : await createTrialKey(dataDir)
   const child = fork(sandboxEntry, {
-    // The debugger's port belongs to the service.
+    // Drop `--inspect`, because the service already uses the debugger port.
     execArgv: process.execArgv.filter((option) => !option.startsWith('--inspect')),
     // Standard output is reserved for the service's JSON log lines. Standard error is piped, because inheriting the descriptor would
     // make it blocking for this process too.

@@ -36,7 +36,8 @@ export const serve = async (): Promise<void> => {
   try {
     await start(() => (isServiceStarted = true))
   } catch (error) {
-    // A signal to the whole process group also stops the sandbox, and the resulting error may arrive just before the signal does.
+    // Let a pending signal handler run first. A signal to the process group also stops the sandbox, and the resulting error can arrive
+    // just before the signal itself.
     await setImmediate()
     // Shutdown interrupts the requests that create the demo rooms. That is not a failure.
     if (isStopping) {

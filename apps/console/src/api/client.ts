@@ -3,7 +3,7 @@ import createFetchClient from 'openapi-fetch'
 import createQueryClient from 'openapi-react-query'
 import type { components, paths } from './schema.js'
 
-/** The path prefix under which a reverse proxy exposes the service. The service writes it into the page. It is usually empty. */
+/** The reverse proxy's path prefix, which is usually empty. The service injects it into the page as a meta tag. */
 const configuredBasePath = document.querySelector<HTMLMetaElement>('meta[name=base-path]')!.content.replace(/\/$/, '')
 
 /** The path prefix in effect. It is empty if the page was opened directly, bypassing the proxy. */

@@ -7,7 +7,7 @@ export interface StreamListener {
   /** A query string with the optional parameters `types` and `roomId`. */
   readonly filter: string
   readonly onEvent: (event: FeedEvent) => void
-  /** Called each time the stream connects, because events may have been missed before that. */
+  /** Called each time the stream connects, so that the listener can catch up on events that it missed while disconnected. */
   readonly onOpen: () => void
 }
 
@@ -18,7 +18,7 @@ export const matchesFilter = (filter: string, { type, subject }: FeedEvent): boo
   return (!types || types.split(',').includes(type.replace('room-ledger.', ''))) && (!roomId || subject === roomId)
 }
 
-/** The delay before reconnecting after the browser gives up, which it does when a proxy responds for a service that is down. */
+/** The delay before reconnecting manually. The browser stops reconnecting if a proxy returns an error while the service is down. */
 const reconnectDelayMs = 5_000
 
 /** Creates one feed connection for any number of listeners. It stays open while it has listeners, and resumes after an interruption. */

@@ -6,8 +6,8 @@ import type { StreamMessage, SubscribeMessage } from './shared-stream-worker.js'
 import { createEventStream, type StreamListener } from './event-stream.js'
 
 /**
- * Detects other console tabs, in browsers that support shared workers. A single tab uses its own connection, because a shared
- * worker runs alongside the page and makes the browser report the page as loading for as long as it runs.
+ * Detects other console tabs in browsers that support shared workers. A single tab uses its own connection instead of the shared worker,
+ * because the browser reports the page as still loading while the worker runs.
  */
 const tabChannel = 'SharedWorker' in globalThis ? new BroadcastChannel('room-ledger windows') : undefined
 let isOnlyTab = true
@@ -100,8 +100,10 @@ export const useLiveEvents = ({ onEvent, onOpen, filter = '' }: Pick<StreamListe
 const roomQueryPaths = ['/v1/rooms/{roomId}', '/v1/rooms/{roomId}/operations', '/v1/operations/{operationId}']
 
 /**
- * Returns an `invalidateQueries` predicate that matches the queries for a room and its operations. The page's other queries
- * include the room's position, so they refetch when the position changes.
+ * Returns an `invalidateQueries` predicate that matches the queries for a room and for its list of operations. It also matches every
+ * single-operation query, even for other rooms, because that query key has no room ID.
+ *
+ * The page's other queries have the room's log position in their keys, so they refetch when the position changes.
  */
 export const matchRoomQueries = (roomId: string) => (query: Query) => {
   const [, path = '', init] = query.queryKey as readonly [string, string?, { readonly params?: { readonly path?: { roomId?: string } } }?]
@@ -111,8 +113,8 @@ export const matchRoomQueries = (roomId: string) => (query: Query) => {
 /**
  * Collects items and processes them in batches, so that a busy feed does not trigger work for every event.
  *
- * @param delayMs The delay from a batch's first item until the batch is processed. Batches are at least five times this far
- *   apart.
+ * @param delayMs The delay from a batch's first item until the batch is processed. The interval between batches is at least five times
+ * this delay.
  * @returns A function that adds an item to the current batch.
  */
 export const createBatcher = <Item>(delayMs: number, processBatch: (items: readonly Item[]) => unknown): ((item: Item) => void) => {
@@ -131,7 +133,7 @@ export const createBatcher = <Item>(delayMs: number, processBatch: (items: reado
   }
 }
 
-/** Refetches a room when the feed reports an event for it. Queries that include the room's position then refetch as well. */
+/** Refetches a room when the feed reports an event for it. Queries that are keyed by the room's log position then refetch too. */
 export const useLiveRoom = (roomId: string): void => {
   const queryClient = useQueryClient()
   const refresh = useMemo(

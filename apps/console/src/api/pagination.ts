@@ -29,14 +29,14 @@ export const paginationOptions = {
 } as const
 
 /**
- * Pagination options for a query that includes a position. The old result stays visible while the new one loads, and is evicted
- * soon after.
+ * Pagination options for a query whose key includes a log position, and therefore changes with each new event. The old result stays
+ * visible while the new one loads, and is evicted soon after.
  */
 export const livePaginationOptions = { ...paginationOptions, placeholderData: keepPreviousData, gcTime: 10_000 } as const
 
 const itemsCache = new WeakMap<object, readonly unknown[]>()
 
-/** Returns the items of all loaded pages. The array keeps its identity until the data changes, so long tables avoid a new layout. */
+/** Returns the items of all loaded pages. The array is memoized, so that long tables are not laid out again on every render. */
 export const flattenPages = <Item>(data: InfiniteData<Page<Item>>): readonly Item[] => {
   const items = (itemsCache.get(data) as readonly Item[] | undefined) ?? data.pages.flatMap(({ items }) => items)
   itemsCache.set(data, items)

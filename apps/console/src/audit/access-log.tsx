@@ -15,7 +15,7 @@ const options = { ...paginationOptions, getNextPageParam: (page: Page | string) 
 
 const filters = ['by', 'onBehalfOf', 'roomId'] as const
 
-/** Lists who read audit data and who acted as an administrator. Reading the log adds an entry to it, so it loads only on request. */
+/** Lists who read audit data and who acted as an administrator. The list loads only on request, because viewing it is also logged. */
 export const AccessLog = () => {
   const { audit: texts, fields } = useTexts()
   const [query, setQuery] = useState<Readonly<Record<string, string>>>()

@@ -17,10 +17,10 @@ import { useTexts, useTimeFormat } from '../preferences/preferences.js'
 const pollUntilSigned = ({ state }: { readonly state: { readonly data?: IntegrityResult | undefined } }) =>
   state.data?.status === 'none' && 10_000
 
-/** Reports whether the ledger is consistent with this browser's last visit, and offers the files needed to verify exports offline. */
+/** Shows whether the ledger's history has been altered since the last visit, and offers the files for verifying exports offline. */
 export const LedgerIntegrity = () => {
   const texts = useTexts().audit
-  // Read the stored checkpoint before the check replaces it with a newer one.
+  // Read the stored checkpoint before the integrity check replaces it with a newer one.
   const [stored] = useState(readStoredCheckpoint)
   const check = useQuery({ queryKey: ['log'], queryFn: checkIntegrity, staleTime: Infinity, refetchInterval: pollUntilSigned })
   const note = check.data && 'last' in check.data && check.data.last.note
@@ -91,8 +91,8 @@ const readStoredCheckpoint = (): StoredCheckpoint | undefined => {
 }
 
 /**
- * Checks that the latest checkpoint is signed by the key that this browser trusts, and that the ledger from the last visit is a
- * prefix of the current ledger. If both hold, the latest checkpoint replaces the stored one.
+ * Checks that the latest checkpoint is signed by the key that this browser trusts, and that the ledger has only been appended to since
+ * the last visit. If both checks pass, the latest checkpoint replaces the stored one.
  */
 const checkIntegrity = async (): Promise<IntegrityResult> => {
   const stored = readStoredCheckpoint()

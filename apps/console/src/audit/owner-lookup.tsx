@@ -17,7 +17,7 @@ interface OwnerQuery {
   readonly at: string
 }
 
-/** Looks up who owned a room at a given time. The query is kept in the URL so that it can be shared. */
+/** Looks up who owned a room at a given time. The inputs are stored in the URL so that the lookup can be shared. */
 export const OwnerLookup = () => {
   const { audit: texts, rooms } = useTexts()
   const { zone } = usePreferences()
@@ -25,7 +25,7 @@ export const OwnerLookup = () => {
   const [{ room: roomId = '', at: atText = '', ...otherFilters }, setFilters] = useFilters()
   const at = parseTime(atText, zone)
   const queryId = `${roomId} ${at}`
-  /** The query whose result is hidden because the user has started entering a different one. */
+  /** The previous lookup. Its result is hidden once the user starts entering a new one. */
   const [hiddenQueryId, setHiddenQueryId] = useState<string>()
   const find = (read: FieldReader) => {
     const next = { room: read('roomId'), at: parseTime(read('at'), zone) }
@@ -51,7 +51,7 @@ const fetchOwner = async ({ roomId, at }: OwnerQuery, zone: string, language: st
   if (!data) {
     throw error
   }
-  // An unknown room has no evidence, so there is no owner trail to fetch.
+  // If the ledger does not know the room, there is no ownership history to fetch.
   if (!canReadRooms || data.evidence.length === 0) {
     return { ...data, owners: [], roomName: undefined }
   }
@@ -66,7 +66,7 @@ const fetchOwner = async ({ roomId, at }: OwnerQuery, zone: string, language: st
   }
 }
 
-/** Shows the owner, the supporting evidence, and what the ledger knew at the requested time, which may differ. */
+/** Shows the owner and the supporting events. Also shows who the ledger believed the owner was at that time, which may differ. */
 const LookupResult = ({ roomId, at }: OwnerQuery) => {
   const texts = useTexts().audit
   const { language } = usePreferences()

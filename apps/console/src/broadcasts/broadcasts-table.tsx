@@ -13,8 +13,7 @@ import { formatDuration, Quantity, OwnerLink, type BroadcastFilter } from './tot
 type Broadcast = Schemas['Broadcast']
 
 /**
- * Returns the seconds that a broadcast adds to the totals: its time within the period, limited to the selected owner if there is
- * one.
+ * Returns how many seconds of a broadcast fall within the period. If an owner is selected, only that owner's time is counted.
  */
 const secondsInSelection = (broadcast: Broadcast, { from, to, owner }: BroadcastFilter): number => {
   const [start, end] = [Date.parse(from), Date.parse(to)]

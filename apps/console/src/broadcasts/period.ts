@@ -10,8 +10,8 @@ export interface Period {
   /** The start of the period, in RFC 3339 format. */
   readonly from: string
   /**
-   * The end of the period, in RFC 3339 format. It is capped at now, so that a live broadcast counts the same in every total on a
-   * page.
+   * The end of the period, in RFC 3339 format. It is capped at the current time, so that all totals on a page use the same duration for a
+   * broadcast that is still live.
    */
   readonly to: string
   readonly today: string

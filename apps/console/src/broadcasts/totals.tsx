@@ -89,7 +89,7 @@ const computeGrandTotal = (totals: readonly Totals[]): Row => {
   return { ...totals[0]!, ...total, isTotal: true }
 }
 
-/** Returns whether the row includes statistics, known or missing. The vendor reports none while a broadcast is still live. */
+/** Returns whether statistics apply to the row, even if their values are unknown. Broadcasts that are still live have none. */
 const hasStatistics = (sum: Totals): boolean => sum.withoutStatistics > 0 || statisticFields.some((name) => sum[name] > 0)
 
 const keyOf = ({ key, isTotal }: Row): string => (isTotal ? 'total' : `of ${key}`)

@@ -11,7 +11,7 @@ export interface RoomCommand {
   readonly body?: object
 }
 
-/** Returns the API path of a room. Browsers normalize away the IDs `.` and `..`, even when they are percent-encoded. */
+/** Returns the API path of a room. The IDs `.` and `..` do not work, because browsers resolve them even when percent-encoded. */
 export const roomPath = (roomId: string): string => `/v1/rooms/${encodeURIComponent(roomId)}`
 
 export const buildChangeOwnerCommand = (roomId: string, newOwner: string): RoomCommand => ({
@@ -62,7 +62,7 @@ const sendCommand = async (
   return result as Operation
 }
 
-/** Fetches the operation of a command that the vendor rejected, so that one rejection does not fail a whole batch. */
+/** Converts a vendor rejection into its failed operation, so that one rejection does not fail a batch. Rethrows other errors. */
 const fetchRejectedOperation = async (error: unknown): Promise<Operation> => {
   const { operationId } = toProblem(error)
   const { data } = operationId ? await apiClient.GET('/v1/operations/{operationId}', { params: { path: { operationId } } }) : {}

@@ -102,7 +102,7 @@ interface SubmitButtonProps extends ComponentProps<'button'> {
   readonly isDangerous?: boolean | undefined
 }
 
-/** A dialog's submit button. It displays the action, and its accessible name also includes "Send" in every dialog. */
+/** A dialog's submit button. Its label is the name of the action. The name for screen readers also includes the word "Send". */
 export const SubmitButton = ({ label, isDangerous, ...props }: SubmitButtonProps) => (
   <button type="submit" autoFocus className={isDangerous ? 'danger' : ''} aria-label={`${label}, ${useTexts().send}`} {...props}>
     {label}

@@ -11,7 +11,7 @@ interface BadgeProps {
   readonly children: ReactNode
 }
 
-/** A colored label. The text must convey the meaning without the color. */
+/** A colored label. For accessibility, its text must be understandable without the color. */
 export const Badge = ({ tone = 'quiet', title, children }: BadgeProps) => (
   <span className={`badge ${tone}`} title={title}>
     {children}

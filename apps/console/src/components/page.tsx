@@ -17,8 +17,8 @@ export const Page = ({ title, actions, children }: PageProps) => {
     document.title = `${title} · Room Ledger`
   }, [title])
   useEffect(() => {
-    // After navigation, move the focus off the old link and onto the heading. On the initial load, screen readers start at the
-    // top.
+    // After navigation, move the focus from the clicked link to the heading. The initial load does not need this, because screen readers
+    // already start at the top.
     if (document.activeElement !== document.body) {
       heading.current?.focus({ preventScroll: true })
     }

@@ -47,7 +47,7 @@ interface ChoiceListProps {
 const ChoiceList = ({ label, showsLabel, choices, onChoose }: ChoiceListProps) => {
   const list = useRef<HTMLUListElement>(null)
   const choose = (text: string) => {
-    // Choosing removes the list, so move the focus back to the field before it is lost.
+    // Selecting an option removes the list, so move the focus back to the input field first.
     list.current!.closest('.picker')!.querySelector('input')!.focus()
     onChoose(text)
   }

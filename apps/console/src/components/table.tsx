@@ -64,7 +64,7 @@ export const PagedTable = <Row,>({ query, ...table }: Omit<TableProps<Row>, 'row
   return <QueryResult query={query}>{(data) => <Table {...table} rows={flattenPages(data)} onEnd={loadMore} />}</QueryResult>
 }
 
-/** Renders only the visible rows. Spacer rows above and below them take up the height of the rest. */
+/** Renders only the visible rows. Spacers above and below them stand in for the rows that are off screen. */
 const VirtualTable = <Row,>(props: TableProps<Row>) => {
   const { label, columns, rows: allRows, keyOf, onEnd, rowHeight = 40, sort, getSearchText = toSearchText, hasExternalSearch } = props
   const texts = useTexts()
@@ -89,7 +89,7 @@ const VirtualTable = <Row,>(props: TableProps<Row>) => {
     overscan: 6,
     scrollMargin,
     getItemKey,
-    // Otherwise, every scroll event renders synchronously and blocks other work, however long the render takes.
+    // With `flushSync`, every scroll event would render synchronously and block other work until the render finishes.
     useFlushSync: false,
   })
   const visibleRows = virtualizer.getVirtualItems()

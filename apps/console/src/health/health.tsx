@@ -37,7 +37,7 @@ interface HealthProblem {
   readonly isFatal?: boolean
 }
 
-/** The lag, in events, that is still normal for a feed consumer or an index, because both read in batches. */
+/** The maximum normal lag, in events, of a feed consumer or an index. Some lag is expected because they read in batches. */
 const maxNormalLag = 1_000
 
 /** Returns the service's current problems, most severe first. */
@@ -133,7 +133,7 @@ const ComponentStatus = ({ status }: StatusProps) => {
 /** The number of room links shown before the rest are collapsed. */
 const maxShownRooms = 50
 
-/** When many rooms disappear at the vendor at once, asks an administrator whether they are really gone or the vendor is wrong. */
+/** Asks an administrator to confirm that rooms were destroyed when the vendor suddenly reports many of them as missing. */
 const MissingRooms = () => (
   <QueryResult query={api.useQuery('get', '/v1/drift', {}, { refetchInterval: 2_000 })}>
     {({ state, hold, remaining }) =>

@@ -78,8 +78,8 @@ const HealthIndicator = () => {
   const formatShortTime = useShortTimeFormat()
   const hasScope = useHasScope()
   const queryClient = useQueryClient()
-  // The liveness check is cheap, so it is polled often. The status matters because a proxy may respond for a service that is
-  // down.
+  // The liveness check is cheap, so it is polled often. Check the HTTP status too, because a proxy may return an error response while the
+  // service is down.
   const liveness = useQuery({
     queryKey: ['alive'],
     queryFn: async () => {
@@ -148,7 +148,7 @@ export const HomeRedirect = () => {
   return first ? <Navigate to={`/${first[0]}`} replace /> : <Notice title={texts.forbidden} />
 }
 
-/** Names the missing scope instead of sending requests that would be denied, because each denial is recorded in the access log. */
+/** Shows which scope is missing instead of rendering the page. Otherwise, each denied request would add an access log entry. */
 const RequireScope = ({ children }: { readonly children: ReactNode }) => {
   const texts = useTexts().states
   const hasScope = useHasScope()

@@ -10,7 +10,7 @@ import { useTexts } from '../preferences/preferences.js'
 const isUuid = (text: string) => /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i.test(text)
 const isTyping = (target: EventTarget | null) => target instanceof HTMLElement && target.matches('input, textarea, select')
 
-/** A single search box for a partial room ID, room name, or owner, and for an account, operation ID, or event ID. */
+/** A global search box. It accepts an account, an operation ID, an event ID, or part of a room's ID, name, or owner. */
 export const GlobalSearch = () => {
   const texts = useTexts().layout
   const navigate = useNavigate()
@@ -35,7 +35,7 @@ export const GlobalSearch = () => {
     return () => document.removeEventListener('keydown', onKey)
   }, [])
 
-  /** Opens the page that the query identifies, or otherwise the list of matching rooms. */
+  /** Opens the page that exactly matches the search text. If there is none, opens the list of matching rooms. */
   const find = async (q: string) => {
     if (!q) {
       return

@@ -44,7 +44,7 @@ export const PreferencesProvider = ({ children }: { readonly children: ReactNode
 
 export const usePreferences = () => use(Context)
 
-/** Returns the console's texts in the user's language. */
+/** Returns the console's UI strings in the user's language. */
 export const useTexts = () => texts[use(Context).language]
 
 /** Returns the name of the displayed time zone, such as `Europe/Berlin`. */
@@ -81,7 +81,7 @@ export const useTimeFormat = ({ precise = false } = {}): ((at: string) => string
   return (at) => format.format(new Date(at)) + (zone === 'utc' ? ' UTC' : '')
 }
 
-/** Returns a function that formats a timestamp in short form: only the time of day if it is today, and with the date otherwise. */
+/** Returns a function that formats a timestamp in short form. The date is omitted if it is today. */
 export const useShortTimeFormat = (): ((at: string) => string) => {
   const { zone } = usePreferences()
   const [date, time] = [useFormat(dateOptions), useFormat({ ...timeOptions, hourCycle: 'h23' })]

@@ -15,7 +15,7 @@ interface ReconcileButtonProps {
   readonly onChecked: (message: string) => void
 }
 
-/** The action buttons of a room. A destroyed room offers only the reconciliation check, in case the ledger is out of date. */
+/** A room's action buttons. For a destroyed room, the only action is "Check with the vendor", in case the ledger is out of date. */
 export const RoomActions = ({ room, onChecked }: Pick<ReconcileButtonProps, 'onChecked'> & { readonly room: Schemas['Room'] }) => {
   const { kinds } = useTexts().operations
   const canCommand = useHasScope()('rooms:command') && room.status !== 'destroyed'
@@ -33,7 +33,7 @@ export const RoomActions = ({ room, onChecked }: Pick<ReconcileButtonProps, 'onC
   )
 }
 
-/** A button that runs a reconciliation check. If the vendor has a room that the ledger does not, the ledger starts tracking it. */
+/** A button that syncs a room with the vendor. If the room exists only at the vendor, the ledger starts tracking it. */
 export const ReconcileButton = ({ roomId, onChecked }: ReconcileButtonProps) => {
   const { room: texts, states } = useTexts()
   const hasScope = useHasScope()

@@ -93,7 +93,7 @@ const EventCell = ({ group }: { readonly group: Group }) => {
   )
 }
 
-/** Shows when an event occurred, or the range in which it occurred. Adds the recording time if that was noticeably later. */
+/** Shows when an event occurred, as an exact time or a range. Also shows when it was stored, if that was noticeably later. */
 const TimeCell = ({ entry }: { readonly entry: HistoryEntry }) => {
   const texts = useTexts().trail
   const { type, occurredAt, recordedAt, late } = entry
@@ -123,7 +123,7 @@ const Details = ({ entries }: { readonly entries: readonly HistoryEntry[] }) => 
   )
 }
 
-/** One row of the history: all entries of an operation, or a single entry that belongs to no operation. */
+/** One row of the history. It contains either all entries of one operation or a single standalone entry. */
 interface Group {
   readonly key: string
   readonly entries: readonly HistoryEntry[]
@@ -131,7 +131,7 @@ interface Group {
 
 const isFact = ({ type }: HistoryEntry): boolean => !type.includes('Request')
 
-/** Returns the fact with the most changes. A callback can carry less detail than the reconciliation check that follows it. */
+/** Returns the room event with the most changes. A later reconciliation check can report more detail than the callback did. */
 const findMainFact = (entries: readonly HistoryEntry[]): HistoryEntry | undefined =>
   entries.filter(isFact).toSorted((a, b) => b.changes.length - a.changes.length)[0]
 
@@ -139,7 +139,7 @@ const findMainFact = (entries: readonly HistoryEntry[]): HistoryEntry | undefine
 const groupByOperation = (entries: readonly HistoryEntry[]): readonly Group[] =>
   [...Map.groupBy(entries, ({ operationId, eventId }) => operationId ?? eventId)].map(([key, entries]) => ({ key, entries }))
 
-/** Picks the entry that represents a group: its fact, or else its request. A group without a fact also gets its latest outcome. */
+/** Picks a group's main entry, which is the room event if there is one. Otherwise, returns the request and its latest outcome. */
 const summarizeGroup = ({ entries }: Group): { readonly main: HistoryEntry; readonly outcome: HistoryEntry | undefined } => {
   const fact = findMainFact(entries)
   if (fact) {

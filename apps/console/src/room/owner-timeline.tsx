@@ -2,8 +2,8 @@ import type { Schemas } from '../api/client.js'
 import { Time, useTexts, useTimeFormat } from '../preferences/preferences.js'
 
 /**
- * Derives a stable hue from the account. Lightness alternates so that adjacent segments differ. White text is legible on every
- * result.
+ * Derives a stable color from the account ID. The lightness alternates so that adjacent segments differ. All of the colors are dark
+ * enough for white text.
  */
 const ownerColor = (account: string, index: number): string => {
   let hue = 0
@@ -79,14 +79,14 @@ interface Segment {
 type Owner = Pick<Schemas['OwnersItem'], 'to' | 'since' | 'until' | 'sinceWithin' | 'untilWithin'>
 
 /**
- * Splits one broadcast's owner trail at every time when an ownership started or ended, or may have.
+ * Splits a broadcast's ownership history into segments. A new segment begins wherever the owner changed or may have changed.
  *
  * @param owners The owners in chronological order.
  * @param now The end time for an ownership that is still ongoing.
  */
 const toSegments = (owners: readonly Owner[], now: string): readonly Segment[] => {
   const spans = owners.map(({ to, since, until, sinceWithin, untilWithin }, index) => {
-    // The account may have been the owner from `earliest` to `latest`, and certainly was from `certainFrom` to `certainUntil`.
+    // The account may have been the owner from `earliest` to `latest`. It was certainly the owner from `certainFrom` to `certainUntil`.
     const certainFrom = since ?? sinceWithin?.by ?? until ?? now
     const latest = until ?? untilWithin?.by ?? now
     const certainUntil = untilWithin ? (untilWithin.after ?? certainFrom) : latest
@@ -96,7 +96,7 @@ const toSegments = (owners: readonly Owner[], now: string): readonly Segment[] =
     ...new Set(spans.flatMap(({ earliest, certainFrom, certainUntil, latest }) => [earliest, certainFrom, certainUntil, latest])),
   ].toSorted()
   const spansByStart = Map.groupBy(spans, ({ earliest }) => earliest)
-  // Track only the spans that overlap the current segment. There are a few at a time, even in a trail of thousands.
+  // Track only the spans that overlap the current segment. Only a few overlap at once, even if the room had thousands of owners.
   let activeSpans: typeof spans = []
   return boundaries
     .slice(1)

@@ -12,7 +12,7 @@ import { OwnerTimeline } from './owner-timeline.js'
 
 type Owner = Schemas['OwnersItem']
 
-/** Fetches all pages of a room's owner trail. It ignores `at`, so that a past owner has an end time instead of appearing ongoing. */
+/** Fetches a room's full ownership history. The `at` filter is not applied, so that past owners still show their end times. */
 export const useOwnerTrail = ({ roomId, position }: RoomSectionProps) => {
   const { knownAt } = useAsOf()
   const params = { path: { roomId }, query: { limit: 500, minPosition: position, ...(knownAt && { knownAt }) } }
@@ -26,7 +26,7 @@ export const useOwnerTrail = ({ roomId, position }: RoomSectionProps) => {
   return query
 }
 
-/** Returns the owners of one broadcast whose ownership had started by `at`, or all of them if `at` is undefined. */
+/** Returns the owners of one broadcast. If `at` is given, accounts that became the owner after that time are excluded. */
 export const selectOwners = (data: Parameters<typeof flattenPages<Owner>>[0], life: number, at: string | undefined): readonly Owner[] =>
   flattenPages(data).filter((owner) => owner.life === life && (at === undefined || (owner.since ?? owner.sinceWithin?.after ?? '') <= at))
 
@@ -72,10 +72,10 @@ export const OwnerTrail = ({ roomId, position, life: latestLife }: RoomSectionPr
   )
 }
 
-/** The number of rows shown initially, so that a long trail does not push the history out of reach. */
+/** The number of rows shown initially, so that a long list of owners does not push the event history far down the page. */
 const initialRowCount = 20
 
-/** A table of owners, with each one's start and end, who made the change, and the evidence for it. */
+/** A table of owners. Each row shows the ownership period, who made the change, and the event that reported it. */
 export const OwnersTable = ({ owners }: { readonly owners: readonly Owner[] }) => {
   const { rooms, trail: texts, sources, fields } = useTexts()
   const [isExpanded, setExpanded] = useState(false)

@@ -13,7 +13,7 @@ interface RoomSummaryProps {
   readonly isNow: boolean
 }
 
-/** Shows a room's state and any uncertainty about it. */
+/** Shows a room's state and flags the fields whose values are uncertain. */
 export const RoomSummary = ({ room, isNow }: RoomSummaryProps) => {
   const { room: texts, rooms, fields } = useTexts()
   const { status, admins, info, createdAt, updatedAt, destroyedAt, destroyCause, statistics, metadata } = room
@@ -57,7 +57,7 @@ export const RoomSummary = ({ room, isNow }: RoomSummaryProps) => {
   )
 }
 
-/** States who the owner is or was and since when, and offers to transfer the room back to the previous owner. */
+/** Shows the owner and when they took over, with an option to transfer the room back to the previous owner. */
 const OwnerHeadline = ({ room, isNow }: RoomSummaryProps) => {
   const { room: texts, commands } = useTexts()
   const formatTime = useTimeFormat()

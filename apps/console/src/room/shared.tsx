@@ -40,7 +40,7 @@ interface ActorLabelProps {
   readonly attribution?: 'unique' | 'ambiguous'
 }
 
-/** Shows who made a change. For a command sent through this service, it shows the requester, on whose behalf, and the reason. */
+/** Shows who made a change. For a command sent through this service, shows the requester, the person they acted for, and the reason. */
 export const ActorLabel = ({ actor, requestedBy, reason, attribution }: ActorLabelProps) => {
   const texts = useTexts().actor
   return (
@@ -60,7 +60,7 @@ export const ActorLabel = ({ actor, requestedBy, reason, attribution }: ActorLab
   )
 }
 
-/** The point in time at which a room is viewed: its state `at` a time, using the events recorded by `knownAt`. Both default to now. */
+/** `at` selects the time of the room state to show. `knownAt` excludes events that were stored later. Both default to now. */
 export interface AsOf {
   readonly at?: string | undefined
   readonly knownAt?: string | undefined
@@ -77,6 +77,6 @@ export const useAsOf = (): AsOf => {
 /** Props shared by the sections of the room page. */
 export interface RoomSectionProps {
   readonly roomId: string
-  /** The position of the displayed room state. Each section fetches data that is at least this recent. */
+  /** The log position of the displayed room state. Each section fetches data that is at least this recent. */
   readonly position: string
 }

@@ -42,7 +42,7 @@ const useLiveRooms = (queryKey: readonly unknown[]) => {
     [queryClient, key],
   )
   useLiveEvents({ onEvent: ({ subject }) => refresh(subject) })
-  // Trim the cached list on leaving, because returning refetches every cached page with a separate request.
+  // Trim the cached list on unmount. When the user returns, each cached page is refetched with a separate request.
   useEffect(() => () => void queryClient.setQueryData<RoomPages>(JSON.parse(key), trimToFirstPages), [queryClient, key])
   const update = () => {
     setChanged({ changed: noRoomIds, listKey: key })
@@ -77,7 +77,7 @@ const refreshList = async (queryClient: QueryClient, queryKey: readonly unknown[
   return false
 }
 
-/** Fetches up to five rooms individually. For more, fetches the 100 most recently updated rooms in a single request. */
+/** Fetches the changed rooms individually if there are at most five. Otherwise, fetches the 100 most recently updated rooms. */
 const fetchLatestRooms = async (rooms: readonly Room[]) => {
   if (rooms.length > 5) {
     return (await apiClient.GET('/v1/rooms', { params: { query: { sort: '-updatedAt', limit: 100 } } })).data?.items ?? []

@@ -6,7 +6,7 @@ const capitalize = (text: string) => text.charAt(0).toUpperCase() + text.slice(1
 
 type OwnerSentence = <Owner>(when: string, owners: readonly Owner[], isDestroyed: boolean) => readonly (string | Owner)[]
 
-/** All texts of the console, each as a pair of English and Chinese. */
+/** All of the console's UI strings, each as an [English, Chinese] pair. */
 const translations = {
   close: ['Close', '关闭'],
   cancel: ['Cancel', '取消'],
@@ -151,7 +151,7 @@ const translations = {
     live: ['Live', '直播中'],
     unknown: ['unknown', '未知'],
     atLeast: (figure: string) => [`at least ${figure}`, `至少 ${figure}`],
-    /** Follows the counted part of a broadcast's duration. `total` is the duration of the whole broadcast. */
+    /** The suffix in "10:00 of 25:00", shown if only part of a broadcast is counted. `total` is the broadcast's full duration. */
     ofTotal: (total: string) => [`of\u00A0${total}`, `全程\u00A0${total}`],
     countsToward: (owner: string | null) => [
       `counts toward ${owner ?? 'an unknown owner'}`,
@@ -246,7 +246,7 @@ const translations = {
     lastReported: (at: string) => [`Last reported by the vendor on ${at}.`, `服务商最近一次上报于 ${at}。`],
     mayChange: ['A pending operation may change this room.', '有操作尚未完成，内容可能改变。'],
     uncertain: (field: string, candidates: readonly string[], after: string | null, by: string) => [
-      `${field} was ${candidates.join(' or ')}, or had another value in between. Changes ${after ? `between ${after} and ${by}` : `before ${by}`} were not reported.`,
+      `${field} changed ${after ? `between ${after} and ${by}` : `before ${by}`}, but the changes were not reported. It may have been ${candidates.join(', ')}, or another value.`,
       `${field}：${candidates.join(' 或 ')}，或其间的其他值。${after ? `${after} 与 ${by} 之间` : `${by} 之前`}的变更没有上报。`,
     ],
     reconcile: ['Check with the vendor', '向服务商核对'],
@@ -625,7 +625,7 @@ const translations = {
     },
     'operator-new-to-room': {
       title: ['New actor in the room', '首次在此房间操作'],
-      detail: ['An account or API key acted in this room for the first time.', '某个账号或密钥第一次在此房间操作。'],
+      detail: ['An account or API key made its first change to this room.', '某个账号或密钥第一次在此房间操作。'],
     },
     'accepted-but-not-done': {
       title: ['Accepted but not applied', '已接受但未执行'],
@@ -721,7 +721,7 @@ const translations = {
     driftStates: {
       running: ['Running', '运行中'],
       held: ['Paused, action required', '已暂停，需要处理'],
-      accepted: ['Recording missing rooms', '正在记录消失的房间'],
+      accepted: ['Marking missing rooms as destroyed', '正在记录消失的房间'],
     },
     checkpoint: ['Last checkpoint', '最近的检查点'],
     eventCount: (size: number) => [pluralize(size, 'event', 'events'), `${formatNumber(size)} 个事件`],
@@ -750,7 +750,7 @@ const translations = {
       `这 ${formatNumber(count)} 个房间已经解散了吗？`,
     ],
     missingRoomsDetail: (missing: number, checked: number) => [
-      `The vendor could not find ${formatNumber(missing)} of the ${pluralize(checked, 'room', 'rooms')} checked within an hour. This may be an outage, so nothing will be recorded until you decide.`,
+      `Of the ${pluralize(checked, 'room', 'rooms')} checked in a one-hour period, the vendor could not find ${formatNumber(missing)}. This may be an outage, so no rooms will be marked as destroyed until you confirm.`,
       `一小时内查询的 ${formatNumber(checked)} 个房间中，有 ${formatNumber(missing)} 个在服务商处没有显示。这可能是故障，所以在您决定之前不会记录。`,
     ],
     moreRooms: (count: number) => [`${pluralize(count, 'more room', 'more rooms')}`, `另外 ${formatNumber(count)} 个房间`],
@@ -850,7 +850,7 @@ const translations = {
   },
 }
 
-/** The type of the texts in one language, with each pair reduced to a single value. */
+/** The type of the UI strings for one language. Each [English, Chinese] pair becomes a single value. */
 type Localized<Texts> = Texts extends readonly (infer Value)[]
   ? Value
   : Texts extends (...values: infer Values) => readonly (infer Value)[]

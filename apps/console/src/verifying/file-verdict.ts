@@ -7,7 +7,7 @@ export interface TrustOptions {
   readonly checkpoint?: string | undefined
   /** The response of `GET /v1/audit/public-keys`, which links an old key to the current one. */
   readonly rotations?: string | undefined
-  /** Whether to accept an export that has no seal, with a warning. Defaults to false. */
+  /** Whether to accept an export without a seal (its closing signature) and only show a warning. Defaults to false. */
   readonly allowUnsealed?: boolean | undefined
 }
 

@@ -18,7 +18,7 @@ interface ManageWebhookDialogProps {
   readonly onClose: () => void
 }
 
-/** A dialog for testing, pausing, repositioning, and deleting a webhook, rotating its secret, and skipping failed events. */
+/** A dialog for managing a webhook: test, pause, or delete it, change its feed position, rotate its secret, or skip failed events. */
 export const ManageWebhookDialog = ({ webhook: { name, state, types, lastAnswers, waitingRooms }, onClose }: ManageWebhookDialogProps) => {
   const { webhooks: texts, feed } = useTexts()
   const onSuccess = useRefetchWebhooks()

@@ -24,6 +24,6 @@ export const modifyAdmins = withRoom((context, actor, room, { OpType: change, Ad
     throw new VendorApiError(100020, `a room has at most ${vendorLimits.admins} admins`)
   }
   room.admins = newAdmins
-  // The callback spells the field `opType`, although the command spells it `OpType`.
+  // The callback spells the field `opType`, although the REST request spells it `OpType`.
   sendCallback(context, actor, room, callbackCommands.adminsChanged, { RoomId: room.roomId, Admin_Account: changed, opType: change })
 })

@@ -39,7 +39,7 @@ export const configCommandHandlers: ReadonlyMap<string, ConfigHandler> = new Map
       assertConfigured(target)
       return { Url: target.url, CallbackCommandList: target.commands }
     },
-    // This command can be repeated and replaces the token immediately. Only the first call needs both fields (tc 647/69528).
+    // This command can be repeated and replaces the token immediately. Only the first call needs both fields (vendor docs: tc 647/69528).
     set_callback_token: (target, body) => {
       const current = target.token === undefined ? {} : { Token: target.token, IsTokenEnable: target.tokenEnabled }
       const { Token: token, IsTokenEnable: tokenEnabled } = { ...current, ...body }

@@ -7,8 +7,8 @@ import { withRoom, assertOperator, readAccount, sendCallback, type CommandHandle
 import { isJsonObject } from '../read-json.js'
 
 /**
- * `update_room_info`: updates the fields in the request and leaves the others unchanged (tc 1071/76886). The vendor does not document
- * what happens if nothing changes. The sandbox sends no callback in that case, so that clients cannot come to rely on one.
+ * `update_room_info`: updates the fields in the request and leaves the others unchanged (vendor docs: tc 1071/76886). The vendor does not
+ * document what happens if nothing changes. The sandbox sends no callback in that case, so that clients cannot come to rely on one.
  */
 export const updateRoom: CommandHandler = (context, actor, { RoomInfo: roomInfo }) => {
   if (!isJsonObject(roomInfo)) {
@@ -19,7 +19,7 @@ export const updateRoom: CommandHandler = (context, actor, { RoomInfo: roomInfo 
 
 /**
  * The vendor does not document whether the callback's RoomInfo contains only the changed fields or a snapshot. Its sample shows every
- * field, so the sandbox sends them all. No version of the sample includes Notice, although the command accepts it.
+ * field, so the sandbox sends them all. Notice is omitted, because it can be updated but never appears in the vendor's samples.
  */
 const updateCallbackFields = `RoomId RoomName MaxMemberCount IsMessageDisabled CoverURL Category ActivityStatus IsPublicVisible TakeSeatMode
   CustomInfo`
@@ -34,7 +34,7 @@ const updateInfo = withRoom((context, actor, room, roomInfo) => {
   sendCallback(context, actor, room, callbackCommands.updated, { RoomInfo: toVendorRoomInfo(room, updateCallbackFields) })
 })
 
-/** `change_room_owner` (tc 1071/76884). Assigning the current owner changes nothing and sends no callback. */
+/** `change_room_owner` (vendor docs: tc 1071/76884). Assigning the current owner changes nothing and sends no callback. */
 export const changeOwner = withRoom((context, actor, room, body) => {
   const newOwner = readAccount(context, body['NewOwner_Account'], 'NewOwner_Account')
   assertOperator(context, actor, room)
@@ -43,12 +43,12 @@ export const changeOwner = withRoom((context, actor, room, body) => {
   }
   const owners = { CurrentOwner_Account: newOwner, OriginalOwner_Account: room.owner }
   room.owner = newOwner
-  // The owner-left and owner-offline timers applied to the previous owner.
+  // Cancel the auto-destroy timers that started when the previous owner left or went offline.
   room.ownerLeftAt = room.ownerLostAt = null
   sendCallback(context, actor, room, callbackCommands.ownerChanged, { RoomId: room.roomId, ...owners })
 })
 
-/** `destroy_room`: returns the room's totals, as newer API versions do (cn 647/110040). A second call fails with 100004. */
+/** `destroy_room`: returns the room's totals, as newer API versions do (vendor docs: cn 647/110040). A second call fails with 100004. */
 export const destroyRoom = withRoom((context, actor, room) => {
   assertOperator(context, actor, room)
   return endRoom(context, actor, room, 'DestroyByUser')
@@ -58,7 +58,7 @@ const destroyCallbackFields = `RoomName RoomType Owner_Account IsSeatEnabled Tak
   IsMessageDisabled CoverURL ActivityStatus IsPublicVisible ViewCount BackgroundURL IsUnlimitedRoomEnabled`
 
 /**
- * Destroys a room. No member callbacks are sent for users who are still in it (trtc 64424).
+ * Destroys a room. No member callbacks are sent for users who are still in it (vendor docs: trtc 64424).
  * @param cause `DestroyByUser` (a client or the REST API) or `DestroyBySystem`. The vendor documents no other value.
  */
 export function endRoom(context: SandboxContext, actor: SandboxActor, room: SandboxRoom, cause: string) {

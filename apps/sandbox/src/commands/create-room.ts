@@ -8,7 +8,7 @@ import { isJsonObject } from '../read-json.js'
 const createCallbackFields = `RoomId RoomName RoomType Owner_Account MaxMemberCount IsMessageDisabled CustomInfo IsSeatEnabled TakeSeatMode
   MaxSeatCount CreateTime IsPublicVisible CoverURL Category`
 
-/** `create_room` (tc 1071/76885). */
+/** `create_room` (vendor docs: tc 1071/76885). */
 export const createRoom: CommandHandler = (context, actor, { RoomInfo: roomInfo }) => {
   if (!isJsonObject(roomInfo)) {
     throw invalidParameterError('RoomInfo is missing')
@@ -50,8 +50,9 @@ export const createRoom: CommandHandler = (context, actor, { RoomInfo: roomInfo 
 }
 
 /**
- * The rate limit per room ID (100012) is checked first, so a second create within one second fails even if the ID is free. The vendor
- * does not document whether 100010 refers to the caller or to the requested owner, so the sandbox accepts either.
+ * The per-room rate limit (error 100012) is checked first, so creating a room twice within one second fails even if the ID is free. Error
+ * 100010 means "you already own this room". The vendor does not say whether that refers to the caller or the requested owner, so the
+ * sandbox returns it in both cases.
  */
 function assertRoomIdAvailable(context: SandboxContext, actor: SandboxActor, roomId: string, owner: string): void {
   const lastCreatedAt = context.rooms.lastCreatedAt(roomId)

@@ -11,7 +11,7 @@ interface FaultSettings {
     readonly duplicate: number
     /** Every callback is delayed by this many milliseconds. The order is preserved. */
     readonly delayMs: number
-    /** The callback is buffered for 500 ms while later ones overtake it, and is shuffled with the room's other buffered callbacks. */
+    /** The callback is delayed for 500 ms, so that later ones overtake it. A room's delayed callbacks are sent in random order. */
     readonly shuffle: number
     /** How many times a failed callback is retried. By default, the vendor does not retry. */
     readonly retry: number
@@ -51,7 +51,7 @@ export function createFaultInjector() {
       current = settings
       return current
     },
-    // Every fault draws a random number each time, so that enabling one fault does not change which requests another one hits.
+    // Always draw a random number for every fault, so that enabling one fault does not change which requests the others affect.
     forCallback(roomId: string) {
       const isTriggered = (fault: 'drop' | 'duplicate' | 'shuffle') => random(`callback:${roomId}`) < current.callbacks[fault]
       return { drop: isTriggered('drop'), duplicate: isTriggered('duplicate'), shuffle: isTriggered('shuffle') }
@@ -59,7 +59,7 @@ export function createFaultInjector() {
     forCall(command: string, roomId: string, isWrite: boolean): RestFault {
       const stream = `call:${command}:${roomId}`
       const [http502Roll, failureRoll, timeoutRoll, lostResponseRoll] = [random(stream), random(stream), random(stream), random(stream)]
-      // This fault uses a separate sequence, so that it does not shift the numbers that a given seed produces for the others.
+      // Use a separate random sequence for this fault, so that it does not change the other faults' results for a given seed.
       const noEffectRoll = random(`effect:${command}:${roomId}`)
       const { rest } = current
       if (rest.commands && !rest.commands.includes(command)) {

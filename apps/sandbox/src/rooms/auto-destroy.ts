@@ -10,9 +10,9 @@ import type { SandboxContext } from './context.js'
 export interface AutoDestroyTimers {
   /** How long a room may stay empty after its last user has left. The vendor's default is 30 minutes. */
   readonly afterNoUsersMs: number | null
-  /** How long the owner may stay away after leaving. The vendor disables this by default. */
+  /** How long after the owner leaves until the room is destroyed. The vendor disables this timer by default. */
   readonly afterOwnerLeaveMs: number | null
-  /** How long the owner's heartbeat may be lost. The vendor disables this by default. */
+  /** How long after the owner's heartbeat is lost until the room is destroyed. The vendor disables this timer by default. */
   readonly afterOwnerOfflineMs: number | null
 }
 
@@ -77,11 +77,11 @@ export function createAutoDestroy(context: SandboxContext, timers: AutoDestroyTi
   }
 
   return {
-    /** Schedules a sweep after a room or a timer has changed. The short delay lets thousands of changes share one sweep. */
+    /** Schedules a scan for expired rooms after a room or timer changes. A short delay batches many changes into one scan. */
     scheduleSweep: () => scheduleSweepAt(context.now() + 5),
     stop: () => clearTimeout(sweepTimer),
   }
 }
 
-/** The vendor does not document ClientIP and OptPlatform for automatic destruction. `Unknown` is its platform value for such cases. */
+/** The vendor does not document ClientIP and OptPlatform for automatic destruction, so use its generic `Unknown` platform. */
 const systemActor: SandboxActor = { account: systemOperator, platform: 'Unknown', clientIp: '127.0.0.1', responseSent: Promise.resolve() }

@@ -14,7 +14,7 @@ export interface SandboxContext {
   readonly faults: FaultInjector
   readonly sender: CallbackSender
   now(): number
-  /** Schedules a state file write and an auto-destroy sweep. Both run later, so it is safe to call this before making the change. */
+  /** Schedules a state file write and a scan for expired rooms. Both are deferred, so this can be called before making the change. */
   markChanged(): void
 }
 
@@ -87,7 +87,7 @@ export const withoutSideEffects = (context: SandboxContext): SandboxContext => (
     get: (roomId) => structuredClone(context.rooms.get(roomId)),
     add: () => {},
     markDestroyed: () => {},
-    // The real method would update the room's `lastEventAt`.
+    // Override `nextEventTime`, because the real method updates the room's `lastEventAt`.
     nextEventTime: () => context.now(),
   },
   sender: { ...context.sender, send: () => {} },

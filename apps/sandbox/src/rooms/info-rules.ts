@@ -28,7 +28,9 @@ const integerRule =
     }
   }
 
-/** The byte limits come from the vendor's create and update pages (tc 647/63401, cn 647/110037), which give none for CustomInfo. */
+/**
+ * The byte limits come from the vendor's documentation (vendor docs: tc 647/63401, cn 647/110037). It specifies no limit for CustomInfo.
+ */
 const rules: Readonly<Record<keyof SandboxRoomInfo, Rule>> = {
   RoomName: stringRule(vendorLimits.roomNameBytes),
   CoverURL: stringRule(vendorLimits.coverUrlBytes),
@@ -79,7 +81,7 @@ export function readRoomInfoFields(source: Record<string, unknown>, names: reado
   return Object.fromEntries(presentNames.map((name) => [name, source[name]]))
 }
 
-/** Validates a room ID, which must be 1 to 48 bytes of printable ASCII (trtc 60027, code -2105). */
+/** Validates a room ID, which must be 1 to 48 bytes of printable ASCII (vendor docs: trtc 60027, code -2105). */
 export function readRoomId(value: unknown): string {
   if (typeof value !== 'string') {
     throw invalidParameterError('RoomId must be a string')

@@ -52,7 +52,10 @@ const createHeartbeatHandler = (isAlive: boolean) =>
     reportMemberState(context, actor, room, isAlive ? 'HeartbeatRecover' : 'HeartbeatInterrupt')
   })
 
-/** Simulates the vendor noticing a lost heartbeat. In production, that happens 90 to 110 s after the disconnect (cn 269/125793). */
+/**
+ * Simulates the vendor noticing a lost heartbeat. In production, that happens 90 to 110 s after the disconnect (vendor docs: cn
+ * 269/125793).
+ */
 export const loseHeartbeat = createHeartbeatHandler(false)
 export const resumeHeartbeat = createHeartbeatHandler(true)
 
@@ -67,7 +70,7 @@ const reportMemberState = (
   room.emptySince = hasOnlineMember ? null : (room.emptySince ?? context.now())
   const isOnline = cause === 'Enter' || cause === 'HeartbeatRecover'
   sendCallback(context, actor, room, memberStateChangedCommand, {
-    // This is the only callback without an operator.
+    // This is the only callback that does not name an operator account.
     Operator_Account: undefined,
     RoomId: room.roomId,
     EventType: isOnline ? 'Online' : 'Offline',
@@ -76,7 +79,7 @@ const reportMemberState = (
   })
 }
 
-/** Creates a handler that adds or removes a bot. The vendor documents no callback for this (trtc 69079). */
+/** Creates a handler that adds or removes a bot. The vendor documents no callback for this (vendor docs: trtc 69079). */
 const createBotHandler = (change: (bots: string[], account: string) => string[]) =>
   withRoom((context, _actor, room, body) => {
     const account = readAccount(context, body['Robot_Account'], 'Robot_Account')

@@ -41,7 +41,7 @@ export function createRoomStore(now: () => number, savedRooms: readonly SandboxR
       }
       destroyed = destroyed.slice(-MAX_DESTROYED_ROOMS)
     },
-    /** Returns the life number, starting at 1, that a new room with this ID would get. */
+    /** Returns the `life` number for a new room. It is 1 the first time an ID is used, and increases each time the ID is reused. */
     nextLife: (roomId: string): number => (latestById.get(roomId)?.life ?? 0) + 1,
     /** Returns when a room with this ID was last created, in Unix milliseconds. */
     lastCreatedAt: (roomId: string): number | undefined => latestById.get(roomId)?.createdAt,

@@ -13,7 +13,7 @@ export interface SandboxActor {
   readonly responseSent: Promise<void>
 }
 
-/** One life of a room ID. Times are Unix milliseconds. The object is plain JSON, so that it can be saved to the state file. */
+/** A room from its creation to its destruction. Times are Unix milliseconds. It is plain JSON, so it can be saved to a file. */
 export interface SandboxRoom {
   readonly roomId: string
   readonly life: number

@@ -8,19 +8,19 @@ type RoomCommand = (typeof callbackCommands)[keyof typeof callbackCommands]
 
 export interface UnrecognizedCallback {
   readonly kind: 'unrecognised'
-  /** The command, which is safe to use in a stream name. `unnamed` if the callback's command is missing or unsafe. */
+  /** The callback type, which is safe to use in a stream name. It is `unnamed` if the original value is missing or unsafe. */
   readonly command: string
   /** Why the callback was not recognized. The text names fields but never includes their values. */
   readonly why: string
 }
 
-/** `other` is a command that reports no room fact but is either a known vendor command or configured to be kept. */
+/** `other` is a callback that does not report a room change. Its type is either a known one or on the configured allowlist. */
 type ClassifiedCallback = { readonly kind: 'room'; readonly command: RoomCommand } | { readonly kind: 'other'; readonly command: string }
 
 /**
- * Determines a callback's command. The command in the body takes precedence. The query may name a different one only in the cases that
- * the vendor documents (trtc 64424, 68223). Either command may be missing.
- * @param keep commands to keep even if this library does not know them, because the vendor keeps adding new ones
+ * Determines a callback's type from its `CallbackCommand`, which can be in the body, the query string, or both. The body takes
+ * precedence. The two values may differ only in the cases that the vendor documents (vendor docs: trtc 64424, 68223).
+ * @param keep callback types to accept even if this library does not know them, because the vendor keeps adding new ones
  */
 export const classifyCallback = (
   queryCommand: string | undefined,
@@ -44,17 +44,18 @@ export const classifyCallback = (
   return toUnrecognizedCallback(command, 'unknown CallbackCommand')
 }
 
-/** Returns true if the list contains the canonical command or one of its aliases. */
+/** Returns true if the list contains the callback type, under its canonical name or an alias. */
 export const includesCommand = (names: readonly string[], command: string): boolean =>
   names.some((name) => toCanonicalCommand(name) === command)
 
-/** Resolves aliases, and the ambiguity between the two metadata commands, to one canonical command. */
+/** Returns the canonical name of a callback type. Resolves aliases, and distinguishes setting metadata from deleting it. */
 const resolveCommand = (command: string, bodyCommand: string | undefined, body: VendorObject): string => {
   const { metadataSet, metadataDeleted } = callbackCommands
   if (command !== metadataSet && command !== metadataDeleted) {
     return toCanonicalCommand(command)
   }
-  // The vendor's page for the delete callback shows the set command in the URL, so only the body can tell the two apart.
+  // In the vendor's documentation, the URL of the delete-metadata callback names the set-metadata command. Only the body distinguishes
+  // the two.
   if (isPresent(body['Keys']) !== isPresent(body['Metadata'])) {
     return isPresent(body['Keys']) ? metadataDeleted : metadataSet
   }
@@ -67,7 +68,7 @@ const isRoomCommand = (command: string): command is RoomCommand => Object.hasOwn
 
 const knownOtherCommands: ReadonlySet<string> = new Set(otherCallbackCommands)
 
-/** A quarantined callback is stored in a stream named after its command, so the command must be safe in a stream name. */
+/** A quarantined callback is stored in a stream that is named after its type, so only safe characters are allowed. */
 const isSafeInStreamName = (command: string): boolean => /^[\w.-]{1,100}$/.test(command)
 
 export const toUnrecognizedCallback = (command: string | undefined, why: string): UnrecognizedCallback => ({
@@ -76,10 +77,13 @@ export const toUnrecognizedCallback = (command: string | undefined, why: string)
   why,
 })
 
-/** Returns undefined if a required field is unusable. Callers must also discard the fact if `body.problems` is not empty. */
+/** Converts a callback body to a room event. The body is invalid if the result is undefined or `body.problems` is not empty. */
 type FactReader = (body: FieldReader, info: FieldReader, roomId: string) => Fact | undefined
 
-/** Converts the body of each room callback to a fact (trtc 64422, 67938, 72553, 64423, 68222, 68223, 72554). */
+/**
+ * Maps each callback type to the function that converts its body to a room event (vendor docs: trtc 64422, 67938, 72553, 64423, 68222,
+ * 68223, 72554).
+ */
 export const factReaders: Readonly<Record<RoomCommand, FactReader>> = {
   [callbackCommands.created]: (body, info, roomId) => {
     if (!info.present) {
@@ -98,7 +102,7 @@ export const factReaders: Readonly<Record<RoomCommand, FactReader>> = {
     }
     return { type: 'OwnerChanged', data: { roomId, ...(from !== undefined && { from }), to } }
   },
-  // The 2024 API has no RoomInfo, and versions before 2025-11 have no Statistic. The room is destroyed even if no cause is given.
+  // The 2024 API omits RoomInfo, and versions before November 2025 omit Statistic. The room counts as destroyed even without a cause.
   [callbackCommands.destroyed]: (body, info, roomId) => {
     const cause = body.text('EventType') || null
     const statistics = readStatistics(body.object('Statistic'))

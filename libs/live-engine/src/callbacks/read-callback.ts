@@ -17,15 +17,15 @@ export interface CallbackFact extends IncomingFact {
 
 export type ParsedCallback =
   | { readonly kind: 'fact'; readonly fact: CallbackFact }
-  /** A known vendor command that reports no room fact. */
+  /** A known callback type that does not report a room change. */
   | { readonly kind: 'ignored'; readonly command: string }
-  /** A command that reports no room fact but is configured to be kept. */
+  /** A callback that does not report a room change, but whose type is configured to be stored. */
   | { readonly kind: 'kept'; readonly command: string; readonly callback: CallbackEvidence }
-  /** An unknown command, or a body that does not match its command. */
+  /** A callback whose type is unknown, or whose body is invalid for its type. */
   | (UnrecognizedCallback & { readonly callback: CallbackEvidence })
   | { readonly kind: 'refused'; readonly why: InvalidJson['problem'] | typeof missingTimeReason }
 
-/** Why an imported callback without a usable time is rejected. The time of the import says nothing about when the event happened. */
+/** The rejection reason for an imported callback without a usable timestamp. The import time is not a valid substitute. */
 const missingTimeReason =
   'without a time: it needs a plausible EventTime (or CreateTime, for a create callback), or the line needs receivedAt'
 
@@ -33,16 +33,15 @@ export interface CallbackReaderOptions {
   readonly sdkAppId: number
   /** The admin account that this service uses for its own vendor calls. */
   readonly adminAccount: string
-  /** Vendor commands to keep even though they report no room fact. */
+  /** Callback types to store even though they do not report a room change. */
   readonly keep?: readonly string[]
-  /** Checks whether the time that a callback claims is plausible. Both arguments are RFC 3339 timestamps. */
+  /** Checks whether a callback's timestamp is plausible. Both arguments are RFC 3339 timestamps. */
   readonly isPlausible: (claimed: string, receivedAt: string) => boolean
 }
 
 /**
- * Creates a parser that turns vendor callbacks into facts. It accepts every variant found in the vendor's documentation and in
- * captured traffic. Unknown fields and unreadable optional values are ignored. For anything else, the result says why the callback was
- * not recognized.
+ * Creates a parser that converts vendor callbacks to room events. It accepts every variant found in the vendor's documentation and in
+ * captured traffic. Unknown fields and unreadable optional values are ignored. If a callback cannot be parsed, the result says why.
  * @returns a function that takes a callback and the current time (RFC 3339)
  */
 export const createCallbackReader = ({ sdkAppId, adminAccount, keep = [], isPlausible }: CallbackReaderOptions) => {
@@ -117,8 +116,8 @@ const readRoomId = (body: FieldReader, info: FieldReader): string | undefined =>
 
 /**
  * Determines who caused the event. The vendor's own actions have the operator `@TIM#SYSTEM`, and `OptPlatform` identifies REST calls.
- * Some callbacks omit `OptPlatform` or send `Unknown` (tc 647/64412). In that case, our admin account is assumed to be this service,
- * because nothing else should use it.
+ * Some callbacks omit `OptPlatform` or send `Unknown` (vendor docs: tc 647/64412). In that case, our admin account is assumed to be this
+ * service, because nothing else should use it.
  */
 const readActor = (operator: string | undefined, optPlatform: string | undefined, adminAccount: string): Actor => {
   if (operator === undefined) {
@@ -132,14 +131,14 @@ const readActor = (operator: string | undefined, optPlatform: string | undefined
   return { kind: platform === restPlatform || isOurs ? 'apiClient' : 'account', id: operator }
 }
 
-/** The `receivedFrom` value of an imported callback. Unless it has a `receivedAt`, its original receipt time is unknown. */
+/** The `receivedFrom` value of an imported callback. The original receipt time is known only if the callback has `receivedAt`. */
 export const importSource = 'import'
 
 /** A callback whose sender has been verified. Stored `CallbackEvidence` also fits this type, so it can be parsed again. */
 export interface RawCallback extends Omit<VerifiedSender, 'refused'> {
   /** The sender's IP address, or `importSource`. */
   readonly receivedFrom: string
-  /** The original receipt time (RFC 3339) of a callback that was received earlier. It is stored with the callback. */
+  /** The original receipt time (RFC 3339) of an imported or replayed callback. It is stored with the callback. */
   readonly receivedAt?: string | undefined
   /** The body exactly as received. */
   readonly body: string | Uint8Array
@@ -150,7 +149,7 @@ export interface RawCallback extends Omit<VerifiedSender, 'refused'> {
 /**
  * Builds the stored form of a callback: its sender and its body, byte for byte.
  * @param text the decoded body, including any byte order mark that was received
- * @param command used only if the query named no command. Storing the query's command makes a second parse give the same result.
+ * @param command a fallback if the query string has no command. The original is preferred, so that parsing again gives the same result.
  * @param content the parsed body, or undefined if it cannot be parsed unambiguously
  */
 export const toCallbackEvidence = (raw: RawCallback, text: string, command: string, content: VendorJson | undefined): CallbackEvidence => ({
@@ -190,8 +189,8 @@ export interface CallbackIdentity {
 }
 
 /**
- * Computes the event ID of a callback's fact, which is the same for every delivery. `formerId` computes the legacy ID, which is based
- * on the raw body instead of its content. A callback that was recorded under a legacy ID may still be redelivered.
+ * Computes a callback's event ID, which is the same for every delivery. `formerId` computes the legacy ID, which is based on the raw
+ * bytes instead of the parsed content. It is needed because a callback that was stored under a legacy ID may still be redelivered.
  */
 export const computeCallbackIds = ({ sdkAppId, command, roomId, body, callback }: CallbackIdentity) => {
   const computeId = (...parts: readonly (string | number | null | undefined)[]): string =>
@@ -203,8 +202,9 @@ export const computeCallbackIds = ({ sdkAppId, command, roomId, body, callback }
 }
 
 /**
- * Reads EventTime for the event ID: whole seconds or milliseconds, as a number or a string of digits. This must never change, even if
- * the parser learns more time formats, or redelivered callbacks would be recorded as new. The ID covers the whole content anyway.
+ * Reads EventTime for the event ID: whole seconds or milliseconds, as a number or a string of digits. This logic must never change, or
+ * redelivered callbacks would get new IDs. Other time formats do not need support here, because the ID also includes a hash of the
+ * content.
  */
 const readEventTimeForId = (body: VendorObject): number | null => {
   const toMs = (value: VendorJson | undefined): number | null => {

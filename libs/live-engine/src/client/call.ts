@@ -39,7 +39,10 @@ const planRetry = (
   return isSignatureError && (budget.renewals -= 1) >= 0 ? { waitMs: 0, renew: true } : undefined
 }
 
-/** A room ID can be created once per second (100012). A UserSig that was rejected too often is blocked for a minute (70050). */
+/**
+ * Error 100012 means that the room ID was created less than a second ago. Error 70050 blocks a UserSig for a minute after repeated
+ * failures.
+ */
 const getThrottledDelay = (code: number, defaultDelayMs: number): number => {
   if (code === vendorErrorCodes.userSigRefusedTooOften) {
     return 60_000
@@ -47,18 +50,18 @@ const getThrottledDelay = (code: number, defaultDelayMs: number): number => {
   return withJitter(code === vendorErrorCodes.createdTooOften ? Math.max(1000, defaultDelayMs) : defaultDelayMs)
 }
 
-/** Adds up to 25%, so that calls that were throttled together do not all retry at the same time. */
+/** Adds up to 25% of random jitter, so that calls that were throttled together do not all retry at the same time. */
 const withJitter = (ms: number): number => ms * (1 + Math.random() / 4)
 
 export interface LiveEngineSettings {
-  /** For example, `https://adminapisgp.im.qcloud.com`. The host depends on the application's region (trtc 63398). */
+  /** For example, `https://adminapisgp.im.qcloud.com`. The host depends on the application's region (vendor docs: trtc 63398). */
   readonly baseUrl: string
   readonly sdkAppId: number
   readonly adminAccount: string
   readonly secretKey: string
   /** The timeout for one response, and the deadline for starting a retry. The vendor itself can take up to 3000 ms. */
   readonly timeoutMs: number
-  /** The maximum calls per second to each API. Defaults to 200, the vendor's limit per application (trtc 63398). */
+  /** The maximum calls per second to each API. Defaults to 200, the vendor's limit per application (vendor docs: trtc 63398). */
   readonly rateLimit?: number
   /** The clock for UserSig timestamps, in Unix milliseconds. */
   readonly now?: () => number
@@ -74,17 +77,17 @@ interface CallOptions {
   readonly isRead: boolean
   /** Gives the call a lower priority than foreground calls. */
   readonly background?: boolean
-  /** A permit that was reserved in advance. Without one, the call reserves its own. */
+  /** A rate limiter slot that was reserved in advance. If omitted, the call reserves a slot itself. */
   readonly permit?: CallPermit | undefined
 }
 
-/** The longest time that a call may wait in the rate limiter's queue. After that, its caller has given up. */
+/** The maximum time that a call may wait in the rate limiter's queue. A longer wait would outlast the caller's timeout. */
 export const maxQueueMs = 2000
 /** The longest time that a call waits for the circuit breaker's probe. */
 const maxProbeMs = 2000
-/** The vendor's rate limit for `get_room_list` (trtc 63405). All other APIs that we call allow 200 calls per second. */
+/** The vendor's rate limit for `get_room_list` (vendor docs: trtc 63405). All other APIs that we call allow 200 calls per second. */
 const listCallsPerSecond = 10
-/** One day, the shortest UserSig lifetime that the vendor recommends (trtc 69883). */
+/** One day, the shortest UserSig lifetime that the vendor recommends (vendor docs: trtc 69883). */
 const userSigLifetimeSeconds = 86_400
 /** The probe reads a nonexistent room, because it only needs to know whether the vendor responds. */
 const probeBody = { RoomId: 'room-ledger-health' }
@@ -106,7 +109,7 @@ export const createVendorCaller = (settings: LiveEngineSettings) => {
   let lastFailure: CallFailure | undefined
   let cachedSig: { readonly time: number; readonly userSig: string } | undefined
 
-  /** A UserSig can be reused until it expires (trtc 63398), so it is cached for half of its lifetime. */
+  /** A UserSig can be reused until it expires (vendor docs: trtc 63398), so it is cached for half of its lifetime. */
   const currentUserSig = (): string => {
     const time = Math.floor(now() / 1000)
     // Also renew it if the clock was set back, because it would appear to be issued in the future.
@@ -144,7 +147,7 @@ export const createVendorCaller = (settings: LiveEngineSettings) => {
     settings.onAttempt?.(command, result.outcome, performance.now() - startedAt)
     return result
   }
-  /** Reserves a slot in the command's own queue. Unlike `admit`, this ignores the circuit breaker. */
+  /** Reserves a slot in the rate limiter of this API. Unlike `admit`, this ignores the circuit breaker. */
   const reserve = (command: string, background: boolean): CallAdmission => {
     const perSecond = command === restCommands.getRoomList ? Math.min(listCallsPerSecond, rateLimit) : rateLimit
     if (!limiters.has(command)) {
@@ -160,7 +163,7 @@ export const createVendorCaller = (settings: LiveEngineSettings) => {
       breaker.recordFailure(true)
     }
   }
-  /** Reserves a permit for one call. See `LiveEngine.admit`. */
+  /** Reserves a rate limiter slot for one call. See `LiveEngine.admit`. */
   const admit = async (command: string, background = false): Promise<CallAdmission> => {
     if (breaker.claimProbe()) {
       await Promise.race([probe(), sleep(maxProbeMs, undefined, { ref: false })])
@@ -205,7 +208,7 @@ export const createVendorCaller = (settings: LiveEngineSettings) => {
 
   return {
     admit,
-    /** Calls one vendor command and retries it, as far as that is safe, until the deadline. */
+    /** Calls one vendor API. Failures that are safe to retry are retried until the deadline. */
     call: async (command: string, body: object, options: CallOptions): Promise<RawVendorResult> => {
       const admission = options.permit ? { permit: options.permit } : await admit(command, options.background)
       if (!admission.permit) {
@@ -233,7 +236,7 @@ export const createVendorCaller = (settings: LiveEngineSettings) => {
      *   is back.
      * - `queues`: the number of queued calls for each command.
      * - `configurationFault`: the most recent unresolved configuration error.
-     * - `lastFailure`: the most recent call that the vendor neither executed nor rejected.
+     * - `lastFailure`: the most recent call that was throttled, hit a configuration error, or had an unknown outcome.
      */
     status: () => {
       const queues: Readonly<Record<string, number>> = Object.fromEntries(
@@ -258,5 +261,5 @@ export interface CallFailure {
   readonly errorCode?: number
 }
 
-/** Returns true if the cause points to a network outage or a hung host. An unreadable response and our own shutdown do not count. */
+/** Returns true if the cause indicates a network outage or a hung host. Unreadable responses and local shutdowns are not outages. */
 const indicatesOutage = (cause: string): boolean => /^(timeout|connection|truncated-answer|http-5\d\d)$/.test(cause)

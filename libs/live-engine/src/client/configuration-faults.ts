@@ -15,7 +15,7 @@ export interface ConfigurationFault {
 const reportIntervalMs = 60_000
 
 /**
- * Tracks the configuration error of each command until that command succeeds.
+ * Tracks the latest configuration error for each vendor API. The error is cleared when a call to that API succeeds.
  * @param report called at most once per minute for each error code, however many calls fail with it
  */
 export const createConfigurationFaultTracker = (report: ((fault: ConfigurationFault) => void) | undefined, now: () => number) => {

@@ -35,7 +35,7 @@ export const createLiveEngine = (settings: LiveEngineSettings): LiveEngine => {
   return { ...createCalls(caller, false), inBackground }
 }
 
-/** The calls that change a room. Each accepts a permit. Without one, the call reserves its own and may end as `held`. */
+/** The calls that change a room. Without a `permit`, a call reserves its own rate limiter slot and returns `held` if it gets none. */
 export type WriteCommand = 'createRoom' | 'updateRoomInfo' | 'changeRoomOwner' | 'destroyRoom'
 
 /** The result of a write. Only `destroyRoom` returns `statistics`, and older API versions omit them. */
@@ -61,8 +61,9 @@ const createCalls = ({ call, admit, ...callerMethods }: VendorCaller, background
   return {
     ...callerMethods,
     /**
-     * Reserves a permit for one write, before the caller commits to anything. A write with a permit is sent after at most 2 s in the
-     * queue, even if the circuit breaker opens in the meantime. The caller must release a permit that it does not use.
+     * Reserves a rate limiter slot (a permit) for one write, so that the caller knows in advance whether the write can be sent. A write
+     * with a permit is sent after at most 2 s in the queue, even if the circuit breaker opens in the meantime. The caller must release an
+     * unused permit.
      */
     admit: (command: WriteCommand) => admit(restCommands[command]),
     createRoom: (
@@ -85,7 +86,7 @@ const createCalls = ({ call, admit, ...callerMethods }: VendorCaller, background
       const { vendor, response } = result
       const info = response.object('RoomInfo')
       const room = readVendorRoom(info, roomId)
-      // A response that describes another room, or no room at all, is unusable.
+      // Treat the response as unreadable if it has no room or describes a different room.
       if (!info.present || room?.roomId !== roomId) {
         return { outcome: 'unknown', cause: 'unreadable-answer', vendor }
       }
@@ -94,7 +95,7 @@ const createCalls = ({ call, admit, ...callerMethods }: VendorCaller, background
     /**
      * Lists public rooms.
      * @param page.next an empty string for the first page. The last page also returns an empty string.
-     * @param page.count at most 20 (tc 1071/76888)
+     * @param page.count at most 20 (vendor docs: tc 1071/76888)
      */
     getRoomList: async (page: { next: string; count: number }): Promise<VendorResult<{ rooms: readonly VendorRoom[]; next: string }>> => {
       const result = await call(restCommands.getRoomList, { Next: page.next, Count: page.count }, { isRead: true, background })

@@ -1,6 +1,6 @@
 import { TokenBucket } from 'limiter'
 
-/** The result of waiting in the queue. `late`: the call timed out behind other calls. `cut`: the client is shutting down. */
+/** The result of waiting in the queue. `late` means that the wait timed out. `cut` means that the client is shutting down. */
 export type PermitOutcome = 'go' | 'late' | 'cut'
 
 /** A reserved slot in the queue of one vendor API, valid for one call. */
@@ -11,7 +11,7 @@ export interface CallPermit {
   readonly release: () => void
 }
 
-/** A permit, or the reason why there is none. `busy`: the API's queue is full. `away`: the vendor is unreachable. */
+/** Either a permit or the reason for denying it. `busy` means that the queue is full. `away` means that the vendor is unreachable. */
 export type CallAdmission =
   | { readonly permit: CallPermit; readonly refused?: undefined }
   | { readonly permit?: undefined; readonly refused: 'busy' | 'away'; readonly retryAfterMs: number }
@@ -27,7 +27,7 @@ const burstDivisor = 20
 /**
  * Creates a rate limiter that spaces calls evenly and never allows more than `perSecond` in any one second. Other calls are queued,
  * unless they would have to wait longer than `maxWaitMs`. Uses the monotonic clock.
- * @param signal aborting it ends all waits with `cut`
+ * @param signal when aborted, all pending waits resolve with `cut`
  */
 export const createRateLimiter = (perSecond: number, maxWaitMs: number, signal: AbortSignal) => {
   const burst = Math.max(1, Math.floor(perSecond / burstDivisor))

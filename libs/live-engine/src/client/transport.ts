@@ -1,4 +1,4 @@
-/** The body of an HTTP 200 response, or else a stable identifier for the failure and the error body if it could be read. */
+/** On HTTP 200, the response body. Otherwise, a stable identifier for the failure, plus the error body if it could be read. */
 export type HttpResult =
   | { readonly ok: true; readonly body: Uint8Array }
   | { readonly ok: false; readonly cause: string; readonly body?: Uint8Array }
@@ -6,11 +6,11 @@ export type HttpResult =
 /** The abort reason that distinguishes a shutdown from a timeout. */
 export const shutdownAbortReason = Symbol('shutdown')
 
-/** Larger than any vendor response. The transport stops reading a response that exceeds it. */
+/** The maximum response size, which is larger than any real vendor response. The transport stops reading at this limit. */
 const maxResponseBytes = 1024 * 1024
 
 /**
- * Creates a transport that posts JSON over a pool of keep-alive connections, as the vendor recommends (trtc 63398).
+ * Creates a transport that posts JSON over a pool of keep-alive connections, as the vendor recommends (vendor docs: trtc 63398).
  *
  * Requests never throw and report only the kind of failure, because the HTTP client's error messages could contain the URL, which
  * includes the UserSig.

@@ -28,7 +28,7 @@ export type RawVendorResult = VendorResult<{ readonly response: FieldReader }>
 const maxMessageLength = 1000
 
 /**
- * Interprets the envelope of a vendor response. Success requires both `ErrorCode` 0 and `ActionStatus` OK (trtc 63398). An
+ * Interprets the envelope of a vendor response. Success requires both `ErrorCode` 0 and `ActionStatus` OK (vendor docs: trtc 63398). An
  * undocumented code is a rejection if `ActionStatus` is FAIL, and has an unknown outcome otherwise. An unreadable `ErrorInfo` or
  * `RequestId` is dropped without affecting the outcome.
  *
@@ -87,8 +87,8 @@ const readEnvelopeFields = (envelope: FieldReader, secrets: readonly string[]): 
 }
 
 /**
- * Returns true if an operator must fix the configuration first. This includes some rejections, such as a wrong path (60009), and a
- * signature that was rejected too often.
+ * Returns true if the failure requires an operator to fix the configuration. This includes some rejected calls, such as those with a
+ * wrong path (error 60009) or a signature that is blocked after repeated failures.
  */
 export const isConfigurationFault = ({ outcome, vendor }: VendorResult): boolean => {
   const code = vendor?.errorCode

@@ -11,7 +11,7 @@ export interface CallbackReceiverOptions {
   readonly adminAccount?: string
 }
 
-/** The request's query, either as parsed by your framework or as a string such as `request.url`. */
+/** The request's query parameters, either as parsed by your framework or as a string such as `request.url`. */
 export type CallbackQuery = string | URLSearchParams | Readonly<Record<string, unknown>>
 
 /** A change to a room, such as `{ type: 'OwnerChanged', data: { roomId, from, to }, … }`. */
@@ -30,7 +30,7 @@ export interface ReceivedCallback {
   readonly command: string
   /** Undefined if the callback has a `problem` or does not report a room change (a gift, for example). */
   readonly fact?: RoomFact
-  /** Why the callback could not be turned into a fact, such as an unknown command or a missing field. */
+  /** Why the callback could not be converted to a room event, such as an unknown callback type or a missing field. */
   readonly problem?: string
 }
 
@@ -107,7 +107,7 @@ export const createCallbackReceiver = ({ sdkAppId, token, adminAccount = '' }: C
   }
 }
 
-/** Converts any query to an object. As in web frameworks, a repeated parameter becomes an array. */
+/** Converts query parameters in any supported form to an object. A repeated parameter becomes an array. */
 const toRecord = (query: CallbackQuery): Readonly<Record<string, unknown>> => {
   if (typeof query === 'object' && !(query instanceof URLSearchParams)) {
     return query

@@ -1,11 +1,11 @@
 /**
- * Reads the fields of a vendor object. It records what it cannot read instead of throwing.
+ * Reads the fields of a vendor object. Invalid fields are collected instead of causing an exception.
  *
- * An absent or `null` field is treated as not sent, and so is an account, object, or list that is sent as `""`. A value of the wrong
- * type is omitted and its path is added to `ignored`. If the fact depends on that value, an entry is added to `problems` instead.
+ * An absent or `null` field is treated as not sent. The same applies to an account, object, or list that is sent as `""`. An optional
+ * value of the wrong type is omitted, and its path is added to `ignored`. An invalid required value adds an entry to `problems` instead.
  */
 export class FieldReader {
-  /** Why the body does not match its command. Entries name fields but never their values. Nested readers share this set. */
+  /** The validation errors. They name fields but never include their values. Nested readers share this set. */
   readonly problems: Set<string>
   /** The vendor's paths of the ignored fields, such as `RoomInfo.TakeSeatMode`. Nested readers share this set. */
   readonly ignored: Set<string>
@@ -106,7 +106,7 @@ export class FieldReader {
   }
 }
 
-/** Caps `ignored`. The body is stored next to it anyway, and a list of many bad elements must not grow larger than the body itself. */
+/** Limits the size of `ignored`, so that it cannot outgrow the body. No data is lost, because the full body is also stored. */
 const maxIgnoredPaths = 100
 
 // The converters below return undefined for a value of the wrong type. The vendor's reference tables and samples disagree: one has a

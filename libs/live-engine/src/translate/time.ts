@@ -5,8 +5,8 @@ import type { FieldReader } from './field-reader.js'
 const maxTimeMs = Date.parse('9999-12-31T23:59:59.999Z')
 
 /**
- * A Unix time's unit is inferred from its magnitude. Values below the first bound are seconds, which covers dates up to the year 5138.
- * In the next smaller unit, the same bound is March 1973. The other bounds follow the same pattern.
+ * The unit of a Unix time is inferred from its magnitude. Values below 1e11 are seconds, which covers dates up to the year 5138. Larger
+ * values are milliseconds, which covers dates from March 1973. Microseconds and nanoseconds follow the same pattern.
  */
 const units = [
   { below: 1e11, inMs: 1_000 },
@@ -88,9 +88,9 @@ export interface OccurrenceTimeContext {
 }
 
 /**
- * Determines when an event occurred. The first choice is EventTime, which may be at the top level, inside RoomInfo, or missing (trtc
- * 64422, cn 647/110679). A create callback without it falls back to CreateTime. If the time is missing or implausible, the receipt
- * time is used, because a wrong timestamp must neither discard the fact nor determine its order.
+ * Determines when an event occurred. The first choice is EventTime, which may be at the top level, inside RoomInfo, or missing (vendor
+ * docs: trtc 64422, cn 647/110679). The room creation callback falls back to CreateTime. If the time is missing or implausible, the
+ * receipt time is used, so that a wrong timestamp cannot cause the event to be dropped or misordered.
  * @returns undefined if none of these times is usable
  */
 export const readOccurrenceTime = (

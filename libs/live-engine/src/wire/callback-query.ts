@@ -12,8 +12,8 @@ export interface CallbackQueryParams {
 }
 
 /**
- * Adds a callback's query parameters to the configured URL. The vendor does not document how it handles a URL that already has a
- * query, so the parameters are appended after it.
+ * Adds a callback's query parameters to the configured URL. If the URL already has a query string, the parameters are appended to it. The
+ * vendor does not document how it handles that case.
  */
 export const addCallbackQuery = (configuredUrl: string, callback: CallbackQueryParams): URL => {
   const { sdkAppId, command, token, requestTime, origin } = callback

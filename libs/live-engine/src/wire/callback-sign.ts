@@ -4,8 +4,8 @@ import { hash, timingSafeEqual } from 'node:crypto'
 export type CallbackSignVerdict = 'ok' | 'missing' | 'stale' | 'wrong'
 
 /**
- * Signs a callback the way the vendor does: the lowercase hex SHA-256 of the token followed by the time (trtc 64412). The signature
- * covers neither the body nor the command, so it is only as secure as the transport.
+ * Signs a callback the way the vendor does: the lowercase hex SHA-256 of the token followed by the time (vendor docs: trtc 64412). The
+ * signature does not cover the body or the callback type, so it is only as secure as the transport.
  * @param requestTime Unix seconds
  */
 export const signCallback = (token: string, requestTime: number | string): string => hash('sha256', `${token}${requestTime}`, 'hex')
@@ -14,7 +14,7 @@ export const signCallback = (token: string, requestTime: number | string): strin
  * Verifies the `Sign` and `RequestTime` query parameters of a callback.
  *
  * The time is checked first, so a stale signature is reported as stale even if it is also wrong. Every token is compared in constant
- * time, so that timing reveals neither which token matched nor how close a guess was.
+ * time, so that timing does not reveal which token matched or how close a guess was.
  * @param tokens the valid tokens (two during a rotation). If the list is empty, no signature is valid.
  * @param now Unix milliseconds
  * @param toleranceSeconds the allowed clock difference in either direction. The vendor recommends one minute.
@@ -56,7 +56,7 @@ export type SenderRefusal =
 /** The sender's details from the query string of a verified callback. */
 export interface VerifiedSender {
   readonly refused?: undefined
-  /** The command in the query string, if any. */
+  /** The callback type (`CallbackCommand`) from the query string, if present. */
   readonly command?: string | undefined
   readonly clientIp?: string | undefined
   readonly optPlatform?: string | undefined
@@ -69,8 +69,8 @@ export interface CallbackVerifierOptions {
 }
 
 /**
- * Creates a function that verifies from the query string alone, before the body is read, that the vendor sent a callback. Parameter
- * names are case-insensitive, because the vendor's documentation is inconsistent.
+ * Creates a function that verifies that a callback came from the vendor. It needs only the query string, so it can run before the body is
+ * read. Parameter names are case-insensitive, because the vendor's documentation is inconsistent.
  * @returns a function that takes the parsed query and the current time in Unix milliseconds
  */
 export const createCallbackVerifier = ({ sdkAppId, callbackTokens }: CallbackVerifierOptions) => {
@@ -97,7 +97,7 @@ export const createCallbackVerifier = ({ sdkAppId, callbackTokens }: CallbackVer
         return { refused: 'sign-old' }
       }
     }
-    // One English version of the vendor's overview calls the parameter `WebhookCommand` (trtc 64412).
+    // One English version of the vendor's overview calls the parameter `WebhookCommand` (vendor docs: trtc 64412).
     const command = query.get('callbackcommand') || query.get('webhookcommand')
     return { command, clientIp: query.get('clientip'), optPlatform: query.get('optplatform') }
   }
@@ -120,7 +120,7 @@ export const createReplayWindow = () => {
       return now - seenAt <= replayWindowMs
     }
     if (requestTime * 1000 > now) {
-      // Drop entries that have expired by their own RequestTime. With one entry per second, the map holds at most two minutes of them.
+      // Drop entries whose RequestTime has expired. There is one entry per second, so the map covers at most two minutes.
       for (const time of firstSeen.keys()) {
         if (now - time * 1000 > replayWindowMs) {
           firstSeen.delete(time)

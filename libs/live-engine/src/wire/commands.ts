@@ -1,4 +1,4 @@
-/** Paths of the vendor's REST commands are `/v4/{service}/{command}` (tc 1071/76832). */
+/** Paths of the vendor's REST commands are `/v4/{service}/{command}` (vendor docs: tc 1071/76832). */
 export const roomService = 'live_engine_http_srv'
 export const configService = 'live_config'
 
@@ -16,7 +16,7 @@ export const restCommands = {
   modifyAdmin: 'modify_admin',
 } as const
 
-/** The commands that configure an application's callbacks and callback signing (trtc 64418, 64419, 64420, 69528, 69529). */
+/** The commands that configure an application's callbacks and callback signing (vendor docs: trtc 64418, 64419, 64420, 69528, 69529). */
 export const configCommands = {
   setCallback: 'set_callback',
   updateCallback: 'update_callback',
@@ -29,7 +29,7 @@ const configCommandNames: ReadonlySet<string> = new Set(Object.values(configComm
 /** Returns the REST path of a room command or a configuration command. No command name exists in both services. */
 export const getCommandPath = (command: string): string => `/v4/${configCommandNames.has(command) ? configService : roomService}/${command}`
 
-/** The callbacks that report a room fact (trtc 64413). Note that the vendor writes `Del`, not `Delete`. */
+/** The callback types that report a room change (vendor docs: trtc 64413). Note that the vendor writes `Del`, not `Delete`. */
 export const callbackCommands = {
   created: 'Live.CallbackAfterCreateRoom',
   updated: 'Live.CallbackAfterUpdateRoomInfo',
@@ -41,11 +41,11 @@ export const callbackCommands = {
 } as const
 
 export const memberStateChangedCommand = 'Live.CallbackAfterMemberStateChanged'
-/** Some vendor pages use this name in the query string, but not in the body (trtc 64424). */
+/** An alias that some vendor examples use in the query string. The body uses the canonical name (vendor docs: trtc 64424). */
 export const memberStateChangedAlias = 'Live.CallbackMemberStateChanged'
 
 export const cloudRecordingChangedCommand = 'Live.CallbackAfterCloudRecordingChanged'
-/** The name on the international page (trtc 78428). */
+/** The name that the vendor's international site uses for this callback (vendor docs: trtc 78428). */
 const cloudRecordingChangedAlias = 'Follow.CallbackAfterCloudRecordingChanged'
 
 const commandAliases: ReadonlyMap<string, string> = new Map([
@@ -53,13 +53,19 @@ const commandAliases: ReadonlyMap<string, string> = new Map([
   [cloudRecordingChangedAlias, cloudRecordingChangedCommand],
 ])
 
-/** The vendor has two names for some commands. Returns the name in the vendor's list of commands. */
+/** Returns the canonical name of a callback type. The vendor uses two names for some types. */
 export const toCanonicalCommand = (command: string): string => commandAliases.get(command) ?? command
 
-/** A switch in the list of commands, not a callback. While it is on, the vendor allows an action whose before-hook failed (trtc 72210). */
+/**
+ * A flag that is enabled like a callback type. It makes the vendor allow an action even if its approval callback fails (vendor docs: trtc
+ * 72210).
+ */
 export const nonBlockingSwitch = 'Live.CallbackBeforeCallBackNotBlock'
 
-/** The documented callbacks that report no room fact (trtc 64413). The last one has two names (tc 647/78428, cn 269/129603). */
+/**
+ * The known callback types that do not report a room change (vendor docs: trtc 64413). The last one has two names (vendor docs: tc
+ * 647/78428, cn 269/129603).
+ */
 export const otherCallbackCommands = [
   memberStateChangedCommand,
   memberStateChangedAlias,
@@ -78,7 +84,7 @@ export const otherCallbackCommands = [
   cloudRecordingChangedCommand,
 ] as const
 
-/** Our own command for testing whether callbacks arrive. The service acknowledges it and records nothing. */
+/** Our own callback type for testing whether callbacks arrive. The service acknowledges it without storing it. */
 export const testCallbackCommand = 'RoomLedger.Test'
 
 /** The response body that the vendor expects for every callback, with HTTP status 200. */

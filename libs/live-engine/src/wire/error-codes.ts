@@ -1,5 +1,5 @@
 /**
- * How a caller should handle a vendor error code (trtc 60027, trtc 63398, trtc 34348):
+ * How a caller should handle a vendor error code (vendor docs: trtc 60027, trtc 63398, trtc 34348):
  * - `retry`: the outcome is unknown.
  * - `throttled`: nothing was done, and a later attempt may succeed.
  * - `resign`: the UserSig has expired, so sign a new one.
@@ -13,8 +13,8 @@ export type VendorErrorClass = 'ok' | 'retry' | 'throttled' | 'resign' | 'config
 const range = (first: number, last: number): readonly number[] => Array.from({ length: last - first + 1 }, (_, i) => first + i)
 
 /**
- * The codes specific to the Live engine (trtc 60027, trtc 63401). They count as `refused` unless a later entry in `codesByClass`
- * overrides that.
+ * The codes specific to the Live engine (vendor docs: trtc 60027, trtc 63401). They count as `refused` unless a later entry in
+ * `codesByClass` overrides that.
  */
 const liveEngineCodes = [
   ...range(100002, 100006),

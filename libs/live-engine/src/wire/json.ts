@@ -47,7 +47,7 @@ export const parseVendorJson = (body: string | Uint8Array): ParsedVendorJson => 
     return { ok: false, isJson: true, problem: `nested deeper than ${maxDepth}` }
   }
   const value = mayLoseDigits.test(text) ? parse(text, keepDigits)! : parsed
-  // If the text survives a round trip unchanged, it has no duplicate keys. This lets most bodies skip the slower count.
+  // If the text survives a round trip unchanged, it has no duplicate keys. Most bodies can therefore skip the slower key count.
   if (JSON.stringify(value) !== text && countMembers(value) !== countMembersInText(text)) {
     return { ok: false, isJson: true, problem: 'a key comes twice' }
   }
@@ -75,7 +75,7 @@ const parse = (text: string, reviver?: Reviver): VendorJson | undefined => {
   }
 }
 
-/** Matches a number with more than 15 digits or an exponent. A false match inside a string only costs time. */
+/** Matches a number with more than 15 digits or an exponent. A false match inside a string is harmless and only slows parsing. */
 const mayLoseDigits = /(?:^|[[:,])\s*-?\d(?:\d{15}|[\d.]*[eE])/
 
 const keepDigits: Reviver = (_key, value, { source = '' }) => {

@@ -1,7 +1,7 @@
 /**
  * The vendor's limits. String lengths are in UTF-8 bytes, not characters.
- * Sources: create tc 647/63401, update cn 647/110037, metadata trtc 64375, admins tc 1071/76881, list tc 1071/76888, token tc
- * 647/69528.
+ * Sources in the vendor's documentation: tc 647/63401 (room creation), cn 647/110037 (updates), trtc 64375 (metadata), tc 1071/76881
+ * (admins), tc 1071/76888 (room list), and tc 647/69528 (callback token).
  */
 export const vendorLimits = {
   roomIdBytes: 48,

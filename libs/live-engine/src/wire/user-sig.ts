@@ -1,7 +1,7 @@
 import { createHmac, timingSafeEqual } from 'node:crypto'
 import { deflateSync, inflateSync } from 'node:zlib'
 
-/** The signed content of a version 2.0 UserSig (trtc 69883). */
+/** The signed content of a version 2.0 UserSig (vendor docs: trtc 69883). */
 export interface UserSigClaims {
   readonly sdkAppId: number
   /** The account to authenticate. For REST calls, this must be an App admin. */
@@ -14,12 +14,12 @@ export interface UserSigClaims {
 
 export type UserSigVerdict = 'ok' | 'expired' | 'bad-signature' | 'malformed' | 'identifier-mismatch' | 'sdkappid-mismatch'
 
-/** Larger than any valid UserSig after decompression. */
+/** The decompression limit, which is larger than any valid UserSig. */
 const maxInflatedBytes = 16_384
 
 /**
- * Creates a UserSig: the claims and their HMAC-SHA256 as zlib-compressed JSON, in the vendor's Base64 variant (trtc 69883). The result
- * needs no escaping in a query string.
+ * Creates a UserSig: the claims and their HMAC-SHA256 as zlib-compressed JSON, in the vendor's Base64 variant (vendor docs: trtc 69883).
+ * The result needs no escaping in a query string.
  * @param secretKey the application's key as shown in the vendor's console. It is used as a string and is not hex-decoded.
  * @throws RangeError if a numeric claim is not an integer, because a value such as `NaN` would be signed as text
  */

@@ -23,7 +23,7 @@ const catchError = (work: () => unknown): unknown => {
 describe('createCallbackReceiver', () => {
   const receive = createCallbackReceiver({ sdkAppId, token })
 
-  it('returns a typed fact for every supported form of body and query', () => {
+  it('returns a typed room event for every supported body and query string format', () => {
     const query = signed()
     const text = `/callbacks?${new URLSearchParams(query)}`
     const received = [
@@ -58,13 +58,13 @@ describe('createCallbackReceiver', () => {
     expect(catchError(() => receive(JSON.parse(body), signed()))).toMatchObject({ message: expect.stringContaining('express.raw') })
   })
 
-  it('returns the command and any problem if a callback has no fact', () => {
+  it('returns the callback type and any parse error when a callback has no room event', () => {
     const about = (text: object) => receive(JSON.stringify(text), { ...signed(), CallbackCommand: '' })
     expect(about({ CallbackCommand: 'Live.CallbackAfterStartBattle' })).toEqual({ command: 'Live.CallbackAfterStartBattle' })
     expect(about({ CallbackCommand: command, RoomId: 'live-42' })).toEqual({ command, problem: 'CurrentOwner_Account is required' })
   })
 
-  it('requires a token, and accepts null for unsigned callbacks or two tokens for a rotation', () => {
+  it('requires a token setting, which can be null for unsigned callbacks or a pair during rotation', () => {
     for (const missing of [undefined, '', [], ['']]) {
       expect(() => createCallbackReceiver({ sdkAppId, token: missing as string })).toThrow(TypeError)
     }

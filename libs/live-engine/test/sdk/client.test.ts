@@ -55,7 +55,7 @@ it('throws a VendorError for a rejection or a dropped connection, and retries a 
   expect(vendor.calls).toHaveLength(4)
 })
 
-it('sends the seat count and the recording options of a create', async () => {
+it('sends the seat count and the recording options when creating a room', async () => {
   const { vendor, client } = await startClient(ok())
 
   await client.createRoom({
