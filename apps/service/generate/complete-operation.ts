@@ -87,7 +87,7 @@ export const completeOperation = (
   return [...byStatus.values(), genericProblems]
 }
 
-/** The problems that any request can get, whichever operation it is for. */
+/** The problem types that every endpoint can return. */
 const genericProblems: readonly ProblemType[] = ['internal-error', 'method-not-allowed', 'request-timeout', 'headers-too-large']
 
 const descriptions: Readonly<Record<string, string>> = {

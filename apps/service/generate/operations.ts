@@ -8,7 +8,7 @@ interface OperationDetails {
   readonly kind?: OperationKind
   /** The response headers by success status. Default: the status that Nest responds with, and no headers. */
   readonly responses?: { readonly [status: number]: readonly HeaderName[] }
-  /** Problem types in addition to those that most operations have. */
+  /** Additional problem types that this endpoint can return, besides the common ones. */
   readonly problems?: readonly ProblemType[]
   readonly mediaType?: string
   /** Examples of non-JSON responses, by media type. */
@@ -91,7 +91,7 @@ const command: OperationDetails = {
     'vendor-away',
   ],
 }
-/** The problems of a read-only vendor call. */
+/** The problem types that can result from a read-only call to the vendor API. */
 const vendorReadProblems: readonly ProblemType[] = [
   'vendor-refused-parameters',
   'vendor-throttled',

@@ -149,7 +149,7 @@ const nameAnonymousSchema = (method: string, schema: JsonSchema | undefined, nam
     return { $ref: `#/components/schemas/${name}${suffix}` }
   }
   const { items, ...others } = properties as Readonly<Record<string, JsonSchema>>
-  // The suffix `Answer` is part of released schema names.
+  // The `Answer` suffix must stay, because these schema names are part of the public API.
   if (!items) {
     return hoist(short === method ? 'Answer' : '', schema!)
   }

@@ -25,7 +25,7 @@ const parameters = {
   },
 }
 
-/** Describes the callback endpoint. Its handler reads the raw query and body, so Nest cannot infer them. */
+/** Describes the callback endpoint. Its handler reads the raw query string and body, so Nest cannot infer their schemas. */
 export const describeVendorCallback = (): OpenApiOperation => ({
   operationId: 'receiveCallback',
   summary: 'Receive a vendor callback',

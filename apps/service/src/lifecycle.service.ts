@@ -32,7 +32,7 @@ export interface HttpServer {
 const outboundTimeoutMs = 5_000
 const requestsTimeoutMs = 7_000
 
-/** The order of startup and shutdown. It is kept in one place, instead of in module hooks, because the order matters. */
+/** Runs the startup and shutdown steps. They are listed here instead of in module hooks, because their order matters. */
 @Injectable()
 export class LifecycleService {
   constructor(
@@ -64,7 +64,7 @@ export class LifecycleService {
       // 2. Finish interrupted erasures, so that no response can contain erased data.
       await this.erasureService.resume()
 
-      // 3. Register the forward targets, so that they receive the very first callback.
+      // 3. Register the backends that callbacks are forwarded to, so that they do not miss the first callback.
       await this.deliveries.registerForwardTargets()
 
       // 4. Accept requests.
@@ -84,7 +84,7 @@ export class LifecycleService {
     } catch (error) {
       this.shutdownSignal.abort()
       this.erasureSync.stop()
-      // Closing often fails for the same reason. The first error is the one that names the remedy.
+      // Ignore errors from closing. They often have the same cause, and the original error explains how to fix it.
       await this.closeResources().catch(() => undefined)
       throw error
     }
@@ -94,7 +94,7 @@ export class LifecycleService {
     // 1. Finish the requests in flight while the background jobs wind down.
     await Promise.all([http.close(requestsTimeoutMs), this.stopBackgroundWork()])
 
-    // 2. Store the before-hooks that have had their response but are not on disk yet.
+    // 2. Store the before-hook callbacks that have been answered but are not on disk yet.
     await this.beforeHooks.close()
 
     // 3. Sign a final checkpoint, now that nothing else is written.

@@ -32,7 +32,7 @@ describe('the OpenAPI document', () => {
     ['ChangeOwnerBody', { newOwner: 'ben' }, { newOwner: '' }, { newOwner: 'a\nb' }, { newOwner: 'b'.repeat(33) }],
     ['ConsumerBody', { from: 'start', types: ['OwnerChanged'] }, { types: [] }, { types: ['Other'] }],
     ['WebhookBody', { url: 'https://example.com', from: 'now', batch: 500 }, { batch: 501 }, { types: [] }],
-  ])('has a %s schema that accepts and rejects the same bodies as the service', (name, body: object, ...changes: object[]) => {
+  ])("has a %s schema that matches the service's validation", (name, body: object, ...changes: object[]) => {
     const validator = new Ajv2020({ strict: false }).addSchema(JSON.parse(text), 'api')
     const isValid = (value: object) => validator.validate(`api#/components/schemas/${name}`, JSON.parse(JSON.stringify(value)))
     expect([isValid(body), ...changes.map((change) => isValid({ ...body, ...change }))]).toEqual([true, ...changes.map(() => false)])

@@ -37,7 +37,7 @@ describe('ArrivalLog', () => {
     ])
   })
 
-  it('omits a minute that began an hour ago', () => {
+  it('omits per-minute counts that are an hour old', () => {
     const log = open()
     for (const time of ['16:30:59', '16:31:00']) {
       log.add(arrival(time, 1))

@@ -58,7 +58,7 @@ describe('point-in-time queries on 1,000 random ledgers', () => {
     await rm(tempDir, { recursive: true, force: true })
   })
 
-  /** Returns the result, or the kind of refusal if the query was refused. */
+  /** Returns the result, or the error code if the query was rejected. */
   const unwrap = async <T>(result: Promise<T>): Promise<Exclude<T, Refusal> | string> => {
     const value = await result
     return isRefusal(value) ? value.refused : (value as Exclude<T, Refusal>)
@@ -67,7 +67,7 @@ describe('point-in-time queries on 1,000 random ledgers', () => {
   /** Returns the facts that had been recorded by `knownAt`. */
   const getKnownFacts = ({ events, asOf: { knownAt } }: RandomLedger): RecordedFact[] =>
     events.filter(isFact).filter(({ metadata }) => knownAt === undefined || metadata.recordedAt <= knownAt)
-  /** Returns the expected refusal if the room never existed or had no known facts at that time. Otherwise, returns undefined. */
+  /** Returns the expected error code if the room never existed or had no known events at that time. Otherwise, returns undefined. */
   const getExpectedRefusal = (sample: RandomLedger): string | undefined => {
     if (!referenceRoom(sample.events.filter(isFact))) {
       return 'unknown-room'
@@ -105,7 +105,7 @@ describe('point-in-time queries on 1,000 random ledgers', () => {
     })
   })
 
-  it('returns the same history as the reference model, with facts and operations in recorded order', async () => {
+  it('returns the same history as the reference model, in recorded order', async () => {
     const histories = new GetRoomHistoryHandler(projections, ledger, roomIndex, createPageCache(), alwaysConsistent)
     const readAll = async (roomId: string, params: object) => {
       const items: object[] = []
@@ -134,7 +134,7 @@ describe('point-in-time queries on 1,000 random ledgers', () => {
     })
   })
 
-  it('returns the same ownerships as the reference model, including the uncertain ones at a given time', async () => {
+  it('returns the same ownership periods as the reference model, including uncertain ones', async () => {
     const ownerships = new ListOwnershipsHandler(roomIndex, ledger, alwaysConsistent)
     const readAll = async (account: string, params: AsOf) => {
       const items: object[] = []

@@ -24,8 +24,8 @@ const setUp = (wrapAppend: (append: () => ReturnType<EventStore['append']>) => R
   return { service, errors, readEvents: () => Array.fromAsync(memory.readAll()) }
 }
 
-describe('before-hooks while the store is failing', () => {
-  it('responds while an append hangs, and stores the hook before closing', async () => {
+describe('before-hook callbacks during a store outage', () => {
+  it('responds without waiting for a hung write, and stores the hook before closing', async () => {
     const storeResumed = Promise.withResolvers<void>()
     const { service, readEvents } = setUp((append) => storeResumed.promise.then(append))
     expect(await service.handle(request)).toEqual({ result: 'kept', response: decline })
@@ -35,7 +35,7 @@ describe('before-hooks while the store is failing', () => {
     expect(await readEvents()).toHaveLength(1)
   })
 
-  it.each([false, true])('stores the hook once after an outage (failed append was stored: %s)', async (wasStored) => {
+  it.each([false, true])('stores the hook exactly once after the store recovers (failed write was persisted: %s)', async (wasStored) => {
     let attempts = 0
     const { service, errors, readEvents } = setUp(async (append) => {
       attempts += 1
@@ -62,7 +62,7 @@ describe('before-hooks while the store is failing', () => {
     expect(errors).toEqual(['2 before-hooks got a response but were not stored: the store was unavailable at shutdown'])
   })
 
-  it('limits the queue and logs the hooks that do not fit', async () => {
+  it('logs the hooks that are dropped when the queue is full', async () => {
     const { service, errors, readEvents } = setUp((append) => append())
     const largeBody = JSON.stringify({ CallbackCommand: command, Padding: 'x'.repeat(250_000) })
     const largeRequest = { ...request, callback: { ...request.callback, body: largeBody } }

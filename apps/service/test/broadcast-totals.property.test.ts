@@ -15,7 +15,7 @@ import { alwaysConsistent } from './always-consistent.js'
 const start = Date.UTC(2026, 2, 26, 17)
 const hour = 3_600_000
 const day = 24 * hour
-/** Stretches seconds into days, to cross daylight saving changes: Europe's on March 29, and Lord Howe's half hour on April 5. */
+/** Scales seconds up to days, so that the data spans two daylight saving changes: Europe on March 29 and Lord Howe on April 5. */
 const stretchOverDays = (fact: RecordedFact): RecordedFact => {
   const later = (time: string): string => {
     const ms = Date.parse(time) - start
@@ -52,7 +52,7 @@ const queries = fc.record({
 describe('broadcast summaries', () => {
   afterEach(() => void vi.useRealTimers())
 
-  it('matches the reference model for any period, by owner, room, or day, on 2,000 random ledgers', async () => {
+  it('matches the reference model on 2,000 random ledgers, grouped by owner, room, or day', async () => {
     const now = start + 100 * day
     vi.useFakeTimers({ now, toFake: ['Date'] })
     await fc.assert(

@@ -51,7 +51,7 @@ describe("the console's pages and assets", () => {
 
   const browser = { Accept: 'text/html,application/xhtml+xml,*/*;q=0.8' }
 
-  it('serves the page with 404 to a browser at an unknown path, but not to other clients or under /v1', async () => {
+  it('serves an HTML 404 page only to browsers, and only outside /v1', async () => {
     const { statusCode, body, headers } = await get('/romos/live-42', browser)
     expect([statusCode, body, headers['content-type']]).toEqual([404, page, 'text/html; charset=utf-8'])
     expect(headers['content-security-policy']).toContain("script-src 'self'")
@@ -60,7 +60,7 @@ describe("the console's pages and assets", () => {
     }
   })
 
-  it('lets browsers cache an asset for a year, and sends it compressed if they accept that', async () => {
+  it('serves assets with a one-year cache lifetime, compressed if the browser supports it', async () => {
     const { body, headers } = await get('/assets/main-1a2b.js')
     expect([body, headers['content-encoding'], headers['cache-control']]).toEqual([
       script,
@@ -110,7 +110,7 @@ describe("the console's pages and assets", () => {
     })
   })
 
-  it('explains how to build the console if the build is missing, and keeps the 404 page cached', async () => {
+  it('explains how to build the console if the build is missing, and still serves the cached 404 page', async () => {
     expect((await get('/romos', browser)).body).toBe(page)
     rmSync(join(directory, 'index.html'))
     expect((await get('/romos', browser)).body).toBe(page)

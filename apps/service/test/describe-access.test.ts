@@ -14,7 +14,7 @@ const createRequest = (query: Readonly<Record<string, string>>, overrides: objec
   }) as unknown as AuthenticatedRequest
 
 describe('describeAccess', () => {
-  it('returns the method, route, path, and query', () => {
+  it('returns the method, route, path, and query parameters', () => {
     expect(describeAccess(createRequest({ x: '1' }))).toEqual({
       method: 'GET',
       route: '/v1/rooms/{roomId}/reconcile',
@@ -43,7 +43,7 @@ describe('describeAccess', () => {
     expect(describeAccess(createRequest({ cursor: 'c'.repeat(500) }))).not.toHaveProperty('cut')
   })
 
-  it('returns a bounded description that survives a JSON round trip and flags truncation', () => {
+  it('truncates an oversized request, flags it as truncated, and keeps it JSON-safe', () => {
     const strings = fc.string({ unit: 'binary', maxLength: 1500 })
     fc.assert(
       fc.property(fc.dictionary(fc.string({ unit: 'binary', maxLength: 300 }), strings, { maxKeys: 80 }), strings, (query, path) => {

@@ -11,6 +11,6 @@ it('uses the revision as the ETag if the statistics came from a callback', () =>
   expect(roomEtag({ ...ended, statistics, statisticsSource: 'callback' })).toBe('"1"')
 })
 
-it("changes the ETag if the statistics came from a command's response, which is not a fact", () => {
+it("changes the ETag if the statistics came from a command's response instead of a callback", () => {
   expect(roomEtag({ ...ended, statistics, statisticsSource: 'command' })).toMatch(/^"1\.p[\da-f]{8}"$/)
 })

@@ -18,7 +18,7 @@ describe('the index lag in responses', () => {
     ['is up to date', { position: 7n, caughtUp: true }, {}],
     ["is missing this instance's writes", { position: 5n, caughtUp: true }, { indexLag: 4 }],
     ['is being rebuilt', { position: -1n, caughtUp: false }, { indexLag: 10 }],
-  ])('reports the lag of an index that %s (%o gives %o)', async (_, status, expected) => {
+  ])('reports the lag when the index %s (status %o, expected %o)', async (_, status, expected) => {
     const [store, ledger, roomIndex] = [{ head: async () => 9n }, { lastWrittenPosition: () => 7n }, { status: () => status }] as never[]
     expect(await new ReadConsistencyService(store!, ledger!, roomIndex!).indexLag()).toEqual(expected)
   })

@@ -47,7 +47,7 @@ const completeLife: readonly RoomEvent[] = [
   ),
 ]
 
-/** The first life has a gap and an unreported end. In the second life, only a reconciliation check found the last owner. */
+/** The first broadcast has an unreported owner change and end. In the second, only a reconciliation check found the last owner. */
 const livesWithGaps: readonly RoomEvent[] = [
   recorded({ type: 'OwnerChanged', data: { roomId, from: '2026-99-01T25:00Z', to: 'ben</b><!--' } }, { occurredAt: at(0) }, id(0)),
   recorded({ type: 'OwnerChanged', data: { roomId, from: 'dora', to: 'fay' } }, { occurredAt: at(9_000), timeSource: 'received' }, id(1)),
@@ -84,7 +84,7 @@ const extractText = ({ page }: ReportPage): string =>
 const extractCode = (report: ReportPage): string => /Verification code ([\dA-F-]{19})/.exec(extractText(report))![1]!
 
 describe('the owner report', () => {
-  it('lists each owner and the end of the room, with the actor, the reason or its absence, and the delay', async () => {
+  it("lists each owner and the room's destruction, with the actor, reason, and reporting delay", async () => {
     const text = extractText(await getReport(completeLife))
     for (const expected of [
       'Owners of room Morning show',
@@ -106,7 +106,7 @@ describe('the owner report', () => {
     expect(text).not.toMatch(/carl|destroyed cause/)
   })
 
-  it('marks gaps, inferred owners, and times that are known only within bounds', async () => {
+  it('marks gaps in the ownership history, inferred owners, and inexact times', async () => {
     const text = extractText(await getReport(livesWithGaps, { at: at(2.5 * hour) }))
     expect(text).toContain('Owner uncertain: anna or eve')
     expect(text).toContain('The owner trail has 2 gaps')
@@ -116,7 +116,7 @@ describe('the owner report', () => {
     )
   })
 
-  it('returns the same verification code at its printed URL after later events, and a new code for the updated report', async () => {
+  it('keeps the verification code of a printed report stable when new events arrive', async () => {
     const before = await getReport(completeLife.slice(0, -1))
     const { roomId: _, ...query } = Object.fromEntries(new URLSearchParams(/report\?(\S+Z)/.exec(extractText(before))![1]))
     expect(extractCode(await getReport(completeLife, query))).toBe(extractCode(before))

@@ -85,7 +85,7 @@ describe('ProjectionWatchdog', () => {
     expect(enabled).toEqual(['room-history'])
   })
 
-  it('keeps checking after a check fails', async () => {
+  it('keeps polling after a status check fails', async () => {
     let checkCount = 0
     const projections = {
       areRunning: async () => {

@@ -7,7 +7,7 @@ import { isFact, getOperationId, type Outcome, type RecordedFact, type Request, 
 const groupSize = 20
 
 export interface RandomLedger {
-  /** Ledgers of one group share their accounts. */
+  /** Ledgers in the same group use the same accounts. */
   readonly group: number
   readonly roomId: string
   readonly events: readonly RoomEvent[]
@@ -21,20 +21,20 @@ const call = fc.oneof(
   fc.constantFrom('RequestAccepted', 'RequestRejected', 'RequestUnresolved').map((type) => ({ type, parameters: undefined })),
 )
 
-/** Builds an operation's request if there are parameters, and otherwise one of its outcomes. */
+/** Builds a request event if `parameters` is set. Otherwise, builds an outcome event. */
 const toOperationEvent = ({ type, parameters }: { type: string; parameters: object | undefined }, roomId: string, operationId: string) =>
   (parameters
     ? { type, data: { operationId, roomId, parameters, requestedBy: { kind: 'apiKey', id: 'dashboard' } } }
     : { type, data: { operationId, cause: 'x', vendor: { errorCode: 0 }, statistics: { totalViewers: 3 } } }) as Request | Outcome
 
 /**
- * Facts of the first seconds are recorded within those seconds. Facts of the next minutes are recorded after they occurred, so that their
- * times are plausible and a second destroy can prove a lost create.
+ * Shifts the recording time of events that occur between 10 s and 200 s, so that they are recorded after they occurred. This makes their
+ * timestamps plausible, which lets a second `RoomDestroyed` prove that a `RoomCreated` was lost. Other events are not shifted.
  */
 const recordingOffsetOf = ({ metadata: { occurredAt } }: RecordedFact): number =>
   occurredAt > at(10_000) && occurredAt <= at(200_000) ? Date.parse(occurredAt) - Date.parse(at(0)) : 0
 
-/** Generates random facts and operation events, recorded by skewed clocks, and query times that are at or near the times of the events. */
+/** Generates random room and operation events with clock skew, and query times at or near the event times. */
 const arbitraryLedger = (n: number): fc.Arbitrary<RandomLedger> => {
   const roomId = `room ${String(n).padStart(4, '0')}`
   const group = Math.floor(n / groupSize)

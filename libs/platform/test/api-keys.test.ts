@@ -19,7 +19,7 @@ describe('API keys', () => {
   afterAll(() => rmSync(directory, { recursive: true }))
   const write = (content: unknown): void => writeFileSync(file, typeof content === 'string' ? content : JSON.stringify(content))
 
-  it('finds a key by the hash of its secret, and no key for any other secret', () => {
+  it('finds a key by its secret and rejects unknown secrets', () => {
     write([reader, writer])
     const keys = openApiKeys(file)
     expect(keys.verify('s1')).toEqual({ kind: 'apiKey', id: 'reader', scopes: ['rooms:read'], mayActFor: false })
@@ -43,7 +43,7 @@ describe('API keys', () => {
     ['an unknown field', [{ ...reader, hunter2: 1 }], /entry 1 may contain only/],
     ['a duplicate ID', [reader, { ...writer, id: 'reader' }], /entry 2: the id "reader" is already used by another entry/],
     ['a duplicate secret', [reader, { ...writer, sha256: reader.sha256 }], /entry 2: its secret is already used by another entry/],
-  ])('rejects a file with %s, naming the file and entry but no secret', (_, content, message) => {
+  ])('rejects a file with %s and reports the location without leaking secrets', (_, content, message) => {
     write(content)
     expect(() => openApiKeys(file)).toThrow(ApiKeysFileError)
     expect(() => openApiKeys(file)).toThrow(message)
@@ -65,7 +65,7 @@ describe('API keys', () => {
   })
 
   it.runIf(process.platform !== 'win32').each([0o666, 0o664, 0o646, 0o620, 0o602])(
-    'rejects a file that other users can write (mode %o), including on reload',
+    'rejects a file that is writable by other users (mode %o), including on reload',
     (mode) => {
       write([reader])
       chmodSync(file, 0o644)

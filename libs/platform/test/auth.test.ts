@@ -92,7 +92,7 @@ describe('authentication and authorization', () => {
   })
 
   it.each([[undefined], [''], ['reader'], ['Basic cmVhZGVyOng='], ['Bearer'], ['Bearer ']])(
-    'responds with 401 and a Bearer challenge to the Authorization header %j',
+    'returns 401 with a Bearer challenge when the Authorization header is %j',
     async (authorization) => {
       const request = running.http.get('/guarded')
       const response = await (authorization === undefined ? request : request.set('Authorization', authorization))
@@ -119,7 +119,7 @@ describe('authentication and authorization', () => {
     expect([status, headers['www-authenticate']]).toEqual([401, expect.stringMatching(/invalid_token.*expired/)])
   })
 
-  it('responds with 403 and names the missing scopes, because no scope implies another', async () => {
+  it('returns 403 and lists the missing scopes', async () => {
     const forbidden = await get('/guarded/strict', 'admin')
     expect([forbidden.status, forbidden.body.type]).toEqual([403, '/problems/forbidden'])
     expect(forbidden.body.detail).toContain('audit:read')
@@ -130,7 +130,7 @@ describe('authentication and authorization', () => {
     expect((await get('/guarded', await issuer.token({ scope: 'admin' }))).status).toBe(403)
   })
 
-  it("lets a method's access rule override that of its class, whether it is stricter or looser", async () => {
+  it("lets a method's access rule override the controller's rule", async () => {
     expect((await get('/guarded/open')).status).toBe(200)
     expect((await get('/open/not')).status).toBe(401)
     expect((await get('/open/not', 'admin')).status).toBe(200)
@@ -141,7 +141,7 @@ describe('authentication and authorization', () => {
     expect((await get('/forgotten')).status).toBe(403)
   })
 
-  it('responds with 500 if a public route asks for the requester', async () => {
+  it('returns 500 if a public route tries to inject the requester', async () => {
     expect((await get('/open', 'reader')).status).toBe(500)
   })
 
@@ -162,7 +162,7 @@ describe('authentication and authorization', () => {
   /** Node encodes header values as Latin-1, so this makes it send the UTF-8 bytes. */
   const utf8 = (name: string): string => Buffer.from(name).toString('latin1')
 
-  it('adds the On-Behalf-Of name to the requester, in any writing system, if the key may act for others', async () => {
+  it('adds a Unicode On-Behalf-Of name to the requester if the key may act for others', async () => {
     expect((await getOnBehalfOf('ann@example.org')).body).toEqual({ kind: 'apiKey', id: 'dashboard', onBehalfOf: 'ann@example.org' })
     expect((await getOnBehalfOf(utf8('Jürgen 王'))).body.onBehalfOf).toBe('Jürgen 王')
     expect((await getOnBehalfOf(utf8('é'.repeat(64)))).body.onBehalfOf).toBe('é'.repeat(64))

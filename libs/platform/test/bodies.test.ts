@@ -99,7 +99,7 @@ describe('request bodies', () => {
     ['{}', { name: ['name is required'] }],
     ['{"name":"a","inner":{}}', { 'inner.size': ['inner.size is required'] }],
     ['{"count":1,"inner":{"size":"1"}}', { name: ['name is required'], 'inner.size': ['size must be an integer number'] }],
-  ])('reports a field that is missing from %s only as required', async (body, errors) => {
+  ])('reports only a "required" error for a field that is missing from %s', async (body, errors) => {
     const response = await send(body)
     expect(response.body).toMatchObject({ detail: `${Object.values(errors)[0]![0]}.`, errors })
   })
@@ -122,7 +122,7 @@ describe('request bodies', () => {
     expect([response.status, response.body.detail.includes('deeper than 32')]).toEqual([400, true])
   })
 
-  it('accepts a body at the size limit, and rejects one more byte with 413, with or without Content-Length', async () => {
+  it('returns 413 for a body one byte over the size limit, with or without Content-Length', async () => {
     const fill = (bytes: number): string => `{"name":"a"${' '.repeat(bytes - 12)}}`
     expect((await send(fill(maxBodyBytes))).status).toBe(201)
     const withLength = await send(fill(maxBodyBytes + 1))
@@ -137,14 +137,14 @@ describe('request bodies', () => {
     expect([chunked.status, await chunked.json()]).toEqual([413, expect.objectContaining({ type: '/problems/payload-too-large' })])
   })
 
-  it('accepts a missing body if the route needs none, and responds with 400 if it needs one', async () => {
+  it('returns 400 for a missing body only if the route requires one', async () => {
     expect((await running.http.put('/v1/things/a').set('Content-Type', 'application/json')).status).toBe(200)
     const response = await running.http.patch('/v1/things/a')
     expect([response.status, response.body.errors]).toEqual([400, { body: ['is required'] }])
     expect((await running.http.patch('/v1/things/a').send({})).body).toEqual({ id: 'a' })
   })
 
-  it('finds no violation in the output of JSON.stringify, and detects any duplicate key', () => {
+  it('accepts the output of JSON.stringify and detects duplicate keys', () => {
     const key = fc.string().filter((name) => !isPrototypeKey(name))
     const { tree } = fc.letrec((tie) => ({
       leaf: fc.oneof(

@@ -15,7 +15,7 @@ const setUp = () => {
 }
 
 describe('the limit on failed authentication attempts', () => {
-  it('returns the original problem up to the limit, and then 429 with Retry-After', () => {
+  it('returns the original error until the limit is reached, then 429 with Retry-After', () => {
     const { fail, advance } = setUp()
     expect(fail('192.0.2.1', 100)).toBe(unauthorized)
     advance(45_000)
@@ -23,7 +23,7 @@ describe('the limit on failed authentication attempts', () => {
     expect([status, options.type, options.retryAfter]).toEqual([429, 'too-many-requests', 15])
   })
 
-  it('resets after one minute, however often the client failed', () => {
+  it('resets after one minute, regardless of the number of failures', () => {
     const { fail, advance } = setUp()
     fail('192.0.2.1', 1000)
     advance(60_000)
@@ -37,7 +37,7 @@ describe('the limit on failed authentication attempts', () => {
     expect(fail('192.0.2.2')).toBe(unauthorized)
   })
 
-  it('reports a client that exceeds the limit once a minute', () => {
+  it('reports a throttled client at most once a minute', () => {
     const { fail, reported, advance } = setUp()
     fail('192.0.2.1', 500)
     expect(reported).toEqual(['192.0.2.1'])
@@ -69,7 +69,7 @@ describe('the limit on failed authentication attempts', () => {
     ['::ffff:192.0.2.1', '::ffff:192.0.2.2', false],
     ['192.0.2.1', '192.0.2.2', false],
     ['unknown', 'unknown', true],
-  ])('counts %s and %s as the same client: %s', (one, other, same) => {
+  ])('decides whether %s and %s count as the same client (%s)', (one, other, same) => {
     const { fail } = setUp()
     fail(one, 109)
     expect(fail(other).status).toBe(same ? 429 : 401)

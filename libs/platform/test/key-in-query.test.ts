@@ -62,22 +62,22 @@ const withApp = (keysInQuery: boolean): (() => RunningApp) => {
   return () => app
 }
 
-describe('a key in the query, with EVENTS_KEY_IN_QUERY=allow', () => {
+describe('an API key in the query string, with EVENTS_KEY_IN_QUERY=allow', () => {
   const app = withApp(true)
 
-  it('authenticates like a key in the header, and the response is not cacheable', async () => {
+  it('authenticates the request and makes the response uncacheable', async () => {
     const response = await app().http.get(`/feed/live?access_token=${secret}&after=x`)
     expect([response.status, response.body]).toEqual([200, { kind: 'apiKey', id: 'page', after: 'x' }])
     expect(response.headers['cache-control']).toBe('no-store')
   })
 
-  it('still accepts the key in the header', async () => {
+  it('does not prevent header authentication', async () => {
     const response = await app().http.get('/feed/live').set('Authorization', `Bearer ${secret}`)
     expect(response.status).toBe(200)
     expect((await app().http.get('/feed/live')).status).toBe(401)
   })
 
-  it.each([`Bearer ${secret}`, 'Basic eDp5', ''])('is rejected with 400 together with the Authorization header %j', async (header) => {
+  it.each([`Bearer ${secret}`, 'Basic eDp5', ''])('is rejected with 400 if the Authorization header %j is also sent', async (header) => {
     const response = await app().http.get(`/feed/live?access_token=${secret}`).set('Authorization', header)
     expect([response.status, Object.keys(response.body.errors)]).toEqual([400, ['access_token']])
   })
@@ -87,13 +87,13 @@ describe('a key in the query, with EVENTS_KEY_IN_QUERY=allow', () => {
     ['', 401],
     ['rooms', 403],
     [`${secret}&access_token=${secret}`, 400],
-  ])('responds to the key %j with %i, and does not echo it', async (sent, status) => {
+  ])('is not echoed in the error response (key %j, status %i)', async (sent, status) => {
     const response = await app().http.get(`/feed/live?access_token=${sent}`)
     expect([response.status, response.body.instance]).toEqual([status, '/feed/live'])
     expect(JSON.stringify([response.body, response.headers])).not.toMatch(/hidden/)
   })
 
-  it('grants no access on other routes, which treat it as an unknown parameter', async () => {
+  it('is treated as an unknown parameter on other routes', async () => {
     expect((await app().http.get(`/feed/pages?access_token=${secret}`)).status).toBe(401)
     const both = await app().http.get(`/feed/pages?access_token=${secret}`).set('Authorization', `Bearer ${secret}`)
     expect([both.status, Object.keys(both.body.errors)]).toEqual([400, ['access_token']])
@@ -110,7 +110,7 @@ describe('a key in the query, with EVENTS_KEY_IN_QUERY=allow', () => {
   })
 })
 
-describe('a key in the query, by default', () => {
+describe('an API key in the query string, with default settings', () => {
   const app = withApp(false)
 
   it.each([[{}], [{ Authorization: `Bearer ${secret}` }]])(
@@ -128,7 +128,7 @@ describe('a key in the query, by default', () => {
     },
   )
 
-  it('does not affect a key in the header', async () => {
+  it('does not prevent header authentication', async () => {
     expect((await app().http.get('/feed/live').set('Authorization', `Bearer ${secret}`)).status).toBe(200)
   })
 })

@@ -28,8 +28,8 @@ it('writes a line immediately, even if it is larger than the buffer', () => {
   expect(destination.content).toBe('more than ten bytes\n')
 })
 
-describe.each(['ENOSPC', 'EAGAIN', 'EPIPE'])('after %s', (code) => {
-  it('counts the lines that do not fit, and writes the others in order once the destination recovers', () => {
+describe.each(['ENOSPC', 'EAGAIN', 'EPIPE'])('after a write fails with %s', (code) => {
+  it('counts dropped lines and writes the buffered lines in order once the destination recovers', () => {
     const { destination, buffer, log } = createDestination(code, 6)
 
     log('one', 'two', 'three', 'four', 'five\nsix')
@@ -43,7 +43,7 @@ describe.each(['ENOSPC', 'EAGAIN', 'EPIPE'])('after %s', (code) => {
     expect(vi.getTimerCount()).toBe(0)
   })
 
-  it('does not drop a line that is logged between the recovery and the next retry', () => {
+  it('does not drop a line logged after the destination recovers but before the next retry', () => {
     const { destination, log } = createDestination(code, 0)
     log('123456789')
 

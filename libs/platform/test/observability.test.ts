@@ -47,7 +47,7 @@ describe('the log', () => {
   beforeAll(async () => void (running = await startApp({ controllers: [CallbackLikeController, BrokenController] })))
   afterAll(() => running.app.close())
 
-  it('redacts secrets in the path, query, headers, and logged objects', async () => {
+  it('redacts secrets in the path, query string, headers, and logged objects', async () => {
     const response = await running.http
       .get(`/callbacks/live/${secret}?Sign=${secret}&usersig=${secret}`)
       .set('Authorization', `Bearer ${secret}`)
@@ -59,7 +59,7 @@ describe('the log', () => {
     expect(running.log()).not.toContain(secret)
   })
 
-  it('uses a valid client request ID in the log and the response, and replaces an invalid or missing one', async () => {
+  it("uses the client's request ID if it is valid, and generates one otherwise", async () => {
     const response = await running.http.get('/v1/things').set('X-Request-Id', 'trace-1:a.b_c')
     expect(response.headers['x-request-id']).toBe('trace-1:a.b_c')
     expect(running.log()).toContain('trace-1:a.b_c')
@@ -104,7 +104,7 @@ describe('a log line', () => {
     ['a right-to-left isolate', '\u2067'],
     ['DEL', '\u007f'],
     ['NUL', '\0'],
-  ])('escapes %s in every field, stays on one line, and loses no data', (_, char) => {
+  ])('escapes %s in every field without losing data or breaking the line', (_, char) => {
     const evil = `a${char}{"level":60,"msg":"evil"}`
     const before = running.logged().length
     const logger = running.app.get<Logger>(LOGGER)
@@ -205,7 +205,7 @@ describe('health checks', () => {
     expect([response.status, response.body.details]).toEqual([200, { store: { engine: 'sqlite', status: 'up' } }])
   })
 
-  it('responds with a 503 that names a failing check, while liveness still passes', async () => {
+  it('returns 503 with the name of the failing check, while liveness still passes', async () => {
     const { response } = await ready(healthy, { name: 'projections', check: () => Promise.resolve({ ok: false, detail: { lag: 9 } }) })
     expect([response.status, response.body.type, response.headers['retry-after']]).toEqual([503, '/problems/not-ready', '1'])
     expect(response.body.errors).toEqual({ projections: ['is down: {"lag":9}'] })
@@ -228,7 +228,7 @@ describe('health checks', () => {
     expect([response.status, response.body.details.vendor]).toEqual([200, { reachable: false, status: 'up' }])
   })
 
-  it("repeats a check's state at the top level of the response", async () => {
+  it("includes a check's state at the top level of the response", async () => {
     const check = () => Promise.resolve({ ok: false, detail: { state: 'held' } })
     const { response } = await ready(healthy, { name: 'drift', informational: true, check })
     expect([response.status, response.body]).toMatchObject([200, { status: 'ok', drift: 'held', details: { drift: { state: 'held' } } }])

@@ -35,19 +35,19 @@ describe('OIDC token verification', () => {
     expect(await oidc().verify(await issuer.token({ scope: undefined, ...claims }))).toMatchObject({ id: 'ann', scopes })
   })
 
-  it.each(['JWT', 'jwt', 'at+jwt', 'AT+JWT', 'application/at+jwt'])('accepts the typ %s', async (typ) => {
+  it.each(['JWT', 'jwt', 'at+jwt', 'AT+JWT', 'application/at+jwt'])('accepts a token with the typ header %s', async (typ) => {
     expect(await oidc().verify(await issuer.token({}, 'ES256', 'ES256', { typ }))).toMatchObject({ id: 'ann' })
   })
 
   it.each([['id+jwt'], ['logout+jwt'], ['dpop+jwt'], ['secevent+jwt'], ['at+jwt;v=1'], [''], [null], [7]])(
-    'rejects the typ %j',
+    'rejects a token with the typ header %j',
     async (typ) => {
       const token = await issuer.token({}, 'ES256', 'ES256', { typ: typ as string })
       expect(await oidc().verify(token)).toEqual({ refused: expect.stringContaining('typ') })
     },
   )
 
-  it('tolerates an issuer clock that is a few seconds ahead, but not an expired token', async () => {
+  it('tolerates a few seconds of clock skew but still rejects expired tokens', async () => {
     const now = Math.floor(Date.now() / 1000)
     expect(await oidc().verify(await issuer.token({ nbf: now + 4 }))).toMatchObject({ id: 'ann' })
     expect(await oidc().verify(await issuer.token({ exp: now - 1 }))).toEqual({ refused: expect.stringContaining('exp') })
@@ -120,7 +120,7 @@ describe('OIDC token verification', () => {
     expect(verdict).toEqual({ refused: expect.stringMatching(/^[\x20-\x21\x23-\x5b\x5d-\x7e]+$/) })
   })
 
-  it('does not contact the issuer for a token that does not claim to be from it', async () => {
+  it('does not contact the issuer for a token from a different issuer', async () => {
     await oidc().verify(await issuer.token({ iss: 'https://id.example.org' }))
     await oidc().verify('a.b.c')
     expect(issuer.state.asked).toBe(0)
@@ -161,7 +161,7 @@ describe('OIDC token verification', () => {
     expect(issuer.state.asked).toBe(2)
   })
 
-  describe('over time', () => {
+  describe('key caching and rotation', () => {
     // Fake only the date, because the keys are fetched over a real connection.
     beforeEach(() => void vi.useFakeTimers({ toFake: ['Date'] }))
     afterEach(() => void vi.useRealTimers())
@@ -178,7 +178,7 @@ describe('OIDC token verification', () => {
     })
 
     // A `kid` only has to be unique within one key set, so a later key may reuse it (RFC 7517, section 4.5).
-    it('accepts a new key with the same ID after 30 seconds, without refetching for every bad signature', async () => {
+    it('accepts a rotated key that reuses its ID after 30 seconds, without refetching for every bad signature', async () => {
       const verifier = oidc()
       const old = await issuer.token({ exp: soon() + 600 })
       expect(await verifier.verify(old)).toMatchObject({ id: 'ann' })

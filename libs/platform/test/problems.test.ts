@@ -54,7 +54,7 @@ describe('problem details', () => {
   })
   afterAll(() => running.app.close())
 
-  it('sends every field and header of a problem, and no other fields', async () => {
+  it('sends exactly the fields and headers of the problem', async () => {
     const response = await running.http.get('/fail/problem?Sign=the-sign')
     expect(response.status).toBe(409)
     expect(response.headers).toMatchObject({ 'retry-after': '3', location: '/v1/operations/op' })
@@ -81,7 +81,7 @@ describe('problem details', () => {
     ['/callbacks/live/the-secret?Sign=the-sign', 404, 'not-found'],
     ['/v1/%zz', 400, 'invalid-request'],
     [`/v1/things/${'x'.repeat(600)}`, 400, 'invalid-request'],
-  ])('responds to %s with %i %s, without leaking the query, a secret, or a stack trace', async (path, status, slug) => {
+  ])('responds to %s with %i %s, without leaking the query string, secrets, or a stack trace', async (path, status, slug) => {
     const response = path.startsWith('/v1/things/') ? await running.http.put(path) : await running.http.get(path)
     expect(response.headers['content-type']).toMatch(/^application\/problem\+json/)
     expect(response.body).toMatchObject({
@@ -112,7 +112,7 @@ describe('problem details', () => {
     }
   })
 
-  it('logs an unexpected error under the request ID of the response, without secrets', async () => {
+  it('logs an unexpected error with the request ID and without secrets', async () => {
     const response = await running.http.get('/fail/words')
     const id = response.headers['x-request-id']
     const line = running.logged().find((entry) => entry['requestId'] === id)
@@ -133,7 +133,7 @@ describe('problem details', () => {
     expect(running.log()).not.toMatch(/ERR_HTTP_HEADERS_SENT|FST_ERR_REP/)
   })
 
-  it('responds with a problem to a request that is not valid HTTP', async () => {
+  it('returns problem details for a malformed HTTP request', async () => {
     const socket = connect(port, '127.0.0.1')
     socket.write('HELLO\r\n\r\n')
     const response = await text(socket)

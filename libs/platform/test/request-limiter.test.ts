@@ -15,7 +15,7 @@ const getRejection = (work: () => unknown): unknown => {
 }
 
 describe('the request limiter', () => {
-  it('responds with 429 to a client at its limit until a response ends, and still admits other clients', () => {
+  it('returns 429 while a client is at its limit, without affecting other clients', () => {
     const admit = createRequestLimiter({ perClient: 2 })
     const responses = [new EventEmitter(), new EventEmitter()]
     for (const response of responses) {
@@ -56,7 +56,7 @@ describe('the fair scheduler', () => {
     expect(started).toEqual(['greedy', 'a', 'b', 'greedy', 'a', 'greedy', 'greedy', 'greedy'])
   })
 
-  it('grows the batch up to a limit while requests are fast, and shrinks it to one when they are slow', async () => {
+  it('grows the batch size when requests are fast and shrinks it when they are slow', async () => {
     let now = 0
     const clock = vi.spyOn(performance, 'now').mockImplementation(() => now)
     onTestFinished(() => clock.mockRestore())

@@ -14,7 +14,7 @@ describe('docs/reference/settings.md', () => {
   const findRow = (variable: string): string =>
     rows.find((row) => row.split('|')[1]!.includes(`\`${variable}\``)) ?? `no row for ${variable}`
 
-  it('has a row for every variable that the loader reads, and for no others', () => {
+  it('documents exactly the variables that the service reads', () => {
     const read = new Set([...code.matchAll(/'(PORT|HOST|SANDBOX|[A-Z]+_[A-Z_]+)'/g)].map(([, name]) => name!))
     expect(read.size).toBeGreaterThan(25)
     const described = rows.flatMap((row) => [...row.split('|')[1]!.matchAll(/`([A-Z_]+)`/g)].map(([, name]) => name!))

@@ -57,11 +57,11 @@ describe('missing or misspelled settings', () => {
     })
   })
 
-  it('reports an unknown variable that resembles no setting', () => {
+  it('reports an unknown variable that is not similar to any setting', () => {
     expect(findProblems({ ...env, LIVE_WXYZ: '1' })).toEqual({ LIVE_WXYZ: 'is not a known setting' })
   })
 
-  it('ignores empty variables, and those of Kubernetes and the EventStoreDB server', () => {
+  it('ignores empty variables and variables that belong to Kubernetes or EventStoreDB', () => {
     const others = ['EVENTSTORE_PORT', 'EVENTSTORE_SERVICE_HOST', 'EVENTSTORE_PORT_2113_TCP_ADDR', 'LIVE_SERVICE_PORT_HTTP']
     const more = [
       ...others,
@@ -75,14 +75,11 @@ describe('missing or misspelled settings', () => {
     expect(isVendorConfigured({ LIVE_SERVICE_HOST: '10.0.0.1', LIVE_PORT: 'tcp://10.0.0.1:80' })).toBe(false)
   })
 
-  it.each(Object.keys(env).filter((name) => name.startsWith('LIVE_')))(
-    'treats %s alone as a configured vendor, so that no sandbox starts',
-    (name) => {
-      expect(isVendorConfigured({ [name]: 'x' })).toBe(true)
-    },
-  )
+  it.each(Object.keys(env).filter((name) => name.startsWith('LIVE_')))('does not fall back to the sandbox when only %s is set', (name) => {
+    expect(isVendorConfigured({ [name]: 'x' })).toBe(true)
+  })
 
-  it('allows the sandbox if only limits are set', () => {
+  it('allows the sandbox if the only vendor settings are limits', () => {
     expect(isVendorConfigured({ LIVE_RATE_LIMIT: '5', LIVE_TIMEOUT_MS: '500', LIVE_SECRET_KEY: ' ', PORT: '1' })).toBe(false)
   })
 
@@ -98,13 +95,13 @@ describe('missing or misspelled settings', () => {
 describe('sandbox mode', () => {
   const published = { LIVE_SECRET_KEY: '00112233445566778899aabbccddeeff'.repeat(2), LIVE_CALLBACK_TOKEN: 'x' }
 
-  it('requires SANDBOX=allow for a remote sandbox, and then accepts published secrets', () => {
+  it('requires SANDBOX=allow to use the example secrets with a remote sandbox', () => {
     const remote = { ...env, ...published, LIVE_BASE_URL: 'http://sandbox:3001' }
     expect(Object.keys(findProblems(remote)).toSorted()).toEqual(['LIVE_BASE_URL', 'LIVE_CALLBACK_TOKEN', 'LIVE_SECRET_KEY'])
     expect(loadSettings({ ...remote, SANDBOX: 'allow' }).sandbox).toBe(true)
   })
 
-  it('rejects SANDBOX together with the real vendor, and rejects unknown values', () => {
+  it('rejects SANDBOX if its value is unknown or the real vendor is configured', () => {
     expect(Object.keys(findProblems({ ...env, SANDBOX: 'allow' }))).toEqual(['SANDBOX'])
     expect(Object.keys(findProblems({ ...env, SANDBOX: 'yes' }))).toEqual(['SANDBOX'])
   })
@@ -124,7 +121,7 @@ describe('weak secrets', () => {
     ['LIVE_CALLBACK_TOKEN', 'trying-only-callback-token'],
     ['LIVE_CALLBACK_PATH_SECRET', 'Zq'],
     ['LIVE_CALLBACK_PATH_SECRET', 'trying-only-never-in-production'],
-  ])('rejects %s=%s without repeating the value', (name, value) => {
+  ])('rejects %s=%s without including the value in the error', (name, value) => {
     const problems = findProblems({ ...env, [name]: value })
     expect(Object.keys(problems)).toEqual([name])
     expect(problems[name]).not.toContain(`${value} `)
@@ -158,13 +155,13 @@ describe('.env file formats', () => {
       ['UTF-16 LE', Buffer.from(content, 'utf16le')],
       ['UTF-16 BE with a byte order mark', bigEndian(`\uFEFF${content}`)],
       ['UTF-16 BE', bigEndian(content)],
-    ])('reads every variable from a file in %s', (_encoding, bytes) => {
+    ])('reads every variable from a file encoded as %s', (_encoding, bytes) => {
       expect(read(bytes)).toEqual(variables)
     })
   })
 
   it.each(['LIVE_BASE_URL: https://vendor', 'LIVE_BASE_URL https://vendor', 'export LIVE_BASE_URL', '  LIVE_BASE_URL'])(
-    'reports the line %s, which assigns no value',
+    'reports the line %s because it does not assign a value',
     (line) => {
       expect(() => read(Buffer.from(`PORT=1\n${line}\nHOST=::1\n`))).toThrow(/\n {2}LIVE_BASE_URL .*LIVE_BASE_URL=VALUE/)
     },

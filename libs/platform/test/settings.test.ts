@@ -161,7 +161,7 @@ describe('settings', () => {
     expect(findInvalidVariables({ LIVE_SECRET_KEY: ' ' })).toEqual(['LIVE_SECRET_KEY'])
   })
 
-  it('enables keys in the query with EVENTS_KEY_IN_QUERY=allow, but not with a blank value', () => {
+  it('allows API keys in the query string with EVENTS_KEY_IN_QUERY=allow, and disables them if it is blank', () => {
     expect(loadSettings({ ...env, EVENTS_KEY_IN_QUERY: 'allow' }).keysInQuery).toBe(true)
     expect(loadSettings({ ...env, EVENTS_KEY_IN_QUERY: ' ' }).keysInQuery).toBe(false)
   })
@@ -202,7 +202,7 @@ describe('settings', () => {
     expect(eventStore).toEqual({ kind: 'eventstoredb', connectionString: url })
   })
 
-  it('never repeats a secret in an error or in the description of the store', () => {
+  it('never includes a secret in an error or in the store description', () => {
     const secret = 'hunter2-hunter2-hunter2'
     const names = ['EVENT_STORE_URL', 'LIVE_BASE_URL', 'LIVE_SDK_APP_ID', 'LIVE_CALLBACK_UNSIGNED', 'LIVE_CALLBACK_ALLOWED_IPS', 'PORT']
     const more = ['LIVE_CALLBACK_PATH_SECRET', 'LEDGER_ORIGIN', 'CORS_ORIGINS', 'LOG_LEVEL', 'OIDC_ISSUER', 'AUDIT_CHECKPOINT_SINK']
@@ -223,7 +223,7 @@ describe('the .env file', () => {
   beforeAll(() => void (directory = mkdtempSync(join(tmpdir(), 'room-ledger-env-'))))
   afterAll(() => rmSync(directory, { recursive: true }))
 
-  it('fills in unset variables, and the environment takes precedence', () => {
+  it('fills in unset variables without overriding the environment', () => {
     const envFile = join(directory, 'full.env')
     writeFileSync(envFile, '# comment\nPORT=4000\nLOG_LEVEL="debug"\nHOST=0.0.0.0\n')
     expect(loadSettings(withEnvFile({ ...env, PORT: '5000', LOG_LEVEL: '' }, envFile))).toMatchObject({
@@ -235,7 +235,7 @@ describe('the .env file', () => {
     expect(isVendorConfigured(withEnvFile({ LIVE_BASE_URL: 'https://x' }, envFile))).toBe(true)
   })
 
-  it('may be missing, but is an error if it is unreadable', () => {
+  it('is optional, but causes an error if it is unreadable', () => {
     expect(loadSettings(withEnvFile(env, join(directory, 'none.env'))).port).toBe(3000)
     expect(() => loadSettings(withEnvFile(env, directory))).toThrow(SettingsError)
   })

@@ -21,7 +21,7 @@ import { VendorHealthCheck } from '../health/vendor.health.js'
 import { AUDIT_LOG, EVENT_STORE, LIVE_ENGINE, PROJECTIONS, ROOM_INDEX, SETTINGS } from '../infrastructure/tokens.js'
 import { RECONCILER } from '../reconciliation/tokens.js'
 
-/** The status of one instance. Figures that count from a start refer to the start of that instance. */
+/** The status of one instance. Counters are reset when the instance restarts. */
 export interface ServiceStatus extends Awaited<ReturnType<StatusService['load']>> {}
 
 const healthCheckTimeoutMs = 5_000
@@ -29,7 +29,7 @@ const healthCheckTimeoutMs = 5_000
 /** Builds the response of `GET /v1/status`, which reports on every part of the service. */
 @Injectable()
 export class StatusService {
-  /** Concurrent requests share one load. */
+  /** Returns the status. Concurrent requests share the same result. */
   readonly get = singleFlight(() => this.load())
   private readonly startedAt = new Date().toISOString()
   private readonly checklist: readonly ChecklistItem[]
@@ -73,24 +73,24 @@ export class StatusService {
       projections,
       /** The room index. The lag is in events on SQLite and in bytes on EventStoreDB. */
       directory: describeProgress(this.roomIndex.status(), head),
-      /** The Merkle tree. The lag has the same unit as that of the room index. */
+      /** The progress of the Merkle tree. The lag is in events on SQLite and in bytes on EventStoreDB. */
       tree: describeProgress(this.auditLog.status(), head),
       vendor,
       drift: drift.state,
       /** `refused` says why this instance is not signing checkpoints, or is null if it is. */
       checkpoint: this.checkpointStatus(),
-      /** The destination of checkpoint copies. `reachedAt` is when it last had all checkpoints. */
+      /** The external location that checkpoints are copied to. `reachedAt` is when it was last up to date. */
       sink: this.sinkStatus(),
-      /** Named consumers. A lag is counted up to 10,000 events. */
+      /** Named consumers. The reported lag is capped at 10,000 events. */
       consumers,
       /**
-       * Webhooks by state. `failing` webhooks are being retried, and `failed` ones have been given up on. `notTaken` lists both kinds, with
-       * the time since which their oldest event has been waiting.
+       * Webhook counts by state. `failing` webhooks are still being retried, and `failed` ones are not. `notTaken` lists both kinds, with
+       * the time when their oldest undelivered event started waiting.
        */
       deliveries,
-      /** Forward targets. `behind` counts the targets for which a callback has been waiting for more than a minute. */
+      /** The backends that callbacks are forwarded to. `behind` counts those with a callback that has been pending for over a minute. */
       forwards,
-      /** Rooms that ended more than `days` days ago are emptied. Null if rooms are kept permanently. */
+      /** The data of a room is redacted `days` days after the room ends. Null if data is retained permanently. */
       retention: this.retention.status(),
       callbacks: { lastReceived: this.callbackMonitor.lastReceived, unreportedChanges: this.missingCallbacks.summarize() },
       /** The production checklist. */
@@ -131,7 +131,7 @@ export class StatusService {
       /** Calls that are waiting for the rate limiter. */
       queued: Object.values(queues).reduce((total, length) => total + length, 0),
       inFlight,
-      /** The last call that was throttled, failed because of the configuration, or had an unknown outcome. */
+      /** The most recent vendor call that was throttled, failed because of a misconfiguration, or had an unknown outcome. */
       lastFailure: lastFailure ?? null,
     }
   }

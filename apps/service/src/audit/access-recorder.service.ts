@@ -14,10 +14,10 @@ import { ErasedNamesService } from '../erasure/erased-names.service.js'
 import { describeAccess, maskErasedNames, nameParameters } from './describe-access.js'
 import { ACCESS_LOG } from './tokens.js'
 
-/** These status routes show no room or account. The console polls them every few seconds, which would bury the other entries. */
+/** These status routes are not logged. They expose no room or account, and the console polls them often enough to flood the log. */
 const unrecordedRoutes = ['/v1/status', '/v1/callbacks', '/v1/audit/anomalies/open']
 
-/** The routes that the console's pages read when they open. */
+/** The routes that the console calls automatically when a page loads. */
 const consolePageRoutes = [
   '/v1/audit/anomalies',
   '/v1/audit/checkpoints',
@@ -52,9 +52,9 @@ export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog
   }
 
   /**
-   * Records a read, with its status, before any of the response is sent. Records any other request before it is handled. This way,
-   * nothing is shown or changed unless it can be recorded.
-   * @param rejection Set if the credential is valid but lacks the scope. Because entries are permanent, at most 100 rejections are recorded
+   * Writes a request to the access log. A read is logged with its status just before the response is sent, and any other request is
+   * logged before it is handled. If logging fails, no data is returned or changed.
+   * @param rejection Set if the credential is valid but lacks the scope. Because entries are permanent, at most 100 rejections are logged
    * per credential per minute.
    */
   async record(request: AuthenticatedRequest, rejection?: Problem): Promise<void> {
@@ -62,7 +62,7 @@ export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog
       return
     }
     const requester = request.requester ?? request.identified!
-    // Once the limit is reached, `count` returns a different problem.
+    // Stop logging rejections once the limit is reached. `recordFailure` signals this by returning a different problem.
     if (rejection && this.rejectedAttempts.recordFailure(`${requester.kind} ${requester.id}`, rejection) !== rejection) {
       return
     }
@@ -85,9 +85,9 @@ export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog
 
 const isRead = ({ method }: AuthenticatedRequest): boolean => method === 'GET' || method === 'HEAD'
 
-/** Returns true if a console page made the request on its own. A filter by room or account means that a person asked for it. */
+/** Returns true if the console sent the request automatically. Requests that filter by room or account are treated as user actions. */
 const isAutomaticRead = (request: AuthenticatedRequest): boolean => {
-  // Only a browser that is signed in to the console gets here without an Authorization header.
+  // An authenticated request without an Authorization header must have used the console's session cookie.
   const isFromConsole = request.headers.authorization === undefined
   const isFiltered = nameParameters.some((name) => name in (request.query as object))
   return isRead(request) && isFromConsole && consolePageRoutes.includes(request.routeOptions.url!) && !isFiltered

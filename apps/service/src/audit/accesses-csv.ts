@@ -15,7 +15,7 @@ const columns: Readonly<Record<string, (access: AccessLogEntry) => unknown>> = {
   cut: ({ cut }) => cut,
 }
 
-/** Yields a header and then one RFC 4180 row per access, up to `limit` accesses. */
+/** Yields a header and then one CSV row (RFC 4180) per access log entry, up to `limit` rows. */
 export async function* writeAccessesCsv(accesses: AsyncIterable<AccessLogEntry>, limit = Infinity): AsyncGenerator<string> {
   yield formatCsvRow(Object.keys(columns))
   let rowCount = 0

@@ -4,7 +4,7 @@ import type { HealthCheck } from '#platform'
 import { AUDIT_LOG } from '../infrastructure/tokens.js'
 import { CHECKPOINT_SIGNER } from './tokens.js'
 
-/** Reports whether checkpoints are being signed and are reaching the sink. */
+/** Reports whether checkpoints are being signed and copied to `AUDIT_CHECKPOINT_SINK`. */
 @Injectable()
 export class AuditHealthCheck implements HealthCheck {
   readonly name = 'audit'
@@ -21,7 +21,7 @@ export class AuditHealthCheck implements HealthCheck {
     const { last, refused, sinkFailure } = this.signer.status()
     return {
       ok: refused === undefined && sinkFailure === undefined,
-      // The endpoint is public, and the full reasons name files and hosts, so they appear only in the log.
+      // Detailed reasons are only logged, because they contain file and host names and this endpoint is public.
       detail: {
         size,
         caughtUp,

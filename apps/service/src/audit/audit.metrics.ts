@@ -43,7 +43,7 @@ export class AuditMetrics implements OnModuleInit {
     )
   }
 
-  /** Throws before the first checkpoint, which leaves the gauge without a value. */
+  /** Throws if no checkpoint exists yet, so that the gauge is omitted from the scrape. */
   private checkpointAgeSeconds(): number {
     const { last } = this.signer.status()
     if (!last) {

@@ -17,7 +17,7 @@ export class CheckpointsService {
     @Inject(AUDIT_LOG) private readonly auditLog: AuditLog,
   ) {}
 
-  /** Signs a checkpoint of the whole log, or returns the signer's reason for refusing. */
+  /** Signs a checkpoint of the whole log, or returns the reason why it could not be signed. */
   async signNow(): Promise<SignedCheckpoint | ApiRefusal> {
     try {
       return await this.signer.checkpointNow()
@@ -29,7 +29,7 @@ export class CheckpointsService {
     }
   }
 
-  /** Returns the latest checkpoint, and signs one if there is none yet. Returns a refusal if the log contradicts an earlier checkpoint. */
+  /** Returns the latest checkpoint, signing one if none exists. Returns an error result if the log contradicts an earlier checkpoint. */
   async findLatest(): Promise<SignedCheckpoint | ApiRefusal> {
     const { refused } = this.signer.status()
     if (refused?.kind === 'inconsistent') {

@@ -15,14 +15,14 @@ export interface AccessDescription {
 /** The query parameters that name a room or an account. */
 export const nameParameters: readonly string[] = ['account', 'roomId']
 
-/** In characters. Valid requests stay far below these limits, and anything longer is truncated. */
+/** Length limits in characters. Valid requests stay far below them, and longer values are truncated. */
 const maxLength = { path: 1_000, name: 100, value: 500 }
 const maxParameters = 30
 
 const redactedPlaceholder = '[redacted]'
 const erasedPlaceholder = '[unknown]'
 
-/** No route accepts a credential in these parameters. A client may send one anyway, and the access log is permanent. */
+/** Parameter names that suggest a secret. Their values are redacted, because clients may send one by mistake and the log is permanent. */
 const secretParameterPattern = /token|secret|passw|authorization|credential|api[-_]?key|usersig|^(key|sign|signature)$/i
 
 /** Describes a request for the access log, with a bounded size and without secrets. */
@@ -51,7 +51,7 @@ export const describeAccess = ({ method, url, routeOptions, query, headers }: Au
   return isTruncated ? { ...description, cut: true } : description
 }
 
-/** Masks path and query parameters that may be erased names. Otherwise, a request for such a name would write it back into the log. */
+/** Masks path and query parameters that may identify an erased account or room, so that the access log does not store them again. */
 export const maskErasedNames = (access: AccessDescription, mayBeErased: (name: string) => boolean): AccessDescription => {
   const routeSegments = access.route.split('/')
   const pathSegments = access.path.split('/').map((segment, index) => {
@@ -65,5 +65,5 @@ export const maskErasedNames = (access: AccessDescription, mayBeErased: (name: s
   return { ...access, path: pathSegments.join('/'), query: Object.fromEntries(parameters) }
 }
 
-/** The cut may split a surrogate pair, which `toWellFormed` repairs. */
+/** Truncation may split a surrogate pair, which `toWellFormed` repairs. */
 const truncate = (text: string, length: number): string => (text.length <= length ? text : text.slice(0, length).toWellFormed())

@@ -13,7 +13,7 @@ interface OwnerLookup {
 
 type IntervalEnd = Pick<TimeInterval, 'until' | 'untilWithin'>
 
-/** States who owned a room, in one or two sentences. They claim only what is known, because any number of changes may be unreported. */
+/** Describes who owned a room, in one or two sentences. The text states only known facts, because some changes may be unreported. */
 export const describeOwner = (
   ownership: OwnerLookupResult,
   lookup: OwnerLookup,

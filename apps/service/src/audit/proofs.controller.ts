@@ -8,7 +8,7 @@ import { ProveInclusionDto } from './dto/prove-inclusion.dto.js'
 import { type ConsistencyProof, ProveConsistencyQuery } from './queries/prove-consistency.handler.js'
 import { type InclusionProof, ProveInclusionQuery } from './queries/prove-inclusion.handler.js'
 
-/** RFC 6962 proofs that an event is in the log, and that the log has only grown. Checking them needs only SHA-256. */
+/** Serves RFC 6962 proofs that an event is in the log and that the log is append-only. Verifying them requires only SHA-256. */
 @ApiTags('audit')
 @RequireScopes('audit:read')
 @Controller('v1/audit/proofs')

@@ -24,7 +24,7 @@ export const createTimeFormatter = (zone: string): TimeFormatter => {
     timeZone: zone,
   })
   const formatTimestamp = (timestamp: string): string => {
-    // An account name may only look like a timestamp.
+    // The match may be an account name that looks like a timestamp but is not a valid date.
     if (Number.isNaN(Date.parse(timestamp))) {
       return timestamp
     }

@@ -1,6 +1,6 @@
 // Injection tokens for the library objects that `AuditModule` provides.
 
-/** `Auditor`: signs checkpoints of the Merkle tree, and saves them in the store and in the sink. */
+/** `CheckpointSigner`: signs checkpoints of the Merkle tree, and saves them in the store and in `AUDIT_CHECKPOINT_SINK`. */
 export const CHECKPOINT_SIGNER = Symbol('CHECKPOINT_SIGNER')
 
 /** `CheckpointStream`: reads the checkpoints that any instance has signed. */
@@ -9,8 +9,8 @@ export const CHECKPOINT_STREAM = Symbol('CHECKPOINT_STREAM')
 /** `AccessLog`: the permanent record of requests that needed `audit:read` or `admin`. */
 export const ACCESS_LOG = Symbol('ACCESS_LOG')
 
-/** `Anomalies`: a function that lists anomalies. */
+/** `AnomalyLister`: a function that lists anomalies. */
 export const ANOMALY_FINDER = Symbol('ANOMALY_FINDER')
 
-/** `Reviews`: a function that records reviews of anomalies. */
+/** `ReviewRecorder`: a function that stores reviews of anomalies. */
 export const REVIEW_RECORDER = Symbol('REVIEW_RECORDER')

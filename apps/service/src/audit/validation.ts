@@ -1,4 +1,4 @@
-// Checks that the DTO decorators cannot express. Each one returns a refusal, or undefined if the input is valid.
+// Validation that the DTO decorators cannot express. Each function returns an error result, or undefined if the input is valid.
 import type { ApiRefusal } from '../common/errors/refusals.js'
 import { validateRoomId } from '../common/path-parameter.js'
 

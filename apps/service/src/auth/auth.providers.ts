@@ -27,7 +27,7 @@ export interface OidcSignIn {
   readonly pendingCookie: SealedCookie<CodeFlowSecrets & { readonly to: string }>
 }
 
-/** Cookies are encrypted with a key derived from the signing key, which all instances share and nobody else has. */
+/** Cookies are encrypted with a key derived from the signing key, because that secret is already shared by all instances. */
 const cookieSecret = ({ privateKey }: SigningKey): Buffer => privateKey.export({ type: 'pkcs8', format: 'der' })
 
 export const authProviders: Provider[] = [

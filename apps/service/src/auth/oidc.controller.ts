@@ -17,7 +17,7 @@ import type { OidcSignIn } from './auth.providers.js'
 import { BeginOidcDto } from './dto/begin-oidc.dto.js'
 import { CREDENTIAL_RESOLVER, OIDC_SIGN_IN, SESSION_MANAGER } from './tokens.js'
 
-/** How long a user may spend at the issuer. */
+/** How long a user has to complete the sign-in at the identity provider. */
 const signInTimeoutMs = 10 * 60_000
 
 /** The OIDC authorization code flow for the console. Only browsers use these routes, so they are not in the API description. */

@@ -1,7 +1,7 @@
-/** `Identify`: resolves an API key, access token, or session to its credential. */
+/** `CredentialResolver`: resolves an API key, access token, or session to its credential. */
 export const CREDENTIAL_RESOLVER = Symbol('IDENTIFY')
 
-/** `Sessions`: the console's session cookies. */
+/** `SessionManager`: the console's session cookies. */
 export const SESSION_MANAGER = Symbol('SESSIONS')
 
 /** `OidcSignIn`, or undefined if `OIDC_CLIENT_ID` is not set. */

@@ -4,7 +4,7 @@ import { ExportBroadcastsHandler } from './queries/export-broadcasts.handler.js'
 import { ListBroadcastsHandler } from './queries/list-broadcasts.handler.js'
 import { SummarizeBroadcastsHandler } from './queries/summarize-broadcasts.handler.js'
 
-/** Reports on broadcasts. A broadcast is one life of a room, from its creation to its destruction. */
+/** Reports on broadcasts. A broadcast is the period from a room's creation to its destruction. */
 @Module({
   controllers: [BroadcastsController],
   providers: [ListBroadcastsHandler, ExportBroadcastsHandler, SummarizeBroadcastsHandler],

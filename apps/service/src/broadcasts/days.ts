@@ -1,11 +1,11 @@
 import type { TimeBucket } from '#index'
 
 const dayMs = 24 * 3_600_000
-/** An upper bound on how much a clock change can lengthen a day. */
+/** An upper bound on how much a daylight saving change can lengthen a day. */
 const maxClockChangeMs = 4 * 3_600_000
 
 /**
- * Splits a time range at each midnight in a time zone, allowing for days that a clock change makes shorter or longer.
+ * Splits a time range at each midnight in a time zone. Days can be shorter or longer than 24 hours because of daylight saving time.
  * @param zone An IANA name, or an offset such as `+08:00`.
  * @returns One period per day, with a date such as `2026-03-29` as its key, or undefined if there are more than `maxDays`.
  */

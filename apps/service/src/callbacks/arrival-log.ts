@@ -2,14 +2,14 @@ import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { PeriodicTask } from '#async'
 
-/** A callback from a verified sender. It has no room or account, because erasures do not cover the file that stores it. */
+/** A callback from a verified sender. It omits room and account IDs, because erasing an account does not update the arrival log file. */
 export interface Arrival {
   readonly at: string
   readonly command: string | null
   /** The sender's IP address, taking `TRUSTED_PROXIES` into account. */
   readonly sender: string
   readonly result: string
-  /** Time from the vendor's event time to receipt. Null if the callback had no new fact or no event time. */
+  /** The delay between the vendor's event time and receipt. Null if the callback produced no new event or had no event time. */
   readonly delayMs: number | null
 }
 
@@ -31,7 +31,7 @@ interface ArrivalReport {
 
 const hourMs = 3_600_000
 const maxRecent = 50
-/** A crash loses the arrivals since the last save. */
+/** How often the log is saved to disk. Entries added since the last save are lost in a crash. */
 const saveIntervalMs = 5_000
 
 /** Keeps per-minute counts for the last hour and the last 50 callbacks. Both are saved to a file, so they survive a restart. */
@@ -93,7 +93,7 @@ export class ArrivalLog {
       renameSync(temporaryFile, this.file)
       this.isDirty = false
     } catch {
-      // These statistics are not worth an error, for example on a full disk. The next run tries again.
+      // Ignore write errors, such as a full disk, because these statistics are not critical. The next save tries again.
     }
   }
 }

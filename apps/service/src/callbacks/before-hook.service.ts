@@ -4,7 +4,7 @@ import { callbackAcknowledgement, callbackPath, type CallbackReader, type Parsed
 import { Problem, type ProblemOptions } from '#platform'
 import { decompressBody } from './decompress-body.js'
 
-/** Shutdown must end within 10 s, and requests in flight may already have used 7 s. */
+/** How long to wait for pending writes at shutdown. Shutdown must finish within 10 s, and draining requests can take 7 s. */
 const flushTimeoutMs = 2_000
 
 const approval: HookResponse = {
@@ -34,11 +34,11 @@ export interface BeforeHookRequest {
 
 export interface BeforeHookOutcome {
   readonly result: 'ignored' | 'kept' | 'quarantined'
-  /** To be sent to the vendor unchanged, because the stored event contains it. */
+  /** Send this response to the vendor unchanged, so that it matches the copy in the stored event. */
   readonly response: HookResponse
 }
 
-/** Decides the response to a before-hook. The response never depends on the event store. */
+/** Responds to before-hooks, the callbacks in which the vendor asks for permission. The response never depends on the event store. */
 export class BeforeHookService {
   private readonly inFlight = new Set<Promise<unknown>>()
 
@@ -49,14 +49,14 @@ export class BeforeHookService {
     private readonly now: () => string,
   ) {}
 
-  /** @throws Problem 400 if the body is not JSON. Such a hook is neither forwarded nor stored. */
+  /** @throws Problem 400 if the body is not JSON. In that case, the hook is not forwarded or stored. */
   handle(request: BeforeHookRequest): Promise<BeforeHookOutcome> {
     const outcome = this.relayAndRecord(request).finally(() => this.inFlight.delete(outcome))
     this.inFlight.add(outcome)
     return outcome
   }
 
-  /** Finishes the hooks in flight and stores them. Call it after the HTTP server has closed and before the store closes. */
+  /** Waits for in-flight hooks and stores them. Call it after closing the HTTP server and before closing the store. */
   async close(): Promise<void> {
     await Promise.allSettled(this.inFlight)
     await Promise.all([this.relay.close(), this.recorder.close(flushTimeoutMs)])
@@ -85,7 +85,7 @@ const toResponse = (problem: Problem, requestId: string): HookResponse => ({
   body: Buffer.from(JSON.stringify(problem.toBody(callbackPath, requestId))),
 })
 
-/** A body that cannot be decompressed is stored as empty, because an erasure could not search it. */
+/** Returns an empty string if the body cannot be decompressed. Storing the raw bytes could hide personal data from an erasure. */
 const decodeBody = async ({ headers, body }: HookResponse): Promise<string> => {
   const decompressed = await decompressBody(body, headers['content-encoding']).catch(() => '')
   return decompressed.toString()

@@ -31,7 +31,7 @@ declare module 'fastify' {
 /** A callback whose sender has been verified. Its body has not been parsed yet. */
 export interface IncomingCallback {
   readonly sender: VerifiedSender
-  /** This callback's share of the in-flight limit. */
+  /** The slot that this callback occupies in the concurrency limiter. */
   readonly slot: Slot
   readonly clientIp: string
   readonly requestId: string
@@ -71,11 +71,11 @@ const mebibyte = 1024 * 1024
 @Injectable()
 export class CallbackAuth {
   /**
-   * Allows about as many callbacks as the store writes in half a second. Without a limit, callbacks that arrive faster than the disk can
-   * write them would queue until none got its response in time.
+   * Limits concurrent callbacks to about what the store can write in half a second. Without a limit, the queue would grow whenever
+   * callbacks arrive faster than the disk can write them, until every callback timed out.
    */
   private readonly callbackLimiter = new ConcurrencyLimiter({ maxTotal: 500, maxWeight: 32 * mebibyte })
-  /** Before-hooks wait for a forward target instead of the store. Their separate limit keeps a slow store from blocking gifts. */
+  /** Before-hooks (permission requests) do not wait for the store. They have their own limit, so that a slow store cannot block them. */
   private readonly beforeHookLimiter = new ConcurrencyLimiter({ maxTotal: 2_000, maxWeight: 64 * mebibyte })
   /** Rate-limits clients that keep sending a wrong `Sign` or path secret. */
   private readonly failedAttempts: FailedAuthLimiter
@@ -118,7 +118,7 @@ export class CallbackAuth {
     }
     // A URL with a trailing slash has an empty path secret, and Nest responds with 404 to any empty path parameter.
     delete (request.params as { pathSecret?: string }).pathSecret
-    // The contract ignores a callback's Content-Type, but Fastify would reject a malformed one.
+    // Callbacks are accepted with any Content-Type, but Fastify would reject a malformed header.
     request.raw.headers['content-type'] = 'application/json'
     done()
   }
@@ -141,7 +141,7 @@ export class CallbackAuth {
   }
 }
 
-/** A body that is compressed or has no Content-Length may grow to the limit. */
+/** Assumes the maximum size for a body that is compressed or has no Content-Length. */
 const expectedBodyBytes = ({ headers }: FastifyRequest): number => {
   if (headers['content-encoding'] !== undefined) {
     return maxBodyBytes

@@ -34,7 +34,7 @@ interface RejectedCallback extends ReceivedCallback {
 
 interface CallbackResult {
   readonly kind: string
-  /** The vendor's time of the fact, if the callback produced one. */
+  /** When the event occurred according to the vendor, if the callback produced an event. */
   readonly occurredAt?: string | undefined
 }
 

@@ -8,7 +8,7 @@ import { MissingCallbacksService } from './missing-callbacks.service.js'
 
 const vendorConfigTtlMs = 10_000
 
-/** Reports whether the vendor is configured to call this service, and whether callbacks are missing nevertheless. */
+/** Reports whether the vendor is configured to send callbacks to this service, and whether any callbacks appear to be missing. */
 @Injectable()
 export class CallbacksHealthCheck implements HealthCheck {
   readonly name = 'callbacks'

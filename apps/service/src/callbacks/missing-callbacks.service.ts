@@ -4,11 +4,11 @@ import { registerGauge } from '#platform'
 import { ROOM_INDEX } from '../infrastructure/tokens.js'
 import { CallbackMonitor } from './callback-monitor.js'
 
-/** Changes that reconciliation checks found and that no callback reported. */
+/** Room changes that were discovered by polling the vendor instead of being reported by a callback. */
 export interface UnreportedChanges {
   readonly lastHour: number
   readonly lastFoundAt: string | null
-  /** True if such a change was found in the last hour, or if no callback has arrived since the most recent one. */
+  /** True if an unreported change was found in the last hour, or if no callback has arrived since the last one was found. */
   readonly callbacksMissing: boolean
 }
 
@@ -17,7 +17,7 @@ const maxListed = 100
 
 const oneHourAgo = (): string => new Date(Date.now() - hourMs).toISOString()
 
-/** Detects missing callbacks from the changes that only reconciliation found. The figures cover all instances. */
+/** Detects lost callbacks by counting the changes that were discovered only through reconciliation. The counts cover all instances. */
 @Injectable()
 export class MissingCallbacksService implements OnModuleInit {
   constructor(

@@ -7,10 +7,10 @@ export interface QueryAndHeaders {
   readonly headers: Readonly<Record<string, string>>
 }
 
-/** Hop-by-hop headers, cookies, and the headers that the forwarded request sets itself. */
+/** Headers that are not forwarded: hop-by-hop headers, cookies, and headers that the outgoing request sets itself. */
 const unforwardedHeader = /^(host|connection|keep-alive|proxy-.*|te|trailer|transfer-encoding|upgrade|expect|content-length|cookie)$/i
 
-/** Returns the query and the headers with the vendor's original spelling. */
+/** Returns the query string and the headers as the vendor sent them, preserving their case. */
 export const readQueryAndHeaders = ({ url = '', rawHeaders }: IncomingMessage): QueryAndHeaders => {
   const headers = new Map<string, string>()
   for (let index = 0; index < rawHeaders.length; index += 2) {

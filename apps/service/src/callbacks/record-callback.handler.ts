@@ -14,7 +14,7 @@ import { CallbackMonitor } from './callback-monitor.js'
 import { decompressBody } from './decompress-body.js'
 import { CALLBACK_RECEIVER } from './tokens.js'
 
-/** The HTTP response that the vendor gets. */
+/** The HTTP response to send to the vendor. */
 export interface CallbackResponse {
   readonly status: number
   readonly headers: Readonly<Record<string, string>>
@@ -55,7 +55,7 @@ export class RecordCallbackHandler implements ICommandHandler<RecordCallbackComm
 
   private async record(callback: IncomingCallback, body: Buffer): Promise<CallbackResponse> {
     const { sender, clientIp, rawBody } = callback
-    // The query and headers are stored with the event only if they are needed to forward it later.
+    // The query string and headers are stored with the event only if they are needed to forward the callback later.
     const original = this.forwarding.targets.length > 0 ? callback.readQueryAndHeaders() : undefined
     const request = original && body !== rawBody ? { ...original, packed: rawBody.toString('base64') } : original
     const forwardImmediately = (): void => {
@@ -74,7 +74,7 @@ export class RecordCallbackHandler implements ICommandHandler<RecordCallbackComm
     }
     this.monitor.recordReceived(receipt, sender.command, clientIp)
 
-    // Stored callbacks are forwarded from the store. An ignored callback is not stored, so this is its only chance.
+    // Callbacks are normally forwarded from the store. Ignored callbacks are never stored, so they must be forwarded now.
     if (receipt.kind === 'ignored') {
       forwardImmediately()
     }
@@ -87,7 +87,7 @@ export class RecordCallbackHandler implements ICommandHandler<RecordCallbackComm
     return { ...acknowledgment, headers: { ...jsonHeaders, 'ledger-position': receipt.position } }
   }
 
-  /** A before-hook asks for permission, for example to send a gift. The forward target decides, not the ledger. */
+  /** A before-hook is a callback that asks for permission, for example to send a gift. It is relayed to the backend, which decides. */
   private async relayBeforeHook(callback: IncomingCallback, body: Buffer): Promise<CallbackResponse> {
     const { sender, clientIp, rawBody, requestId } = callback
     const { result, response } = await this.beforeHooks.handle({

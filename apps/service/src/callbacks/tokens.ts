@@ -1,10 +1,10 @@
-/** `CallbackReader`: parses a callback body and translates it into a fact. */
+/** `CallbackReader`: parses a callback body and translates it into a room event. */
 export const CALLBACK_READER = Symbol('CALLBACK_READER')
 
 /** `CallbackReceiver`: appends the event for a callback, unless it is a duplicate. */
 export const CALLBACK_RECEIVER = Symbol('CALLBACK_RECEIVER')
 
-/** `CallbackImport`: records past callbacks. */
+/** `CallbackImporter`: imports historical callbacks. */
 export const CALLBACK_IMPORT = Symbol('CALLBACK_IMPORT')
 
 /** `Quarantine`: the callbacks that could not be translated. */

@@ -4,9 +4,9 @@ import { memoizeByObject } from './memoize.js'
 import type { PresentedRoom } from './room.presenter.js'
 
 /**
- * Returns the `ETag` of a room. It is the revision of the newest fact, so that our own requests do not invalidate an `If-Match`.
- * Open operations, totals from a command's response, and erasures change the room without a fact. They go into a suffix, so that a 304
- * never hides them.
+ * Returns the `ETag` of a room. It is based on the revision of the newest vendor-reported event, so that merely recording a request does
+ * not invalidate an `If-Match`. Pending operations, statistics from a command's response, and erasures also change the response body.
+ * They are hashed into a suffix, so that a client never gets a 304 for stale data.
  */
 export const roomEtag = ({ revision, pendingOperations, statistics, statisticsSource, erasures }: PresentedRoom): string => {
   const commandStatistics = statisticsSource === 'command' ? statistics : null
@@ -17,10 +17,13 @@ export const roomEtag = ({ revision, pendingOperations, statistics, statisticsSo
   return `"${revision}.p${suffix}"`
 }
 
-/** Returns the `ETag` of a list page. It is a hash of the page, so changes to other rooms do not affect it. It never satisfies `If-Match`. */
+/**
+ * Returns the `ETag` of a list page. It is a hash of the page, so changes to other rooms do not affect it. It never satisfies
+ * `If-Match`.
+ */
 export const listEtag = memoizeByObject((page: SerializedJson<unknown>) => `"list.${hash('sha256', page.text).slice(0, 24)}"`)
 
-/** Returns the revision in an unquoted entity tag, or undefined if the tag is not a room's. */
+/** Returns the revision in an unquoted entity tag, or undefined if the tag is not a room ETag. */
 export const parseRoomEtag = (tag: string): number | undefined => {
   const digits = /^(\d{1,15})(\.p[\da-f]+)?$/.exec(tag)?.[1]
   return digits === undefined ? undefined : Number(digits)

@@ -8,7 +8,7 @@ export const calculateLag = ({ position, head, caughtUp }: Pick<ProjectionStatus
   caughtUp || position >= head ? 0 : Number(head - position)
 
 /**
- * Returns how far a read model is behind the head of the log. Its `caughtUp` flag is no help here, because it stays true once the
+ * Returns how far a read model is behind the head of the log. The `caughtUp` flag is ignored, because it stays true once the
  * initial catch-up is done.
  */
 export const lagBehindLog = (position: bigint, head: bigint): number => calculateLag({ position, head, caughtUp: false })

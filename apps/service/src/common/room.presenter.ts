@@ -12,7 +12,7 @@ export interface PresentedRoom extends NonNullable<ReturnType<typeof toResponse>
 type NullableRoomInfo = { readonly [Field in keyof RoomInfo]: RoomInfo[Field] | null }
 
 /**
- * Returns the room as `GET /v1/rooms/{roomId}` shows it, or undefined if the room has no facts.
+ * Returns the room as `GET /v1/rooms/{roomId}` shows it, or undefined if the vendor has reported no events for it.
  * @param uncertain The fields whose value is unknown. They are shown as null.
  */
 export const presentRoom = (roomId: string, state: RoomState, uncertain: readonly UncertainField[] = []): PresentedRoom | undefined =>
@@ -30,7 +30,7 @@ export const roomAsOf = (roomId: string, currentState: RoomState, asOf: AsOf): P
 
 export const serializeRoom = memoizeByObject((room: PresentedRoom) => new SerializedJson(room))
 
-/** Every event produces a new state object, so a response can be cached for as long as its state is alive. */
+/** Caches responses by state object. This is safe because every event produces a new state object. */
 const toCachedResponse = memoizeByObject((state: RoomState, roomId: string) => toResponse(roomId, state, []))
 
 const toResponse = (roomId: string, state: RoomState, uncertain: readonly UncertainField[]) => {

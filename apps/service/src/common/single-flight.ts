@@ -1,4 +1,4 @@
-/** A call that hangs must not block all later callers, so it is shared only for this long. */
+/** How long an in-flight call is shared with new callers. The limit keeps a hung call from blocking all later callers. */
 const maxSharedMs = 1_000
 
 /** Wraps `load` so that concurrent callers share one call. */

@@ -55,7 +55,7 @@ export const createConsoleNotFoundHook = (directory: string, basePath = ''): onR
 }
 
 /**
- * Serves the console's single page at all of its paths, and its assets, whose names contain a content hash.
+ * Serves the console: `index.html` for every client-side route, and the static assets, whose names contain a content hash.
  * @param directory The console's build output.
  * @param basePath The path under which a proxy exposes the service. Assets are also served without it, for browsers that bypass the proxy.
  */
@@ -74,7 +74,7 @@ export const createConsolePlugin =
         maxAge: '1y',
         immutable: true,
         preCompressed: true,
-        // The pages report a missing build themselves.
+        // Ignore the error. If the console has not been built, the page handler tells the user.
         suppressWarning: true,
       })
     }

@@ -2,7 +2,7 @@ import { Inject, Injectable } from '@nestjs/common'
 import type { CallbackForwarder } from '#feed/deliveries'
 import { FORWARDING, WEBHOOK_HTTP_CLIENT, WEBHOOKS, type WebhookHttpClient, type Webhooks } from './tokens.js'
 
-/** Starts, stops, and pauses webhook deliveries and callback forwarding. No other class does. */
+/** The single place that starts, stops, and pauses webhook deliveries and callback forwarding. */
 @Injectable()
 export class DeliveriesService {
   constructor(
@@ -31,7 +31,7 @@ export class DeliveriesService {
   }
 
   /**
-   * Runs the task with all deliveries paused. Delivery progress is reloaded afterward, because an erasure may rename the rooms in it.
+   * Runs the task with all deliveries paused. Delivery progress is reloaded afterward, because an erasure may have changed room IDs.
    * If calls overlap, deliveries resume after the last task.
    */
   withDeliveriesPaused(task: () => Promise<void>): Promise<void> {

@@ -23,15 +23,15 @@ export const presentWebhook = (webhook: ConsumerWithLag, recentAttempts: readonl
     createdBy: createdBy as unknown as Requester,
     position: deliveryState.place,
     /**
-     * Undelivered events, including those of `waitingRooms`. Events after `position` are counted up to 10,000. Null if the position is not
-     * in the ledger.
+     * The number of undelivered events, including those in `waitingRooms`. At most 10,000 events after `position` are counted. Null if
+     * the position is not in the ledger.
      */
     lag: backlog.lag ?? null,
     oldestWaiting: backlog.since ?? null,
-    /** Rooms whose next event the receiver has not accepted, longest wait first. They do not delay other rooms. */
+    /** Rooms with an event that the receiver has not accepted yet, longest wait first. They do not delay other rooms. */
     waitingRooms: listFailingLanes(deliveryState).map((room) => ({
       roomId: parseRoomStreamName(room.lane),
-      /** The room's events are delivered up to this cursor. */
+      /** The room's events have been delivered up to this cursor. */
       position: room.after,
       since: room.since,
       failures: room.failures,

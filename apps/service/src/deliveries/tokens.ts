@@ -1,13 +1,13 @@
 import type { createDeliveryClient, createWebhookDispatcher } from '#feed/deliveries'
 
-/** `Forwarding`: forwards the vendor's callbacks to the backends in `LIVE_CALLBACK_FORWARD_URL`. */
+/** `CallbackForwarder`: forwards the vendor's callbacks to the backends in `LIVE_CALLBACK_FORWARD_URL`. */
 export const FORWARDING = Symbol('FORWARDING')
 
 /** `Webhooks`: runs the delivery loops of the outgoing webhooks. */
 export const WEBHOOKS = Symbol('WEBHOOKS')
 export type Webhooks = ReturnType<typeof createWebhookDispatcher>
 
-/** `Consumers`: the stored settings and progress of the webhooks. Handlers use `WebhookRegistry` instead. */
+/** `ConsumerStore`: the stored settings and progress of the webhooks. Handlers use `WebhookRegistry` instead. */
 export const WEBHOOK_CONSUMERS = Symbol('WEBHOOK_CONSUMERS')
 
 /** `WebhookHttpClient`: sends webhook requests, and enforces the rules on which hosts are allowed. */

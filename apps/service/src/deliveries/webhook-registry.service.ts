@@ -56,7 +56,7 @@ export class WebhookRegistry extends SubscriberRegistry {
     await this.consumers.updatePushSettings(name, { state: 'paused', why: null }, { ...requester })
   }
 
-  /** Activates the webhook, and makes its pending retries due immediately. */
+  /** Activates the webhook, and schedules its pending retries to run immediately. */
   async resume(name: string, requester: Requester): Promise<void> {
     const now = new Date().toISOString()
     await updateDeliveryState(this.consumers, name, (deliveryState) => resetRetries(deliveryState, now))
@@ -67,7 +67,7 @@ export class WebhookRegistry extends SubscriberRegistry {
     await this.consumers.seek(name, to)
   }
 
-  /** Marks the event's room as delivered up to that event. Returns the reason if the event cannot be skipped. */
+  /** Skips the undelivered events of one room, up to the given event. Returns the reason if the event cannot be skipped. */
   skip(name: string, event: SkippedEvent, deps: Omit<SkipDeps, 'now'>): Promise<SkipFailureReason | undefined> {
     return updateDeliveryState(this.consumers, name, (deliveryState) =>
       skipDelivery(deliveryState, event, { ...deps, now: new Date().toISOString() }),

@@ -2,7 +2,7 @@ import { listFailingLanes, getWebhookSettings, getDeliveryState } from '#feed/de
 import type { ConsumerWithLag } from '../feed/subscriber-registry.js'
 
 export interface WebhookBacklog {
-  /** Undelivered events, including those of rooms that are being retried. Undefined if the webhook's position is not in the ledger. */
+  /** The number of undelivered events, including those being retried. Undefined if the webhook's position is not in the ledger. */
   readonly lag: number | undefined
   /** When the oldest undelivered event began to wait. */
   readonly since: string | undefined
@@ -10,7 +10,7 @@ export interface WebhookBacklog {
 
 export interface WebhookStatus extends WebhookBacklog {
   readonly name: string
-  /** `failing` means that a delivery failed and will be retried, and `failed` that the service has given up. */
+  /** `failing` means that a delivery failed and will be retried. `failed` means that the service has stopped retrying. */
   readonly state: 'active' | 'failing' | 'paused' | 'failed'
 }
 

@@ -4,7 +4,7 @@ import type { Erasures } from '#ledger'
 import { ROOM_INDEX } from '../infrastructure/tokens.js'
 import { ERASURES } from './tokens.js'
 
-/** Keeps a request for an erased name from writing that name back into the access log. */
+/** Detects room IDs and accounts that may have been erased, so that later requests do not write them back into the access log. */
 @Injectable()
 export class ErasedNamesService {
   constructor(
@@ -12,7 +12,7 @@ export class ErasedNamesService {
     @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
   ) {}
 
-  /** The ledger does not record who was erased. After any erasure, every unknown room ID or account may therefore be an erased one. */
+  /** The ledger does not store who was erased. Once anything has been erased, any unknown room ID or account may be an erased one. */
   mayBeErased(name: string): boolean {
     if (!this.erasures.isAnyRecorded()) {
       return false

@@ -10,20 +10,20 @@ import { CacheRegistry } from '../infrastructure/cache-registry.js'
 import { AUDIT_LOG, EVENT_STORE, ROOM_INDEX } from '../infrastructure/tokens.js'
 
 const pollIntervalMs = 1_000
-/** A request triggers its own poll if the last one is older than this. */
+/** If the last poll for erasures is older than this, an incoming request triggers a new poll. */
 const pollValidForMs = 2_000
-/** How long a request waits for its own poll. It may then proceed, because while the store is unavailable no instance can erase. */
+/** How long a request waits for the poll. After a timeout it proceeds, because erasures cannot run while the store is down. */
 const pollTimeoutMs = 1_000
-/** How long a request waits for read models that still contain erased events. */
+/** How long a request waits for the read models to remove erased data. */
 const catchUpTimeoutMs = 5_000
-/** An erasure is assumed to be complete once no further rewrite has been seen for this long. */
+/** An erasure is considered complete when no events have been rewritten for this long. */
 const quietPeriodMs = 10_000
 
 type ReadModel = Pick<Projector, 'rewrite' | 'rebuild' | 'compact'>
 
 /**
- * Applies the erasures of other instances that share an EventStoreDB. Every instance polls the store for rewritten events. The erasing
- * instance responds only after the others have had time to poll, and they hold back requests until their read models have caught up.
+ * Applies erasures made by other instances that share the same EventStoreDB. Every instance polls the store for rewritten events, and
+ * delays requests until its read models have caught up. The erasing instance responds only after the others have had time to poll.
  *
  * With SQLite there is only one instance, and this service stays idle.
  */
@@ -41,7 +41,7 @@ export class ErasureSync {
   private isStoreUnavailable = false
   private isCatchingUp = false
   private caughtUp = Promise.resolve()
-  /** When the newest rewrite was found. Undefined once the old events have been removed from this instance's disk. */
+  /** When the latest event rewrite was detected. Undefined once the original events have been removed from this instance's disk. */
   private uncompactedSince: number | undefined
 
   constructor(
@@ -66,8 +66,8 @@ export class ErasureSync {
   }
 
   /**
-   * The read models that an erasure on this instance must update. On EventStoreDB, they learn about the erasure from the log, as on every
-   * other instance, so the erasure only has to wait.
+   * The read models that an erasure on this instance must update. On EventStoreDB, every instance picks up the erasure from the log, so
+   * this returns a placeholder that only waits for that to happen.
    */
   get readModelsToRewrite(): readonly ReadModel[] {
     if (!this.isEnabled) {

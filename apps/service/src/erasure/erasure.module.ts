@@ -9,7 +9,7 @@ import { ErasureService } from './erasure.service.js'
 import { ErasuresController } from './erasures.controller.js'
 import { RETENTION } from './tokens.js'
 
-/** Removes personal data on request or by age, without invalidating any proof. It is the only module that clears the `CacheRegistry`. */
+/** Erases personal data on request or after the retention period, keeping audit proofs valid. Only this module clears `CacheRegistry`. */
 @Module({
   imports: [FeedModule, DeliveriesModule],
   controllers: [ErasuresController],

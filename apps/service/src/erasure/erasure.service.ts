@@ -22,7 +22,7 @@ export class ErasureService {
     private readonly webhooks: WebhookRegistry,
   ) {}
 
-  /** Applies the erasures of other instances, and finishes erasures and retention runs that a crash interrupted. */
+  /** Applies erasures made by other instances, and completes any erasure or retention run that was interrupted by a crash. */
   async resume(): Promise<void> {
     await this.erasureSync.start(() => void this.reloadAfterErasure())
     await this.erasures.resume()
@@ -41,7 +41,7 @@ export class ErasureService {
     return listUnerasedCopies({ consumers: this.consumers, webhooks: this.webhooks, keepsOriginals })
   }
 
-  /** Pausing makes the deliveries drop the events that they had already read. Listing reloads the erasure records. */
+  /** Reloads the list of erasures. Deliveries are paused meanwhile, which makes them discard events that they read before the erasure. */
   private async reloadAfterErasure(): Promise<void> {
     try {
       await this.deliveries.withDeliveriesPaused(async () => {

@@ -1,5 +1,5 @@
 /** `Erasures`: erases accounts and lists past erasures. */
 export const ERASURES = Symbol('ERASURES')
 
-/** `Retention`: empties rooms that are older than `RETENTION_DAYS`. */
+/** `Retention`: redacts the data of rooms that ended more than `RETENTION_DAYS` ago. */
 export const RETENTION = Symbol('RETENTION')

@@ -6,7 +6,7 @@ import { FEED, FEED_CONSUMERS } from './tokens.js'
 
 export type ConsumerPosition = Readonly<Record<'name' | 'position' | 'delivered', string>>
 
-/** The named consumers: clients that pull events from the feed, and whose position the service stores. */
+/** Manages named consumers. These are clients that pull events from the feed and let the service store their position. */
 @Injectable()
 export class ConsumerService extends SubscriberRegistry {
   constructor(@Inject(FEED) feed: Feed, @Inject(FEED_CONSUMERS) consumers: ConsumerStore) {

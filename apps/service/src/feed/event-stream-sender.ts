@@ -10,11 +10,11 @@ export type EventStream = (signal: AbortSignal) => AsyncIterable<Buffer>
 export interface EventStreamSenderOptions {
   /** A client that reads nothing for this long is disconnected. It can resume from the last ID that it read. Default: 30 s. */
   readonly stallTimeoutMs?: number
-  /** How often the credential is checked again. A stream outlives a revoked or expired credential by about this long. Default: 15 s. */
+  /** How often the credential is revalidated. A stream can stay open this long after its credential becomes invalid. Default: 15 s. */
   readonly reauthenticateIntervalMs?: number
-  /** Concurrent streams. Each one costs a connection, some buffers, and a write for every batch of events. Default: 5,000. */
+  /** The maximum number of concurrent streams. Each one costs a connection, buffers, and a write per batch of events. Default: 5,000. */
   readonly maxTotal?: number
-  /** The limit is high because all viewers of a dashboard may share one credential. Default: 2,000. */
+  /** The maximum number of streams per credential. It is high because all viewers of a dashboard may share one. Default: 2,000. */
   readonly maxPerCredential?: number
   /** Called if a stream fails after its response has begun. */
   readonly onError?: (error: unknown) => void
@@ -35,7 +35,7 @@ const streamHeaders = {
   'Cache-Control': 'no-store, no-transform',
   // Turns off response buffering in nginx.
   'X-Accel-Buffering': 'no',
-  // No request follows a stream, and an idle connection must not delay shutdown.
+  // Close the connection when the stream ends. It will not be reused, and an idle connection would delay shutdown.
   Connection: 'close',
 }
 
@@ -63,7 +63,7 @@ export class EventStreamSender {
    * @throws Problem 429 or 503, before anything is sent, if there are too many streams.
    */
   async send(request: AuthenticatedRequest, reply: FastifyReply, stream: EventStream): Promise<void> {
-    // A HEAD request would otherwise wait for the end of an endless stream.
+    // Answer HEAD requests immediately, because the stream never ends.
     if (request.method === 'HEAD') {
       return respondToHead(reply, streamHeaders)
     }
@@ -98,7 +98,7 @@ export class EventStreamSender {
       intervalMs: this.options.reauthenticateIntervalMs ?? 15_000,
       run: () => request.reauthenticate?.(),
       onError: (error) => {
-        // A token issuer that is temporarily unreachable (503) does not revoke the credential.
+        // Keep the stream open if the token issuer is temporarily unreachable (503), because the credential may still be valid.
         if (error instanceof Problem && error.status < 500) {
           onRevoked()
         }

@@ -2,13 +2,13 @@ import type { Feed, FeedLocation } from '#feed'
 import { toUtcTimestamp } from '#ledger'
 import type { ApiRefusal } from '../common/errors/refusals.js'
 
-/** In characters. It exceeds the length of any real cursor, which contains a room ID of up to 48 bytes. */
+/** The maximum cursor length in characters. Valid cursors are shorter, even with a room ID of 48 bytes. */
 export const maxCursorLength = 200
 
 /**
  * Resolves a cursor, `start`, `now`, or a time to a position in the feed. A time resolves to the position just before the first event that
  * was recorded at or after that time.
- * @param field The request field that a refusal names.
+ * @param field The name of the request field, for error messages.
  */
 export const resolveCursor = async (feed: Feed, cursor: string, field: string): Promise<FeedLocation | ApiRefusal> => {
   const time = toUtcTimestamp(cursor)

@@ -16,19 +16,19 @@ import type { ShortListDto } from '../common/dto/short-list.js'
 import type { ApiRefusal } from '../common/errors/refusals.js'
 import { singleFlight } from '../common/single-flight.js'
 
-/** A consumer pulls its events, and a webhook has them pushed. Both are stored as consumers, in separate streams. */
+/** Consumers pull events, and webhooks receive them by push. Both kinds are stored in the same format, in separate streams. */
 export type SubscriberKind = 'consumer' | 'webhook'
 
 type ConsumerWithProgress = Pick<ConsumerRecord, 'registration' | 'progress'>
 
 export interface ConsumerWithLag extends ConsumerWithProgress {
-  /** The unacknowledged events. Undefined if the consumer's position refers to an event that is not in this ledger. */
+  /** The number of unacknowledged events. Undefined if the consumer's position refers to an event that is not in this ledger. */
   readonly waiting: ConsumerBacklog | undefined
 }
 
-/** Limits the work of counting one subscriber's lag. */
+/** Limits on the events read and the time spent when calculating one subscriber's lag. */
 const singleLagBudget: BacklogBudget = { events: 100_000, ms: 2_000 }
-/** Limits the work of counting the lag of a whole list. */
+/** Limits on the events read and the time spent when calculating the lag of all subscribers in a list. */
 const listLagBudget: BacklogBudget = { events: 20_000, ms: 1_000 }
 const maxConcurrentReads = 20
 
@@ -77,7 +77,7 @@ export abstract class SubscriberRegistry {
     return { items, nextCursor: remaining.length > limit ? encodeListCursor(items.at(-1)!.name) : null }
   }
 
-  /** Returns the subscriber, or a refusal if it does not exist or the requester cannot access it. */
+  /** Returns the subscriber, or an error result if it does not exist or the requester cannot access it. */
   async findAccessible(name: string, requester: Requester): Promise<ConsumerRecord | ApiRefusal> {
     const subscriber = await this.consumers.find(name)
     if (!subscriber) {

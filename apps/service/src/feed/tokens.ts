@@ -1,5 +1,5 @@
 /** `Feed`: reads the recorded events as CloudEvents. */
 export const FEED = Symbol('FEED')
 
-/** `Consumers`: the stored registrations and positions of the named consumers. Handlers use `ConsumerService` instead. */
+/** `ConsumerStore`: the stored registrations and positions of the named consumers. Handlers use `ConsumerService` instead. */
 export const FEED_CONSUMERS = Symbol('FEED_CONSUMERS')

@@ -6,7 +6,7 @@ import { PROJECTIONS } from '../infrastructure/tokens.js'
 
 const checkIntervalMs = 1_000
 const restartBackoff = { initialMs: 1_000, maxMs: 300_000 }
-/** A stopped projection is left alone for this long, because a rebuild or another release's deployment stops it briefly. */
+/** How long to wait before restarting a stopped projection. Rebuilds and deployments also stop projections briefly. */
 const stoppedGracePeriodMs = 5_000
 
 interface Outage {
@@ -16,9 +16,9 @@ interface Outage {
 }
 
 /**
- * Restarts projections that are faulted or stopped, with backoff. EventStoreDB allows a handler 250 ms, so a briefly overloaded server
- * faults a healthy projection and never restarts it. Administrators also stop projections that they do not recognize. A restarted
- * projection continues from its checkpoint, so no entry is missed or emitted twice.
+ * Restarts faulted or stopped projections, with backoff. EventStoreDB faults a projection whose handler takes over 250 ms, which can
+ * happen under brief overload, and never restarts it. An administrator may also stop a projection by mistake. A restarted projection
+ * continues from its checkpoint, so no entries are lost or duplicated.
  */
 @Injectable()
 export class ProjectionWatchdog {
@@ -68,7 +68,7 @@ export class ProjectionWatchdog {
       `Restarting projection ${name}, which is ${status.toLowerCase()}`,
     )
     await this.projections.enable(name)
-    // The delay grows only after the server has accepted a restart, not when it rejects one during a leader election.
+    // Increase the backoff only after the server accepts a restart. Restarts that it rejects during a leader election do not count.
     const restarts = outage.restarts + 1
     this.outages.set(name, { restarts, nextRestartAt: performance.now() + backoffDelay(restarts, restartBackoff) })
   }

@@ -3,7 +3,7 @@ import type { RoomIndex } from '#index'
 import type { HealthCheck, HealthResult } from '#platform'
 import { ROOM_INDEX } from '../infrastructure/tokens.js'
 
-/** Reports the progress of the room index. An index that is behind does not make the service unready, because lists report their lag. */
+/** Reports the progress of the room index. A lagging index does not affect readiness, because list responses include the lag. */
 @Injectable()
 export class RoomIndexHealthCheck implements HealthCheck {
   readonly name = 'directory'

@@ -4,7 +4,7 @@ import type { EventStore } from '#store'
 import { memoizeFor } from '../common/single-flight.js'
 import { EVENT_STORE } from '../infrastructure/tokens.js'
 
-/** Frequent health checks must not cause frequent writes. */
+/** The result is cached, so that frequent health checks do not cause frequent writes. */
 const writeCheckTtlMs = 1_000
 
 /** Fails unless the store can be read and written. */

@@ -4,7 +4,7 @@ import type { HealthCheck, HealthResult } from '#platform'
 import { memoizeFor } from '../common/single-flight.js'
 import { LIVE_ENGINE } from '../infrastructure/tokens.js'
 
-/** Frequent health checks must not cause frequent vendor calls. */
+/** The result is cached, so that frequent health checks do not cause frequent vendor calls. */
 const probeTtlMs = 2_000
 
 /** Reports whether the vendor is reachable, by reading a room that does not exist. "No such room" is a healthy response. */

@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common'
 
 /**
- * The list of in-memory caches that can hold personal data. The erasure module clears them all whenever an erasure or retention rewrites
+ * Tracks the in-memory caches that can contain personal data. They are all cleared whenever an erasure or the retention job rewrites
  * events. Register a cache in the provider that creates it.
  */
 @Injectable()

@@ -24,7 +24,7 @@ import {
   TRACING,
 } from './tokens.js'
 
-/** What exists before Nest starts. */
+/** The objects that are created before Nest starts. */
 export interface InfrastructureOptions {
   readonly settings: Settings
   readonly logger: Logger
@@ -41,8 +41,8 @@ const sharedProviders: Provider[] = [
     provide: PROJECTIONS,
     inject: [RESOURCES, CacheRegistry],
     useFactory: ({ store, projections }: Resources, caches: CacheRegistry): Projections => {
-      // On SQLite, the projections run in this process and cache their entries. EventStoreDB's projections only ever see the original
-      // events, so rebuilding them would not remove anything.
+      // On SQLite, projections run in this process and cache their entries, so an erasure must rebuild them. EventStoreDB's projections
+      // only ever see the original events, so rebuilding them would not remove any data.
       if (!store.syncRewrites) {
         for (const { name } of projectionDefinitions) {
           caches.register(() => void projections.rebuild(name))

@@ -11,7 +11,10 @@ export interface IndexLag {
 }
 
 export interface RecordedUntil {
-  /** Present with `recordedSince`. Pass the value from the first page as the next poll's `recordedSince`, and no change is missed. */
+  /**
+   * Present if the request had `recordedSince`. To poll without missing changes, pass the first page's value as the next
+   * `recordedSince`.
+   */
   readonly recordedUntil?: string
 }
 
@@ -28,7 +31,7 @@ export class ReadConsistencyService {
     this.waitForPosition = createPositionWaiter({ store, ledger, roomIndex })
   }
 
-  /** Waits until the store contains `minPosition`. Returns a refusal if the position is invalid or is not reached in time. */
+  /** Waits until the store has reached `minPosition`. Returns an error result if the position is invalid or is not reached in time. */
   waitForLedger(minPosition: string | undefined): Promise<Refusal | undefined> {
     return this.waitForPosition('ledger', minPosition)
   }
@@ -49,7 +52,10 @@ export class ReadConsistencyService {
     return indexLag > 0 ? { indexLag } : {}
   }
 
-  /** Returns the `recordedUntil` field of a list response. Call it before reading the list, so that the next poll finds any later change. */
+  /**
+   * Returns the `recordedUntil` field of a list response. Call it before reading the list, so that the next poll finds any later
+   * change.
+   */
   async recordedUntil(recordedSince: string | undefined): Promise<RecordedUntil | Refusal> {
     if (recordedSince === undefined) {
       return {}

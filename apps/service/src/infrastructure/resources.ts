@@ -10,8 +10,8 @@ import { startReadSide } from './read-side/start-read-side.js'
 import { openSigningKey, type SigningKey } from './signing-key.js'
 
 /**
- * The store and the files that depend on it. They are opened before Nest starts, so that the read-side thread can start up while the main
- * thread loads the framework. This file must therefore not import Nest.
+ * The event store and the files that depend on it. They are opened before Nest starts, so that the worker thread can start up while the
+ * main thread loads the framework. This file must therefore not import Nest.
  */
 export interface Resources {
   readonly store: EventStore
@@ -23,7 +23,7 @@ export interface Resources {
   close(): Promise<void>
 }
 
-/** @param whileWaiting Work for the main thread while the read-side thread starts. */
+/** @param whileWaiting A task to run on the main thread while the worker thread starts. */
 export const openResources = async (settings: Settings, logger: Logger, whileWaiting: () => Promise<unknown>): Promise<Resources> => {
   const { dataDir, eventStore } = settings
   // This goes to stderr, like other startup failures, so that it is visible at any log level.

@@ -21,7 +21,7 @@ export const roomLedgerProvider: Provider<RoomLedger> = {
   inject: [SETTINGS, EVENT_STORE, ROOM_INDEX, Clock, LOGGER],
   useFactory: (settings: Settings, store: EventStore, roomIndex: RoomIndex, clock: Clock, logger: Logger) =>
     createRoomLedger(store, { sdkAppId: settings.live.sdkAppId, now: clock.now }, measureConfirmation, {
-      // An erasure gives the index a new file ID, which invalidates the cached rooms. They therefore need no entry in `CacheRegistry`.
+      // This cache does not need to be in `CacheRegistry`. An erasure changes the index's file ID, which invalidates the cached rooms.
       cacheEpoch: roomIndex.fileId,
       loadSnapshot: roomIndex.loadSnapshot,
       onSnapshotMismatch: roomIndex.repairRoom,

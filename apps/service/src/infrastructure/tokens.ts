@@ -1,5 +1,5 @@
-// Injection tokens for the library objects that `InfrastructureModule` provides. The libraries do not know Nest, so these objects have
-// interfaces but no classes. Inject one with `@Inject(ROOM_LEDGER) private readonly ledger: RoomLedger`.
+// Injection tokens for the library objects that `InfrastructureModule` provides. These objects are typed by interfaces, so Nest cannot
+// inject them by class. Inject one with `@Inject(ROOM_LEDGER) private readonly ledger: RoomLedger`.
 
 /** `Settings`: the validated environment variables. */
 export const SETTINGS = Symbol('SETTINGS')
@@ -19,7 +19,7 @@ export const ROOM_LEDGER = Symbol('ROOM_LEDGER')
 /** `KeyedMutex`: allows one vendor call per room at a time. */
 export const ROOM_MUTEX = Symbol('ROOM_MUTEX')
 
-/** `Directory`: the room index, which is the read model behind lists and searches. */
+/** `RoomIndex`: the read model behind lists and searches. */
 export const ROOM_INDEX = Symbol('ROOM_INDEX')
 
 /** `AuditLog`: the Merkle tree over all recorded events. */

@@ -7,7 +7,7 @@ import { DecideDriftCommand } from './commands/decide-drift.handler.js'
 import { DecideDriftDto } from './dto/decide-drift.dto.js'
 import { GetDriftQuery, type DriftReport } from './queries/get-drift.handler.js'
 
-/** When many rooms are missing at the vendor, the drift scan goes on hold until an administrator confirms that they are gone. */
+/** If the vendor cannot find many rooms at once, an administrator must confirm here before they are marked as destroyed. */
 @ApiTags('operating')
 @RequireScopes('admin')
 @Controller('v1/drift')

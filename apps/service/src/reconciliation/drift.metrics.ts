@@ -27,7 +27,7 @@ export class DriftMetrics implements OnModuleInit {
   constructor(@Inject(RECONCILER) private readonly reconciler: Reconciler) {}
 
   onModuleInit(): void {
-    // An alert can detect the first increase only if the series already exists.
+    // Initialize the series, because alerts cannot detect the first increase of a counter that did not exist before.
     driftChecks.inc({ result: 'different' }, 0)
     registerGauge(
       'room_ledger_drift_held',

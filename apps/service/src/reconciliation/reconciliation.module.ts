@@ -10,7 +10,7 @@ import { ReconciliationController } from './reconciliation.controller.js'
 import { reconciliationProviders } from './reconciliation.providers.js'
 import { IMPORT_MARK, RECONCILER } from './tokens.js'
 
-/** Compares the ledger with the vendor, to resolve operations that no callback confirms and to find changes whose callback was lost. */
+/** Compares the ledger with the vendor's current state, to resolve unconfirmed operations and detect changes whose callback was lost. */
 @Module({
   controllers: [ReconciliationController, DriftController],
   providers: [

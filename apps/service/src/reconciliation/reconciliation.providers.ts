@@ -39,7 +39,7 @@ export const reconciliationProviders: Provider[] = [
         now: clock.now,
         isImporting: importMark.isImporting,
         confirmationTimeoutMs: settings.confirmationTimeoutMs,
-        // A call waits for the rate limiter, and its last retry may start one timeout after the first attempt.
+        // In the worst case, a call waits for the rate limiter, retries for one timeout period, and then its last attempt times out.
         maxCallMs: maxQueueMs + 2 * settings.live.timeoutMs,
         reconcileRate: settings.reconcileRate,
         onCheck: countDriftCheck,

@@ -1,5 +1,5 @@
-/** `Settlement`: resolves the operations that no callback confirms, and runs the drift scan. */
+/** Resolves operations whose confirming callback never arrived, and runs the drift scan. */
 export const RECONCILER = Symbol('RECONCILER')
 
-/** `ImportMark`: tells whether an import is running. Background reconciliation waits until it has ended. */
+/** Tells whether a callback import is running. Background reconciliation waits until the import has finished. */
 export const IMPORT_MARK = Symbol('IMPORT_MARK')

@@ -3,7 +3,7 @@ import { invalidFieldProblem, parseEntityTags, parsePreferHeader, type Authentic
 import type { Requester } from '#room'
 import { parseRoomEtag } from '../common/etags.js'
 
-/** What every room command takes from its credential and request headers. */
+/** The values that every room command reads from the request's credential and headers. */
 export interface CommandContext {
   readonly requestedBy: Requester
   readonly idempotencyKey: string | undefined
@@ -52,14 +52,14 @@ const parseIfMatch = (header: string): readonly (number | '*')[] => {
   if (tags === '*') {
     return [tags]
   }
-  // A tag that we did not issue becomes -1, which matches no room. Weak tags are accepted, because proxies weaken our tags.
+  // An unrecognized ETag becomes -1, which matches no revision. Weak ETags are accepted, because proxies may mark ours as weak.
   return tags.map((tag) => parseRoomEtag(tag) ?? -1)
 }
 
 /** Node joins repeated `Prefer` headers into one string. */
 const parsePrefer = ({ prefer }: RequestHeaders) => parsePreferHeader(prefer as string | undefined)
 
-/** `wait` is an upper bound, so a value above our maximum is honored by waiting for the maximum. */
+/** A `wait` value above our maximum is capped. This still honors the preference, because `wait` is only an upper bound. */
 const preferredWaitSeconds = (headers: RequestHeaders): number | undefined => {
   const wait = parsePrefer(headers).get('wait') ?? ''
   return /^\d+$/.test(wait) ? Math.min(Number(wait), maxWaitSeconds) : undefined

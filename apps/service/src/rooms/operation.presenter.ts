@@ -11,7 +11,7 @@ export const presentOperation = (operation: Operation) => {
   return { operationId, roomId, kind, status, requestedBy, requestedAt, reason, parameters, position, vendor, confirmation, cause }
 }
 
-/** Returns the problem that reports a rejected operation to the client that sent the command. */
+/** Converts a rejected operation to the error response for the client that sent the command. */
 export const rejectedOperationProblem = ({ operationId, vendor, cause }: Operation): Problem => {
   const headers = { Location: `/v1/operations/${operationId}` }
   if (cause === acceptedButNotDone) {
@@ -24,7 +24,7 @@ export const rejectedOperationProblem = ({ operationId, vendor, cause }: Operati
       headers,
     })
   }
-  // An operation has a cause only if the ledger rejected it. The vendor's error code, if any, was then not a rejection.
+  // `cause` is set only if the ledger rejected the operation. Without it, the vendor's error code is the reason for the rejection.
   if (cause === null && vendor?.errorCode !== undefined) {
     return toVendorProblem(vendor, { operationId, headers })
   }

@@ -89,7 +89,7 @@ export class RoomCommandsController {
 }
 
 /**
- * Sets the status and headers for an operation: 200 if it is confirmed, and 202 while it is open.
+ * Sets the status and headers for an operation: 200 if it is confirmed, or 202 if it is still pending.
  * @throws Problem if the service or the vendor rejected the command.
  */
 const respondWithOperation = (reply: FastifyReply, result: Operation | ApiRefusal): PresentedOperation => {

@@ -51,7 +51,7 @@ export class RoomQueriesController {
   ): Promise<SerializedJson<PresentedRoom> | undefined> {
     const room = unwrapOrThrow(await this.queryBus.execute(new GetRoomQuery(roomId, options)))
     void reply.header('Ledger-Position', room.position)
-    // A past view can have the current revision. Used in If-Match, its ETag would let a command pass that should fail.
+    // Omit the ETag for point-in-time queries. It could equal the current ETag, so a command based on stale data would pass If-Match.
     if (options.at !== undefined || options.knownAt !== undefined) {
       return serializeRoom(room)
     }

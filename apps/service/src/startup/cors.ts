@@ -4,7 +4,7 @@
  */
 export const corsOptions = (origins: readonly string[]) => ({
   origin: [...origins],
-  // Otherwise, an OPTIONS request that is not a preflight would be rejected in plain text instead of as a problem.
+  // Without this option, a non-preflight OPTIONS request would get a plain-text error instead of problem details.
   strictPreflight: false,
   methods: ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE'],
   allowedHeaders: [

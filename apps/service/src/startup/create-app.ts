@@ -87,7 +87,7 @@ const createAdapter = ({ trustedProxies }: Settings, connections: ConnectionMana
   new FastifyAdapter({
     ...fastifyOptions,
     serverFactory: connections.serverFactory,
-    // Vendor accounts have no length limit, so a path parameter is limited only by the size of the request head.
+    // The vendor does not limit the length of account IDs, so path parameters are limited only by the maximum header size.
     routerOptions: { maxParamLength: fastifyOptions.http.maxHeaderSize },
     forceCloseConnections: 'idle',
     // The service has no Nest middleware.

@@ -8,7 +8,7 @@ interface PermissionWarning {
 }
 
 /**
- * Restricts files that other users can access, because the ledger contains personal data and the key signs checkpoints.
+ * Tightens the permissions of files that other users can access, because they contain personal data or the signing key.
  * @returns a warning for each such file, for the caller to log.
  */
 export const restrictFilePermissions = (settings: Settings): PermissionWarning[] =>

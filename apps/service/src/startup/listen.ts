@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { createServer, type AddressInfo, type ListenOptions, type Server } from 'node:net'
 import { assertFreePort, tryListening } from '#platform/settings'
 
-/** Connections that can wait on one socket. When the queue is full, clients wait for seconds or are refused. */
+/** The maximum number of pending connections per socket. When the queue is full, clients wait for seconds or are refused. */
 const backlog = 4096
 
 /**
@@ -15,10 +15,10 @@ const socketCount = 64
 /**
  * Starts listening, on several sockets that share the port where the system supports it.
  * @returns A function that closes the extra sockets and waits for their connections to end. `app.close()` closes the main socket.
- * @throws If the port is in use or may not be used.
+ * @throws If the port is in use or the process lacks permission to bind to it.
  */
 export const listen = async (app: NestFastifyApplication, port: number, host: string): Promise<() => Promise<void>> => {
-  // With `reusePort`, listening would also succeed if another program already uses the port in the same way.
+  // Check the port first. With `reusePort`, listening would succeed even if another program is using the port with `reusePort` too.
   await assertFreePort('PORT', host, port)
   const reusePort = (await tryListening({ host, port: 0, reusePort: true })) === undefined
   const options: ListenOptions & { readonly port: number } = { port, host, backlog, reusePort }

@@ -13,7 +13,7 @@ export interface RunningService {
   stop(): Promise<void>
 }
 
-/** Loading Nest takes about a second, so it is imported while the read-side thread starts. */
+/** Loading Nest takes about a second, so it is imported while the worker thread starts. */
 const importApp = () => import('./create-app.js')
 
 /**
@@ -22,13 +22,13 @@ const importApp = () => import('./create-app.js')
  */
 export const startService = async (env: Environment): Promise<RunningService> => startWithSettings(await loadAndVerifySettings(env))
 
-/** Starts the service with settings that `loadAndVerifySettings` has validated. `LifecycleService` has the order of the remaining steps. */
+/** Starts the service with settings that `loadAndVerifySettings` has validated. See `LifecycleService` for the remaining startup steps. */
 export const startWithSettings = async (settings: Settings): Promise<RunningService> => {
   const logger = createLogger(settings.logLevel)
   const apiKeys = settings.apiKeysFile === undefined ? undefined : openApiKeys(settings.apiKeysFile, { isSandbox: settings.sandbox })
   const permissionWarnings = restrictFilePermissions(settings)
   const resources = await openResources(settings, logger, importApp)
-  // These are logged only now, so that a ledger that does not match the settings produces one error message and nothing else.
+  // Log the warnings only after the ledger has opened, so that they do not distract from a startup error.
   for (const { message, ...fields } of permissionWarnings) {
     logger.warn(fields, message)
   }

@@ -1,7 +1,7 @@
 import { errors, type JWTPayload } from 'jose'
 import { scopes, type Credential } from './credential.js'
 
-/** The limit that OpenID Connect sets for `sub`. */
+/** The maximum length of the `sub` claim, as set by OpenID Connect. */
 const maxSubjectBytes = 255
 const accessTokenTypes = ['jwt', 'at+jwt']
 

@@ -41,7 +41,7 @@ export const openApiKeys = (file: string, options?: KeysFileOptions) => {
     },
     /** Compares the secret with every key in constant time, so that timing reveals neither a secret nor its position in the file. */
     verify: (secret: string): Credential | undefined => {
-      // Going through a string uses Node's buffer pool. Allocating a separate buffer would cost more than the hash itself.
+      // Hashing to a string lets `Buffer.from` use Node's buffer pool. Allocating a separate buffer would cost more than the hash itself.
       const secretHash = Buffer.from(hash('sha256', secret, 'binary'), 'binary')
       const match = keys.reduce<ApiKey | undefined>((found, key) => (timingSafeEqual(secretHash, key.sha256) ? key : found), undefined)
       if (match) {
@@ -90,7 +90,7 @@ const readKeysFile = (file: string, { isSandbox = false }: KeysFileOptions = {})
         `${location}: its secret is empty, a single character, or published in the documentation. Generate a new one with: openssl rand -base64 24`,
       )
     }
-    // With a shared secret, an action could not be attributed to one key.
+    // If two keys had the same secret, we could not tell which key made a request.
     if (earlierKeys.some((key) => key.sha256.equals(sha256))) {
       throw new ApiKeysFileError(`${location}: its secret is already used by another entry`)
     }

@@ -15,7 +15,10 @@ export interface CodeFlowSecrets {
 
 const timeoutSeconds = 5
 
-/** If an issuer advertises no client authentication methods, the default is `client_secret_basic` (OpenID Connect Discovery 1.0, section 3). */
+/**
+ * If an issuer advertises no client authentication methods, the default is `client_secret_basic` (OpenID Connect Discovery 1.0,
+ * section 3).
+ */
 const getAuthMethods = ({ token_endpoint_auth_methods_supported: advertised = ['client_secret_basic'] }: openid.ServerMetadata) =>
   Object.entries({ client_secret_post: openid.ClientSecretPost, client_secret_basic: openid.ClientSecretBasic })
     .filter(([name]) => advertised.includes(name))
@@ -70,7 +73,7 @@ export const createCodeFlow = ({ issuer, audience, client }: CodeFlowOptions) =>
       return { url: url.href, secrets }
     },
     /**
-     * @param callbackUrl The URL that the issuer redirected the browser to, including its query.
+     * @param callbackUrl The URL that the issuer redirected the browser to, including its query string.
      * @returns the access token, which the caller must still verify.
      * @throws Error if the issuer rejects the code, is unreachable, or sends a response that belongs to another sign-in.
      */

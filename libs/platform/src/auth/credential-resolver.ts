@@ -9,14 +9,14 @@ export interface RequestCredentials {
   /** The client's IP address. */
   readonly client: string
   readonly authorization?: string | undefined
-  /** The credential in the query. Set only on routes with `@AllowKeyInQuery()`. */
+  /** The API key or token from the query string. Set only on routes with `@AllowKeyInQuery()`. */
   readonly keyInQuery?: string | undefined
   /** Looks up the session if the request has no other credential. If it throws, the error becomes the response. */
   readonly session?: (() => Credential | undefined) | undefined
 }
 
 export interface CredentialResolverOptions {
-  /** Whether routes with `@AllowKeyInQuery()` accept a credential in the query (EVENTS_KEY_IN_QUERY). Default: false. */
+  /** Whether routes with `@AllowKeyInQuery()` accept a credential in the query string (EVENTS_KEY_IN_QUERY). Default: false. */
   readonly keysInQuery?: boolean
   /** Called when a credential is rejected, unless the client gets a 429. The reason contains no part of the credential. */
   readonly onRejected?: (reason: string, client: string) => void
@@ -70,7 +70,7 @@ export const createCredentialResolver = (
         type: 'unauthorized',
         detail: 'Authentication is required. Send an API key or a token in the header Authorization: Bearer.',
       })
-      // A request with no credential at all is not a failed attempt. Probes send such requests, and so do pages before sign-in.
+      // A missing credential does not count as a failed attempt, because health probes and signed-out browsers never send one.
       throw authorization === undefined ? missing : limiter.recordFailure(client, missing)
     }
     const apiKey = apiKeys?.verify(token)

@@ -14,7 +14,7 @@ export interface Credential {
   readonly scopes: readonly Scope[]
   /** Whether the credential may send `On-Behalf-Of`. */
   readonly mayActFor: boolean
-  /** Unix milliseconds. API keys do not expire. */
+  /** The expiry time in Unix milliseconds. API keys do not expire. */
   readonly expiresAt?: number
 }
 
@@ -25,7 +25,7 @@ export interface Requester {
   readonly onBehalfOf?: string
 }
 
-/** Requesters are stored in events as they are, so their scopes are kept under a symbol that JSON and object copies skip. */
+/** Requester objects are written into events. Their scopes are stored under a symbol so that serializing or copying omits them. */
 const scopesKey = Symbol('scopes')
 
 export const attachScopes = (requester: Requester, granted: readonly Scope[]): Requester =>

@@ -22,7 +22,7 @@ export const RequireAnyScope = (...oneOf: readonly [Scope, ...Scope[]]) =>
 export const accessTokenParameter = 'access_token'
 
 /**
- * Accepts the credential in the query if EVENTS_KEY_IN_QUERY allows it, because a browser's `EventSource` cannot send headers.
+ * Accepts the credential in the query string if EVENTS_KEY_IN_QUERY allows it, because a browser's `EventSource` cannot send headers.
  * Use it together with `@RequireScopes`, and declare `access_token` in the route's query DTO.
  */
 export const AllowKeyInQuery = () =>

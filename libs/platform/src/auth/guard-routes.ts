@@ -25,7 +25,7 @@ export interface GuardRoutesOptions {
   readonly session?: (request: AuthenticatedRequest) => Credential | undefined
   /** Admission control. Awaited before a request is handled or rejected, except on `unbounded` routes. */
   readonly admit?: (request: AuthenticatedRequest, reply: FastifyReply) => Promise<void> | void
-  /** Awaited after admission if the request has a valid credential. */
+  /** Awaited after admission control, if the request has a valid credential. */
   readonly onIdentified?: (() => Promise<void>) | undefined
   /**
    * Applies to routes that require one of `scopes`. `record` is awaited after `onIdentified`, and receives the 403 problem if the request
@@ -65,7 +65,7 @@ export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticato
     }
   })
 
-  /** Returns the problem instead of throwing it, because a rejected request must still pass admission and reach the access log. */
+  /** Returns the error instead of throwing it, because a rejected request must still go through admission control and be logged. */
   const tryAuthenticate = async (
     request: AuthenticatedRequest,
     requiredScopes: RequiredScopes,

@@ -6,19 +6,20 @@ import type { Credential } from './credential.js'
 /** Only asymmetric algorithms are allowed. With a shared secret, anyone who can verify a token can also sign one. */
 const algorithms = ['RS256', 'PS256', 'ES256', 'ES384', 'EdDSA', 'Ed25519']
 const discoveryTimeoutMs = 5_000
-/** How long the issuer is left alone after a failed request. */
+/** How long to wait before contacting the issuer again after a failed request. */
 const failureCooldownMs = 1_000
 const keyCacheMaxAgeMs = 600_000
-/** The minimum time between two fetches of the key set, however many tokens name an unknown key. */
+/** The minimum time between two fetches of the key set, no matter how many tokens have an unknown key ID. */
 const refetchCooldownMs = 30_000
-/** How far the issuer's clock may be ahead. A token is often used the moment it is issued. */
+/** How far the issuer's clock may be ahead of ours. Clients often use a token immediately after it is issued. */
 const clockToleranceSeconds = 5
 
 type RemoteKeySet = ReturnType<typeof createRemoteJWKSet>
 
 /**
  * Finds the URL of the issuer's key set (OpenID Connect Discovery 1.0).
- * @throws Error if the issuer is unreachable, the document names another issuer, or the key set uses a less secure protocol than the issuer.
+ * @throws Error if the issuer is unreachable, the document names another issuer, or the key set uses a less secure
+ * protocol than the issuer.
  */
 const discoverJwksUrl = async (issuer: string): Promise<URL> => {
   const response = await fetch(`${issuer.replace(/\/$/, '')}/.well-known/openid-configuration`, {
@@ -39,7 +40,7 @@ const discoverJwksUrl = async (issuer: string): Promise<URL> => {
   return url
 }
 
-/** Creates a `fetch` that fails immediately for a short time after a failure, however many tokens arrive. */
+/** Wraps `fetch` with a cooldown. After a request fails, further requests fail immediately until the cooldown ends. */
 const createFetchWithCooldown = (): FetchImplementation => {
   let cooldownEndsAt = 0
   return async (url, options) => {

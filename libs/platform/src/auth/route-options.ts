@@ -6,7 +6,7 @@ export interface RouteSettings {
   readonly keyInQuery?: boolean
   /** Exempts the route from the limit on requests in flight, because it has its own limit or needs none. */
   readonly unbounded?: boolean
-  /** The handler receives the body as a Buffer and validates the body and the query itself. */
+  /** The handler receives the body as a Buffer. It must validate the body and the query string itself. */
   readonly rawBody?: boolean
 }
 

@@ -11,7 +11,7 @@ interface SealedCookieOptions {
   readonly name: string
   /** With `Lax`, the cookie is also sent when the user navigates here from another site. */
   readonly sameSite: 'Strict' | 'Lax'
-  /** Must be the same on all instances, so that each one can read the cookies of the others. */
+  /** Must be the same on all instances, so that any instance can read a cookie that another one set. */
   readonly secret: Uint8Array
   readonly publicUrl: string | undefined
 }
@@ -55,7 +55,7 @@ export const createSealedCookie = <Value>({ name, sameSite, secret, publicUrl }:
   const prefix = basePath === '' ? '__Host-' : '__Secure-'
   const getCookieName = (request: FastifyRequest): string => (isSecure(request) ? prefix + name : name)
 
-  /** A page that was opened directly, bypassing the proxy, reaches the service at the root path. */
+  /** Uses the root path if the browser bypassed the proxy, because its requests then do not include the base path. */
   const getCookiePath = ({ headers: { origin } }: FastifyRequest): string =>
     basePath === '' || (origin !== undefined && origin !== new URL(publicUrl!).origin) ? '/' : basePath
 

@@ -10,7 +10,7 @@ import { createSealedCookie } from './sealed-cookie.js'
 const maxSessionMs = 12 * 3_600_000
 const safeMethods = ['GET', 'HEAD', 'OPTIONS']
 
-/** How many signed-out sessions are remembered. Anonymous clients cannot fill this list, because signing out requires a valid session. */
+/** The maximum size of the revocation list. Anonymous clients cannot fill it, because signing out requires a valid session. */
 const maxRevokedSessions = 100_000
 
 /** The owner of a session, as stored in the cookie. It never contains a secret or a token. */
@@ -19,7 +19,7 @@ type SessionOwner =
   | { readonly kind: 'oidc'; readonly id: string; readonly scopes: readonly Scope[]; readonly issuer: string }
 
 export interface Session extends Credential {
-  /** Unix milliseconds. */
+  /** When the session expires, in Unix milliseconds. */
   readonly expiresAt: number
 }
 
@@ -123,8 +123,8 @@ export const createSessionManager = ({ secret, apiKeys, oidc, publicUrl }: Sessi
 export type SessionManager = ReturnType<typeof createSessionManager>
 
 /**
- * Determines whether a request comes from one of this service's pages. Clients other than browsers send neither header, so their origin is
- * `unknown`. `Sec-Fetch-Site` takes precedence over `Origin`, which is compared with a `Host` header that a proxy may have changed.
+ * Determines whether a request comes from one of this service's pages. `Sec-Fetch-Site` is preferred, because `Origin` must be compared
+ * with a `Host` header that a proxy may have changed. Non-browser clients send neither header, so the result for them is `unknown`.
  */
 const classifyOrigin = ({ headers, host }: FastifyRequest, publicUrl: string | undefined): 'same-origin' | 'cross-origin' | 'unknown' => {
   const { origin, 'sec-fetch-site': site } = headers
@@ -138,7 +138,7 @@ const classifyOrigin = ({ headers, host }: FastifyRequest, publicUrl: string | u
   if (!page) {
     return 'cross-origin'
   }
-  // The scheme is not compared with the request's, because a proxy that terminates TLS may not report it.
+  // Ignore the scheme, because a proxy that terminates TLS may not report the original one.
   const isSameOrigin = page.host === host?.toLowerCase() || page.origin === (publicUrl && new URL(publicUrl).origin)
   return isSameOrigin ? 'same-origin' : 'cross-origin'
 }

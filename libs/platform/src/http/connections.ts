@@ -115,7 +115,7 @@ const parseOneRequestAtATime = (socket: Socket, connection: Connection): void =>
   socket.on('data', (chunk: Buffer) => {
     let start = 0
     while (start < chunk.length) {
-      // The last response has been sent, and Node may have reassigned the parser to another connection.
+      // Stop parsing once the socket is no longer writable, because Node may have reassigned the parser to another connection.
       if (!socket.writable) {
         return
       }
@@ -172,7 +172,7 @@ const createSlowReaderLimiter = ({ bytes: maxBytes = 64 * 1024 * 1024, timeoutMs
   }
   return (socket: Socket, response: ServerResponse): void => {
     const bytes = socket.writableLength
-    // In almost all cases, the operating system has already accepted the whole response.
+    // Usually the whole response is already in the operating system's send buffer, so there is nothing to track.
     if (bytes === 0) {
       return
     }

@@ -10,9 +10,9 @@ import { toRedactedPath } from './paths.js'
 import { getSecurityHeaders } from './security-headers.js'
 
 const headersTimeoutMs = 5_000
-/** A client can send the largest allowed body in this time at 26 KB/s. */
+/** Long enough to upload the largest allowed body at 26 KB/s. */
 const requestTimeoutMs = 10_000
-/** Applies to a connection with no traffic in either direction. It is longer than any response may be delayed. */
+/** The timeout for a connection with no traffic in either direction. It exceeds the longest time that a request can wait for a response. */
 const idleTimeoutMs = 120_000
 
 /**
@@ -22,14 +22,14 @@ const idleTimeoutMs = 120_000
 export const fastifyOptions = {
   // A room ID has up to 48 bytes, and each byte may be percent-encoded as three characters. Accounts and consumer names are shorter.
   routerOptions: { maxParamLength: 512 },
-  // Fastify's built-in 503 is not problem+json. `registerRequestChecks` sends ours.
+  // Disable Fastify's built-in 503, which is not problem+json. `registerRequestChecks` sends the 503 instead.
   return503OnClosing: false,
   http: {
     maxHeaderSize: 16 * 1024,
     headersTimeout: headersTimeoutMs,
     // The timeouts close connections that trickle in one byte at a time. By default, Node enforces them only every 30 seconds.
     connectionsCheckingInterval: 1_000,
-    // Node's built-in 400 is not problem+json. `registerRequestChecks` requires the header instead.
+    // Disable Node's check of the `Host` header, because its 400 is not problem+json. `registerRequestChecks` checks the header instead.
     requireHostHeader: false,
   },
   requestTimeout: requestTimeoutMs,

@@ -9,7 +9,7 @@ export interface JsonViolation {
   readonly message: string
 }
 
-/** This is deeper than any valid body, and shallow enough for later code to traverse recursively. */
+/** The maximum nesting depth. It allows every valid body, and keeps recursive code from overflowing the stack. */
 const maxDepth = 32
 
 /** An object or array that the scanner has entered but not yet left. */

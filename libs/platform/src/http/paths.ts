@@ -10,9 +10,8 @@ const encodedCallbackPath = /^(\/callbacks)\/.*%.*/
 const encodedFirstSegment = /^\/[^/]*%.*/
 
 /**
- * Returns a request's path in a form that is safe to log and display. It omits the query, which may contain a signature, and the callback
- * path secret. The router decodes percent-escapes but this function does not, so it also truncates any path whose escapes could hide a
- * callback path.
+ * Returns a request's path in a form that is safe to log and display. It removes the query string, which may contain a signature, and the
+ * secret in the callback path. A path is also truncated if it contains percent-escapes that the router could decode to the callback path.
  * @param url The request target as received. HTTP allows either a path or an absolute URL.
  */
 export const toRedactedPath = (url: string): string =>

@@ -8,7 +8,7 @@ import { getSecurityHeaders, setHstsHeader } from './security-headers.js'
 
 declare module 'fastify' {
   interface FastifyContextConfig {
-    /** The headers that every response of the route has. */
+    /** The default headers for every response from this route. */
     headers?: Readonly<Record<string, string>>
   }
 }
@@ -75,7 +75,7 @@ export const registerRequestChecks = (
   })
 }
 
-/** Gives a normal response to requests that Node would otherwise reject without an explanation. */
+/** Handles unusual requests that Node would otherwise reject without an explanation, so that they get a proper response. */
 const overrideNodeRejections = ({ server }: FastifyInstance): void => {
   // A server may ignore an unknown `Expect` header (RFC 9110, section 10.1.1).
   server.on('checkExpectation', (request, response) => server.emit('request', request, response))
@@ -108,7 +108,7 @@ const checkHost = ({ raw: { rawHeaders, httpVersion } }: FastifyRequest): void =
   })
 }
 
-/** If a header is repeated, Node either keeps the first value or joins the values with commas. Neither is safe for these headers. */
+/** Headers that must not be repeated. Node would keep only the first value or join the values with commas, which is unsafe for these. */
 const singleValueHeaders = ['Authorization', 'On-Behalf-Of', 'Idempotency-Key'].map((name) => [name.toLowerCase(), name] as const)
 
 /** Rejects a repeated query parameter or single-value header, because it is unclear which value the client meant. */
@@ -136,7 +136,7 @@ const checkMethod = ({ method, url }: FastifyRequest, findMethods: (path: string
   throw new Problem({ type: 'method-not-allowed', detail, headers: { Allow: allowed } })
 }
 
-/** Creates a function that lists the methods of a path. Fastify's router can only look up a path and a method together. */
+/** Creates a function that lists the HTTP methods allowed for a path. Fastify's router cannot look up a path without a method. */
 const createMethodFinder = (fastify: FastifyInstance): ((path: string) => readonly string[]) => {
   // Parameter values do not matter here, so their length is not limited.
   const router = createRouter({ maxParamLength: Infinity })

@@ -3,7 +3,7 @@ import type { AuthenticatedRequest } from '../auth/decorators.js'
 import { Problem } from '../problems/problem.js'
 import { toClientNetwork } from './ip-addresses.js'
 
-/** How much of each event loop iteration (a round) may be spent on starting requests. */
+/** The time budget for starting requests in one event loop iteration (a round). */
 const defaultRoundMs = 2
 const maxBatchSize = 32
 
@@ -61,14 +61,17 @@ export const createFairScheduler = (roundMs = defaultRoundMs): ((client: string)
 }
 
 export interface RequestLimits {
-  /** The most requests in flight for one client, which is a credential or, without one, an IP network. Default: 2,000. */
+  /** The maximum number of concurrent requests per client. Clients are identified by credential, or else by IP address. Default: 2,000. */
   readonly perClient?: number
-  /** The most requests in flight in total. Anonymous requests are counted separately, so they cannot lock others out. Default: 8,000. */
+  /**
+   * The maximum number of concurrent requests overall. Anonymous requests are counted separately, so they cannot lock others out.
+   * Default: 8,000.
+   */
   readonly all?: number
 }
 
 /**
- * Limits the requests in flight, from their headers to the last byte of their response. Streams and long polls count too.
+ * Limits concurrent requests, including streams and long polls. A request counts from when its headers arrive until its response ends.
  *
  * @returns a function to await before handling a request. It throws a 429 or 503 `Problem` if a limit is reached.
  */

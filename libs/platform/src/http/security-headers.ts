@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import helmet from 'helmet'
 import { isApiDocsRoute } from './open-api.js'
 
-/** API responses are not pages. If a browser renders one anyway, this policy lets it load and run nothing. */
+/** API responses are not meant to be rendered. If a browser renders one anyway, this policy blocks all scripts and resources. */
 const denyAllPolicy = { defaultSrc: ["'none'"], baseUri: ["'none'"], formAction: ["'none'"], frameAncestors: ["'none'"] }
 
 /** Allows same-origin scripts but no inline scripts. Inline styles are allowed because Swagger UI needs them. */

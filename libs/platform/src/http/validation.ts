@@ -5,7 +5,7 @@ import { invalidFieldProblem, Problem } from '../problems/problem.js'
 import { isPrototypeKey } from './prototype-keys.js'
 
 const maxCachedQueriesPerDto = 200
-/** In characters of the query's JSON form. */
+/** The longest query to cache, measured in characters after it is serialized to JSON. */
 const maxCachedQueryLength = 500
 
 /**
@@ -46,8 +46,8 @@ class StrictValidationPipe extends ValidationPipe {
   }
 
   /**
-   * Treats a blank parameter as absent, because dashboards send one when a field is cleared. The query must also be valid as sent, so
-   * an unknown parameter is still rejected, and a blank `dryRun` never falls back to the destructive default.
+   * Treats blank parameters as absent, because dashboards send them when a field is cleared. The original query is validated first. This
+   * way, unknown parameters are still rejected, and a blank `dryRun` is an error instead of falling back to the destructive default.
    */
   private async checkQuery(query: object, metadata: ArgumentMetadata): Promise<unknown> {
     const validated = await this.check(query, metadata)
@@ -68,7 +68,7 @@ class StrictValidationPipe extends ValidationPipe {
     }
     // Nest would treat a missing body as an empty object.
     if (metadata.type === 'body' && (typeof value !== 'object' || value === null)) {
-      // The query is validated concurrently. Yield, so that an unknown query parameter is reported first.
+      // Nest validates the query string concurrently. Yield first, so that an unknown query parameter is reported before the missing body.
       await setImmediate()
       throw invalidFieldProblem('body', 'is required', 'A JSON body is required.')
     }
@@ -88,12 +88,12 @@ class StrictValidationPipe extends ValidationPipe {
 /** A DTO with no required fields can declare `static readonly isOptional = true`, which lets clients omit the body. */
 const isOptional = (type: ArgumentMetadata['metatype']): boolean => (type as { readonly isOptional?: boolean }).isOptional === true
 
-/** A blank position is a client's bug, not a cleared filter. Dropping it would silently restart the read from the beginning. */
+/** Blank values of these parameters are not dropped. Ignoring a blank cursor would hide a client bug and restart from the beginning. */
 const positionParameters = new Set(['after', 'cursor', 'lastEventId', 'minPosition'])
 
 const isBlank = (value: unknown): boolean => typeof value === 'string' && value.trim() === ''
 
-/** A query whose parameters are data, not filters, declares `static readonly keepsBlankValues = true`. */
+/** A query DTO can declare `static readonly keepsBlankValues = true` if its parameters are data rather than filters. */
 const keepsBlankValues = (type: ArgumentMetadata['metatype']): boolean =>
   (type as { readonly keepsBlankValues?: boolean }).keepsBlankValues === true
 
@@ -107,7 +107,7 @@ type FieldMessages = readonly [field: string, messages: readonly string[]]
 
 const flattenErrors = ({ property, value, constraints, children = [] }: ValidationError, prefix: string): readonly FieldMessages[] => {
   const field = prefix + (property || 'body')
-  // A missing field fails all of its constraints, but none of their messages says that it is missing.
+  // A missing field fails every constraint with a misleading message, so report only that the field is required.
   if (property && value === undefined && constraints) {
     return [[field, [`${field} is required`]]]
   }
@@ -121,5 +121,8 @@ const flattenErrors = ({ property, value, constraints, children = [] }: Validati
   return [[field, messages], ...nested]
 }
 
-/** Pass this pipe to `app.useGlobalPipes`. It throws `invalid-request` with `errors` by field. Nested fields are named like `inner.size`. */
+/**
+ * Pass this pipe to `app.useGlobalPipes`. It throws `invalid-request` with `errors` by field. Nested fields are named like
+ * `inner.size`.
+ */
 export const validationPipe: ValidationPipe = new StrictValidationPipe()

@@ -25,7 +25,7 @@ const secretNames = [
 
 const secretParameter = /\b(usersig|sign|token|access_token|secret|password)=[^&\s"'\\]+/gi
 const bearerToken = /\bBearer\s+[\w.~+/=-]+/gi
-// These two run on a JSON line, so they consume an escape sequence whole and stop at a line break or the closing quote.
+// The next two patterns run on serialized JSON. They never split an escape sequence, and they stop at a line break or closing quote.
 const connectionString = /(esdb(?:\+discover)?:\/\/)(?:[^\s"\\]|\\[^n])+/gi
 const urlCredentials = /:\/\/(?:[^\s"\\/]|\\[^n])*@/g
 
@@ -45,7 +45,7 @@ const toPinoPath = (path: string): string => path.replace(/\.?([\w]*-[\w-]*)$/, 
 /**
  * Creates the root logger, which writes JSON lines. Log an error as `{ err }` to include its stack. Never log bodies, queries, or headers.
  * As a second line of defense, known secrets are redacted.
- * @param destination Pino's own default would bypass `makeOutputNonBlocking` and block on a full disk.
+ * @param destination Where to write. Pino's default destination would bypass `makeOutputNonBlocking` and block on a full disk.
  */
 export const createLogger = (level: string, destination: DestinationStream = process.stdout): Logger =>
   pino(

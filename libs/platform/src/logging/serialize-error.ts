@@ -6,17 +6,17 @@ interface SerializedError {
   readonly cause?: SerializedError | undefined
 }
 
-/** An error, or one that the read-side thread has already serialized. */
+/** An `Error`, or an error that the worker thread has already serialized. */
 type LoggedError = Partial<Omit<SerializedError, 'cause'>> & {
   readonly cause?: unknown
   /** Set by `markPersonalData`. */
   readonly mayContainPersonalData?: boolean
 }
 
-/** Also ends a circular chain of causes. */
+/** The maximum number of nested causes to log. The limit also guards against circular references. */
 const maxCauses = 3
 
-/** A stack begins with the message, which can span several lines. */
+/** Returns the stack frames without the error message, which comes first and can span several lines. */
 const getStackFrames = ({ stack, message }: LoggedError): string | undefined => {
   if (typeof stack !== 'string') {
     return undefined
@@ -37,8 +37,8 @@ const serializeWithoutMessage = (error: LoggedError, depth: number): SerializedE
 }
 
 /**
- * Keeps only the type, message, stack, and code of an error, because libraries attach whole requests to their errors. A cause loses its
- * message too: it usually comes from a driver or parser that quotes its input, and the outer error has the text that is safe to show.
+ * Keeps only the type, message, stack, and code of an error, because libraries attach whole requests to their errors. The messages of
+ * nested causes are dropped too, because they usually come from a driver or parser that quotes its input.
  */
 export const serializeError = (thrown: unknown): SerializedError => {
   if (typeof thrown !== 'object' || thrown === null) {

@@ -66,7 +66,7 @@ export class HealthController {
   }
 }
 
-/** Collects the `state` of each check for the top level of the response, as in `drift: held`. */
+/** Copies each check's `state` to the top level of the response, keyed by the name of the check. */
 const collectStates = ({ details }: HealthCheckResult): Readonly<Record<string, unknown>> =>
   Object.fromEntries(Object.entries(details).flatMap(([name, { state }]) => (typeof state === 'string' ? [[name, state]] : [])))
 

@@ -10,7 +10,7 @@ metricsRegistry.registerMetric(
     help: 'Log lines that were dropped because their destination was full, stalled, or closed, by stream (stdout, stderr)',
     labelNames: ['stream'],
     registers: [],
-    // The buffers keep their own counts, because they are created before the metrics library is loaded.
+    // The log buffers count dropped lines themselves, because they are created before the metrics library is loaded.
     collect() {
       this.reset()
       for (const { stream, count } of getDroppedLines()) {
@@ -43,7 +43,7 @@ export interface GaugeSample<Label extends string> {
   readonly value: number
 }
 
-/** Keeps a slow source from stalling the whole scrape. */
+/** The timeout for reading one gauge, so that a slow gauge cannot stall the whole scrape. */
 const readTimeoutMs = 2_000
 
 /**

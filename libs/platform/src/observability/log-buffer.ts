@@ -41,7 +41,7 @@ export class LogBuffer {
         const written = this.writeBytes(chunk)
         this.bufferedBytes -= written
         if (written < chunk.length) {
-          // Keep the rest, so that the reader never sees half a line.
+          // Keep the unwritten remainder after a partial write, so that lines are never truncated.
           this.chunks[0] = chunk.subarray(written)
           this.scheduleRetry()
           return 'busy'

@@ -3,7 +3,7 @@ import { isatty } from 'node:tty'
 import { LogBuffer } from './log-buffer.js'
 
 const maxBufferedBytes = 1024 * 1024
-/** Shutdown may take 9 s before the process exits, and the total must stay under 10 s. */
+/** How long to wait for logs to flush on exit. Shutdown may already have taken 9 s, and the total must stay under 10 s. */
 const exitFlushTimeoutMs = 800
 const exitFlushIntervalMs = 2
 

@@ -8,7 +8,7 @@ export interface ProblemOptions {
   readonly errors?: Readonly<Record<string, readonly string[]>> | undefined
   readonly vendor?: { readonly errorCode?: number; readonly errorInfo?: string; readonly requestId?: string } | undefined
   readonly operationId?: string | undefined
-  /** In seconds. */
+  /** The value of the `Retry-After` header, in seconds. */
   readonly retryAfter?: number | undefined
   readonly headers?: Readonly<Record<string, string>> | undefined
 }
@@ -27,7 +27,7 @@ export class Problem extends Error {
   }
 
   /**
-   * @param instance The requested path. It must not include the query, which may contain a signature.
+   * @param instance The requested path. It must not include the query string, which may contain a signature.
    * @param requestId The same ID as in `X-Request-Id` and in the log.
    */
   toBody(instance: string, requestId: string): object {

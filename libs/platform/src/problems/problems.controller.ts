@@ -37,7 +37,7 @@ export class ProblemsController {
   }
 }
 
-/** Slugs that release 9db1f1e used. Their URLs must keep working. */
+/** Problem type slugs from an earlier release. Their URLs must keep working. */
 const legacySlugs: Readonly<Record<string, ProblemType>> = { 'still-unfit': 'still-not-recognised' }
 const isProblemType = (slug: string): slug is ProblemType => Object.hasOwn(problemTypes, slug)
 const describeProblemType = (slug: string) => ({ type: `/problems/${slug}`, ...problemTypes[slug as ProblemType] })

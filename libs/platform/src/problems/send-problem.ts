@@ -6,7 +6,7 @@ export const problemMediaType = 'application/problem+json'
 /** Every 429 and 503 response has a `Retry-After` header, even if the problem does not set one. */
 const defaultRetryAfterSeconds = 1
 
-/** @param instance The requested path, without its query or any secrets. */
+/** @param instance The requested path, without its query string or any secrets. */
 export const sendProblem = (reply: FastifyReply, problem: Problem, instance: string): FastifyReply => {
   const { retryAfter, headers } = problem.options
   const retryAfterSeconds = retryAfter ?? (problem.status === 429 || problem.status === 503 ? defaultRetryAfterSeconds : undefined)
@@ -19,7 +19,7 @@ export const sendProblem = (reply: FastifyReply, problem: Problem, instance: str
   for (const [name, value] of Object.entries(headers ?? {})) {
     reply.header(name, value)
   }
-  // Send a string, so that neither Nest nor Fastify serializes the body again with a different content type.
+  // Send a string to stop Nest and Fastify from serializing the body again with a different content type.
   return reply
     .status(problem.status)
     .header('Content-Type', problemMediaType)

@@ -19,7 +19,7 @@ const storeErrorNames: readonly unknown[] = ['StoreUnavailable', 'ConcurrencyExh
 
 /**
  * Converts any error to a problem. The message of an unexpected error is never exposed. A framework message is dropped if it might repeat
- * the URL, whose query may contain a secret.
+ * the URL, whose query string may contain a secret.
  */
 export const toProblem = (error: unknown): Problem => {
   if (error instanceof Problem) {

@@ -21,7 +21,7 @@ export const parseIpRanges = (ranges: readonly string[]): BlockList | undefined 
 const mappedIpv4PrefixLength = 96
 
 /**
- * Checks that a range is not too wide. An IPv6 range that contains IPv4-mapped addresses is held to the IPv4 minimum.
+ * Checks that an IP range is not too wide. The IPv4 minimum applies to an IPv6 range that contains IPv4-mapped addresses.
  * @param range Must be well-formed.
  * @param min The minimum prefix length for each IP version, in bits.
  */

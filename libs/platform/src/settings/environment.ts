@@ -45,10 +45,10 @@ const decode = (bytes: Buffer): string => {
   return new TextDecoder('utf-8').decode(bytes)
 }
 
-/** These variables also apply to the sandbox, so they do not imply a real vendor. */
+/** These variables also apply to the sandbox, so setting them does not mean that the real vendor API is configured. */
 const limitVariables = ['LIVE_RATE_LIMIT', 'LIVE_TIMEOUT_MS']
 
-/** Lists the variables that are set and imply a real vendor, including misspelled ones. */
+/** Lists the variables that are set to configure the real vendor API, including misspelled ones. */
 export const listVendorVariables = (env: Environment): readonly string[] =>
   Object.keys(env).filter(
     (name) => /^\W*LIVE_/i.test(name) && !limitVariables.includes(name) && !isKubernetesVariable(name) && env[name]?.trim(),

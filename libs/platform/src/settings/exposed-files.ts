@@ -16,8 +16,8 @@ const listFiles = (directory: string, namePattern: RegExp): string[] =>
   (existsSync(directory) ? readdirSync(directory) : []).filter((name) => namePattern.test(name)).map((name) => join(directory, name))
 
 /**
- * Checks the data directory, the ledger, the keys, and the derived files, and lists those that other users can access. Each result has
- * the current and the recommended chmod mode.
+ * Lists the files that other users can access, among the data directory, the ledger, the keys, and the read-model databases. Each result
+ * includes the current and the recommended file mode.
  */
 export const findExposedFiles = ({ dataDir, eventStore, audit }: Pick<Settings, 'dataDir' | 'eventStore' | 'audit'>) => {
   if (process.platform === 'win32') {

@@ -4,7 +4,7 @@ import { dirname, join, resolve } from 'node:path'
 const getErrorCode = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? 'unknown reason'
 
 /**
- * Explains how to fix a file system error. Returns an empty string unless the cause is the owner, the mode, an attribute, or the mount.
+ * Explains how to fix a file system error caused by ownership, permissions, a file attribute, or the mount. Otherwise, returns ''.
  * @param fixTarget The path or glob to use in the suggested command, if related files probably need the same fix.
  */
 const suggestFix = (path: string, code: string, fixTarget = resolve(path)): string => {
@@ -75,7 +75,7 @@ export const checkDirectoryWritable = (directory: string): string | undefined =>
   }
 }
 
-/** Matches the service's files in the data directory, other than the ledger and the key. Earlier releases kept derived files there too. */
+/** Matches the service's files in the data directory, except the ledger and the key. This includes read models from earlier releases. */
 const serviceFileNames = /^(directory|audit|projections)\.db|^sandbox/
 
 /** Checks the data directory and the service's files in it. Returns the first problem, or undefined if there is none. */

@@ -11,7 +11,7 @@ const maxTokenBytes = 128
 
 /**
  * Reads `SANDBOX`. `allow` means that the user chose a sandbox. `beside` means that `serve` started one because no vendor was configured.
- * Both modes allow published secrets.
+ * Both modes accept the example secrets from the documentation.
  */
 export const readSandboxMode = ({ string, report }: SettingsReader): 'allow' | 'beside' | undefined => {
   const value = string('SANDBOX')
@@ -52,7 +52,7 @@ export const readLiveSettings = (reader: SettingsReader, isSandbox: boolean) => 
   if (callbackTokens.some((token) => Buffer.byteLength(token) > maxTokenBytes)) {
     report('LIVE_CALLBACK_TOKEN', `must be at most ${maxTokenBytes} bytes, which is the vendor's limit`)
   }
-  // The published key is allowed for a loopback URL, because a manually started sandbox uses it.
+  // The example key from the documentation is allowed for a loopback URL, because a manually started sandbox uses it.
   if (vendorUrl && !isLoopback(vendorUrl) && publishedSecrets.has(secretKey)) {
     reportWeakSecrets('LIVE_SECRET_KEY', [secretKey])
   }
@@ -73,7 +73,7 @@ export const readLiveSettings = (reader: SettingsReader, isSandbox: boolean) => 
     adminAccount: string('LIVE_ADMIN_ACCOUNT') ?? '',
     secretKey,
     timeoutMs: integer('LIVE_TIMEOUT_MS', 5000, 100, 60_000),
-    /** Calls per second to each vendor API. */
+    /** The maximum number of calls per second to each vendor API. */
     rateLimit: integer('LIVE_RATE_LIMIT', 200, 1, 10_000),
     /** If empty, unsigned callbacks are accepted. LIVE_CALLBACK_UNSIGNED must allow that explicitly. */
     callbackTokens,
@@ -85,7 +85,7 @@ export const readLiveSettings = (reader: SettingsReader, isSandbox: boolean) => 
   }
 }
 
-/** The operator chooses these URLs, so they may have a query and may point to any network. */
+/** Forward URLs come from the operator and are trusted, so they may have a query string and may point to any network. */
 const readForwardUrls = ({ list, report }: SettingsReader): readonly string[] => {
   const urls = list('LIVE_CALLBACK_FORWARD_URL')
   const isValid = (url: string): boolean => {

@@ -11,7 +11,10 @@ import {
 import { type SettingProblem, SettingsError } from './settings-error.js'
 import { createSettingsReader } from './settings-reader.js'
 
-/** The prefixes of this service's variables. `EVENTSTORE_…` belongs to the database server, which has no `EVENTSTORE_URL`. */
+/**
+ * Matches variable names that look like this service's settings. `EVENTSTORE_*` variables belong to the database server and are
+ * ignored, except for `EVENTSTORE_URL`, which is a likely typo of `EVENT_STORE_URL`.
+ */
 const ownVariablePattern = /^\W*(LIVE_|AUDIT_|EVENT_|EVENTS_|EVENTSTORE_URL$)/i
 
 /** Reports variables that look like settings but are unknown, and suggests the closest known name. */
@@ -76,7 +79,7 @@ export const readSettings = (env: Environment) => {
     port: integer('PORT', 3000, 0, 65535),
     eventStore: readEventStoreSettings(reader, dataDir, sandboxMode),
     dataDir,
-    /** Whether the vendor is simulated. If so, the rooms are not real, and published secrets are allowed. */
+    /** Whether the vendor is simulated. If so, the rooms are not real, and the example secrets from the documentation are allowed. */
     sandbox: isSandbox,
     live,
     confirmationTimeoutMs: integer('CONFIRMATION_TIMEOUT_MS', 30_000, 100, 86_400_000),
@@ -91,7 +94,7 @@ export const readSettings = (env: Environment) => {
     ...readOriginSettings(reader, live.sdkAppId),
     /** The number of days after which an ended room's data is redacted. 0 keeps it forever. */
     retentionDays: integer('RETENTION_DAYS', 0, 1, 36_500),
-    /** The number of rooms that the drift scan checks per second. 0 turns the scan off. */
+    /** How many rooms per second the background drift scan compares with the vendor. 0 turns the scan off. */
     reconcileRate: decimal('RECONCILE_RATE', 1, 0, 200),
   }
   return { settings: deepFreeze(settings), problems: [...problems, ...findUnknownVariables(env, known)], known }

@@ -9,7 +9,7 @@ export interface ChecklistItem {
   readonly detail?: string
 }
 
-/** The detail is normally included only if the check fails. */
+/** The result of one check. Its detail is shown only if the check fails, unless `alwaysIncludeDetail` is set. */
 type Check = readonly [ok: boolean, detail: string, alwaysIncludeDetail?: true]
 
 /**

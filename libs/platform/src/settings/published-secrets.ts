@@ -9,7 +9,7 @@ export const publishedSecrets: ReadonlySet<string> = new Set([
 
 const printableCharacters = Array.from({ length: 95 }, (_, index) => String.fromCharCode(32 + index))
 
-/** The hashes of published secrets, single characters, and the empty string, which is what `sha256sum` receives from an unset variable. */
+/** The hashes of the example secrets, single characters, and the empty string (the result of hashing an unset shell variable). */
 const weakHashes: ReadonlySet<string> = new Set(
   ['', ...printableCharacters, ...publishedSecrets]
     .flatMap((secret) => [secret, `${secret}\n`, `${secret}\r\n`])

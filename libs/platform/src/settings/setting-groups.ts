@@ -47,7 +47,7 @@ export const readAccessSettings = ({ string, url, choice, ipRanges, report }: Se
     docsScope: choice<Scope | ''>('DOCS_SCOPE', '', ['', ...scopes.filter((scope) => scope !== 'metrics:read')]) || undefined,
     /** The proxies whose `X-Forwarded-*` headers are trusted. If undefined, none are. */
     trustedProxies: ipRanges('TRUSTED_PROXIES', minProxyPrefixLength),
-    /** Whether the event stream accepts a credential in the query. */
+    /** Whether the event stream endpoint accepts a credential in the query string. */
     keysInQuery: choice('EVENTS_KEY_IN_QUERY', '', ['', 'allow']) === 'allow',
   }
 }
@@ -69,7 +69,7 @@ export const readAuditSettings = ({ string, integer, report }: SettingsReader, d
 /** Reads `LEDGER_ORIGIN`, `PUBLIC_URL`, and `CORS_ORIGINS`. */
 export const readOriginSettings = ({ string, list, url, report }: SettingsReader, sdkAppId: number) => {
   const ledgerOrigin = (string('LEDGER_ORIGIN') ?? 'room-ledger.local/{sdkAppId}').replaceAll('{sdkAppId}', String(sdkAppId))
-  // The origin is the key name in signed notes, which cannot contain whitespace or a plus sign.
+  // The origin is used as the key name in signed checkpoints, and key names cannot contain whitespace or a plus sign.
   if (/[\s+\p{Cc}]|:\/\//u.test(ledgerOrigin)) {
     report('LEDGER_ORIGIN', 'must be a URL without https://, whitespace, or +, such as ledger.example.org/rooms')
   }

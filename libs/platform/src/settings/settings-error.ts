@@ -16,7 +16,7 @@ export class SettingsError extends Error {
   }
 }
 
-/** The message is a single sentence, because only one variable needs to change. */
+/** Thrown when a configured port is already in use. Its message is a single sentence instead of a list of problems. */
 class PortInUseError extends SettingsError {
   constructor(variable: string, port: number) {
     super([{ variable, message: 'is in use' }])

@@ -2,8 +2,8 @@ import type { Settings } from './load-settings.js'
 import type { SettingProblem } from './settings-error.js'
 
 /**
- * Checks that the settings point to the vendor and application that the ledger was created for. Any other application has none of the
- * ledger's rooms, so the drift scan would record all of them as gone.
+ * Checks that the settings point to the vendor and application that the ledger was created for. A different application would not have
+ * the ledger's rooms, so the drift scan would mark all of them as destroyed.
  * @returns the setting that does not match, or undefined if the settings match the ledger.
  */
 export const validateLedgerApp = (

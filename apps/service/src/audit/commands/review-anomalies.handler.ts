@@ -15,7 +15,7 @@ export class ReviewAnomaliesCommand extends Command<readonly Review[] | ApiRefus
   constructor(
     /** Each anomaly is identified by the last of its `eventIds`. */
     readonly eventIds: readonly string[],
-    /** If undefined, every anomaly that the events show is reviewed. */
+    /** The kinds of anomalies to review. If undefined, all anomalies of the given events are reviewed. */
     readonly kinds: readonly AnomalyKind[] | undefined,
     readonly note: string,
     readonly requester: Requester,
@@ -44,7 +44,7 @@ export class ReviewAnomaliesHandler implements ICommandHandler<ReviewAnomaliesCo
       }
       events.push({ roomId: parseRoomStreamName(event.stream), eventId })
     }
-    // The reviewer may have listed late callbacks with any `lateMs`, so any delay counts if the request names that kind.
+    // If the request explicitly includes late callbacks, accept any delay, because the reviewer may have listed them with any `lateMs`.
     const lateMs = kinds?.includes('late-callback') ? 0 : defaultLateCallbackMs
     const reviews = await this.recordReviews({ events, kinds, note, by: requester, lateMs })
     // Wait for the room index, so that the next list of anomalies shows the reviews.

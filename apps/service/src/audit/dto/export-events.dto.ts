@@ -2,7 +2,7 @@ import { roomEventTypes } from '#room'
 import { OptionalEnum } from '../../common/dto/optional-field.js'
 import { OptionalString, OptionalTime, QueryBoolean, QueryEnumList, QueryInteger } from '../../common/dto/query-fields.js'
 
-/** Every event type in the Merkle tree: room events, quarantined and kept callbacks, accesses, reviews, and erasures. */
+/** Every event type in the Merkle tree: room events, quarantined and allowlisted callbacks, access log entries, reviews, and erasures. */
 const auditedTypes = [
   ...roomEventTypes,
   'CallbackQuarantined',

@@ -4,7 +4,7 @@ import type { RoomIndex } from '#index'
 import { isRefusal } from '#ledger'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 
-/** The number of anomalies that have no review. */
+/** The number of anomalies that have not been reviewed. */
 export interface OpenAnomalies {
   readonly open: number
 }

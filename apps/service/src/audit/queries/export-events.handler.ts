@@ -51,7 +51,8 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
       return checkpoint
     }
     const { size, note } = checkpoint
-    // The export could contain erased events without the record of their erasure, which would look like tampering.
+    // Reject checkpoints that predate an erasure. The export could contain redacted events but no erasure record, which looks
+    // like tampering.
     if (format === 'ndjson' && requestedSize !== undefined && (await this.hasErasureAfter(size))) {
       return invalidField('size', 'is from before the last erasure. Omit it to export at a new checkpoint')
     }
@@ -87,7 +88,7 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
     return index !== undefined && index < treeSize
   }
 
-  /** Describes the gaps in the owner trail. It uses only events in the tree of this size, so a repeated export has the same notes. */
+  /** Describes the gaps in a room's ownership history. It ignores events after the checkpoint, so that exports are reproducible. */
   private async readOwnerNotes(roomId: string, treeSize: number): Promise<readonly OwnerNote[]> {
     const events = await Array.fromAsync(this.store.readStream(toRoomStreamName(roomId)))
     const room = foldRoom(events.filter(({ id }) => this.isInTree(id, treeSize)).map(toRoomEvent))
@@ -112,7 +113,7 @@ const checkOptions = ({ format, bom, size, after, roomId, from, to }: ExportEven
   return checkTimeRange({ from, to })
 }
 
-/** Reads the first line before the response starts, so that an unavailable store or an unknown `after` still gets its own status code. */
+/** Reads the first line before the response starts, so that errors such as a store outage can still be reported with a status code. */
 const prefetchFirstLine = async (lines: AsyncGenerator<string>): Promise<AsyncGenerator<string> | ApiRefusal> => {
   try {
     return prepend(await lines.next(), lines)

@@ -13,12 +13,12 @@ import { checkRoomId } from '../validation.js'
 export interface OwnerSummary {
   /** Null if the owner is not known, or if the room had no owner. */
   readonly owner: string | null
-  /** Possible owners. The list is never complete, because if one change went unreported, several may have. */
+  /** Possible owners. The list may be incomplete, because any number of owner changes could have gone unreported. */
   readonly candidates?: readonly string[]
   readonly sentence: string
 }
 
-/** The owner of a room at a point in time. `since` and `until` span the whole ownership, as it is known now. */
+/** The owner of a room at a point in time. `since` and `until` give the full ownership period, based on current knowledge. */
 export interface OwnerAtTime extends OwnerSummary, TimeInterval {
   readonly roomId: string
   readonly at: string
@@ -73,7 +73,7 @@ const presentOwner = (ownership: OwnerLookupResult): Omit<OwnerSummary, 'sentenc
   ...('candidates' in ownership && { candidates: ownership.candidates }),
 })
 
-/** Returns the period of the ownership. If the owner is not known, returns the bounds within which the owner may have changed. */
+/** Returns the ownership period. If the owner is unknown, returns the time range in which the owner may have changed. */
 const presentInterval = (ownership: OwnerLookupResult): TimeInterval => {
   if (ownership.is === 'owned') {
     const { since, sinceWithin, until, untilWithin } = ownership

@@ -44,7 +44,7 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
     if (isRefusal(room)) {
       return room
     }
-    // The trail ignores `at`. It must include later changes, or a past owner would be shown as "still owner".
+    // Do not filter the ownership history by `at`. Without the later changes, a past owner would be shown as "still owner".
     const trail = buildOwnerPage(roomId, currentState, currentState.facts.map(toOwnerTrailEntry), { knownAt })
     if (isRefusal(trail)) {
       return trail
@@ -72,7 +72,7 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
     })
   }
 
-  /** Returns one row for each life of the room that was known to have ended at `knownAt`. */
+  /** Returns one row for each time that the room was destroyed, as known at `knownAt`. */
   private buildEndRows(currentState: RoomState, knownAt: string | undefined): readonly EndRow[] {
     const { facts, life: latestLife } = getRoomStateAsOf(currentState, { knownAt }).state
     const findRequestOf = createRequestLookup(currentState)
@@ -92,7 +92,7 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
   }
 }
 
-/** At least one fact must have been recorded by `knownAt`. */
+/** Returns when the room's last event was recorded, as of `knownAt`. The room must have at least one event by then. */
 const findLastRecordedAt = ({ facts }: RoomState, knownAt: string | undefined): string => {
   const recordedTimes = facts.map(({ metadata }) => metadata.recordedAt).filter((time) => knownAt === undefined || time <= knownAt)
   return recordedTimes.toSorted().at(-1)!

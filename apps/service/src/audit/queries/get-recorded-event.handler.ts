@@ -8,7 +8,7 @@ import { EventLookupService } from '../event-lookup.service.js'
 /** @schemaName KeptEvent */
 export interface StoredEvent {
   readonly recordedAt: string
-  /** Can be passed as `minPosition`. */
+  /** The position of the event in the log. It can be passed as `minPosition`. */
   readonly position: string
   /** The event without its salt, as it appears in an export. */
   readonly content: {

@@ -10,13 +10,13 @@ import { toPem } from '../public-key-pem.js'
 
 export interface PublicKeysItem {
   readonly keyId: string
-  /** The verifier key of C2SP signed notes. */
+  /** The public key in the C2SP signed note format. */
   readonly vkey: string
   readonly pem: string
   readonly adoptedAt: string
   /** True for the key that signs new checkpoints. */
   readonly current: boolean
-  /** A note in which the previous key vouches for this key. Null for the first key. */
+  /** A statement signed by the previous key that endorses this key. Null for the first key. */
   readonly statement: string | null
 }
 

@@ -14,11 +14,11 @@ interface OwnerReport extends Pick<OwnersPage, 'gaps' | 'notes'>, AsOf {
   readonly sentence: string
   readonly owners: readonly OwnerRow[]
   readonly ends: readonly EndRow[]
-  /** When the last fact in the report was recorded. Passing this time as `knownAt` reproduces the report later. */
+  /** When the last event in the report was recorded. Passing this time as `knownAt` reproduces the report later. */
   readonly lastRecordedAt: string
   /** The time zone in which times are shown. */
   readonly zone: string
-  /** The signed note. */
+  /** The checkpoint as a signed note. */
   readonly checkpoint: string
   readonly generatedAt: string
   readonly generatedFor: string
@@ -29,7 +29,7 @@ export interface ReportPage {
   readonly contentSecurityPolicy: string
 }
 
-/** The code depends only on the recorded facts, so everyone who requests the same report gets the same code. */
+/** The verification code depends only on the recorded events, so the same report always has the same code. */
 const computeVerificationCode = ({ room: { roomId, status, info }, owners, ends, gaps }: OwnerReport): string =>
   hash('sha256', toCanonicalJson({ roomId, status, name: info.roomName, owners, ends, gaps }))
     .slice(0, 16)
@@ -47,7 +47,7 @@ const glossary = {
   life: 'One use of a room ID, from creation to destruction. An ID can be reused after its room is destroyed.',
 }
 
-/** Renders a room's owner trail as a printable page. The page has no scripts and loads no other resources. */
+/** Renders a room's ownership history as a printable page. The page has no scripts and loads no other resources. */
 export const renderOwnerReport = (report: OwnerReport): ReportPage => {
   const {
     room,

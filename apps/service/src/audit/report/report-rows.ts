@@ -5,7 +5,7 @@ import type { TimeFormatter } from '../time-formatter.js'
 
 type OwnersItem = OwnersPage['items'][number]
 
-/** A fact that reports an owner or the end of a room. */
+/** An event that reports a room's owner or its destruction. */
 type Evidence = Pick<OwnersItem, 'eventId' | 'requestedBy' | 'reason'> &
   Pick<RoomEventMetadata, 'actor' | 'source' | 'timeSource' | 'claimedAt' | 'recordedAt' | 'attribution'> & {
     readonly late?: boolean
@@ -15,11 +15,11 @@ type Evidence = Pick<OwnersItem, 'eventId' | 'requestedBy' | 'reason'> &
 
 export type OwnerRow = OwnersItem & Evidence
 
-/** The end of one of the room's lives. */
+/** A report row for the destruction of the room. A room that was created again can have several. */
 export interface EndRow {
   readonly life: number
   readonly end: { readonly until: string } | { readonly untilWithin: TimeBounds }
-  /** The fact that reports the end, or undefined if the end is known only because the room was created again. */
+  /** The event that reported the destruction. Undefined if the destruction was only inferred from the room being created again. */
   readonly destroyed: (Evidence & { readonly cause: string | null }) | undefined
 }
 

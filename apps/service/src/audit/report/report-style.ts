@@ -1,6 +1,6 @@
 /**
  * Returns the report's CSS for desktops, phones, and A4. Each printed page shows its number and the verification code.
- * @param verificationCode Is not escaped, so it must contain only letters, digits, and hyphens.
+ * @param verificationCode Inserted without escaping, so it must contain only letters, digits, and hyphens.
  */
 export const buildStylesheet = (verificationCode: string): string => `
 @page { size: A4; margin: 14mm 14mm 16mm; font: 8pt system-ui, sans-serif; color: #4a5561; @bottom-left { content: "Verification code ${verificationCode}" } @bottom-right { content: "Page " counter(page) " of " counter(pages) } }

@@ -1,7 +1,7 @@
 import { OptionalString, OptionalTime } from '../../common/dto/query-fields.js'
 import type { ApiRefusal } from '../../common/errors/refusals.js'
 
-/** The filters that the list and the summary share. */
+/** The filters shared by the broadcast list and summary endpoints. */
 export class BroadcastSelectionDto {
   @OptionalTime('Only broadcasts that were still open after this time.')
   from?: string
@@ -16,7 +16,7 @@ export class BroadcastSelectionDto {
   roomId?: string
 }
 
-/** Returns a refusal if the time range is empty or reversed. */
+/** Returns a validation error if the time range is empty or reversed. */
 export const validateTimeRange = ({ from, to }: BroadcastSelectionDto): ApiRefusal | undefined => {
   if (from !== undefined && to !== undefined && from >= to) {
     return { refused: 'bad-field', field: 'to', message: 'must be later than from' }

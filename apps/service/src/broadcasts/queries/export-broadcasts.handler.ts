@@ -28,7 +28,7 @@ export class ExportBroadcastsHandler implements IQueryHandler<ExportBroadcastsQu
   ) {}
 
   async execute({ options, withByteOrderMark }: ExportBroadcastsQuery): Promise<AsyncGenerator<string> | ApiRefusal> {
-    // Listing one row validates the request and waits for the index. After the download has begun, an error can no longer be reported.
+    // Fetch one row first to validate the request and wait for the index. Errors cannot be reported once the download has begun.
     const firstRow = await this.queryBus.execute(new ListBroadcastsQuery({ ...options, limit: 1 }))
     if ('refused' in firstRow) {
       return firstRow

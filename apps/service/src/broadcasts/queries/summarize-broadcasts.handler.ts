@@ -14,7 +14,7 @@ export type BroadcastSummary = Page<BroadcastTotals> & IndexLag
 
 /** The longest range that can be grouped by day. */
 const maxDays = 1_100
-/** The length of a day that a clock change shortens by two hours. */
+/** The shortest possible day. A daylight saving change can remove up to two hours. */
 const shortestDayMs = 22 * 3_600_000
 
 export class SummarizeBroadcastsQuery extends Query<BroadcastSummary | ApiRefusal> {
@@ -50,7 +50,7 @@ export class SummarizeBroadcastsHandler implements IQueryHandler<SummarizeBroadc
       return { refused: 'bad-field', field: 'from', message: `must be at most ${maxDays} days before the end of the period` }
     }
 
-    // One extra item shows whether there is another page.
+    // Fetch one extra item to detect whether there is another page.
     const totals = from < to ? await this.roomIndex.sumBroadcasts(by, periods, now, { ...options, skip: cursor, limit: limit + 1 }) : []
     const nextCursor = totals.length > limit ? String(cursor + limit) : null
     return { items: totals.slice(0, limit), nextCursor, ...(await this.readConsistency.indexLag()) }

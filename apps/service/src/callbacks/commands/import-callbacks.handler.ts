@@ -13,7 +13,7 @@ export class ImportCallbacksCommand extends Command<readonly ImportResult[]> {
   }
 }
 
-/** Records past callbacks, and returns one result per line. */
+/** Imports historical callbacks, and returns one result per input line. */
 @CommandHandler(ImportCallbacksCommand)
 export class ImportCallbacksHandler implements ICommandHandler<ImportCallbacksCommand> {
   constructor(@Inject(CALLBACK_IMPORT) private readonly importLines: CallbackImporter) {}

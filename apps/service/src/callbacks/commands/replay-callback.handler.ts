@@ -13,7 +13,7 @@ export class ReplayCallbackCommand extends Command<ReplayResult | Refusal> {
   }
 }
 
-/** Processes a quarantined callback again, which can succeed after an upgrade. */
+/** Reprocesses a quarantined callback, for example after an upgrade has added support for it. */
 @CommandHandler(ReplayCallbackCommand)
 export class ReplayCallbackHandler implements ICommandHandler<ReplayCallbackCommand> {
   constructor(@Inject(QUARANTINE) private readonly quarantine: Quarantine) {}

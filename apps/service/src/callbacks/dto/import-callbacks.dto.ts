@@ -2,12 +2,12 @@ import { ApiProperty, ApiPropertyOptional, ApiSchema } from '@nestjs/swagger'
 import { ArrayMaxSize, ArrayMinSize, IsArray, IsInt, IsString, Min } from 'class-validator'
 import { Optional } from '#platform'
 
-/** The lines of one request are recorded together, and other writes wait in the meantime. */
+/** Limits the batch size, because other writes must wait while a batch is being stored. */
 const maxLines = 500
 
 @ApiSchema({ name: 'ImportBody' })
 export class ImportCallbacksDto {
-  /** The lines are strings, so that no JSON parser on the way can round a long account number. */
+  /** Each line is sent as a string, so that intermediate JSON parsers cannot round long numeric account IDs. */
   @ApiProperty({
     type: [String],
     description: 'Lines in the format that `room-ledger import` reads, each as a string.',

@@ -34,11 +34,11 @@ export const RequiredIdentifier = (maxBytes: number, description: string): Prope
 export const OptionalIdentifier = (maxBytes: number, description: string): PropertyDecorator =>
   OptionalField(identifierSchema(maxBytes, description), ...identifierRules(maxBytes))
 
-/** A string whose limit is in UTF-8 bytes, as the vendor's limits are. */
+/** A string with a maximum length in UTF-8 bytes, which is how the vendor measures length. */
 export const OptionalByteString = (maxBytes: number, description: string): PropertyDecorator =>
   OptionalField(byteStringSchema(maxBytes, description), IsString(), MaxBytes(maxBytes))
 
-/** A string whose limit is in characters. It can also be used in a query. */
+/** A string with a maximum length in characters. Works for both body fields and query parameters. */
 export const RequiredString = (maxLength: number, description: string): PropertyDecorator =>
   applyDecorators(ApiProperty({ type: String, maxLength, description }), MaxLength(maxLength), IsString())
 

@@ -7,6 +7,6 @@ import { Optional } from '#platform'
 export const OptionalField = (schema: ApiPropertyOptions, ...rules: readonly PropertyDecorator[]): PropertyDecorator =>
   applyDecorators(ApiPropertyOptional(schema), Optional(), ...rules)
 
-/** One of a fixed set of strings, in a body or a query. */
+/** One of a fixed set of strings. Works for both body fields and query parameters. */
 export const OptionalEnum = (values: readonly string[], description: string): PropertyDecorator =>
   OptionalField({ enum: [...values], description }, IsIn([...values]))

@@ -31,7 +31,7 @@ export const QueryBoolean = (description: string): PropertyDecorator =>
     IsBoolean(),
   )
 
-/** An RFC 3339 time. It is converted to the ledger's format, UTC with milliseconds, and further digits are dropped. */
+/** An RFC 3339 timestamp. It is converted to UTC and truncated to milliseconds. */
 export const OptionalTime = (description: string): PropertyDecorator =>
   OptionalField(
     { type: String, format: 'date-time', description },
@@ -53,7 +53,7 @@ export const OptionalPastTime = (description: string): PropertyDecorator =>
     OptionalTime(description),
   )
 
-/** The three-letter names that mean the same zone everywhere. Node also accepts ambiguous ones, such as CST, IST, and BST. */
+/** The unambiguous three-letter time zone names. Node also accepts ambiguous ones, such as CST, IST, and BST. */
 const unambiguousAbbreviations = ['UTC', 'UCT', 'GMT', 'WET', 'CET', 'MET', 'EET', 'CAT', 'EAT', 'JST', 'HST', 'PRC', 'ROC', 'ROK']
 
 const isUnambiguousTimeZone = (zone: unknown): boolean =>

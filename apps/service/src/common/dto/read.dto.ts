@@ -16,7 +16,7 @@ export class PageDto extends MinPositionDto {
   cursor?: string
 }
 
-/** The two time axes of a point-in-time query. */
+/** The parameters of a point-in-time query. `at` filters events by when they occurred, and `knownAt` by when they were recorded. */
 export class AsOfDto {
   @OptionalPastTime('Use only facts that occurred at or before this time (`occurredAt`).')
   at?: string

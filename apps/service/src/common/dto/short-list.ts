@@ -13,7 +13,7 @@ export class ShortListDto {
   cursor?: string
 }
 
-/** Returns one page of an in-memory list. The cursor is an offset, so the list may grow only at its end. */
+/** Returns one page of an in-memory list. The cursor is an offset, so the list must be append-only. */
 export const paginate = <Item>(items: readonly Item[], { limit = defaultPageSize, cursor }: ShortListDto): Page<Item> | ApiRefusal => {
   const [start] = cursor === undefined ? [0] : (decodeListCursor(cursor, ['count']) ?? [])
   if (start === undefined) {

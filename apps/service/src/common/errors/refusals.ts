@@ -5,7 +5,7 @@ import { Problem, type ProblemOptions, type ProblemType } from '#platform'
 import type { CheckpointRefusalKind } from '#audit'
 import { toVendorFailureProblem } from './vendor-problem.js'
 
-/** The refusals of the feed, webhooks, and audit, in addition to those of the ledger, with the details of each. */
+/** The error codes that the service adds to those of the ledger library, mapped to their details. */
 interface ServiceRefusals {
   'nothing-to-change': object
   /** `field` is the name of the field that contains the cursor. */
@@ -31,7 +31,7 @@ interface ServiceRefusals {
   'drift-not-held': { readonly state: DriftState['state']; readonly decision: string }
   'room-unknown-everywhere': { readonly roomId: string }
 }
-/** Why a use case refused a request. */
+/** The reason why a command or query was rejected. */
 export type ApiRefusal =
   | Refusal
   | { readonly [Kind in keyof ServiceRefusals]: { readonly refused: Kind } & ServiceRefusals[Kind] }[keyof ServiceRefusals]
@@ -65,13 +65,13 @@ const skipProblems: Readonly<Record<SkipFailureReason, string>> = {
   'too-far': `is too far ahead: more than ${maxStreamsPassedBySkip} other rooms have undelivered events before it`,
 }
 
-/** The maximum number of rooms that one problem lists. */
+/** The maximum number of room IDs to list in an error message. */
 const maxListedRooms = 100
 
 const describeTimes = (at: string | undefined, knownAt: string | undefined): string =>
   [at !== undefined && `occurred by ${at}`, knownAt !== undefined && `was recorded by ${knownAt}`].filter(Boolean).join(' and ')
 
-/** Maps every refusal to the problem that the client gets. */
+/** Maps each rejection reason to the problem details that are sent to the client. */
 const problems: {
   readonly [Kind in ApiRefusal['refused']]: (refusal: Extract<ApiRefusal, { refused: Kind }>) => ProblemOptions | Problem
 } = {
@@ -137,7 +137,7 @@ const problems: {
   'bad-place': ({ field, problem }) => ({ ...invalidField(field, cursorProblems[problem].message), type: cursorProblems[problem].type }),
   'unknown-consumer': ({ name }) => subscriberNotFound('consumer', name),
   'consumer-of-another': ({ name }) => subscriberForbidden('consumer', name),
-  // The message is the same whoever owns the consumer, so that it does not reveal another credential's settings.
+  // Use the same message regardless of who owns the consumer, so that it does not reveal another credential's settings.
   'consumer-exists': ({ name }) => ({
     type: 'consumer-exists',
     detail: `The consumer ${JSON.stringify(name)} already exists with a different from or types, or belongs to another credential.`,
@@ -183,8 +183,8 @@ const problems: {
 }
 
 /**
- * Returns the result of a command or query, unless it is a refusal.
- * @throws Problem that corresponds to the refusal.
+ * Returns the result of a successful command or query.
+ * @throws Problem that describes the reason, if the command or query was rejected.
  */
 export const unwrapOrThrow = <Result>(result: Result): Exclude<Result, { readonly refused: string }> => {
   if (!isRefusal(result)) {

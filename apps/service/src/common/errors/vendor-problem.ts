@@ -4,7 +4,10 @@ import type { VendorAnswer } from '#room'
 
 const unclearResponse = { type: 'vendor-unclear', detail: 'The vendor did not return a usable response.', retryAfter: 5 } as const
 
-/** Converts a vendor error to a problem. The code selects the type, and the vendor's message becomes the detail. No code means `vendor-unclear`. */
+/**
+ * Converts a vendor error to a problem. Its error code selects the type (default: `vendor-unclear`), and its message becomes
+ * the detail.
+ */
 export const toVendorProblem = (vendor: VendorAnswer | undefined, extra: Pick<ProblemOptions, 'operationId' | 'headers'> = {}): Problem => {
   if (vendor?.errorCode === undefined) {
     return new Problem({ ...unclearResponse, ...extra })
@@ -22,7 +25,10 @@ export const toVendorProblem = (vendor: VendorAnswer | undefined, extra: Pick<Pr
   })
 }
 
-/** Converts a failed vendor read to a problem. A `held` call was never sent, because of our rate limit or the open circuit breaker. */
+/**
+ * Converts a failed vendor read to a problem. `held` means that our rate limiter or circuit breaker blocked the call before it
+ * was sent.
+ */
 export const toVendorFailureProblem = (failure: VendorFailure): Problem => {
   if (failure.outcome !== 'held') {
     return toVendorProblem(failure.vendor)

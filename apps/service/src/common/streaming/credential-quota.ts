@@ -2,14 +2,14 @@ import { ConcurrencyLimiter } from '#async'
 import { Problem, type Requester } from '#platform'
 
 export interface CredentialQuotaOptions {
-  /** What is limited, in the plural. It completes the message "Too many …". */
+  /** The plural name of the limited resource, for use in the message "Too many …". */
   readonly subject: string
   readonly maxTotal: number
   readonly maxPerCredential: number
   readonly retryAfterSeconds: number
 }
 
-/** Limits long-lived responses, such as exports and event streams, and turns a reached limit into an HTTP problem. */
+/** Limits concurrent long-lived responses, such as exports and event streams. Throws an HTTP error when a limit is reached. */
 export class CredentialQuota {
   private readonly limiter: ConcurrencyLimiter
 
@@ -22,7 +22,7 @@ export class CredentialQuota {
   }
 
   /**
-   * Takes a slot and returns the function that releases it.
+   * Acquires a slot and returns a function that releases it.
    * @throws Problem 429 if the credential has reached its limit, or 503 if all slots are in use.
    */
   acquire(requester: Requester | undefined): () => void {

@@ -8,9 +8,9 @@ export interface DownloadSenderOptions {
   readonly shutdownSignal: AbortSignal
   /** A client that reads nothing for this long is disconnected. Default: 60 s. */
   readonly stallTimeoutMs?: number
-  /** Concurrent downloads. The limit is low because each export reads the whole log. Default: 12. */
+  /** The maximum number of concurrent downloads. It is low because each export reads the whole log. Default: 12. */
   readonly maxTotal?: number
-  /** Default: 3. */
+  /** The maximum number of concurrent downloads per credential. Default: 3. */
   readonly maxPerCredential?: number
   /** Called if a download fails after its response has begun. */
   readonly onError?: (error: unknown) => void
@@ -30,7 +30,7 @@ export const attachmentHeaders = (fileName: string): Record<string, string> => (
 /** Streams CSV and NDJSON files to clients. */
 export class DownloadSender {
   private readonly quota: CredentialQuota
-  /** All downloads together produce one chunk per event loop iteration, so many downloads delay other requests no more than one does. */
+  /** Downloads take turns, producing one chunk per event loop iteration in total. This keeps them from starving other requests. */
   private readonly waitForNextChunk = createFairScheduler(0)
 
   constructor(private readonly options: DownloadSenderOptions) {

@@ -4,7 +4,10 @@ import type { FastifyReply } from 'fastify'
 
 export interface StreamedResponse {
   readonly headers: Readonly<Record<string, string>>
-  /** Produces the body. The next chunk is requested once the client has read the previous one. The signal aborts if the response ends early. */
+  /**
+   * Produces the body. The next chunk is requested once the client has read the previous one. The signal aborts if the response
+   * ends early.
+   */
   readonly chunks: (signal: AbortSignal) => AsyncIterable<string | Buffer>
   /** A client that reads nothing for this long is treated as disconnected. */
   readonly stallTimeoutMs: number
@@ -12,7 +15,7 @@ export interface StreamedResponse {
   readonly signal: AbortSignal
 }
 
-/** Why streaming ended. `aborted` means that the caller's signal fired, and `stalled` that the client read nothing for too long. */
+/** Why streaming ended. `aborted` means that the caller's signal fired. `stalled` means that the client stopped reading. */
 export type StreamOutcome =
   | { readonly reason: 'complete' | 'aborted' | 'disconnected' | 'stalled' }
   | { readonly reason: 'failed'; readonly error: unknown }
@@ -70,14 +73,14 @@ export const streamResponse = async (reply: FastifyReply, response: StreamedResp
   }
 }
 
-/** Responds to HEAD on a route that streams. The length is unknown, and Fastify would send `Content-Length: 0`. */
+/** Responds to HEAD on a streaming route. It bypasses Fastify, which would send `Content-Length: 0` although the length is unknown. */
 export const respondToHead = (reply: FastifyReply, headers: Readonly<Record<string, string>>): void => {
   const { raw } = reply.hijack()
   writeHead(reply, headers)
   raw.end()
 }
 
-/** Merges the headers through Fastify, which lowercases their names. Otherwise, a header with a different spelling would be sent twice. */
+/** Merges the headers through Fastify, which lowercases their names. Otherwise, names that differ only in case would be sent twice. */
 const writeHead = (reply: FastifyReply, headers: Readonly<Record<string, string>>): void => {
   reply.raw.writeHead(200, reply.headers(headers).getHeaders() as OutgoingHttpHeaders)
 }

@@ -9,13 +9,13 @@ import { WebhookRegistry } from '../webhook-registry.service.js'
 
 /** How long the previous secret stays valid. */
 const gracePeriodMs = 24 * 3_600_000
-/** Each delivery carries one signature per valid secret. */
+/** Limits the number of valid secrets, because each delivery is signed with all of them. */
 const maxValidSecrets = 5
 
 export class RotateWebhookSecretCommand extends Command<{ readonly secret: string } | ApiRefusal> {
   constructor(
     readonly name: string,
-    /** Undefined to generate a secret. */
+    /** The new secret. If undefined, one is generated. */
     readonly requestedSecret: string | undefined,
     readonly requester: Requester,
   ) {

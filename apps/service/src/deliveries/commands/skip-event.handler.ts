@@ -10,7 +10,7 @@ import { resolveCursor } from '../../feed/resolve-cursor.js'
 import { FEED } from '../../feed/tokens.js'
 import { WebhookRegistry } from '../webhook-registry.service.js'
 
-/** Marks a room as delivered to a webhook, up to and including the cursor's event. */
+/** Skips a room's undelivered events for one webhook, up to and including the event at the cursor. */
 export class SkipEventCommand extends Command<ApiRefusal | undefined> {
   constructor(
     readonly name: string,

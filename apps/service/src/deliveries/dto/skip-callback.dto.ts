@@ -1,7 +1,7 @@
 import { ApiSchema } from '@nestjs/swagger'
 import { RequiredString } from '../../common/dto/body-fields.js'
 
-/** In characters. It leaves space for the longest room ID, even when escaped. */
+/** The maximum cursor length in characters. It allows for the longest room ID, even when escaped. */
 const maxCallbackCursorLength = 1_000
 
 @ApiSchema({ name: 'SkipBody' })

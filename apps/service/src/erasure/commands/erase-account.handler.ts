@@ -12,7 +12,7 @@ interface RemainingSteps {
 }
 
 /**
- * An erasure and the manual steps that remain. A dry run has only the counts and the steps.
+ * The result of an erasure, with the manual steps that remain. A dry run returns only the counts and the steps.
  * @schemaName ErasureAnswer
  */
 export type ErasureResult = ErasureCounts & RemainingSteps & Partial<RecordedErasure>

@@ -4,7 +4,7 @@ import { nowCursor } from '#feed'
 import { RequiredString } from '../../common/dto/body-fields.js'
 import { maxCursorLength } from '../resolve-cursor.js'
 
-/** Names the event to acknowledge or skip. */
+/** Identifies the event to acknowledge or skip. */
 @ApiSchema({ name: 'AckBody' })
 export class EventCursorDto {
   @RequiredString(maxCursorLength, 'The `cursor` of a page or event that the consumer has received.')

@@ -10,7 +10,7 @@ import { getDerivedFileOptions, createProjectorFactory, type ReadSideSettings } 
 /**
  * Starts the worker thread that maintains the read models, so that rebuilding, indexing, and hashing never delay a callback.
  * @throws StoreUnavailable
- * @throws Error if another process has a derived file open, or if the directory is not writable.
+ * @throws Error if another process has a read-model database open, or if the directory is not writable.
  */
 export const startReadSide = async (settings: ReadSideSettings, store: EventStore, logger: Logger) => {
   const { getProjector, stop } = await startProjectorThread(() => spawn(settings), logger)
@@ -27,7 +27,10 @@ export const startReadSide = async (settings: ReadSideSettings, store: EventStor
 /** The main thread's view of the read models. It only reads them, and the worker thread writes them. */
 export type ReadSide = Awaited<ReturnType<typeof startReadSide>>
 
-/** A worker thread can load only compiled files. When tests run the TypeScript sources, the projectors run on the calling thread instead. */
+/**
+ * A worker thread can load only compiled files. When tests run the TypeScript sources, the projectors run on the calling thread
+ * instead.
+ */
 const spawn = (readSide: ReadSideSettings): ProjectorThread =>
   import.meta.url.endsWith('.ts') ? runOnCurrentThread(readSide) : runInWorker(readSide)
 

@@ -12,7 +12,7 @@ import type { EventLog } from '#store'
 /** The settings that the worker thread needs. */
 export type ReadSideSettings = Pick<Settings, 'eventStore' | 'dataDir'>
 
-/** Returns the options that both threads use to open a derived file. */
+/** Returns the options that both the main thread and the worker thread use to open a read-model database. */
 export const getDerivedFileOptions = (name: string, { dataDir }: ReadSideSettings, store: EventLog, logger: Logger) => ({
   file: derivedFilePath(dataDir, name),
   store,
@@ -23,7 +23,7 @@ export const getDerivedFileOptions = (name: string, { dataDir }: ReadSideSetting
 export const createProjectorFactory =
   (settings: ReadSideSettings): OpenProjectors =>
   async (logDestination, onChange) => {
-    // The main thread applies LOG_LEVEL.
+    // Log messages are filtered by LOG_LEVEL on the main thread.
     const logger = createLogger('trace', logDestination)
     await using cleanup = new AsyncDisposableStack()
     const store = cleanup.adopt(await openEventLog(settings.eventStore, logger), (resource) => resource.close())

@@ -6,7 +6,7 @@ import { defaultResource, detectResources, envDetector, resourceFromAttributes }
 import { BatchSpanProcessor, RandomIdGenerator, TracerProvider, type SpanExporter } from '@opentelemetry/sdk-trace'
 import type { Logger } from 'pino'
 
-/** The shutdown deadline leaves only this much time for an unresponsive collector. */
+/** How long to wait for the collector at shutdown. It is short so that the service still meets its shutdown deadline. */
 const finalFlushTimeoutMs = 1000
 /** The timeout for one export, including its retries. */
 const timeoutMillis = 5000

@@ -12,7 +12,7 @@ type VendorCall = Parameters<NonNullable<LiveEngineSettings['onAttempt']>>
 /** The data collected during a request. Its spans are created when the request ends. */
 interface RequestTrace {
   readonly calls: (readonly [endedAt: number, ...VendorCall])[]
-  /** The ID of the operation that a callback's fact belongs to. */
+  /** For a callback request, the ID of the operation that caused the callback. */
   causedBy?: string
   hasEnded?: true
 }
@@ -47,7 +47,7 @@ export const createTracing = (endpoint: string, vendorUrl: string, logger: Logge
       return startRoot(operation, name, options)
     }
     const span = tracer.startSpan(name, options, caller)
-    // Callbacks know only the operation ID. This span links the operation's trace to the caller's trace.
+    // A callback can find only the operation's trace, by its ID. This span links that trace to the caller's trace.
     startRoot(operation, 'operation', { startTime, links: [{ context: span.spanContext() }] }).end()
     return span
   }
@@ -100,7 +100,7 @@ export const createTracing = (endpoint: string, vendorUrl: string, logger: Logge
         requestTrace.calls.push([Date.now(), ...vendorCall])
       }
     },
-    /** Links the callback in flight to the operation that caused it. */
+    /** Links the current callback request to the operation that caused it. */
     linkToOperation: (operationId: string): void => {
       const requestTrace = requests.getStore()
       if (requestTrace) {

@@ -16,7 +16,7 @@ export class DecideDriftCommand extends Command<DriftReport | ApiRefusal> {
   }
 }
 
-/** Records an administrator's decision about the rooms that are missing at the vendor. */
+/** Stores an administrator's decision on whether to mark the rooms that the vendor can no longer find as destroyed. */
 @CommandHandler(DecideDriftCommand)
 export class DecideDriftHandler implements ICommandHandler<DecideDriftCommand> {
   constructor(

@@ -15,7 +15,7 @@ interface Reconciliation {
   readonly outcome: 'adopted' | 'changed' | 'unchanged'
   /** Whether the room exists at the vendor. */
   readonly exists: boolean
-  /** The facts that the check recorded. */
+  /** The events that the reconciliation check recorded. */
   readonly facts: readonly Readonly<Record<'eventId' | 'type' | 'occurredAt', string>>[]
 }
 
@@ -25,7 +25,7 @@ export class ReconcileRoomCommand extends Command<ReconciledRoom | ApiRefusal> {
   }
 }
 
-/** Reads a room from the vendor and records any change that no callback reported. It adopts a room that the ledger does not know. */
+/** Fetches a room from the vendor and records any changes that callbacks missed. If the room is not in the ledger yet, it is added. */
 @CommandHandler(ReconcileRoomCommand)
 export class ReconcileRoomHandler implements ICommandHandler<ReconcileRoomCommand> {
   constructor(

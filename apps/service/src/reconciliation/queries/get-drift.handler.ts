@@ -6,7 +6,7 @@ import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 import { RECONCILER } from '../tokens.js'
 
 export interface DriftReport extends DriftState {
-  /** The number of rooms in `hold` that are not yet recorded as gone. It falls after `accept`. Null if there has never been a hold. */
+  /** How many rooms in the mass-deletion hold are not yet marked as destroyed. Decreases after `accept`. Null if there was never a hold. */
   readonly remaining: number | null
 }
 

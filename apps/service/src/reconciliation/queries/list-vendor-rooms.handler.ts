@@ -6,7 +6,7 @@ import { decryptCursor, encryptCursor } from '#store'
 import type { ApiRefusal } from '../../common/errors/refusals.js'
 import { LIVE_ENGINE } from '../../infrastructure/tokens.js'
 
-/** The vendor's limit (tc 1071/76888). */
+/** The vendor's maximum page size (Tencent Cloud document 1071/76888). */
 const maxPageSize = 20
 
 /** A field is null if the vendor did not report it. */

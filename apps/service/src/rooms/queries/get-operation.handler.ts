@@ -6,7 +6,7 @@ import { ReadConsistencyService } from '../../infrastructure/read-consistency.se
 import { ROOM_INDEX, ROOM_LEDGER } from '../../infrastructure/tokens.js'
 import { presentOperation, type PresentedOperation } from '../operation.presenter.js'
 
-/** How long to wait for the index if it does not have the operation, which may have been requested a moment ago. */
+/** How long to wait for an operation to appear in the index, in case it was created a moment ago. */
 const catchUpTimeoutMs = 2000
 
 export class GetOperationQuery extends Query<PresentedOperation | Refusal> {
@@ -34,7 +34,7 @@ export class GetOperationHandler implements IQueryHandler<GetOperationQuery> {
     }
     let indexed = this.roomIndex.findOperation(operationId)
     if (!indexed) {
-      // An index that is being rebuilt cannot tell that an operation does not exist.
+      // While the index is being rebuilt, a missing entry does not prove that the operation does not exist.
       if (!(await this.roomIndex.catchUp(catchUpTimeoutMs))) {
         return { refused: 'not-caught-up' }
       }

@@ -49,7 +49,7 @@ export class GetRoomHistoryHandler implements IQueryHandler<GetRoomHistoryQuery>
       return room
     }
     const { limit = defaultPageSize, order = 'asc', include, ...filter } = options
-    // A client that lists a request or outcome type in `types` wants those events, even without `include`.
+    // If `types` names a request or outcome event type, include those events even if `include` is not set.
     const includeOperations = include === 'operations' || filter.types !== undefined
     return readHistoryPage(room, roomId, { limit, order, includeOperations, ...filter })
   }

@@ -15,7 +15,7 @@ export class GetRoomQuery extends Query<PresentedRoom | Refusal> {
   }
 }
 
-/** Reads a room from its own stream, so the result is never behind. */
+/** Reads a room directly from its event stream, so the result is always up to date. */
 @QueryHandler(GetRoomQuery)
 export class GetRoomHandler implements IQueryHandler<GetRoomQuery> {
   constructor(

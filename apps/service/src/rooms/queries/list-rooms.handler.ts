@@ -48,7 +48,7 @@ export class ListRoomsHandler implements IQueryHandler<ListRoomsQuery> {
       return page
     }
 
-    // The lag changes while the page stays the same, so it is added after caching.
+    // The lag is not cached with the page, because it can change while the page stays the same.
     const lag = await this.readConsistency.indexLag()
     return lag.indexLag === undefined ? page : new SerializedJson({ ...page.parse(), ...lag })
   }
