@@ -625,7 +625,7 @@ const translations = {
     },
     'operator-new-to-room': {
       title: ['New actor in the room', '首次在此房间操作'],
-      detail: ['An account or API key made its first change to this room.', '某个账号或密钥第一次在此房间操作。'],
+      detail: ['An account or API key made or requested its first change to this room.', '某个账号或密钥第一次在此房间操作。'],
     },
     'accepted-but-not-done': {
       title: ['Accepted but not applied', '已接受但未执行'],
