@@ -80,11 +80,11 @@ export interface AccessLogEntry extends Pick<AccessRecord, 'method' | 'route' | 
   readonly cut: boolean
 }
 
-/** How far timestamps in the stream may be out of order, because clocks differ between instances and get adjusted. */
+/** The maximum time by which timestamps in the stream can be out of order. Clocks differ between instances and can be adjusted. */
 const maxClockSkewMs = 3_600_000
 
 /**
- * Reads the access log from newest to oldest, limited to the range that `from` and `to` require.
+ * Reads the access log from newest to oldest. Only the part of the stream that can match the filter's time range is read.
  * @param before starts below this revision. By default, reading starts at the end of the stream.
  * @returns the revision of every scanned event, with its entry if it matches the filter
  */

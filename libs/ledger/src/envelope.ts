@@ -16,8 +16,8 @@ export interface EnvelopeContext {
 }
 
 /**
- * Adds the standard metadata to a decided event.
- * @param life is the life that a fact belongs to, as far as is known now
+ * Adds the standard metadata to a new domain event.
+ * @param life is the number of the room's life (creation to destruction) that the event belongs to, based on the events known so far
  */
 export const toEventToAppend = (
   { id, event, metadata }: DecidedEvent,
@@ -65,7 +65,7 @@ let randomPool = Buffer.alloc(0)
 
 /** Returns 32 random bytes in base64. The salt lets an event's content be erased later, along with the salt, while proofs stay valid. */
 export const createSalt = (): string => {
-  // Random bytes are generated in bulk. One call per event would cost more than everything else except serializing the event.
+  // Generate random bytes in bulk. One call per event would be the second most expensive step, after serialization.
   if (randomPool.length === 0) {
     randomPool = randomBytes(saltBytes * 256)
   }

@@ -6,7 +6,7 @@ interface Refusals {
   'unknown-room': { readonly roomId: string; readonly isDeleted?: boolean }
   'room-not-known-at': { readonly roomId: string; readonly standpoint: AsOf }
   'unknown-operation': { readonly operationId: string }
-  /** The event has no anomaly, or none of the requested kinds. */
+  /** The event has no anomalies of the requested kinds. */
   'no-anomaly': { readonly eventId: string }
   'bad-cursor': object
   'bad-position': object
@@ -15,7 +15,7 @@ interface Refusals {
   'idempotency-key-reused': object
   'not-in-quarantine': { readonly eventId: string }
   'still-not-recognised': { readonly why: string }
-  /** `roomIds` are the rooms that would immediately record the account again. */
+  /** `roomIds` lists the rooms that still use the account, and would store its name again right after an erasure. */
   'account-in-use': { readonly roomIds: readonly string[] }
   'reason-names-account': object
   'unknown-erasure': { readonly erasureId: string }

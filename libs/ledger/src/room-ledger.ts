@@ -21,12 +21,12 @@ import { encodeRoomPosition, toEventToAppend, type EnvelopeContext } from './env
 import type { Refusal } from './refusal.js'
 
 /**
- * The total number of facts, operations, requests, and outcomes in all cached rooms, which is enough for 15,000 open rooms. A callback for
- * a room that is not cached costs nearly twice as much.
+ * Limits the total number of events and operations in all cached rooms. It is enough for 15,000 active rooms. Processing a callback takes
+ * nearly twice as long if its room is not cached.
  */
 const maxCachedItems = 100_000
 
-/** Receives an operation that a fact has just confirmed. */
+/** Called when a new room event confirms an operation. */
 export type OnConfirmed = (operation: Operation, confirmation: NonNullable<Operation['confirmation']>) => void
 
 export interface RoomLedgerOptions extends Pick<AggregateStoreOptions<RoomState>, 'cacheEpoch' | 'onTruncated'> {
@@ -40,17 +40,17 @@ export interface RoomLedgerOptions extends Pick<AggregateStoreOptions<RoomState>
 export type RoomDecision<Result> = readonly DecidedEvent[] | { readonly events: readonly DecidedEvent[]; readonly result: Result }
 
 export interface RecordOutcome<Result> {
-  /** The result of the final decision. */
+  /** The result from the last call to `decide`, which may run again after a conflict. */
   readonly result: Result
   /** The room after the append. It may be compacted. */
   readonly state: RoomState
-  /** The IDs of the events that this call wrote. Empty if there was nothing to record, or if another instance recorded it first. */
+  /** The IDs of the events that this call wrote. Empty if there were no events to write, or if another instance wrote them first. */
   readonly appended: readonly string[]
   /** The position of the stream's last event. */
   readonly position: string
 }
 
-/** Loads rooms from their streams and records decisions about them. A room changes only through `record`. */
+/** Loads rooms from their streams and appends new events to them. All changes to a room go through `record`. */
 export const createRoomLedger = (
   store: EventStore,
   stamp: EnvelopeContext,
@@ -74,7 +74,7 @@ export const createRoomLedger = (
   }
 
   return {
-    /** Returns the room with all its facts. This takes time in proportion to their number. */
+    /** Returns the room with its full history. The time taken is proportional to the number of events. */
     load,
 
     /** Returns the current room, which may be compacted. Domain functions throw if they need the omitted history. */
@@ -91,7 +91,9 @@ export const createRoomLedger = (
     /** Returns the log position of the newest event that this ledger has written, or -1n before its first write. */
     lastWrittenPosition: (): bigint => newestPosition,
 
-    /** Returns the refusal for a room that was just loaded and not found. It says whether the room's stream was deleted. */
+    /**
+     * Builds the `unknown-room` error result. Call it right after loading the room, so that it can report whether the stream was deleted.
+     */
     unknownRoomRefusal: (roomId: string): Refusal => ({
       refused: 'unknown-room',
       roomId,
@@ -114,7 +116,7 @@ export const createRoomLedger = (
     },
 
     /**
-     * Decides on the room's current state and appends the resulting events.
+     * Calls `decide` with the room's current state and appends the resulting events.
      *
      * @param decide must be pure, because it may be called several times, for example after a conflict with another writer. To pass a
      *   value to the caller, return `{ events, result }`.
@@ -150,7 +152,7 @@ export const createRoomLedger = (
       return { result, state, appended, position: encodeRoomPosition(roomId, revision) }
     },
 
-    /** Resolves when this process appends to the room, or after the timeout. Appends of other instances are not noticed. */
+    /** Resolves when this process appends to the room's stream, or after the timeout. It does not detect appends by other instances. */
     waitForChange: async (roomId: string, timeoutMs: number): Promise<void> => {
       await once(changes, toRoomStreamName(roomId), { signal: AbortSignal.timeout(Math.ceil(timeoutMs)) }).catch(() => undefined)
     },
@@ -177,7 +179,8 @@ const createRoomAggregates = (
       needsFullState: (error) => error instanceof FullHistoryRequired,
       loadSnapshot: (stream) => loadSnapshot?.(parseRoomStreamName(stream)),
       compare: (stream, compacted, full) => {
-        // If the stream was truncated after the snapshot was taken, the snapshot correctly knows more than the stream.
+        // If the stream was truncated after the snapshot was taken, the snapshot includes events that the stream has lost, so a mismatch
+        // is expected.
         const wasTruncated = compacted.firstRevision !== full.firstRevision
         if (!wasTruncated && stringify(compacted.life) !== stringify(full.life)) {
           onSnapshotMismatch?.(parseRoomStreamName(stream))

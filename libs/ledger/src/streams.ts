@@ -2,7 +2,7 @@ import { roomStreamPrefix } from '#room'
 
 /** Unrecognized callbacks, stored in full, with one stream per command. */
 export const quarantinePrefix = 'callbackQuarantine-'
-/** Callbacks that are not room facts, but are stored because `LIVE_CALLBACK_KEEP` lists their command. */
+/** Callbacks that do not change a room's state, but are stored because `LIVE_CALLBACK_KEEP` lists their command. */
 export const keptCallbackPrefix = 'callbackKept-'
 /** The access log: audit reads and administrator actions. */
 export const accessStream = 'auditAccess'
@@ -10,7 +10,7 @@ export const accessEventType = 'AuditAccessed'
 
 /** The record of erasures: what was erased, when, why, and by whom. It never contains the account. */
 export const erasuresStream = 'erasures'
-/** The redacted events of rooms that were emptied by the retention policy. */
+/** The redacted events of rooms whose data was removed by the retention policy. */
 export const emptiedRoomPrefix = 'emptied-'
 
 /** The streams that contain callbacks. */

@@ -8,6 +8,6 @@ export const toUtcTimestamp = (input: unknown): string | null => {
     return null
   }
   const time = new Date(value).toISOString()
-  // An offset can move the time outside the four-digit years, where timestamps no longer sort as strings.
+  // A UTC offset can push the year outside 0000-9999, and such timestamps would not sort correctly as strings.
   return /^\d{4}-/.test(time) ? time : null
 }

@@ -47,7 +47,7 @@ describe('the access log', () => {
     expect(await pages({ by: 'ben' }, 4)).toEqual([['9', '6', '3', '0']])
   })
 
-  it('treats from as inclusive and to as exclusive', async () => {
+  it('treats the from filter as inclusive and the to filter as exclusive', async () => {
     await recordAccesses(300)
     expect(await pages({ from: minute(100), to: minute(103) }, 2)).toEqual([['102', '101'], ['100']])
     expect(await pages({ to: minute(0) }, 2)).toEqual([[]])

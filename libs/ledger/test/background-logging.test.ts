@@ -35,7 +35,7 @@ it('logs a failure in the operation reconciler with its stack and room ID', asyn
     })
 })
 
-it('keeps the account out of the log when an erasure fails', async () => {
+it('does not log the account name when an erasure fails', async () => {
   const entries: LogEntry[] = []
   const logger = createTestLogger((entry) => entries.push(entry))
   const failInStore = (): never => {

@@ -7,7 +7,7 @@ import type { RoomLedger } from '../src/room-ledger.js'
 import { unreachable, countChecksPerRoom, setUpDriftScan, createRoomIds, ownedBy, rejectedWith } from './drift-fixture.js'
 
 describe('the drift scan', () => {
-  it('checks every room once per round, across several pages', async () => {
+  it('checks every room once per pass, across several pages', async () => {
     const { drift, checked } = await setUpDriftScan(createRoomIds(5))
     drift.start()
     await eventually(() => checked.length >= 15)
@@ -15,7 +15,7 @@ describe('the drift scan', () => {
     expect(drift.lastRoundMs()).toBeGreaterThan(0)
   })
 
-  it('starts after a random room and still reaches all others', async () => {
+  it('starts at a random room and still checks all rooms', async () => {
     const { drift, checked } = await setUpDriftScan(createRoomIds(5), { randomActiveRoom: () => 'room-002' })
     drift.start()
     await eventually(() => checked.length >= 7)
@@ -54,7 +54,7 @@ describe('the drift scan', () => {
     await eventually(() => checked.includes('imported'))
   })
 
-  it('records a missed owner change and a missed destruction as reconciliation facts with time bounds', async () => {
+  it('detects an unreported owner change and room destruction, and stores the time range in which each occurred', async () => {
     const { drift, vendor, ledger, found } = await setUpDriftScan(['given', 'gone', 'same'])
     vendor.respond = (roomId) => (roomId === 'gone' ? rejectedWith(100004)() : ownedBy(roomId === 'given' ? 'ben' : 'anna')(roomId))
     drift.start()
@@ -76,7 +76,7 @@ describe('the drift scan', () => {
     expect(found.map(([roomId]) => roomId).toSorted()).toEqual(['given', 'gone'])
   })
 
-  it('ignores empty fields that no callback reported, but records the whole observation once one has a value', async () => {
+  it('ignores fields that no callback has reported until they have a value', async () => {
     const { drift, vendor, checked, ledger } = await setUpDriftScan(['one'])
     vendor.respond = (roomId) => ({
       outcome: 'ok',
@@ -101,7 +101,7 @@ describe('the drift scan', () => {
     await eventually(async () => (await ledger.load('one')).life?.info.notice === '')
   })
 
-  it('records a change once when two instances find it', async () => {
+  it('stores a change only once when two instances detect it', async () => {
     const store = createMemoryStore()
     const one = await setUpDriftScan(createRoomIds(6), {}, store)
     const other = await setUpDriftScan(
@@ -139,7 +139,7 @@ describe('the drift scan', () => {
     expect(new Set(checked)).toEqual(new Set(['free']))
   })
 
-  it('skips rooms that have a recent fact', async () => {
+  it('skips rooms that have a recent event', async () => {
     let pages = 0
     const rooms = createRoomIds(2)
     const activeRooms = ({ after }: { readonly after?: string | undefined }) => ((pages += 1), after === undefined ? rooms : [])
@@ -221,7 +221,7 @@ describe('the drift scan', () => {
     return rooms.filter(({ life }) => life?.status === 'destroyed').length
   }
 
-  it('goes on hold, records nothing, and reports it once when the vendor finds no rooms', async () => {
+  it('pauses and notifies once, without storing room events, when the vendor finds no rooms', async () => {
     const { drift, vendor, checked, ledger, held, hold } = await setUpDriftScan(createRoomIds(40))
     drift.start()
     await eventually(() => checked.length >= 80)
@@ -234,7 +234,7 @@ describe('the drift scan', () => {
     expect((await hold.read()).hold!.roomIds.toSorted()).toEqual(createRoomIds(40))
   })
 
-  it.each([10, 11])('records up to ten missing rooms as gone, and goes on hold for more (%i missing)', async (count) => {
+  it.each([10, 11])('marks up to ten missing rooms as destroyed, and pauses if there are more (%i missing)', async (count) => {
     const { drift, vendor, ledger, hold } = await setUpDriftScan(createRoomIds(count), { randomActiveRoom: () => 'room-005' })
     vendor.respond = rejectedWith(100004)
     drift.start()
@@ -247,7 +247,7 @@ describe('the drift scan', () => {
     )
   })
 
-  it('records consecutive missing rooms without a hold if they are under a tenth of all rooms', async () => {
+  it('marks consecutive missing rooms as destroyed without pausing if they are under 10% of all rooms', async () => {
     const { drift, vendor, ledger, hold } = await setUpDriftScan(createRoomIds(150), { rate: 1000 })
     const gone = createRoomIds(150).slice(20, 33)
     let checks = 0
@@ -257,7 +257,7 @@ describe('the drift scan', () => {
     expect((await hold.read()).state).toBe('running')
   })
 
-  it('records only the accepted rooms, and starts a new hold for rooms that went missing later', async () => {
+  it('requires a new approval for rooms that go missing after the mass-deletion hold has started', async () => {
     const [gone, others] = [createRoomIds(300).slice(0, 252), createRoomIds(300).slice(252)]
     const { drift, vendor, ledger, hold } = await setUpDriftScan(createRoomIds(300), { rate: 2000 })
     vendor.respond = (roomId) => (gone.includes(roomId) ? rejectedWith(100004)() : ownedBy('anna')(roomId))
@@ -272,7 +272,7 @@ describe('the drift scan', () => {
     expect(await hold.decide('accept', { kind: 'apiKey', id: 'admin' }, first.hold!.since)).toBe(false)
   })
 
-  it('records all accepted rooms without a new hold when the vendor is unreachable at first', async () => {
+  it('completes an approved mass deletion without pausing again when the vendor is briefly unreachable', async () => {
     const { drift, vendor, ledger, hold, held } = await setUpDriftScan(createRoomIds(11))
     vendor.respond = rejectedWith(100004)
     drift.start()
@@ -284,7 +284,7 @@ describe('the drift scan', () => {
     expect(held).toEqual([11])
   })
 
-  it('records only those accepted rooms that are still missing', async () => {
+  it('marks only the rooms that are still missing as destroyed after a mass deletion is approved', async () => {
     const store = createMemoryStore()
     const one = await setUpDriftScan(createRoomIds(40), {}, store)
     one.vendor.respond = rejectedWith(100004)
@@ -307,7 +307,7 @@ describe('the drift scan', () => {
     expect(await countDestroyed(other.ledger, existingIds)).toBe(0)
   })
 
-  it('goes on hold again after a discard while rooms are still missing, and resumes when they are back', async () => {
+  it('pauses again if rooms are still missing after a mass deletion is discarded, and resumes when they reappear', async () => {
     const { drift, vendor, ledger, held, hold } = await setUpDriftScan(createRoomIds(20))
     vendor.respond = rejectedWith(100004)
     drift.start()

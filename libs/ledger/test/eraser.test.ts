@@ -27,7 +27,7 @@ const fact = (revision: number, data: JsonObject, metadata: JsonObject = {}, str
 const eraseIn = (events: readonly RecordedEvent[], account = 'ann') => createEraser({ ...erasure, account }).eraseIn(events)
 const eraseEvent = (event: RecordedEvent, account?: string) => eraseIn([event], account)[0]?.after
 
-describe('the stored response of a before-hook', () => {
+describe('erasing an account from a stored before-hook response', () => {
   const command = 'Live.CallbackBeforeSendGift'
   const storedHook = (sender: string, responseBody: string): RecordedEvent => {
     const callback = { command, receivedFrom: '::1', bodySha256: '', body: JSON.stringify({ Operator_Account: sender }) }
@@ -41,16 +41,16 @@ describe('the stored response of a before-hook', () => {
     ['the account follows an escape', 'ann', 'ben', String.raw`{"ErrorInfo":"blocked:\nann"}`],
     ['the response escapes a letter', 'ann', 'ben', String.raw`{"ErrorInfo":"\u0061nn"}`],
     ['the response escapes a Chinese account', '张三', 'ben', String.raw`{"ErrorInfo":"\u5f20\u4e09"}`],
-  ])('loses its body when %s', (_, account, sender, responseBody) => {
+  ])('clears the response body when %s', (_, account, sender, responseBody) => {
     expect(eraseEvent(storedHook(sender, responseBody), account)?.data).toEqual({ command, response: { status: 200, body: '' } })
   })
 
-  it('is unchanged when a numeric account equals its error code', () => {
+  it('leaves the response unchanged when a numeric account ID equals its error code', () => {
     expect(eraseEvent(storedHook('ben', '{"ErrorCode":102100}'), '102100')).toBeUndefined()
   })
 })
 
-describe('finding the account', () => {
+describe('erasing an account from event data', () => {
   it.each<[string, JsonObject, JsonObject]>([
     ['an owner', { from: 'ann', to: 'ben' }, { from: 'erased:7', to: 'ben' }],
     ['an account field, but not in a longer account name', { from: 'ann-b', to: 'ann' }, { from: 'ann-b', to: 'erased:7' }],
@@ -81,7 +81,7 @@ describe('finding the account', () => {
     expect(eraseEvent(fact(0, { to: `${account}x`, roomId: 'aab' }), account)).toBeUndefined()
   })
 
-  it("removes a callback's body, IP addresses, and hashes if only its body names the account", () => {
+  it("removes a callback's body, IP addresses, and hashes if the account appears only in the body", () => {
     const body = JSON.stringify({ Operator_Account: 'ben', Guests: ['ann'] })
     const callback = {
       command: 'Live.X',
@@ -107,7 +107,7 @@ describe('finding the account', () => {
 })
 
 describe('an erased event', () => {
-  it('keeps its Merkle leaf across two erasures, but loses its salt and gets a new ID', () => {
+  it('keeps its Merkle leaf across two erasures, but has its salt removed and its ID replaced', () => {
     const event = fact(3, { from: 'ann', to: 'ben' })
     const once = eraseEvent(event)!
     const twice = eraseEvent(once, 'ben')!
@@ -121,12 +121,12 @@ describe('an erased event', () => {
     expect([once.revision, once.position, once.type]).toEqual([event.revision, event.position, event.type])
   })
 
-  it('keeps its ID if it is a request, so that retries are still recognized', () => {
+  it('keeps its ID if it is a request event, so that retries are still recognized', () => {
     const request = fact(0, { operationId: 'o1', parameters: { newOwner: 'ann' }, requestedBy: { kind: 'apiKey', id: 'x' } })
     expect(eraseEvent(request)).toMatchObject({ id: request.id, data: { parameters: { newOwner: 'erased:7' } } })
   })
 
-  it('has its new ID in the events that refer to it', () => {
+  it('is referenced by its new ID in other events', () => {
     const [first, second] = eraseIn([
       fact(0, { to: 'ann' }),
       fact(1, { to: 'ben' }, { $causationId: derivedId(0) }),
@@ -136,14 +136,14 @@ describe('an erased event', () => {
     expect(second!.after.id).toBe(second!.before.id)
   })
 
-  it('has its new ID in delivery records', () => {
+  it('is referenced by its new ID in delivery records', () => {
     const eraser = createEraser(erasure)
     const [erased] = eraser.eraseIn([fact(0, { to: 'ann' })])
     const attempt = fact(0, { attempts: [{ eventId: derivedId(0) }] }, {}, 'webhook-billing')
     expect(eraser.eraseIn([attempt])[0]?.after.data).toEqual({ attempts: [{ eventId: erased!.after.id }] })
   })
 
-  it('keeps its ID order relative to simultaneous events', () => {
+  it('keeps its sort order among events with the same timestamp', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.boolean(), fc.uuid({ version: 5 })), { maxLength: 8 }), (facts) => {
         const events = facts.map(([isNamed, id], n) => ({ ...fact(n, { to: isNamed ? 'ann' : 'ben' }), id }))

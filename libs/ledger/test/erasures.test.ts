@@ -71,7 +71,7 @@ const crashAfter = (store: EventStore, change: number): EventStore => {
 
 const contentsOf = async (store: EventStore) => (await Array.fromAsync(store.readAll())).map((event) => ({ event, ...toMerkleLeaf(event) }))
 
-it('updates the affected rooms in derived files without a rebuild if the erasure is not interrupted', async () => {
+it('updates the read models without a rebuild if the erasure is not interrupted', async () => {
   const store = await openStore()
   await fill(store)
   const derived = { rewrite: vi.fn<() => Promise<void>>(), rebuild: vi.fn<() => Promise<void>>(), compact: async () => undefined }
@@ -82,7 +82,7 @@ it('updates the affected rooms in derived files without a rebuild if the erasure
   expect(derived.rebuild).not.toHaveBeenCalled()
 })
 
-it('resumes an erasure that was interrupted at any write, removes the account, and records each erased event', async () => {
+it('completes an erasure that was interrupted at any write', async () => {
   for (let change = 0, isComplete = false; !isComplete; change += 1) {
     const store = await openStore()
     await fill(store)

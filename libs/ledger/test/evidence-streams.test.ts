@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest'
 import { isStreamCovered } from '#audit'
 import { evidenceStreams } from '../src/index.js'
 
-describe('the streams that the Merkle tree covers', () => {
+describe('Merkle tree coverage', () => {
   it.each(['room-r1', 'room-', 'callbackQuarantine-Live.X', 'callbackKept-Live.Y', 'auditAccess', 'erasures'])(
-    'include %s, also when they are read as prefixes',
+    'includes the stream %s, even when filtering by prefix',
     (stream) => {
       expect(isStreamCovered(evidenceStreams, stream)).toBe(true)
       expect(evidenceStreams.some((name) => stream.startsWith(name))).toBe(true)
@@ -21,7 +21,7 @@ describe('the streams that the Merkle tree covers', () => {
     'Room-r1',
     'consumer-a',
     '$ce-room',
-  ])('do not include %s', (stream) => {
+  ])('excludes the stream %s', (stream) => {
     expect(isStreamCovered(evidenceStreams, stream)).toBe(false)
   })
 })

@@ -29,7 +29,7 @@ it('returns the same identity to instances that initialize a ledger concurrently
   expect(new Set(identities.map(({ isSandbox }) => isSandbox)).size).toBe(1)
 })
 
-it('infers the application of a legacy ledger from its events, and records the identity if it matches', async () => {
+it("infers a legacy ledger's application ID from its events, and stores the ID if it matches the configured one", async () => {
   const store = createMemoryStore()
   await store.append('room-a', [{ id: randomUUID(), type: 'RoomCreated', data: {}, metadata: { sdkAppId: 1 } }], 'noStream')
   expect(await initializeLedger(store, { sdkAppId: 2, isSandbox: false }, now)).toEqual({ sdkAppId: 1, isSandbox: undefined })

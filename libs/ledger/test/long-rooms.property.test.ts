@@ -51,7 +51,7 @@ describe('a room with a long history', () => {
   it.each([
     ['can look up events by ID', withIdLookup],
     ['cannot look up events by ID', (store: EventStore) => store],
-  ])('records each callback once and reaches the right state in any delivery order, with a store that %s', async (_, open) => {
+  ])('stores each callback once and reaches the correct state in any delivery order when the store %s', async (_, open) => {
     let compactedRuns = 0
     await fc.assert(
       fc.asyncProperty(deliveries, fc.nat(callbacks), async (order, restartAt) => {
@@ -77,7 +77,7 @@ describe('a room with a long history', () => {
     expect(compactedRuns).toBeGreaterThan(0)
   })
 
-  it('records in-order facts without reading the stream or keeping old facts in memory', async () => {
+  it('stores in-order events without reading the stream or retaining old events in memory', async () => {
     const store = createMemoryStore()
     let read = 0
     const { receive, ledger } = createTestReceiver({

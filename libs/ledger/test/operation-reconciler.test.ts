@@ -64,7 +64,7 @@ const setUp = async (roomIds: readonly string[], vendorFor: (roomId: string) => 
 const numbered = (count: number): string[] => Array.from({ length: count }, (_, n) => `old-${String(n).padStart(4, '0')}`)
 
 describe('the operation reconciler', () => {
-  it('resolves a newer operation even if more than a page of older ones is stuck', async () => {
+  it('resolves a new operation even if more than a page of older operations are stuck', async () => {
     const { ended, errors } = await setUp([...numbered(1100), 'young'], (roomId) => (roomId === 'young' ? ownedBy('ben') : timingOut))
     await eventually(
       () => ended('young'),
@@ -74,7 +74,7 @@ describe('the operation reconciler', () => {
     expect(errors).toEqual([])
   })
 
-  it('resolves an operation while the vendor hangs on other rooms', async () => {
+  it('resolves an operation while vendor requests for other rooms hang', async () => {
     const { ended } = await setUp([...numbered(20), 'young'], (roomId) => (roomId === 'young' ? ownedBy('ben') : hanging))
     await eventually(
       () => ended('young'),

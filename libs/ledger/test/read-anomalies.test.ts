@@ -93,7 +93,7 @@ describe('scanning rooms for anomalies with a custom lateness threshold', () => 
   })
 })
 
-describe('anomalies of a room without facts', () => {
+describe('listing anomalies for a room without events', () => {
   /** The index has one anomaly for the room `asked-for`, but none of the requested kind. */
   const anomalies = createAnomalyLister(createMemoryStore(), {
     roomIds: () => [],
@@ -101,7 +101,7 @@ describe('anomalies of a room without facts', () => {
   })
   const listLateCallbacks = (roomId: string) => anomalies({ roomId, kinds: ['late-callback'], lateMs: defaultLateCallbackMs, limit: 10 })
 
-  it('returns an empty list if the room has an anomaly of another kind, and unknown-room if it has none', async () => {
+  it("returns an empty list if the filter excludes the room's anomalies, and unknown-room if it has no anomalies", async () => {
     expect(await listLateCallbacks('asked-for')).toMatchObject({ items: [] })
     expect(await listLateCallbacks('other')).toEqual({ refused: 'unknown-room', roomId: 'other' })
   })

@@ -18,7 +18,7 @@ const request = (state: Parameters<typeof decideRequest>[0]) => {
   return decision.ok ? decision.events : []
 }
 
-/** Blocks appends until `callers` of them are waiting, so that all of them have decided on the same state. */
+/** Blocks appends until `callers` of them are waiting, so that all of them are based on the same state. */
 const withBarrier = (store: EventStore, callers: number): EventStore => {
   const waiting: (() => void)[] = []
   return {
@@ -40,7 +40,7 @@ const withBarrier = (store: EventStore, callers: number): EventStore => {
 }
 
 describe('several instances that share a store', () => {
-  it('stores a request once when two instances record it concurrently, and reports one of them as its author', async () => {
+  it('stores a request once when two instances append it concurrently, and reports only one as the writer', async () => {
     const log = createMemoryStore()
     const store = withBarrier(log, 2)
     const now = () => new Date().toISOString()
@@ -53,7 +53,7 @@ describe('several instances that share a store', () => {
     expect(recorded[0]!.state).toEqual(recorded[1]!.state)
   })
 
-  it('returns the result of the final decision after a conflict', async () => {
+  it('returns the result of the retried decision after a conflict', async () => {
     const store = withBarrier(createMemoryStore(), 2)
     const now = () => new Date().toISOString()
     const recordRequest = (operationId: string) =>
@@ -69,7 +69,7 @@ describe('several instances that share a store', () => {
 })
 
 describe('recorded events', () => {
-  it('stamps each fact with its life, and a request with none', async () => {
+  it("tags room events with the room's incarnation number, and leaves requests untagged", async () => {
     const log = createMemoryStore()
     const ledger = createRoomLedger(log, { sdkAppId: 1, now: () => new Date().toISOString() })
     const observe = (exists: boolean) => ({

@@ -117,16 +117,19 @@ describe('running a command while the store is unavailable', () => {
 })
 
 describe('running a command while the vendor cannot be called', () => {
-  it.each(['busy', 'away'] as const)('returns a retry delay and writes nothing, not even the key, if the vendor is %s', async (cause) => {
-    const { run, calls, refuse, store } = setUp()
-    refuse(cause)
-    const refused = await run({ ...destroy, idempotencyKey: 'k' })
-    expect(refused).toEqual({ refused: 'by-vendor', failure: { outcome: 'held', cause, retryAfterMs: 2500 } })
-    expect(await store.head()).toBe(-1n)
-    expect(calls).toEqual([])
-  })
+  it.each(['busy', 'away'] as const)(
+    'returns a retry delay without storing the request or its idempotency key if the vendor is %s',
+    async (cause) => {
+      const { run, calls, refuse, store } = setUp()
+      refuse(cause)
+      const refused = await run({ ...destroy, idempotencyKey: 'k' })
+      expect(refused).toEqual({ refused: 'by-vendor', failure: { outcome: 'held', cause, retryAfterMs: 2500 } })
+      expect(await store.head()).toBe(-1n)
+      expect(calls).toEqual([])
+    },
+  )
 
-  it('still answers a retry with a known key, and rejects the key with a different body', async () => {
+  it('still returns the stored operation for a retry, and rejects a reused idempotency key with a different body', async () => {
     const { run, calls, refuse } = setUp()
     const first = (await run({ ...destroy, idempotencyKey: 'k' })) as Operation
     refuse('away')
@@ -150,7 +153,7 @@ describe('running a command while the vendor cannot be called', () => {
   })
 })
 
-describe('an Idempotency-Key that release 9db1f1e recorded', () => {
+describe('an Idempotency-Key stored by release 9db1f1e', () => {
   const reused = { refused: 'idempotency-key-reused' }
   const requestFor = (onBehalfOf: string | undefined): Request => ({
     ...destroy,
@@ -158,7 +161,7 @@ describe('an Idempotency-Key that release 9db1f1e recorded', () => {
     requestedBy: { ...destroy.requestedBy, ...(onBehalfOf !== undefined && { onBehalfOf }) },
   })
 
-  /** That release stored the header without decoding it, and left the person out of the claim. */
+  /** Release 9db1f1e stored `On-Behalf-Of` without decoding it, and did not include it in the request hash. */
   const recordLegacyOperation = async (header: string) => {
     const { run, store, calls } = setUp()
     const operationId = deriveOperationId(destroy.requestedBy, 'k')
@@ -191,7 +194,7 @@ describe('an Idempotency-Key that release 9db1f1e recorded', () => {
     expect(calls).toEqual([])
   })
 
-  it('does not cause the names in newer operations to be decoded twice', async () => {
+  it('does not decode On-Behalf-Of twice for operations from newer releases', async () => {
     const { run } = setUp()
     await run(requestFor('%41nn'))
 

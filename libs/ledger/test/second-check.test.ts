@@ -21,7 +21,7 @@ const secondCheckMs = 600
 const tickMs = 300
 
 /**
- * Runs reconcilers for a room that anna owns, until its one accepted operation ends.
+ * Runs reconcilers for a room owned by anna until the room's only accepted operation ends.
  * @param respond returns the vendor's response to the nth check, counting from 0
  */
 const runScenario = async (
@@ -94,18 +94,18 @@ const decideCallback = (state: Parameters<typeof decideFact>[0], fact: Fact, occ
 const notDone = { status: 'rejected', cause: 'accepted-but-not-done', vendor: { errorCode: 0, requestId: 'v' }, confirmation: null }
 const toBen = ['change-owner', { newOwner: 'ben' }] as const
 
-describe('an accepted operation that a check contradicts', () => {
-  it('is rejected after exactly two contradicting checks', async () => {
+describe("reconciling an accepted operation that the vendor's state does not reflect", () => {
+  it('rejects the operation after exactly two reconciliation checks', async () => {
     const { ended, checks, sorted } = await runScenario(...toBen, () => ownedBy('anna'))
     expect(ended).toMatchObject(notDone)
     expect(checks).toHaveLength(2)
     expect(checks[1]! - checks[0]!).toBeGreaterThanOrEqual(secondCheckMs - 1)
     expect(checks[1]! - checks[0]!).toBeLessThan(secondCheckMs + 2 * tickMs)
-    // The room matches the ledger, so the checks record no facts.
+    // The vendor's state matches the ledger, so reconciliation stores no room events.
     expect(sorted.map(({ type }) => type)).toEqual(['RoomCreated'])
   })
 
-  it('is not credited with a different change that the checks find, which is recorded once', async () => {
+  it('stores an unrelated change once, without attributing it to the operation', async () => {
     const { ended, sorted } = await runScenario(...toBen, () => ownedBy('eva'))
     expect(ended).toMatchObject(notDone)
     const found = sorted.slice(1).map(({ type, metadata: { source, operationId } }) => [type, source, operationId])
@@ -115,7 +115,7 @@ describe('an accepted operation that a check contradicts', () => {
     ])
   })
 
-  it('is rejected only once when several instances check it', async () => {
+  it('rejects the operation only once when several instances reconcile it', async () => {
     const { ended, rejections, errors } = await runScenario(...toBen, () => ownedBy('anna'), { instances: 3 })
     expect(ended).toMatchObject(notDone)
     expect(rejections.map(({ data }) => data)).toEqual([
@@ -124,17 +124,17 @@ describe('an accepted operation that a check contradicts', () => {
     expect(errors).toEqual([])
   })
 
-  it('is confirmed if the second check shows that it was carried out', async () => {
+  it('confirms the operation if the second attempt shows that it took effect', async () => {
     const { ended, checks } = await runScenario(...toBen, (n) => ownedBy(n === 0 ? 'anna' : 'ben'))
     expect([ended.status, ended.confirmation?.unverified, checks.length]).toEqual(['confirmed', undefined, 2])
   })
 
-  it('is checked a third time if the second check gets no response', async () => {
+  it('tries a third time if the second attempt gets no response', async () => {
     const { ended, checks } = await runScenario(...toBen, (n) => (n === 1 ? timeout : ownedBy('anna')))
     expect([ended.status, checks.length]).toEqual(['rejected', 3])
   })
 
-  it('is checked again if a callback arrives during a check', async () => {
+  it('tries again if a callback arrives during the vendor request', async () => {
     const { ended, checks } = await runScenario(...toBen, async (n, ledger) => {
       const info = { roomName: `at ${n}` }
       if (n < 2) {
@@ -147,14 +147,14 @@ describe('an accepted operation that a check contradicts', () => {
     expect([ended.status, checks.length]).toEqual(['rejected', 4])
   })
 
-  it('is not rejected before the confirmation timeout, even if no callback can confirm it', async () => {
+  it('does not reject the operation before the confirmation timeout, even if no callback is expected', async () => {
     const { ended, checks, tookMs } = await runScenario('update-room', { notice: 'n' }, () => ownedBy('anna', ''), { confirmationMs: 1500 })
     expect([ended.status, checks.length]).toEqual(['rejected', 2])
     expect(checks[1]! - checks[0]!).toBeGreaterThan(secondCheckMs + tickMs)
     expect(tookMs).toBeGreaterThanOrEqual(1400)
   })
 
-  it('is confirmed as unverified after one check if the vendor omits the requested field', async () => {
+  it('confirms the operation as unverified on the first attempt if the vendor omits the requested field', async () => {
     const { ended, checks } = await runScenario('update-room', { notice: 'n' }, () => ownedBy('anna'))
     expect([ended.status, ended.confirmation?.unverified, checks.length]).toEqual(['confirmed', ['notice'], 1])
   })

@@ -9,12 +9,12 @@ export interface AggregateCacheOptions<State> {
   readonly weigh?: (state: State) => number
   /** The total weight above which the least recently used states are evicted. Default: 10,000. */
   readonly maxWeight?: number
-  /** The next load clears the cache whenever this returns a different value. */
+  /** When this function's return value changes, the cache is cleared on the next load. */
   readonly cacheEpoch?: () => unknown
 }
 
 export interface CacheEntry<State> {
-  /** The newest known state, including this process's own appends. Commands decide on it first. */
+  /** The newest known state, including this process's own appends. Commands try this state before reading the stream. */
   readonly latest: VersionedState<State>
   /**
    * The newest state that is known to match the stream. Reads continue from it.
@@ -23,17 +23,17 @@ export interface CacheEntry<State> {
    * different content under the same event IDs.
    */
   readonly confirmed: VersionedState<State>
-  /** The state is not compacted before it reaches this revision, because its full history was needed recently. */
+  /** Compaction is postponed until the stream reaches this revision, because the full history was needed recently. */
   readonly keepFullUntil: number
 }
 
 /**
  * Late events arrive in bursts, so a full state that was needed once is likely to be needed again. It stays uncompacted until the stream
- * has grown by this factor. The more a reload would cost, the longer that takes.
+ * has grown by this factor. Longer streams are more expensive to reload, so they stay uncompacted for longer.
  */
 const keepFullGrowthFactor = 1.125
 
-/** The most recently used states, by stream. It contains only durable events, and compacts states as they are stored. */
+/** An LRU cache of aggregate states, keyed by stream. States reflect only durable events, and are compacted when they are cached. */
 export class AggregateCache<State> {
   readonly #entries: LRUCache<string, CacheEntry<State>>
   readonly #compaction: Compaction<State>
@@ -60,7 +60,7 @@ export class AggregateCache<State> {
     return this.#entries.get(stream)
   }
 
-  /** Stores a state, compacted unless its full history was needed recently. */
+  /** Caches a state. The state is compacted first, unless its full history was needed recently. */
   set(stream: string, generation: number, latest: VersionedState<State>, confirmed = latest): void {
     this.#store(stream, generation, latest, confirmed, this.#entries.get(stream)?.keepFullUntil ?? -1)
   }

@@ -6,7 +6,7 @@ import type { RecordedEvent } from './event.js'
 
 export interface AggregateLoaderOptions<State> extends AggregateDefinition<State> {
   readonly store: EventStore
-  /** Called once for each stream that has lost its events before `revision`, which EventStoreDB's retention settings can cause. */
+  /** Called once for each stream whose events before `revision` have been removed, for example by EventStoreDB's retention settings. */
   readonly onTruncated?: (stream: string, revision: number) => void
 }
 
@@ -23,7 +23,7 @@ export class AggregateLoader<State> {
   readonly #cache: AggregateCache<State>
   /** Serializes the reads of each stream, so that concurrent callers find the first caller's result in the cache. */
   readonly #readMutex = new KeyedMutex()
-  /** Allows one uncached full read at a time, over all streams, because each needs memory in proportion to its stream. */
+  /** Allows only one uncached full read at a time across all streams, because its memory use is proportional to the stream's length. */
   readonly #fullReadMutex = new KeyedMutex()
   readonly #truncatedStreams = new Set<string>()
 
@@ -54,7 +54,7 @@ export class AggregateLoader<State> {
     })
   }
 
-  /** Returns the full current state and leaves the compacted state in the cache, because commands rarely need more. */
+  /** Returns the full current state without caching it. The cache retains the compacted state, which is enough for most commands. */
   async loadFullForQuery(stream: string): Promise<VersionedState<State>> {
     const current = await this.load(stream)
     if (!this.#compaction.isCompacted(current.state)) {
@@ -81,7 +81,7 @@ export class AggregateLoader<State> {
     }
   }
 
-  /** Reads the events after the cached state, or else after the snapshot, and caches the result. */
+  /** Reads the events that are newer than the cached state (or the snapshot, on a cache miss), and caches the result. */
   async #catchUp(stream: string): Promise<VersionedState<State>> {
     const generation = this.#cache.clearIfEpochChanged()
     try {

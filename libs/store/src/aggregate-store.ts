@@ -21,7 +21,7 @@ export interface Decision<Result> {
 /** Must be pure, because it may be called several times for one command. `revision` is -1 if the stream is empty. */
 export type Decide<State, Result> = (state: State, revision: number) => Decision<Result>
 
-/** The state after a command, with the result of its final decision. */
+/** The state after a command, with the result from the last call to `decide`. */
 export interface CommandOutcome<State, Result> extends VersionedState<State> {
   readonly result: Result
   /** The IDs of the events that this call wrote. See `CommandOptions.verifyAuthor`. */
@@ -31,15 +31,15 @@ export interface CommandOutcome<State, Result> extends VersionedState<State> {
 export interface CommandOptions {
   /**
    * Two processes may append the same event IDs at the same time, and EventStoreDB reports success to both. If true, the events are then
-   * read back to find out which process wrote them. If false, that read is saved, and `appended` may include the other process's events.
+   * read back to find out which process wrote them. If false, that read is skipped, and `appended` may include the other process's events.
    * Default: true.
    */
   readonly verifyAuthor?: boolean
-  /** A hint that the stream is probably empty. A cache miss then reads the stream only if the append conflicts. Default: false. */
+  /** A hint that the stream is probably empty. On a cache miss, the stream is then read only if the append conflicts. Default: false. */
   readonly isNew?: boolean
   /**
-   * Called when the decision needs the full state, before the whole stream is read. Return true if the missing information was found more
-   * cheaply. The decision is then tried once more on the compacted state.
+   * Called before the whole stream is read for a decision that needs the full state. Return true if the missing information was found in a
+   * cheaper way. The decision is then retried once with the compacted state.
    */
   readonly beforeFullLoad?: () => Promise<boolean>
 }
@@ -49,7 +49,7 @@ export interface AggregateStoreOptions<State> extends AggregateLoaderOptions<Sta
   readonly maxAttempts?: number
 }
 
-/** A decision and the state that it was made on. */
+/** A command's decision, together with the state that it was based on. */
 interface Proposal<State, Result> {
   readonly basis: VersionedState<State>
   readonly decision: Decision<Result>
@@ -115,10 +115,10 @@ export class AggregateStore<State> {
   ): Promise<CommandOutcome<State, Result>> {
     const cacheGeneration = this.#cache.clearIfEpochChanged()
 
-    // 1. Decide on the cached state if possible. Most commands then need no read at all.
+    // 1. Try the command against the cached state. Most commands then need no read at all.
     let proposal = this.#decideOnCachedState(stream, decide, isNew)
 
-    // 2. Otherwise, load the current state and decide on that.
+    // 2. Otherwise, load the current state and run the command against it.
     if (!proposal) {
       const current = await this.#loader.load(stream)
       proposal = await this.#decideOnLoadedState(stream, current, decide, beforeFullLoad)
@@ -132,7 +132,7 @@ export class AggregateStore<State> {
         return { ...basis, result: decision.result, appended: [] }
       }
 
-      // 4. Append, on the condition that the stream is still at the revision that the decision saw.
+      // 4. Append the events, provided that the stream is still at the revision that the decision was based on.
       const append = await this.#store.append(stream, decision.events, basis.revision < 0 ? 'noStream' : basis.revision)
 
       // 5. On success, return the new state.
@@ -150,8 +150,8 @@ export class AggregateStore<State> {
   }
 
   /**
-   * The cached state may be stale. That is safe for a decision with events, because the append checks the revision. Nothing would check a
-   * decision without events, so such a decision is discarded.
+   * Runs `decide` on the cached state, which may be stale. That is safe if the decision has events, because the append checks the
+   * revision. A decision without events is discarded, because there is no append to detect a stale state.
    *
    * @returns undefined if the stream has to be loaded first
    */
@@ -168,7 +168,7 @@ export class AggregateStore<State> {
     return decision && decision.events.length > 0 ? { basis, decision } : undefined
   }
 
-  /** Decides on a state that was just loaded. If that state is compacted and the decision needs more, decides on the full state. */
+  /** Runs `decide` on a freshly loaded state. Falls back to the full state if the compacted state lacks the required history. */
   async #decideOnLoadedState<Result>(
     stream: string,
     current: VersionedState<State>,
@@ -197,7 +197,7 @@ export class AggregateStore<State> {
   ): Promise<CommandOutcome<State, Result>> {
     const firstRevision = revision - events.length + 1
 
-    // The store also reports success if it already had these event IDs. In that case, only the stream can tell what was stored.
+    // The store also reports success if it already had these event IDs. In that case, read the stream to find out what was stored.
     const isOwnWrite = idempotent === false || (idempotent === 'unknown' && !verifyAuthor)
     if (!isOwnWrite || firstRevision !== basis.revision + 1) {
       const appended = await this.#findOwnEvents(stream, events, firstRevision)
@@ -216,7 +216,7 @@ export class AggregateStore<State> {
     return { ...latest, result, appended }
   }
 
-  /** Reads appended events back, and returns the IDs of the events that are stored with this process's content. */
+  /** Reads the appended events back, and returns the IDs of those that this process wrote. */
   async #findOwnEvents(stream: string, events: readonly EventToAppend[], firstRevision: number): Promise<readonly string[]> {
     const storedById = new Map<string, RecordedEvent>()
     for await (const stored of this.#store.readStream(stream, { from: firstRevision, limit: events.length })) {
@@ -233,7 +233,7 @@ export class AggregateStore<State> {
     }
     const current = await (wasRestored ? this.#loader.loadFullForCommand(stream) : this.#loader.load(stream))
 
-    // If the store's revision cannot be reached by reading, all events up to it were truncated. The next append must still expect it.
+    // If reading ends before the stream's actual revision, the events were truncated. The next append must still use the actual revision.
     if (current.revision < actualRevision) {
       this.#loader.reportTruncated(stream, actualRevision + 1)
       return { ...current, revision: actualRevision }
@@ -254,6 +254,9 @@ export class AggregateStore<State> {
   }
 }
 
-/** Where the author matters, the metadata contains a random salt, so two processes never produce the same content. */
+/**
+ * Identifies which process wrote an event. Callers that need to know this put a random salt in the metadata, so two processes never
+ * produce the same content.
+ */
 const hasSameContent = (event: EventToAppend, stored: RecordedEvent | undefined): boolean =>
   stored !== undefined && isDeepStrictEqual([event.data, event.metadata], [stored.data, stored.metadata])

@@ -37,7 +37,9 @@ export interface Compaction<State> {
   readonly needsFullState: (error: unknown) => boolean
   /** Returns a persisted compacted state, so that a cache miss reads only the events after it. */
   readonly loadSnapshot?: (stream: string) => VersionedState<State> | undefined
-  /** Receives both forms of the same revision after a reader has loaded the full state, so that a wrong snapshot can be detected. */
+  /**
+   * Called with the compacted and the full state at the same revision after a full load, so that an incorrect snapshot can be detected.
+   */
   readonly compare?: (stream: string, compacted: State, full: State) => void
 }
 

@@ -50,7 +50,7 @@ export const createAppendOnce = (store: EventStore, { repeats = true }: AppendOn
   })
 }
 
-/** Mutating the set is safe, because an ID never leaves its stream. */
+/** Mutating the set is safe, because events are never removed from the stream. */
 const addEventIds = (ids: Set<string> = new Set(), events: readonly RecordedEvent[]): Set<string> => {
   for (const { id } of events) {
     ids.add(id)

@@ -41,7 +41,7 @@ const assertObject = (field: string, type: string, value: unknown): void => {
   }
 }
 
-/** What to do with an append: write it, acknowledge it as already written (ending at `revision`), or reject it as a conflict. */
+/** The action to take for an append: write it, acknowledge it as already written (ending at `revision`), or reject it as a conflict. */
 export type AppendCheck =
   | { readonly kind: 'append' }
   | { readonly kind: 'idempotent'; readonly revision: number }
@@ -57,7 +57,8 @@ const conflict: AppendCheck = { kind: 'conflict' }
  * - If the expectation is met (`any`, `exists`, or the current revision), the append is a retry when all its events are already stored,
  *   consecutively and in the same order. A mix of stored and new events is a conflict.
  *
- * EventStoreDB differs in one case: if the current revision is expected, it writes known IDs a second time. No retry sends such an append.
+ * EventStoreDB differs in one case. If the current revision is expected, it writes existing IDs a second time. This does not affect
+ * retries, because they always use the original expected revision.
  *
  * @param head the revision of the stream's last event, or -1 if the stream is empty
  * @param storedRevisions for each event to append, the revision at which the stream already contains its ID
@@ -96,7 +97,7 @@ export const appendLimits = { events: 200, characters: 256 * 1024 }
  */
 export const chunkForAppend = <T>(items: readonly T[], getSize: (item: T) => number): readonly (readonly T[])[] => {
   const chunks: T[][] = []
-  // Starting at infinity makes the first item open a chunk.
+  // Start at infinity so that the first item creates a new chunk.
   let characters = Infinity
   for (const item of items) {
     const size = getSize(item)

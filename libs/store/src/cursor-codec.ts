@@ -16,7 +16,7 @@ const initialValue = Buffer.from('a65959a6', 'hex')
 /** The first character of every ciphertext. No legacy cursor, which is plain base64url, starts with it. */
 const ciphertextPrefix = 's'
 const ciphertextPattern = /^s[\w-]{22,}$/
-/** Encrypted stream names are cached, because creating a cipher takes a fifth of the time that the feed spends on an event. */
+/** Encrypted stream names are cached, because creating a cipher accounts for about 20% of the feed's processing time per event. */
 const maxCachedStreamNames = 50_000
 
 const createCursorCipher = (secret: string): CursorCipher => {

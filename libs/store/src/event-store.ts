@@ -69,8 +69,8 @@ export interface LogBatch {
   /** Streams that were permanently deleted, if the store supports deletion. Their events may still appear in the log. */
   readonly deleted?: readonly string[]
   /**
-   * Events up to `position` that were rewritten, possibly after the follower received them. If a store never sets this, the code that
-   * rewrites events must notify the followers itself.
+   * Summarizes rewrites of events at or before `position`, which the follower may already have received. Not all stores report this. With
+   * those that do not, the code that rewrites events must notify the followers.
    */
   readonly rewritten?: RewriteSummary
 }
@@ -104,7 +104,7 @@ export interface EventLog {
   /** Returns the newest event across all streams whose name starts with one of the prefixes, if there is one. */
   last(prefixes: readonly string[]): Promise<RecordedEvent | undefined>
 
-  /** Checks whether the stream contains an event with this ID. Absent if the only way to find out is to read the stream. */
+  /** Checks whether the stream contains an event with this ID. Not implemented by stores that would have to read the whole stream. */
   hasEvent?(stream: string, id: string): boolean
 
   /** Returns true if the last read of the stream found it permanently deleted. Absent if the store never deletes streams. */
@@ -151,13 +151,13 @@ export interface EventStore extends EventLog {
    */
   readonly rewrite?: (events: readonly EventReplacement[]) => Promise<boolean>
 
-  /** Changes whenever this store begins to return rewritten events. A cache of events is valid only while the value stays the same. */
+  /** Returns a number that changes whenever a rewrite becomes visible in this store. Cached events are valid only until it changes. */
   readonly rewriteVersion?: () => number
 
   /**
    * Loads the rewrites that other processes have made, and applies them to all later reads. Absent if no other process can rewrite events.
    *
-   * @returns the position of the last rewrite, or -1n if there is none. A follower past that position has been told of every rewrite.
+   * @returns the position of the last rewrite, or -1n if there is none. Followers past that position have been notified of every rewrite.
    * @throws StoreUnavailable
    */
   readonly syncRewrites?: () => Promise<bigint>
@@ -174,7 +174,7 @@ export interface EventStore extends EventLog {
    * Checks that an append would succeed now. Unless an append succeeded recently, it makes a test write. Repeated checks do not make the
    * store grow.
    *
-   * @throws StoreUnavailable with the cause, and with the fix if the problem will not go away by itself
+   * @throws StoreUnavailable with the cause. The message also explains the fix if the problem is not transient.
    */
   assertWritable(): Promise<void>
 }

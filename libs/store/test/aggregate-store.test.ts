@@ -64,7 +64,7 @@ const counting = (store: EventStore) => {
 }
 
 describe('a command on a stream', () => {
-  it('decides on the current state, and returns the appended IDs and the new state', async () => {
+  it('runs against the current state, and returns the appended IDs and the new state', async () => {
     const store = createMemoryStore()
     await appendOk(store, 'sum-1', [numberedEvent(4), numberedEvent(5)])
     const handled = await handlerOn(store).handle('sum-1', ({ total }, revision) => ({
@@ -102,7 +102,7 @@ describe('a command on a stream', () => {
     expect(await store.head()).toBe(position)
   })
 
-  it('decides again after a conflict with another writer', async () => {
+  it('is retried after a conflict with another writer', async () => {
     const store = createMemoryStore()
     let others = 3
     const handler = handlerOn(withInterference(store, async (stream) => others-- > 0 && appendOk(store, stream, [numberedEvent(100)])))
@@ -123,7 +123,7 @@ describe('a command on a stream', () => {
     expect(getEventNumbers(await collect(store.readStream('sum-1')))).toEqual([100, 100, 100, 100, 100])
   })
 
-  it('does not claim an event that another process wrote with the same ID, and folds the stored content', async () => {
+  it('uses the stored event, and does not report it as appended, when another process wrote the same ID', async () => {
     const store = createMemoryStore()
     const handler = handlerOn(
       withInterference(store, (stream, [mine]) =>
@@ -135,7 +135,7 @@ describe('a command on a stream', () => {
     expect(await handler.load('sum-1')).toMatchObject({ state: { total: 15 }, revision: 1 })
   })
 
-  it('serializes concurrent commands on one stream, so that none conflicts or is lost', async () => {
+  it('serializes concurrent commands on one stream without conflicts or lost writes', async () => {
     const store = createMemoryStore()
     const handler = handlerOn(store, { maxAttempts: 1 })
     const handled = await Promise.all(Array.from({ length: 50 }, () => handler.handle('sum-1', addOne())))
@@ -157,7 +157,7 @@ describe('a programming error', () => {
   const bug = new TypeError('cannot read properties of undefined')
 
   it.each([{ isNew: false }, { isNew: true }])(
-    'rejects the command when deciding without a read throws (isNew: $isNew)',
+    'rejects the command when the decide function throws before the stream is read (isNew: $isNew)',
     async ({ isNew }) => {
       const store = createMemoryStore()
       const handler = handlerOn(store)
@@ -173,7 +173,7 @@ describe('a programming error', () => {
     },
   )
 
-  it('rejects the command when folding the appended events throws, and the next load sees those events', async () => {
+  it('rejects the command when applying the appended events throws, but still returns them on the next load', async () => {
     const failingEvolve = vi.fn<typeof evolve>(evolve).mockImplementationOnce(() => {
       throw bug
     })
@@ -203,7 +203,7 @@ describe('the isNew hint', () => {
     expect([readings, read]).toEqual([0, []])
   })
 
-  it('decides on the stored state if the stream exists after all', async () => {
+  it('falls back to the stored state if the stream already exists', async () => {
     const store = createMemoryStore()
     await appendOk(store, 'sum-1', numberedEvents(3))
     const handled = await handlerOn(store).handle('sum-1', addOne(), { isNew: true })
@@ -291,7 +291,7 @@ describe('the aggregate cache', () => {
     { reportsDuplicates: false, verifyAuthor: true },
     { reportsDuplicates: false, verifyAuthor: false },
   ])(
-    'matches the log when several processes share streams (reportsDuplicates: $reportsDuplicates, verifyAuthor: $verifyAuthor)',
+    'matches the log when processes share streams (reportsDuplicates: $reportsDuplicates, verifyAuthor: $verifyAuthor)',
     async ({ reportsDuplicates, verifyAuthor }) => {
       const step = fc.record({
         process: fc.nat(2),
@@ -339,7 +339,7 @@ describe('a compacted state', () => {
     isCompacted: ({ dropped }: Known) => dropped > 0,
     needsFullState: (error: unknown) => error instanceof PastNeeded,
   }
-  /** Adds 1 unless the ID is already in the stream, which only the full state can rule out. */
+  /** Adds 1 unless the ID is already in the stream. Checking that requires the full state. */
   const addOnce = (id: string) => (state: Known) => {
     if (state.ids.includes(id)) {
       return { events: [], result: 'known' }
@@ -399,7 +399,7 @@ describe('a compacted state', () => {
     expect(await open(store, { loadSnapshot: snapshotAt(40) }).handle('s', add)).toMatchObject({ result: 6, revision: 6 })
   })
 
-  it('returns the full state from loadFull when a new cache epoch replaces the cached state with a snapshot', async () => {
+  it('returns the full state from loadFull after the cache is invalidated and reloaded from a snapshot', async () => {
     const store = createMemoryStore()
     for (const id of ids.slice(0, 2)) {
       await appendOk(store, 's', [numberedEvent(1, { id })], 'any')
@@ -456,14 +456,14 @@ describe('the aggregate cache when events are rewritten', () => {
     expect(await total()).toBe(10)
   })
 
-  it('does not cache a read that was in flight', async () => {
+  it('does not cache the result of an in-flight read', async () => {
     const { rewrite, during, total } = await setUp()
     during.hook = rewrite
     await total()
     expect(await total()).toBe(10)
   })
 
-  it('does not cache an append that was in flight', async () => {
+  it('does not cache the result of an in-flight append', async () => {
     const { handler, rewrite, during, total } = await setUp()
     await total()
     during.hook = rewrite

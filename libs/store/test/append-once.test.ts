@@ -25,7 +25,7 @@ describe('appending events that may be repeated', () => {
     await double.close()
   })
 
-  it('ignores an event that another process repeats after a server restart', async () => {
+  it('ignores a duplicate from another process after a server restart', async () => {
     await createAppendOnce(store)('kept-a', [event(1)])
     await store.append('plain', [event(1)], 'any')
     await createAppendOnce(store)('kept-a', [event(2)])
@@ -45,7 +45,7 @@ describe('appending events that may be repeated', () => {
     expect(ids.toSorted()).toEqual(Array.from({ length: 30 }, (_, n) => event(n).id))
   })
 
-  it('drops duplicates from a large batch, and writes the rest in few appends', async () => {
+  it('drops duplicates from a large batch, and writes the rest in a small number of appends', async () => {
     const appends: number[] = []
     const counted = {
       ...store,
@@ -60,7 +60,7 @@ describe('appending events that may be repeated', () => {
     expect(appends).toEqual([2, 198, 100])
   })
 
-  it('deduplicates per stream on a store that always deduplicates', async () => {
+  it('deduplicates per stream when the store has built-in deduplication', async () => {
     const memory = createMemoryStore()
     const once = createAppendOnce(memory)
     for (const n of [1, 2, 1]) {

@@ -23,7 +23,7 @@ const cases: readonly Case[] = [
 
 export const describeAppendConformance = (store: () => EventStore): void => {
   describe('append', () => {
-    it.each(cases)('returns ok: $ok when it expects $expected on a stream of $existing events', async ({ existing, expected, ok }) => {
+    it.each(cases)('returns ok=$ok for expected revision $expected on a stream of $existing events', async ({ existing, expected, ok }) => {
       const stream = `${createUniqueCategory()}-1`
       if (existing > 0) {
         await appendOk(store(), stream, numberedEvents(existing))
@@ -37,7 +37,7 @@ export const describeAppendConformance = (store: () => EventStore): void => {
     })
 
     it.each(cases)(
-      'with no events writes nothing and returns ok: $ok when it expects $expected on a stream of $existing events',
+      'returns ok=$ok and writes nothing for an empty append with expected revision $expected on a stream of $existing events',
       async ({ existing, expected, ok }) => {
         const stream = `${createUniqueCategory()}-1`
         const before = existing > 0 ? (await appendOk(store(), stream, numberedEvents(existing))).position : -1n
@@ -70,7 +70,7 @@ export const describeAppendConformance = (store: () => EventStore): void => {
       expect(await collect(store().readAll({ prefixes: [`${category}-`] }))).toHaveLength(1)
     })
 
-    it('lets exactly one of many concurrent writers win each revision', async () => {
+    it('accepts exactly one of many concurrent appends at each revision', async () => {
       const stream = `${createUniqueCategory()}-1`
       await appendOk(store(), stream, [numberedEvent(0)])
       for (let revision = 0; revision < 10; revision += 1) {

@@ -54,7 +54,7 @@ export const describeFollowConformance = (store: () => EventStore): void => {
       expect(await expectWithin('the rest from the middle', fromMiddle)).toEqual(inLog.slice(151))
     })
 
-    it('reports caughtUp with the scanned position between existing events and live events', async () => {
+    it('reports caughtUp and the current position before switching to live events', async () => {
       const category = createUniqueCategory()
       const prefixes = [`${category}-`]
       await appendOk(store(), `${category}-1`, numberedEvents(2))

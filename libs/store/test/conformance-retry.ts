@@ -24,13 +24,13 @@ export const describeRetryConformance = (store: () => EventStore): void => {
       { expected: 'any', later: 0 },
       { expected: 'any', later: 5 },
       { expected: 'exists', later: 5 },
-    ])('returns the original result when it expects $expected after $later more events', async ({ expected, later }) => {
+    ])('returns the original result for expected revision $expected after $later more events', async ({ expected, later }) => {
       const { stream, events, first, count } = await written(store(), later)
       expect(await store().append(stream, events, expected)).toMatchObject({ ok: true, revision: first.revision, position: first.position })
       await expectCount(store(), stream, count)
     })
 
-    it('returns the original result when it expects noStream', async () => {
+    it('returns the original result when the expected revision is noStream', async () => {
       const stream = `${createUniqueCategory()}-1`
       const events = numberedEvents(2)
       const first = await appendOk(store(), stream, events, 'noStream')
@@ -75,7 +75,7 @@ export const describeRetryConformance = (store: () => EventStore): void => {
       },
       { name: 'the events are stored at a later revision', expected: 'noStream', pick: (events) => events },
       { name: 'a new event follows the stored ones', expected: 'any', pick: (events) => [...events, numberedEvent()] },
-    ])('is a conflict when $name (expecting $expected)', async ({ expected, pick }) => {
+    ])('returns a conflict when $name (expected revision: $expected)', async ({ expected, pick }) => {
       const { stream, events, count } = await written(store(), 2)
       expect(await store().append(stream, pick(events), expected)).toEqual({ ok: false, expected, actual: count - 1 })
       await expectCount(store(), stream, count)

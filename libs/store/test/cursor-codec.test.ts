@@ -18,7 +18,7 @@ describe('cursor encryption', () => {
   let other: CursorCipher
   beforeAll(async () => void ([one, other] = await Promise.all([createLedgerCipher(), createLedgerCipher()])))
 
-  it('is deterministic, and can be reversed only by the same ledger, in any store', async () => {
+  it('is deterministic, and only the same ledger can decrypt a cursor, regardless of the store', async () => {
     const id = randomUUID()
     const [first, second] = [await createLedgerCipher(id), await createLedgerCipher(id)]
     fc.assert(
@@ -31,7 +31,7 @@ describe('cursor encryption', () => {
     )
   })
 
-  it('hides the room name in a stream cursor, but not the numbers', () => {
+  it('encrypts the room name in a stream cursor and leaves the numbers readable', () => {
     expect(one.encrypt('1774546156000.7@live_ann')).toMatch(/^1774546156000_7-s[\w-]{22}$/)
     expect(one.decrypt(one.encrypt('1774546156000.7@live_ann'))).toBe('1774546156000.7@live_ann')
   })

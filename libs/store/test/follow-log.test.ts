@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { createLogGrowthSignal, followLog, type LogBatch } from '../src/index.js'
 
-it('ends an aborted follower without waiting for its pending read', async () => {
+it('stops following the log when aborted, without waiting for the pending read', async () => {
   const stop = new AbortController()
   const read = () => {
     stop.abort()

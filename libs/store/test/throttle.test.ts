@@ -2,7 +2,7 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import { Backoff } from '#async'
 import { createThrottle } from '../src/index.js'
 
-it('spaces out continuous calls, and passes the first call after an idle period immediately', () => {
+it('throttles continuous calls, and runs the first call after an idle period immediately', () => {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
   const startedAt = performance.now()

@@ -5,8 +5,8 @@ import { isRefusal, type Refusal } from '../refusal.js'
 import { searchRoomAnomalies, type AnomalySearch } from './search-room.js'
 
 /**
- * The work limits for one page. A room is always searched in full, however long it is. On EventStoreDB, each room takes a few
- * milliseconds.
+ * Limits how many events and rooms are scanned for one page. A room is always searched in full, even if that exceeds the event limit. On
+ * EventStoreDB, each room takes a few milliseconds.
  */
 const scanLimits = { events: 20_000, rooms: 200 }
 const roomsPerPage = 100
@@ -20,7 +20,10 @@ type ScanKey = readonly [occurredAt: string, kind: string, eventId: string]
 
 const keyOf = ({ occurredAt, kind, eventIds }: Anomaly): ScanKey => [occurredAt, kind, eventIds.at(-1)!]
 
-/** Returns undefined if the cursor does not belong to a scan. Earlier releases issued scan cursors for every list of anomalies. */
+/**
+ * Decodes the cursor of a room-by-room scan, or returns undefined for any other cursor. Earlier releases used this cursor format for all
+ * anomaly lists.
+ */
 const decodeScanCursor = (cursor: string): ScanPosition | undefined => {
   const [roomId, occurredAt, kind, eventId]: readonly string[] =
     decodeListCursor(cursor, ['text', 'text', 'text', 'text']) ?? decodeListCursor(cursor, ['text']) ?? []
@@ -92,7 +95,10 @@ export type AnomalyListPage = Page<Anomaly> & Partial<Pick<AnomaliesPage, 'total
  * reading the rooms' streams.
  */
 export const createAnomalyLister = (store: EventStore, roomIndex: Pick<RoomIndex, 'roomIds' | 'listAnomalies'>) => {
-  /** A room is known if it has a fact or an anomaly. A room that was requested but never created has only an anomaly. */
+  /**
+   * A room exists in the ledger if it has a room event or an anomaly. A room whose creation was requested but never happened has only an
+   * anomaly.
+   */
   const isKnownRoom = async (roomId: string): Promise<boolean> => {
     const page = roomIndex.listAnomalies({ roomId, limit: 1 })
     if (!isRefusal(page) && page.items.length > 0) {

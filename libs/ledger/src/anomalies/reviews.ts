@@ -18,19 +18,19 @@ import { loadRoomWithoutBodies } from './search-room.js'
 
 interface NewReview {
   readonly events: readonly { readonly roomId: string; readonly eventId: string }[]
-  /** Default: all anomalies of the events. */
+  /** The kinds of anomalies to mark as reviewed. Default: all kinds. */
   readonly kinds?: readonly AnomalyKind[] | undefined
   readonly note: string
   readonly by: Requester
-  /** The threshold for late callbacks in milliseconds, as when listing anomalies. */
+  /** The delay in milliseconds after which a callback counts as late. Same as `lateMs` in the anomaly list query. */
   readonly lateMs: number
 }
 
 /**
  * Records a review of the anomalies of the given events. If any event has no anomaly, nothing is recorded.
  *
- * A review is appended to the room's stream, which is read to find anomalies anyway and is covered by the Merkle tree. It does not change
- * the room's state and does not appear in the feed. A repeated note, for example from a double click, is stored only once.
+ * Reviews are stored in the room's stream, because anomaly detection already reads that stream and the Merkle tree covers it. A review
+ * does not change the room's state or appear in the feed. A repeated note, for example from a double click, is stored only once.
  */
 export const createReviewRecorder = (store: EventStore, { sdkAppId, now }: EnvelopeContext) => {
   const mutex = new KeyedMutex()

@@ -8,8 +8,9 @@ export interface AnomalySearch extends Omit<AnomalyFilter, 'roomId'> {
 }
 
 /**
- * Reads a room's stream and finds the anomalies that match.
- * @returns the `anomalies` (newest first), the number of `events` that were read, and `isKnown`: whether the room has any fact or anomaly
+ * Reads a room's stream and returns the anomalies that match the search criteria.
+ * @returns the `anomalies` (newest first), the number of `events` that were read, and `isKnown`, which is true if the room has any room
+ *   event or anomaly
  */
 export const searchRoomAnomalies = async (store: EventStore, roomId: string, { kinds, reviewed, since = '', lateMs }: AnomalySearch) => {
   const room = await loadRoomWithoutBodies(store, roomId)
@@ -21,7 +22,10 @@ export const searchRoomAnomalies = async (store: EventStore, roomId: string, { k
   return { anomalies, events: room.facts.length + room.calls.length, isKnown: room.facts.length + allAnomalies.length > 0 }
 }
 
-/** Loads a room without its callbacks' requests and bodies. They take up most of the memory and are not needed to find anomalies. */
+/**
+ * Loads a room without the raw HTTP requests and bodies of its callbacks. They use the most memory, and anomaly detection does not need
+ * them.
+ */
 export const loadRoomWithoutBodies = async (store: EventStore, roomId: string): Promise<RoomState> =>
   foldRoom(
     await Array.fromAsync(store.readStream(toRoomStreamName(roomId)), (stored) => {

@@ -15,14 +15,17 @@ interface QueuedHook {
   readonly stream: string
   readonly event: EventToAppend
   readonly size: number
-  /** Set after a failed append, which may have been stored anyway. */
+  /** True if an earlier append failed. The event may have been stored despite the error. */
   isRetry: boolean
 }
 
-/** Stores before-hooks in the background, so that a slow or unavailable store never delays the response to the vendor. */
+/**
+ * Stores before-hooks (callbacks that the vendor sends before an action) in the background, so that a slow or unavailable store never
+ * delays the response to the vendor.
+ */
 export class BeforeHookRecorder {
   private readonly appendNew: AppendOnce
-  /** Detects duplicates, which on EventStoreDB requires reading the whole stream. */
+  /** Used for retries. It checks for duplicates, which requires reading the whole stream on EventStoreDB. */
   private readonly appendAgain: AppendOnce
   private readonly closing = new AbortController()
   private readonly queue = new Set<QueuedHook>()
@@ -63,7 +66,7 @@ export class BeforeHookRecorder {
   }
 
   private async drain(): Promise<void> {
-    // Lets the response go out first, and lets hooks that arrive together share a commit.
+    // Yield so that the HTTP response is sent first, and so that hooks that arrive together share one commit.
     await nextTurn()
     while (this.queue.size > 0) {
       const isLastAttempt = this.closing.signal.aborted

@@ -9,10 +9,10 @@ export type ImportResult =
   | { readonly result: 'quarantined' | 'rejected'; readonly why: string }
 
 /**
- * Backfills callbacks through the same pipeline as live ones.
+ * Imports past callbacks through the same pipeline that handles live callbacks.
  * @param now returns the current time in RFC 3339 format
- * @returns a function that takes JSON lines and resolves to their results, in order, once all are durable. Its `lineNumbers` are the
- *   lines' positions in their file (default: 1, 2, …), which are the only way to tell identical before-hooks apart.
+ * @returns a function that imports JSON lines and resolves to one result per line once all are stored. `lineNumbers` gives each line's
+ *   position in its file (default: 1, 2, …). Identical before-hooks can be told apart only by their line numbers.
  */
 export const createCallbackImporter =
   ({ receiveAll }: CallbackReceiver, { runImport }: ImportTracker, now: () => string) =>

@@ -8,7 +8,7 @@ const maxFieldLength = 1_000
 /** The same limit that applies to the body of a live callback. */
 const maxBodyBytes = 256 * 1024
 
-/** A line that cannot be imported. The reason names the field and the limit, but never the field's value. */
+/** A line that cannot be imported. The reason names the invalid field and its limit. It never includes the field's value. */
 interface InvalidLine {
   readonly why: string
 }

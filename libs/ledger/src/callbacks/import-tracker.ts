@@ -2,15 +2,15 @@ import { PeriodicTask } from '#async'
 import { createNonRoomEvent, type EventStore } from '#store'
 
 const importStream = 'imports'
-/** An import counts as finished after this long without a line. */
+/** An import is considered finished when no line has been imported for this long. */
 const idleTimeoutMs = 10_000
-/** A marker is written at most this often. */
+/** The minimum interval between two "import in progress" markers. */
 const heartbeatIntervalMs = 2_000
 
 /**
- * Tracks whether callbacks are being imported. A partly imported room can look active. Reconciliation would then record it as gone, even
- * though its destroy callback is in a later line. The marker is in the event store, because the import may be running in another instance
- * or in `room-ledger import`.
+ * Tracks whether callbacks are being imported. A partly imported room can look active because its `RoomDestroyed` callback has not been
+ * imported yet. Reconciliation must wait, or it would mark the room as destroyed itself. The import marker is written to the event store,
+ * because the import may be running in another instance or in `room-ledger import`.
  * @param now returns the current time in RFC 3339 format
  */
 export const createImportTracker = (store: EventStore, now: () => string) => {

@@ -11,13 +11,13 @@ export interface LoggedCallback {
   readonly optPlatform?: string | undefined
   /** Unix milliseconds. */
   readonly receivedAt?: number | undefined
-  /** The HTTP status that the vendor's request received. */
+  /** The HTTP status of the response to the vendor's request. */
   readonly status?: number | undefined
 }
 
 type Members = readonly (readonly [name: string, value: string])[]
 
-/** The nesting limit. It allows for a proxy's log inside a container's log inside a log shipper's record, with room to spare. */
+/** The maximum nesting depth. It is more than enough for a proxy log inside a container log inside a log shipper's record. */
 const maxDepth = 6
 
 /**
@@ -47,7 +47,7 @@ export const extractLoggedCallback = (line: string, depth = 0): LoggedCallback |
     if (!inner.includes('{')) {
       continue
     }
-    // The body may have no command if the URL has one.
+    // A body without a command is accepted if the URL specifies the command.
     const isBody = context.command !== undefined && /body$/i.test(name) && isJsonObject(inner)
     const found = extractLoggedCallback(inner, depth + 1) ?? (isBody ? { body: inner } : undefined)
     if (found) {
@@ -92,7 +92,10 @@ const readLogContext = (members: Members): Omit<LoggedCallback, 'body'> => {
   }
 }
 
-/** Parses the query string of a URL or request line, with lowercase names. Returns undefined if it is not a vendor callback's query. */
+/**
+ * Parses the query string of a URL or request line and lowercases the parameter names. Returns undefined if the request is not a vendor
+ * callback.
+ */
 const parseCallbackQuery = (value: string): ReadonlyMap<string, string> | undefined => {
   const query = /(?:^|\?)([^?\s]*=[^\s]*)/.exec(value)?.[1]
   const parameters = new Map([...new URLSearchParams(query)].map(([name, text]) => [name.toLowerCase(), text]))
@@ -103,6 +106,6 @@ const parseCallbackQuery = (value: string): ReadonlyMap<string, string> | undefi
 const findTimestamp = (text: string): number | undefined =>
   [text, ...text.split(/[\s[\],]+/)].map(toUnixMs).find((time) => time !== undefined && time >= Date.parse(earliestPlausibleTime))
 
-/** Decodes a run of nginx's `\xNN` escapes. They are decoded together, because a non-ASCII character takes several bytes. */
+/** Decodes consecutive nginx `\xNN` escapes. They must be decoded together, because a non-ASCII character takes several bytes. */
 const unescapeBytes = (escaped: string): string =>
   JSON.stringify(Buffer.from(escaped.replaceAll(/\\x/gi, ''), 'hex').toString()).slice(1, -1)

@@ -23,7 +23,9 @@ export interface ReplayResult {
   readonly result: Exclude<CallbackReceipt['kind'], 'quarantined' | 'refused'>
 }
 
-/** Lists (oldest first) and replays the callbacks that were stored in full because they were not recognized. */
+/**
+ * Lists and replays quarantined callbacks, oldest first. A callback is quarantined (stored in full) when the parser does not recognize it.
+ */
 export const createQuarantine = (store: EventStore, receive: CallbackReceiver['receive'], now: () => string) => {
   const find = async (eventId: string): Promise<RecordedEvent | undefined> => {
     // The search scans the whole quarantine, so skip it if the ID is not a UUID.
@@ -68,7 +70,7 @@ export const createQuarantine = (store: EventStore, receive: CallbackReceiver['r
       // For an imported callback, `recordedAt` is the time of the import and cannot serve as the receipt time.
       const receivedAt = callback.receivedAt ?? (callback.receivedFrom === importSource ? undefined : recordedAt)
       const response = event.data['response'] as BeforeHookResponse | undefined
-      // The quarantined event is the one that gets forwarded, so the replay omits the request.
+      // Omit the HTTP request so that the callback is not forwarded twice. Forwarding already uses the quarantined event.
       const receipt = await receive({ ...callback, receivedAt, request: undefined, occurrence: eventId, response })
       if (receipt.kind === 'quarantined' || receipt.kind === 'refused') {
         return { refused: 'still-not-recognised', why: receipt.why }

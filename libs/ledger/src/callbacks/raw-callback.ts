@@ -3,27 +3,30 @@ import { cloudRecordingChangedCommand, type ParsedCallback } from '#live-engine'
 import { deriveId, createSalt, type EnvelopeContext } from '../envelope.js'
 import { keptCallbackPrefix, quarantinePrefix } from '../streams.js'
 
-/** The response that the vendor received for a before-hook. */
+/** The HTTP response that was sent to the vendor for a before-hook callback. */
 export type BeforeHookResponse = { readonly status: number; readonly body: string }
 
-/** A before-hook has no ID or time of its own, so its content does not identify it. */
+/** Extra data for a before-hook callback. These callbacks have no ID or timestamp, so two separate calls can have identical content. */
 export interface BeforeHookDetails {
-  /** Distinguishes identical hooks. The same content with the same occurrence is a duplicate. */
+  /** Distinguishes before-hooks with identical content. A hook is a duplicate only if both its content and this value match. */
   readonly occurrence?: string | undefined
   readonly response?: BeforeHookResponse | undefined
 }
 
-/** A callback that is not a fact and is stored unchanged, either because a setting keeps its command or because it was not recognized. */
+/**
+ * A callback that is stored as is instead of becoming a room event. Either `LIVE_CALLBACK_KEEP` lists its command, or the parser did not
+ * recognize it.
+ */
 export type NonFactCallback = Extract<ParsedCallback, { kind: 'kept' | 'unrecognised' }> & BeforeHookDetails
 
 export const isNonFactCallback = (callback: ParsedCallback): callback is NonFactCallback =>
   callback.kind === 'kept' || callback.kind === 'unrecognised'
 
-/** Returns the stream that stores the callback. Each command has its own stream. */
+/** Returns the name of the stream that stores the callback. Each callback type (`command`) has its own stream. */
 export const rawCallbackStreamOf = ({ kind, command }: NonFactCallback): string =>
   `${kind === 'kept' ? keptCallbackPrefix : quarantinePrefix}${command}`
 
-/** Builds the event that stores the callback. A duplicate gets the same ID, however its JSON is formatted. */
+/** Builds the event that stores the callback. Duplicates get the same event ID, even if their JSON is formatted differently. */
 export const toRawCallbackEvent = (
   { sdkAppId, now }: EnvelopeContext,
   { kind, callback, occurrence, response, ...data }: NonFactCallback,
@@ -42,7 +45,8 @@ export const toRawCallbackEvent = (
     sdkAppId,
     callback: callback as unknown as JsonObject,
   }
-  // Only this command ignores the spelling in the query. The IDs of the other commands are released and must not change.
+  // The cloud recording callback has several names, so its name from the URL is normalized before the event ID is derived. Normalizing
+  // other callback names would change event IDs that earlier releases have already stored.
   const queryCommand = kind === 'kept' && data.command === cloudRecordingChangedCommand ? cloudRecordingChangedCommand : commandInQuery
   const identity = [category, sdkAppId, data.command, queryCommand, contentSha256]
   if (occurrence !== undefined) {

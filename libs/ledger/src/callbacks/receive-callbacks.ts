@@ -16,9 +16,9 @@ import type { RoomLedger } from '../room-ledger.js'
 import { isNonFactCallback, toRawCallbackEvent, rawCallbackStreamOf, type BeforeHookDetails } from './raw-callback.js'
 
 /**
- * The result of receiving a callback. `refused` means that the body was not JSON and nothing was stored. For a recorded fact, `position`
- * is the position of the room's last event, `operationId` is the operation that the fact confirms, and `occurredAt` is the vendor's
- * timestamp.
+ * The result of receiving a callback. `refused` means that the body was not JSON and nothing was stored. If a room event was stored,
+ * `position` is the position of the room's last event, `operationId` identifies the operation that the callback confirms, and `occurredAt`
+ * is the vendor's timestamp.
  */
 export type CallbackReceipt =
   | {
@@ -30,12 +30,15 @@ export type CallbackReceipt =
   | { readonly kind: 'duplicate' | 'kept' | 'ignored' }
   | { readonly kind: 'quarantined' | 'refused'; readonly why: string }
 
-/** The details apply only if the callback is a before-hook. Without an `occurrence`, each before-hook is a new event. */
+/**
+ * A callback as received. The `BeforeHookDetails` fields are ignored unless it is a before-hook. A before-hook without an `occurrence` is
+ * always stored as a new event.
+ */
 export type IncomingCallback = RawCallback & BeforeHookDetails
 
 export interface CallbackReceiverDeps {
   readonly ledger: RoomLedger
-  /** Requests a reconciliation check. Called when a fact leaves the room's state in doubt. */
+  /** Schedules a reconciliation check. Called when the room's state is uncertain after a callback. */
   readonly scheduleReconcile: (roomId: string) => void
   readonly store: EventStore
   /** Returns the current time in RFC 3339 format. It never goes backward within a process. */
@@ -46,8 +49,8 @@ export interface CallbackReceiverDeps {
 }
 
 /**
- * Processes authenticated callbacks: parses them, decides what to record, and appends it. Its methods resolve once the events are
- * durable.
+ * Processes authenticated callbacks by parsing them, deciding which events to store, and appending those events. The methods resolve once
+ * the events are durable.
  */
 export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
   const appendOnce = createAppendOnce(deps.store)
@@ -77,7 +80,7 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
     return callbacks.map(toReceipt)
   }
 
-  /** Quarantines facts that cannot be appended to their room's stream. */
+  /** Quarantines the callbacks whose events cannot be appended to the room's stream. */
   const quarantine = async (facts: readonly CallbackFact[], why: string): Promise<readonly CallbackReceipt[]> => {
     for (const { callback } of facts) {
       const unrecognized = { kind: 'unrecognised', command: callback.command, why, callback } as const
@@ -103,7 +106,8 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
     },
 
     /**
-     * Records many callbacks. The callbacks of one room are recorded in the given order, several per append. Rooms run concurrently.
+     * Stores a batch of callbacks. Callbacks for the same room are stored in order, several per append. Different rooms are processed
+     * concurrently.
      * @returns a receipt for each callback, once all of them are durable
      */
     receiveAll: async (incomingCallbacks: readonly IncomingCallback[]): Promise<readonly CallbackReceipt[]> => {
@@ -120,7 +124,7 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
 }
 export type CallbackReceiver = ReturnType<typeof createCallbackReceiver>
 
-/** Records facts of one room in order, in a single append, and returns a receipt for each. */
+/** Stores the events for one room's callbacks in order, in a single append. Returns one receipt per callback. */
 const recordFacts = async (
   { ledger, store, scheduleReconcile }: CallbackReceiverDeps,
   facts: readonly CallbackFact[],
@@ -140,7 +144,7 @@ const recordFacts = async (
       return { events: events.flat(), result: new Map(newFacts.map((fact, index) => [fact, events[index]!])) }
     },
     {
-      // The fact is stored exactly once, and it does not matter which instance wrote it.
+      // The event is stored exactly once, and it does not matter which instance wrote it.
       verifyAuthor: false,
       // A newly created room usually has no stream yet.
       isNew: facts[0]!.fact.type === 'RoomCreated',
@@ -176,7 +180,7 @@ const findRecentDuplicates = async (
   if (hasEvent) {
     return new Set(facts.filter(({ id }) => hasEvent(stream, id)))
   }
-  // A fact is never recorded much earlier than its `occurredAt`, so the search can stop there.
+  // An event is never stored much earlier than its `occurredAt`, so the backward search can stop at that time.
   const since = Math.min(...facts.map(({ occurredAt }) => Date.parse(occurredAt))) - maxVendorClockLeadMs
   const missing = new Set(facts.map(({ id }) => id))
   for await (const { id, metadata } of store.readStream(stream, { direction: 'backwards', limit: maxReadBack })) {
@@ -194,8 +198,8 @@ const needsCheck = (state: RoomState, appended: readonly string[]): boolean =>
   (state.facts.some(({ type }) => type === 'RoomObserved') && appended.some((id) => needsAnotherCheck(state, id)))
 
 /**
- * Returns true if a create operation was just confirmed by a callback that lacks some of the requested fields. For example, no create
- * callback includes `activityStatus`.
+ * Returns true if a callback has just confirmed a room's creation but omitted some of the requested fields. For example, the creation
+ * callback never includes `activityStatus`.
  */
 const hasUnconfirmedCreateFields = ({ operations }: RoomState, appended: readonly string[]): boolean =>
   operations.some(

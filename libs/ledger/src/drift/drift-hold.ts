@@ -2,34 +2,40 @@ import { createNonRoomEvent, AggregateStore, type EventStore, type JsonObject, t
 import type { Requester } from '#room'
 
 const driftStream = 'drift'
-/** Keeps the event below EventStoreDB's 1 MB limit. Any further missing rooms go into a new hold after this one is decided. */
+/**
+ * Limits the room IDs per mass-deletion hold, to keep the event below EventStoreDB's 1 MB limit. Any remaining rooms go into a new hold
+ * after the current one is resolved.
+ */
 export const maxRoomsPerHold = 5_000
-/** An acceptance expires after this long. Rooms that have not been checked by then need a new decision. */
+/**
+ * An administrator's approval of a mass deletion expires after this long. Rooms that have not been rechecked by then need a new approval.
+ */
 const acceptanceTtlMs = 24 * 3_600_000
 
 export const driftDecisions = ['accept', 'discard'] as const
 export type DriftDecision = (typeof driftDecisions)[number]
 
-/** What the drift scan had found when it was put on hold. */
+/** The drift scan's results at the time it was paused because too many rooms were missing. */
 export interface DriftFindings {
   /** The number of rooms that the vendor reported as not found. */
   readonly missing: number
   /** The number of rooms that were checked in the preceding hour. */
   readonly looked: number
-  /** The missing rooms. A decision applies only to these rooms. */
+  /** The IDs of the missing rooms. The administrator's decision applies only to these rooms. */
   readonly roomIds: readonly string[]
 }
 
 /**
- * The state of the drift scan. `running`: missing rooms are recorded as gone. `held`: no room is recorded as gone until an administrator
- * decides. `accepted`: an administrator has confirmed that the rooms are gone, so each is checked again and recorded if it is still
- * missing.
+ * The state of the drift scan.
+ * `running`: rooms that are missing at the vendor are marked as destroyed.
+ * `held`: too many rooms are missing, so none are marked as destroyed until an administrator approves or discards the deletion.
+ * `accepted`: the deletion was approved. Each room is checked again, and is marked as destroyed if it is still missing.
  */
 export interface DriftState {
   readonly state: 'running' | 'held' | 'accepted'
-  /** The latest hold, or null if there has never been one. */
+  /** The latest mass-deletion hold, or null if there has never been one. */
   readonly hold: (DriftFindings & { readonly since: string }) | null
-  /** The administrator's decision on that hold. */
+  /** The administrator's decision on the latest mass-deletion hold, or null if there is no decision yet. */
   readonly decision: { readonly decision: DriftDecision; readonly at: string; readonly by: JsonObject } | null
 }
 
@@ -51,8 +57,8 @@ const evolve = (state: DriftState, { type, data, metadata }: RecordedEvent): Dri
 }
 
 /**
- * Stores whether rooms that are missing at the vendor may be recorded as gone. The state is in the event store, so it survives restarts
- * and is shared by all instances.
+ * Manages the mass-deletion hold, which prevents rooms that are missing at the vendor from being marked as destroyed. The state is in the
+ * event store, so it survives restarts and is shared by all instances.
  * @param now returns the current time in RFC 3339 format
  */
 export const createDriftHold = (store: EventStore, now: () => string) => {
@@ -78,7 +84,7 @@ export const createDriftHold = (store: EventStore, now: () => string) => {
     /** @throws StoreUnavailable */
     read: async (): Promise<DriftState> => applyExpiry((await aggregate.load(driftStream)).state),
     /**
-     * Puts the scan on hold. Returns false if another instance did so first.
+     * Starts a mass-deletion hold. Returns false if another instance has already started one.
      * @throws StoreUnavailable
      */
     hold: ({ roomIds, looked }: Omit<DriftFindings, 'missing'>): Promise<boolean> => {
@@ -86,15 +92,15 @@ export const createDriftHold = (store: EventStore, now: () => string) => {
       return transition('running', 'DriftHeld', { missing: includedIds.length, looked, roomIds: includedIds })
     },
     /**
-     * Records an administrator's decision.
-     * @param since identifies the hold that the decision is for. Default: the latest.
+     * Stores an administrator's decision to approve or discard a mass deletion.
+     * @param since is the start time of the hold to resolve. Default: the latest hold.
      * @returns false if that hold is not waiting for a decision
      * @throws StoreUnavailable
      */
     decide: (decision: DriftDecision, by: Requester, since?: string): Promise<boolean> =>
       transition('held', 'DriftDecided', { decision, by: { ...by } }, since),
     /**
-     * Returns from `accepted` to `running`.
+     * Changes the state from `accepted` back to `running`.
      * @throws StoreUnavailable
      */
     resume: (): Promise<boolean> => transition('accepted', 'DriftResumed', {}),

@@ -6,8 +6,8 @@ import { reconcileInBackground, type BackgroundCheckDeps } from '../reconciliati
 import type { MassDeletionGuard } from './mass-deletion-guard.js'
 
 /**
- * Decides like any other reconciliation check, but records nothing if the only differences are empty fields that no callback has ever
- * reported. No callback was missed in that case, and every healthy room would otherwise get such an event.
+ * Same as `decideObservation`, but returns no events if the only differences are empty fields that no callback has ever reported. Those
+ * differences do not indicate a missed callback, and would otherwise produce a spurious event for every healthy room.
  */
 const decideDrift = (state: RoomState, observation: Observation): readonly DecidedEvent[] => {
   const knownInfo = state.life?.info ?? {}
@@ -19,20 +19,23 @@ const decideDrift = (state: RoomState, observation: Observation): readonly Decid
 const isEmpty = (value: unknown): boolean => value === '' || value === 0 || (Array.isArray(value) && value.length === 0)
 
 export interface DriftScanDeps extends Omit<BackgroundCheckDeps, 'mayRecordAsGone'>, Pick<RoomIndex, 'activeRooms' | 'randomActiveRoom'> {
-  /** Checks per second, which can be fractional. 0 disables the scan. */
+  /** The number of rooms to check per second. It can be fractional. 0 disables the scan. */
   readonly rate: number
   /** Returns true while the operation reconciler is responsible for checking the room. */
   readonly isBeingReconciled: (roomId: string) => boolean
   readonly deletionGuard: MassDeletionGuard
-  /** A room is skipped for this many milliseconds after its last fact was recorded, because more callbacks may be in flight. */
+  /** A room is skipped for this many milliseconds after its latest event was stored, because more callbacks may be in flight. */
   readonly quietMs: number
-  /** Called with the result for each room, and the facts that the check recorded. */
+  /** Called after each room is checked against the vendor, with the result and any events that were stored. */
   readonly onCheck: (result: DriftCheckResult, roomId: string, found: readonly RecordedFact[]) => void
   readonly onError: (error: unknown) => void
   readonly pauses?: Partial<typeof defaultPauses>
 }
 
-/** `missing`: the vendor did not find the room, but it is not recorded as gone yet. `skipped`: the room was not eligible for a check. */
+/**
+ * The result of checking one room. `missing` means that the vendor did not find the room, but it has not been marked as destroyed yet.
+ * `skipped` means that the room was not eligible for a check.
+ */
 export type DriftCheckResult = 'same' | 'different' | 'missing' | 'skipped' | 'refused' | 'unanswered'
 
 /** All values are in milliseconds. */
@@ -40,22 +43,25 @@ const defaultPauses = {
   /** The first backoff delay while the vendor or the store is unavailable. It doubles up to `max`. */
   first: 1_000,
   max: 60_000,
-  /** The minimum time between the starts of two rounds, which matters when there are few rooms. */
+  /** The minimum time between the starts of two passes over all rooms. It matters when there are few rooms. */
   round: 1_000,
   /** The interval for polling whether the scan is still on hold. */
   held: 1_000,
 }
-/** Checks per second while an administrator is waiting. While missing rooms are unconfirmed, the rate is multiplied by 10, up to this. */
+/**
+ * The rooms checked per second while an administrator is waiting for results. It also caps the tenfold rate increase that applies while
+ * missing rooms await confirmation.
+ */
 const maxBoostedRate = 100
-/** Checks run concurrently, up to this limit, so that a slow vendor does not hold the scan below its configured rate. */
+/** The maximum number of rooms checked concurrently. Concurrency lets the scan maintain its configured rate when the vendor is slow. */
 const maxConcurrent = 16
 
 /**
- * Checks all active rooms at a steady rate, round after round, and records the changes that callbacks missed.
+ * Continuously compares all active rooms with the vendor's state at a steady rate, and stores any changes that callbacks did not report.
  *
- * The scan's cursor is the last room ID, so rooms that are added or removed never cause another room to be skipped. It starts at a random
- * room, so that instances that start together check different rooms without coordinating. A check that finds no change writes nothing, so
- * redundant checks cost only API calls.
+ * The scan uses the last room ID as its cursor, so adding or removing rooms never causes another room to be skipped. It starts at a random
+ * room, so instances that start together check different rooms without coordinating. Nothing is written for an unchanged room, so checking
+ * it twice costs only an API call.
  */
 export const createDriftScan = (deps: DriftScanDeps) => {
   const pauses = { ...defaultPauses, ...deps.pauses }
@@ -65,7 +71,7 @@ export const createDriftScan = (deps: DriftScanDeps) => {
   let hasStarted = false
   let lastRoomId: string | undefined
   let nextCheckAt = 0
-  /** Consecutive failed checks; 0 while the vendor responds. */
+  /** The number of consecutive failed vendor requests. It is 0 while the vendor is responding. */
   let failures = 0
   let lastBackoffAt = 0
   let roundStartedAt: number | undefined
@@ -74,7 +80,7 @@ export const createDriftScan = (deps: DriftScanDeps) => {
   const msUntil = (at: number): number => Math.max(0, at - performance.now())
 
   const backOff = (checkStartedAt: number): void => {
-    // Checks that were in flight together tend to fail together, so count them as one failure.
+    // Concurrent vendor requests tend to fail together, so count them as one failure.
     if (checkStartedAt < lastBackoffAt) {
       return
     }
@@ -87,13 +93,13 @@ export const createDriftScan = (deps: DriftScanDeps) => {
     backOff(startedAt)
   }
 
-  // Rooms with open operations are left to the operation reconciler, and a destroyed room has no callbacks to miss.
+  // Skip rooms with open operations, because the operation reconciler handles them. Skip destroyed rooms, because they no longer change.
   const shouldCheck = (state: RoomState): boolean => {
     const quietSince = new Date(Date.parse(now()) - quietMs).toISOString()
     return state.heardAt <= quietSince && state.life?.status === 'active' && getOpenOperations(state).length === 0
   }
 
-  /** @param isRecheck is true if an earlier check found the room missing */
+  /** @param isRecheck is true if the vendor has already reported this room as missing once */
   const checkRoom = async (roomId: string, isRecheck: boolean): Promise<void> => {
     const startedAt = performance.now()
     const mayRecordAsGone = () => deletionGuard.recordMissing(roomId, isRecheck)
@@ -104,7 +110,7 @@ export const createDriftScan = (deps: DriftScanDeps) => {
       }
       onCheck(result.found.length > 0 ? 'different' : 'same', roomId, result.found)
     } else {
-      // A rejection concerns only this room and shows that the vendor is reachable, so it causes no backoff.
+      // A rejected request affects only this room and shows that the vendor is reachable, so do not back off.
       const outcome = result.outcome === 'unanswered' && result.failure.outcome === 'refused' ? 'refused' : result.outcome
       onCheck(outcome, roomId, [])
       if (outcome === 'skipped') {
@@ -120,7 +126,7 @@ export const createDriftScan = (deps: DriftScanDeps) => {
     failures = 0
   }
 
-  /** Returns the next room to check, or undefined at the end of a round. */
+  /** Returns the next room to check, or undefined at the end of a pass over all rooms. */
   const nextRoom = (): string | undefined => {
     if (!hasStarted) {
       lastRoomId = deps.randomActiveRoom()
@@ -134,7 +140,7 @@ export const createDriftScan = (deps: DriftScanDeps) => {
   }
 
   const endRound = async (signal: AbortSignal): Promise<void> => {
-    // A round ends only when its last checks have finished.
+    // Wait for the pending room checks before ending this pass.
     await Promise.all(inFlight)
     deletionGuard.endRound()
     if (roundStartedAt !== undefined) {
@@ -144,7 +150,7 @@ export const createDriftScan = (deps: DriftScanDeps) => {
     roundStartedAt = performance.now()
   }
 
-  /** Returns the number of checks per second. The rate is raised while missing rooms need a decision. */
+  /** Returns the number of rooms to check per second. The rate increases while missing rooms are being confirmed. */
   const currentRate = (): number => {
     if (deletionGuard.isAdministratorWaiting()) {
       return Math.max(deps.rate, maxBoostedRate)
@@ -162,7 +168,7 @@ export const createDriftScan = (deps: DriftScanDeps) => {
     }
     if (deletionGuard.isAcceptanceComplete()) {
       await Promise.all(inFlight)
-      // Test again, because a check that got no response has put its room back in the queue.
+      // Check for completion again, because a vendor request that got no response may have requeued its room.
       if (deletionGuard.isAcceptanceComplete()) {
         await deletionGuard.resume()
       }
@@ -204,12 +210,12 @@ export const createDriftScan = (deps: DriftScanDeps) => {
         scan.start()
       }
     },
-    /** Stops the scan and waits for the checks in flight. */
+    /** Stops the scan and waits for pending room checks to finish. */
     stop: async (): Promise<void> => {
       await scan.stop()
       await Promise.all(inFlight)
     },
-    /** Returns the duration of the last complete round in milliseconds, or undefined if none has completed. */
+    /** Returns the duration of the last complete pass over all rooms in milliseconds, or undefined before the first pass ends. */
     lastRoundMs: (): number | undefined => roundMs,
   }
 }

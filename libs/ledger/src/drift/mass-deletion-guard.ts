@@ -1,26 +1,29 @@
 import { maxRoomsPerHold, type DriftHold, type DriftState, type DriftFindings } from './drift-hold.js'
 import { createMissingRoomTracker, missingRoomThreshold } from './missing-rooms.js'
 
-/** How long the hold state is cached, by state. It is always read again before a room is recorded as gone. */
+/** The cache lifetime for each status of the mass-deletion hold. The status is always reloaded before a room is marked as destroyed. */
 const refreshIntervalMs = { running: 10_000, accepted: 1_000, held: 1_000 }
-/** The time limit for a survey, which collects all missing rooms so that the administrator can decide on them together. */
+/** The time limit for collecting all missing rooms (a "survey"), so that an administrator can review them together. */
 const maxSurveyMs = 60_000
-/** A survey takes two rounds, because the round in which it starts has already passed some rooms. */
+/** Collecting all missing rooms takes two passes of the drift scan, because the current pass has already gone past some rooms. */
 const roundsToSurvey = 2
 
 /**
- * Decides whether a background check may record a missing room as gone. If too many rooms are missing, the service may be talking to the
- * wrong application, so the guard puts the drift scan on hold until an administrator decides.
- * @param onHeld is called when this instance learns of a new hold
+ * Decides whether background reconciliation may mark a missing room as destroyed. If too many rooms are missing, the service may be
+ * connected to the wrong application. The guard then pauses the drift scan until an administrator approves or discards the deletion.
+ * @param onHeld is called when this instance detects a new mass-deletion hold
  */
 export const createMassDeletionGuard = (hold: DriftHold, onHeld: (findings: DriftFindings) => void) => {
   let tracker = createMissingRoomTracker()
-  /** Missing rooms to check again before any others. The result of that second check is recorded. */
+  /** Missing rooms that are checked again before any other room. They are marked as destroyed if they are still missing. */
   let recheckQueue: string[] = []
-  /** Set while too many rooms are missing. No room is recorded as gone, and the remaining rooms are checked before the hold begins. */
+  /**
+   * Set when too many rooms are missing. The scan then checks the remaining rooms before it pauses, and does not mark any room as
+   * destroyed.
+   */
   let survey: { readonly since: number; roundsLeft: number } | undefined
   let state: DriftState['state'] = 'running'
-  /** Rooms that an administrator has confirmed as gone. */
+  /** The rooms whose deletion an administrator has approved. */
   let acceptedRoomIds: ReadonlySet<string> = new Set()
   let lastVersion = ''
   let refreshedAt = -Infinity
@@ -55,7 +58,7 @@ export const createMassDeletionGuard = (hold: DriftHold, onHeld: (findings: Drif
     isHeld: async (): Promise<boolean> => {
       if (isSurveyComplete()) {
         survey = undefined
-        // The survey may have shown that the missing rooms are a small share after all, or that they are back.
+        // Now that more rooms have been checked, the share of missing rooms may be below the threshold, or the rooms may have reappeared.
         if (tracker.areTooMany()) {
           await hold.hold({ looked: tracker.countChecked(), roomIds: [...tracker.unconfirmed] })
         }
@@ -63,17 +66,19 @@ export const createMassDeletionGuard = (hold: DriftHold, onHeld: (findings: Drif
       }
       return (performance.now() - refreshedAt > refreshIntervalMs[state] ? await refresh() : state) === 'held'
     },
-    /** Removes and returns the next room that needs a second check, if there is one. */
+    /** Removes and returns the next missing room that must be checked again, if there is one. */
     takeNextRecheck: (): string | undefined => recheckQueue.shift(),
-    /** Queues a room again after its second check got no response. */
+    /** Puts a missing room back in the recheck queue after the vendor failed to respond. */
     requeue: (roomId: string): void => void recheckQueue.push(roomId),
-    /** Returns true while more checks are needed to decide on the missing rooms. */
+    /** Returns true while any missing room still has to be confirmed as destroyed. */
     hasUnconfirmedRooms: (): boolean => recheckQueue.length > 0 || tracker.unconfirmed.size > 0,
-    /** Returns true during a survey, and while an administrator's acceptance is being applied. */
+    /**
+     * Returns true while missing rooms are being collected for an administrator's review, or while an approved deletion is being applied.
+     */
     isAdministratorWaiting: (): boolean => survey !== undefined || state === 'accepted',
-    /** Returns true when no accepted room is waiting for its check anymore. */
+    /** Returns true when a mass deletion has been approved and the recheck queue is empty. */
     isAcceptanceComplete: (): boolean => state === 'accepted' && recheckQueue.length === 0,
-    /** Ends the administrator's acceptance and resets the count of missing rooms. */
+    /** Returns to normal scanning after an approved mass deletion, and resets the count of missing rooms. */
     resume: async (): Promise<void> => {
       await hold.resume()
       await refresh()
@@ -83,7 +88,8 @@ export const createMassDeletionGuard = (hold: DriftHold, onHeld: (findings: Drif
       queueCredibleRooms()
     },
     /**
-     * Returns true if the room may be recorded as gone: an administrator accepted that, or it is missing a second time outside a survey.
+     * Notes that the vendor did not find a room, and returns true if the room may be marked as destroyed. Either an administrator must
+     * have approved the deletion, or the room must be missing for the second time while no mass deletion is suspected.
      */
     recordMissing: async (roomId: string, isRecheck: boolean): Promise<boolean> => {
       if ((await refresh()) !== 'running') {
@@ -98,9 +104,9 @@ export const createMassDeletionGuard = (hold: DriftHold, onHeld: (findings: Drif
       }
       return false
     },
-    /** Returns true if a check outside the drift scan may record a missing room as gone. */
+    /** Returns true if a reconciliation check outside the drift scan may mark a missing room as destroyed. */
     mayRecordAsGone: async (): Promise<boolean> => (await refresh()) !== 'held' && tracker.unconfirmed.size <= missingRoomThreshold,
-    /** Call this when every room has been visited and all checks have finished. */
+    /** Call this after the drift scan has finished checking every room once. */
     endRound: (): void => {
       tracker.endRound()
       if (survey) {

@@ -1,4 +1,4 @@
-/** The drift scan is put on hold when more than this many rooms, and more than 10% of those checked in the last hour, are missing. */
+/** The drift scan pauses when the number of missing rooms exceeds both this threshold and 10% of the rooms checked in the last hour. */
 export const missingRoomThreshold = 10
 const maxMissingShare = 0.1
 const windowMs = 3_600_000
@@ -6,16 +6,16 @@ const windowMs = 3_600_000
 const maxTrackedRooms = 50_000
 
 /**
- * Distinguishes rooms that ended without a callback from a vendor that finds no rooms at all, as the wrong or an empty application would.
- * A single missing room means little until other rooms have been checked.
+ * Tracks rooms that the vendor cannot find. A few missing rooms were probably destroyed without a callback. If most rooms are missing, the
+ * service may be connected to the wrong or an empty application. The two cases can be told apart only after other rooms are checked.
  */
 export const createMissingRoomTracker = () => {
-  /** The latest check of each room within the last hour, oldest first. */
+  /** The latest result for each room that was checked in the last hour, oldest first. */
   const checks = new Map<string, { readonly isMissing: boolean; readonly at: number }>()
   const unconfirmed = new Set<string>()
   let missingCount = 0
   let checksSinceFirstMissing = 0
-  /** True if unconfirmed rooms have existed since the current round started. */
+  /** True if there have been unconfirmed missing rooms ever since the current scan pass started. */
   let hadUnconfirmedAtRoundStart = false
   let hasCheckedAllRooms = false
 
@@ -50,14 +50,14 @@ export const createMissingRoomTracker = () => {
         hadUnconfirmedAtRoundStart = false
       }
     },
-    /** Returns true if so many rooms are missing that an administrator must decide. */
+    /** Returns true if so many rooms are missing that an administrator must approve their deletion. */
     areTooMany: (): boolean => missingCount > missingRoomThreshold && missingCount > checks.size * maxMissingShare,
     /** The missing rooms that are not confirmed yet, in the order in which they were found. */
     unconfirmed: unconfirmed as ReadonlySet<string>,
     countChecked: (): number => checks.size,
     /**
-     * Removes and returns the unconfirmed rooms once it is credible that they are gone: either at least 90% of the checks since the first
-     * of them found their room, or every room has been checked.
+     * Removes and returns the unconfirmed missing rooms once there is enough evidence that they were destroyed. The evidence is sufficient
+     * if the vendor found at least 90% of the rooms checked since the first one went missing, or if every room has been checked.
      */
     takeCredible: (): readonly string[] => {
       if (unconfirmed.size === 0 || !(hasCheckedAllRooms || unconfirmed.size <= checksSinceFirstMissing * maxMissingShare)) {
@@ -69,7 +69,7 @@ export const createMissingRoomTracker = () => {
       hadUnconfirmedAtRoundStart = hasCheckedAllRooms = false
       return credible
     },
-    /** Call this when every room has been visited and all checks have finished. */
+    /** Call this after the drift scan has finished checking every room once. */
     endRound: (): void => {
       hasCheckedAllRooms = hadUnconfirmedAtRoundStart
       hadUnconfirmedAtRoundStart = unconfirmed.size > 0

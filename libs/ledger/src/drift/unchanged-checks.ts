@@ -2,15 +2,18 @@ import { hash } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
 import type { Observation, UnchangedCheck } from '#room'
 
-/** An entry takes a few hundred bytes. An evicted entry only widens the bounds of the room's next unreported change. */
+/**
+ * Each entry takes a few hundred bytes. Eviction is safe. If a change to that room is later found without a callback, its time is just
+ * known less precisely.
+ */
 const maxRooms = 100_000
 
 /** A room ID can contain an account name, so the cache stores a hash and holds no personal data. */
 const toKey = (roomId: string): string => hash('sha256', roomId, 'base64')
 
 /**
- * Caches each room's latest reconciliation check that found no change. Such a check writes no event. Its time becomes durable as
- * the `occurredAfter` of the change that a later check finds.
+ * Caches the last time that reconciliation found each room unchanged, because no event is written in that case. If a later reconciliation
+ * check finds a change, the cached time is stored as the change's `occurredAfter`.
  */
 export class UnchangedCheckCache {
   private readonly checks = new LRUCache<string, UnchangedCheck>({ maxSize: maxRooms, sizeCalculation: () => 1 })

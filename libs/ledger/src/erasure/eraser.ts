@@ -18,35 +18,38 @@ interface Erasure {
 const escapedAscii = /\\u00[2-7]/i
 /** The fields that hold an account or a list of accounts, in our events and in the vendor's JSON. */
 const accountFields = /^(owner|newOwner|from|to|admins|account|onBehalfOf)$|Account$/
-/** Fields that hold timestamps or fixed values defined by us or the vendor. They are never changed, even if they equal the account. */
+/**
+ * Fields that contain timestamps or fixed values defined by this service or the vendor. They are never changed, even if their value equals
+ * the account name.
+ */
 const reservedFields = new Set(
   `schema occurredAt occurredAfter recordedAt claimedAt receivedAt requestedAt source timeSource sdkAppId attribution operationId salt
    kind type types change cause status method route command optPlatform takeSeatMode seatTemplate roomType result erasure remains`.split(
     /\s+/,
   ),
 )
-/** Fields whose nested keys are user data too: a room's metadata entries, and the streams that have pending deliveries. */
+/** Fields whose nested keys can also contain user data: a room's metadata entries, and the names of streams with pending deliveries. */
 const fieldsWithUserKeys = new Set(['entries', 'lanes'])
 /** Removes the reason and the note, because free text can identify a person without using the account name. */
 const withoutFreeText = ({ reason: _reason, ...data }: JsonObject): JsonObject => ('note' in data ? { ...data, note: '' } : data)
 
-/** Separates the stored response of a before-hook, whose body is JSON inside a string and must be searched like a callback body. */
+/** Extracts the stored response of a before-hook callback. Its body is a JSON string, so it must be searched like a callback body. */
 const splitResponse = (allData: JsonObject): { readonly data: JsonObject; readonly response?: BeforeHookResponse } => {
   const { response, ...data } = allData
   return response === undefined ? { data } : { data, response: response as BeforeHookResponse }
 }
 
 /**
- * Replaces an account with its alias in events. A field that holds an account must match exactly. In other strings and in stream names,
- * the account matches wherever it is not next to an ASCII letter or digit.
- * @param ids collects the new ID of each event by its old ID, because delivery progress refers to room events by ID
+ * Replaces an account name with its alias in events. Account fields are replaced only on an exact match. In other strings and in stream
+ * names, the name is replaced wherever it is not adjacent to an ASCII letter or digit.
+ * @param ids collects a map from old to new event IDs, because delivery progress refers to room events by ID
  */
 export const createEraser = ({ erasureId, account, alias }: Erasure, ids = new Map<string, string>()) => {
   const escapedAccount = account.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')
-  // Aliases are matched too, and left alone. Otherwise a resumed erasure of the account `1` would find it again in `erased:1`.
+  // Match existing aliases too, so that they are skipped. Otherwise, resuming the erasure of the account `1` would match `erased:1`.
   const alternatives = account.startsWith('erased:') ? escapedAccount : `erased:\\d+|${escapedAccount}`
   const accountPattern = new RegExp(`(?<![A-Za-z0-9])(?:${alternatives})(?![A-Za-z0-9])`, 'g')
-  /** True if the account has only one spelling, apart from optional escapes in the vendor's JSON. */
+  /** True if the account name has no characters that need escaping. The vendor's JSON may still escape them unnecessarily. */
   const needsNoEscaping = /^[\w.~-]+$/.test(account)
   const replaceWord = (text: string): string => text.replace(accountPattern, (match) => (match === account ? alias : match))
   const replaceInText = (text: string): string => rewriteCursor(text, replaceWord) ?? replaceWord(text)
@@ -138,7 +141,7 @@ export const createEraser = ({ erasureId, account, alias }: Erasure, ids = new M
       return undefined
     }
     const renamed = { ...before, ...redacted, id: ids.get(id) ?? id, stream: replaceInStreamName(stream) }
-    // Streams outside the Merkle tree have no proofs to preserve and no salt.
+    // Streams outside the Merkle tree have no salt and no proofs, so the event can simply be replaced.
     if (!isStreamCovered(evidenceStreams, stream)) {
       return { before, after: renamed }
     }
@@ -184,7 +187,10 @@ const tryDecodeUriComponent = (part: string): string => {
   }
 }
 
-/** Keeps only the fact that a callback arrived, and how. The hashes are randomized, because they would allow guessing the account. */
+/**
+ * Redacts a callback, leaving only its command and delivery details. The hashes are randomized so that they cannot be used to guess the
+ * account.
+ */
 const redactCallback = ({ command, optPlatform, receivedFrom, receivedAt, contentSha256 }: CallbackEvidence): JsonObject => ({
   command,
   ...(optPlatform !== undefined && { optPlatform }),
@@ -196,14 +202,14 @@ const redactCallback = ({ command, optPlatform, receivedFrom, receivedAt, conten
 })
 
 /**
- * A version 5 UUID that was derived from the event's content would allow guessing the account. The IDs of requests and outcomes are safe,
- * because they are derived from the operation ID alone.
+ * Returns true if the event ID is a version 5 UUID derived from the event's content, which could be used to guess the account. The IDs of
+ * request and outcome events are safe, because they are derived only from the operation ID.
  */
 const hasContentDerivedId = ({ id, data }: RecordedEvent): boolean => id.charAt(14) === '5' && !('operationId' in data)
 
 /**
- * Assigns random IDs to replace the content-derived ones. Facts with the same `occurredAt` are ordered by ID, so the new IDs keep that
- * order. Otherwise, the owner trail could change.
+ * Replaces content-derived event IDs with random ones. Events with the same `occurredAt` are sorted by ID, so the new IDs must preserve
+ * that order. Otherwise, the room's ownership history could change.
  */
 const assignNewIds = (events: readonly RecordedEvent[], namingEvents: ReadonlySet<RecordedEvent>): ReadonlyMap<string, string> => {
   const ids = new Map<string, string>()
@@ -232,7 +238,10 @@ const assignNewIds = (events: readonly RecordedEvent[], namingEvents: ReadonlySe
   return ids
 }
 
-/** Returns a random ID that sorts between two others. It shares a prefix with them only if they are close, and only as much as needed. */
+/**
+ * Returns a random ID that sorts between two other IDs. If those IDs are close together, the result shares the shortest necessary prefix
+ * with them.
+ */
 const createIdBetween = (after = '', before = 'g'): string => {
   const neighbor = after || before
   for (let prefixLength = 0, tries = 0; prefixLength < neighbor.length; tries += 1) {

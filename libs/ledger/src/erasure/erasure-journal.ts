@@ -2,9 +2,15 @@ import { createNonRoomEvent, type EventStore, type RecordedEvent } from '#store'
 import type { Requester } from '#room'
 import { rewriteWithRetry } from './rewrite-with-retry.js'
 
-/** Has one event for each erasure and retention batch. An erasure's event contains the account until it is gone from all other events. */
+/**
+ * This stream has one event per erasure or retention batch. An erasure's event contains the account name until the name has been removed
+ * from all other events.
+ */
 export const erasureJournalStream = 'erasing'
-/** Has one event for each time that an erasure was resumed. It is separate because the revisions of `erasing` number the aliases. */
+/**
+ * An event is added to this stream whenever an erasure is resumed. It is a separate stream because aliases are numbered by their revision
+ * in `erasing`.
+ */
 const resumedStream = 'resumedErasures'
 
 export interface ErasureRequest {

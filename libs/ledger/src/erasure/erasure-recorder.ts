@@ -14,18 +14,21 @@ export const erasureIdOf = ({ metadata }: RecordedEvent): unknown => (metadata['
 /** Builds `metadata.erasure` for a redacted event. It carries the original commitment, so the event's Merkle leaf does not change. */
 export const createErasureMark = (erasureId: string, before: RecordedEvent): JsonObject => {
   const { commitment } = JSON.parse(toMerkleLeaf(before).leaf) as { readonly commitment: string }
-  // The erasure record holds a hash of the redacted event. A later erasure replaces this random nonce, so that hash cannot be used to guess
-  // what the later erasure removed.
+  // The erasure record contains a hash of the redacted event. If the event is erased again, this random nonce is replaced. The old hash
+  // then cannot be used to guess the newly erased data.
   return { id: erasureId, commitment, nonce: getSaltPrefix(before) + randomBytes(12).toString('base64') }
 }
 
 const hashRedactedEvent = (event: RecordedEvent): string => hash('sha256', toMerkleLeaf(event).content, 'base64')
 
-/** The hashes that a `SubjectErased` event records. Other events have none. */
+/** Returns the hashes of the redacted events that a `SubjectErased` event lists. Returns an empty array for other events. */
 export const redactedHashesOf = ({ metadata }: RecordedEvent): readonly string[] =>
   (metadata['remains'] as readonly string[] | undefined) ?? []
 
-/** Records the hashes of redacted events. The record proves that an erasure redacted them, and notifies the feed's consumers. */
+/**
+ * Writes `SubjectErased` events with the hashes of redacted events. They prove that the changes came from an erasure, and they notify feed
+ * consumers.
+ */
 export const createErasureRecorder = (
   store: EventStore,
   { sdkAppId, now }: EnvelopeContext,
@@ -34,7 +37,10 @@ export const createErasureRecorder = (
   const append = createAppendOnce(store)
   const recordStreamOf = (stream: string): string => (stream.startsWith(roomStreamPrefix) ? stream : erasuresStream)
 
-  /** @param stream is the stream that contains the events. A room's records go to its own stream, and all others to `erasures`. */
+  /**
+   * @param stream contains the redacted events. For a room stream, the `SubjectErased` events are appended to the same stream. Otherwise,
+   * they go to `erasures`.
+   */
   const appendAll = async (stream: string, events: readonly RecordedEvent[], erasureId: string, by: string): Promise<void> => {
     if (events.length === 0) {
       return
@@ -45,7 +51,7 @@ export const createErasureRecorder = (
       const chunk = events.slice(from, from + maxEventsPerRecord)
       const remains = chunk.map(hashRedactedEvent)
       records.push({
-        // Derived from the content, so a record is dropped as a duplicate only if it covers the same events.
+        // The ID is derived from the hashes, so this event is deduplicated only if an earlier one covers the same redacted events.
         id: deriveId('erased', erasureId, hash('sha256', remains.join())),
         type: 'SubjectErased',
         data: { erasureId, ...(cursorOf && { cursors: chunk.map(cursorOf) }) },

@@ -24,19 +24,21 @@ import { withRewriteLock } from './rewrite-mutex.js'
 export type { ErasureCounts, ErasureRequest }
 
 export const defaultErasureRetryPolicy: BackoffPolicy = { initialMs: 1_000, maxMs: 60_000 }
-/** Milliseconds for which a request that got no successful response is remembered. */
+/** How long an erasure request is remembered if its client has not received a successful response, in milliseconds. */
 const unconfirmedTtlMs = 3_600_000
 
 export interface ErasuresDeps {
   readonly store: EventStore
   readonly stamp: EnvelopeContext
-  /** The read models that are built from the log and must also be cleared of the account. */
+  /** The read-model databases. The account must be removed from them as well as from the log. */
   readonly derivedFiles: readonly Pick<Projector, 'rewrite' | 'rebuild' | 'compact'>[]
   /** Loads a function that returns an event's feed cursor. */
   readonly loadCursorEncoder: () => Promise<(event: RecordedEvent) => string>
   /** Must drop every cache of events. Called after events were rewritten, or may have been. */
   readonly onRewritten: () => void
-  /** Runs the task with deliveries paused, because they write room IDs from memory into the log. Default: nothing is paused. */
+  /**
+   * Runs the task with event deliveries paused, because they could write cached room IDs back into the log. Default: nothing is paused.
+   */
   readonly withDeliveriesPaused?: (task: () => Promise<void>) => Promise<void>
   /** Removes the account from places outside the ledger. Called before the erasure is complete, possibly more than once. */
   readonly onErased?: (account: string) => Promise<void>
@@ -48,7 +50,7 @@ export interface ErasuresDeps {
   readonly logger: Logger
 }
 
-/** An erasure as clients see it. It does not contain the account. Its counts are 0 until all events are rewritten. */
+/** An erasure as returned by the API. It does not contain the account. Its counts are 0 until all events are rewritten. */
 export interface RecordedErasure extends ErasureCounts {
   readonly erasureId: string
   readonly status: 'running' | 'done'
@@ -63,10 +65,10 @@ type ErasureResult =
   | { readonly refused: 'account-in-use'; readonly roomIds: readonly string[] }
 
 /**
- * Removes accounts from everything that was recorded, and keeps every proof valid (docs/adr/021-…).
+ * Removes accounts from all stored data without invalidating any Merkle proof (docs/adr/021-…).
  *
- * An erasure is written to the journal, applied to the events and derived files, removed from the journal, and then compacted from the
- * disk. Every step is safe to repeat, and the steps that remain after a failure are retried in the background.
+ * An erasure is written to the journal, applied to the events and read models, and removed from the journal. Compaction then removes the
+ * old data from the disk. Every step is idempotent. After a failure, the remaining steps are retried in the background.
  */
 export const createErasures = (deps: ErasuresDeps) => {
   const { store, stamp, derivedFiles, loadCursorEncoder, onRewritten, onErased, shutdownSignal, logger } = deps
@@ -79,8 +81,8 @@ export const createErasures = (deps: ErasuresDeps) => {
   /** The changes made so far by each unfinished erasure that this process began, by erasure ID. */
   const changesInProgress = new Map<string, ErasureChanges>()
   /**
-   * By account, the erasures whose requester has not seen a successful response. This lets a repeated request find its erasure after the
-   * journal has forgotten the account, and lets a retry begin an erasure that never reached the journal.
+   * Erasures whose client has not received a successful response, keyed by account. A repeated request uses this cache to find its erasure
+   * after the account has been removed from the journal. A retry uses it to start an erasure that was never written to the journal.
    */
   const unconfirmed = new LRUCache<string, ErasureRequest & { readonly erasureId: string }>({
     max: 1_000,
@@ -117,7 +119,7 @@ export const createErasures = (deps: ErasuresDeps) => {
     await resumed
   }
 
-  /** The public fields of an erasure. The requester may be the erased person. */
+  /** Returns the public fields of an erasure. The requester is redacted too, because the requester may be the erased person. */
   const describe = (pending: PendingErasure, counts: ErasureCounts) => {
     const { erasureId, reason, by, requestedAt } = pending
     const requestedBy = createEraser(pending).replaceAccount({ ...by })
@@ -138,7 +140,7 @@ export const createErasures = (deps: ErasuresDeps) => {
       })
   }
   const list = async (): Promise<readonly RecordedErasure[]> => {
-    // The journal is read first: an erasure is recorded before it leaves the journal, so none is missed.
+    // Read the journal first. An erasure's final record is written before its journal entry is removed, so this order misses no erasure.
     const allPending = await journal.listPending()
     const recorded = await listRecorded()
     isAnyRecorded ||= allPending.length > 0
@@ -165,17 +167,17 @@ export const createErasures = (deps: ErasuresDeps) => {
     await append(erasuresStream, [{ id: deriveId('erasure', erasureId), type: 'ErasureRequested', data, metadata: metadataOf(by.id) }])
   }
 
-  /** Removes the account from the events and derived files, so that no response contains it. Deliveries must be paused. */
+  /** Removes the account from the events and read models, so that no API response contains it. Deliveries must be paused. */
   const apply = async (pending: PendingErasure, earlierScan: AccountScan, cutoff: bigint): Promise<void> => {
     const { erasureId, account } = pending
     const knownChanges = changesInProgress.get(erasureId)
     const changes = knownChanges ?? { streams: new Set<string>(), ids: new Map<string, string>() }
     const { streams } = await scanForAccount(store, pending, earlierScan)
     isAnyRecorded = true
-    // Drop the caches before writing the records, because a client that receives a record immediately rereads the erased events.
+    // Clear the caches before writing the `SubjectErased` events, because clients reread the erased events as soon as they receive one.
     const currentNames = await rewriteAccount(store, pending, { streams, cutoff, changes }).finally(onRewritten)
     await recordErasure(pending, currentNames)
-    // If another process was interrupted during this erasure, its changes are unknown, so the derived files must be rebuilt.
+    // If this erasure was started by another process, its earlier changes are unknown, so the read models must be rebuilt.
     const summary = { streams: [...changes.streams], ids: [...changes.ids] }
     await Promise.all(derivedFiles.map((file) => (knownChanges ? file.rewrite(summary) : file.rebuild()))).finally(onRewritten)
     await onErased?.(account)
@@ -214,14 +216,17 @@ export const createErasures = (deps: ErasuresDeps) => {
     return (await find(pending.erasureId))!
   }
 
-  /** Finds the erasure that a request repeats. If the account has been recorded again since, the request needs a new erasure. */
+  /**
+   * Finds the earlier erasure for a repeated request. Returns undefined if the account has appeared in new events since then, because that
+   * requires a new erasure.
+   */
   const findRepeated = async (account: string): Promise<RecordedErasure | undefined> => {
     const earlier = unconfirmed.get(account)
     const erasure = earlier && (await find(earlier.erasureId))
     return erasure && (await countAccountMentions(store, account)).events === 0 ? erasure : undefined
   }
 
-  /** Begins the erasures whose first write failed. */
+  /** Starts the erasures that could not be written to the journal earlier. */
   const beginUnconfirmed = async (): Promise<void> => {
     for (const request of Array.from(unconfirmed.values())) {
       if (await find(request.erasureId)) {
@@ -237,7 +242,7 @@ export const createErasures = (deps: ErasuresDeps) => {
     }
   }
 
-  /** Removes the old events from the disk, and marks as done each erasure that has left the journal. */
+  /** Removes the old events from the disk. Then marks the erasures that are no longer in the journal as done. */
   const compact = (): Promise<void> =>
     compactionMutex.runExclusive('compact', async () => {
       const running = (await listRecorded()).filter(({ status }) => status === 'running')
@@ -276,7 +281,7 @@ export const createErasures = (deps: ErasuresDeps) => {
   }
 
   let runningAtLastCheck: readonly string[] = []
-  /** Takes over an erasure that is running at two checks in a row, because the instance that began it may be gone. */
+  /** Takes over an erasure that is still running after two consecutive polls, because the instance that started it may have stopped. */
   const takeoverCheck = new PeriodicTask({
     intervalMs: takeoverCheckMs,
     run: async () => {
@@ -288,7 +293,7 @@ export const createErasures = (deps: ErasuresDeps) => {
       }
     },
     onError: (error) => {
-      // The health checks report an unavailable store, and the next check tries again.
+      // Ignore store outages. The health checks already report them, and the next poll tries again.
       if (!(error instanceof StoreUnavailable)) {
         logger.error({ err: markPersonalData(error) }, 'Could not check for abandoned erasures')
       }
@@ -303,11 +308,12 @@ export const createErasures = (deps: ErasuresDeps) => {
      * @throws StoreUnavailable
      */
     list,
-    /** Counts the events that name an account, without changing anything. @throws StoreUnavailable */
+    /** Counts the events that mention an account, without changing anything. @throws StoreUnavailable */
     count: (account: string): Promise<ErasureCounts> => countAccountMentions(store, account),
     /**
-     * Resolves when no response names the account anymore. The disk is compacted later. Repeating a failed request continues its erasure.
-     * @throws StoreUnavailable the erasure may have begun, and then continues in the background
+     * Erases an account, and resolves once no API response contains it. The disk is compacted later. Repeating a failed request continues
+     * the same erasure.
+     * @throws StoreUnavailable if the store failed. If the erasure had already started, it continues in the background.
      */
     erase: async (request: ErasureRequest): Promise<ErasureResult> => {
       if (mentionsAccount(request.reason, request.account)) {
@@ -337,7 +343,7 @@ export const createErasures = (deps: ErasuresDeps) => {
         shutdownSignal?.addEventListener('abort', () => void takeoverCheck.stop())
       }
     },
-    /** Resolves when the compaction in flight has ended. */
+    /** Resolves when any running compaction has finished. */
     waitForCompaction: (): Promise<void> => compactionMutex.runExclusive('compact', async () => undefined),
   }
 }

@@ -10,7 +10,7 @@ import { erasureIdOf } from './erasure-recorder.js'
 /** The scan yields to the event loop after this many events. */
 const batchSize = 200
 
-/** The number of rooms and events that named the account. */
+/** The number of rooms and events that mentioned the account. */
 export interface ErasureCounts {
   readonly rooms: number
   readonly events: number
@@ -22,7 +22,10 @@ export interface AccountScan {
   readonly position: bigint
 }
 
-/** True for the progress streams of consumers, webhooks, and forwards. They refer to other events by ID. */
+/**
+ * Returns true for a stream that tracks the delivery progress of a feed consumer, webhook, or callback forwarder. These streams refer to
+ * other events by ID.
+ */
 export const isProgressStream = (stream: string): boolean => /^(feedConsumer|webhook|forward)-/.test(stream)
 
 const createMatcher = (account: string) => createEraser({ erasureId: '', account, alias: '' })
@@ -30,8 +33,9 @@ const createMatcher = (account: string) => createEraser({ erasureId: '', account
 export const mentionsAccount = (text: string, account: string): boolean => createMatcher(account).appearsIn(text)
 
 /**
- * Finds the streams that an erasure must visit: those that name the account, those that it has already rewritten, and all progress streams.
- * @param earlierScan is extended with the events that were appended since
+ * Finds the streams that an erasure must process. These are streams that mention the account, streams that the erasure has already
+ * rewritten, and all delivery progress streams.
+ * @param earlierScan is a previous result to continue from, so that only newer events are scanned
  */
 export const scanForAccount = async (
   store: EventStore,
@@ -73,7 +77,7 @@ export const countAccountMentions = async (store: EventStore, account: string): 
   return { rooms, events }
 }
 
-/** Finds the rooms whose next callback or reconciliation check would record the account again. */
+/** Finds the rooms where the next callback or reconciliation check would store the account name again. */
 export const findRoomsInUse = async (store: EventStore, account: string, streams: Iterable<string>): Promise<readonly string[]> => {
   const matcher = createMatcher(account)
   const roomIds: string[] = []

@@ -10,8 +10,8 @@ const maskLegacyCursor = (text: string): string =>
   (legacyCursorStart.test(text) ? rewriteCursor(text, maskEventIdsInCursor) : undefined) ?? text
 
 /**
- * Finds stored cursors from earlier releases and computes their replacements. These cursors contain parts of event IDs, which would allow
- * guessing the erased content.
+ * Finds stored cursors from earlier releases and computes their replacements. These cursors contain parts of event IDs, which could be
+ * used to guess the erased content.
  * @param position events at or after this position are left unchanged
  * @throws StoreUnavailable
  */

@@ -16,26 +16,26 @@ interface RetentionDeps extends Omit<
   ErasuresDeps,
   'loadCursorEncoder' | 'withDeliveriesPaused' | 'onErased' | 'shutdownSignal' | 'takeoverCheckMs'
 > {
-  /** A room is emptied this many days after its last life ended. 0 disables retention. */
+  /** A room's data is removed this many days after the room was last destroyed. 0 disables retention. */
   readonly days: number
   readonly roomIndex: Pick<RoomIndex, 'listRooms' | 'waitFor'>
 }
 
 export interface RetentionStatus {
   readonly days: number
-  /** Rooms that were destroyed before this time are emptied. */
+  /** The retention cutoff. Data is removed from rooms that were destroyed before this time. */
   readonly before: string
-  /** The number of rooms that have been emptied since the service started. */
+  /** The number of rooms whose data has been removed since the service started. */
   readonly rooms: number
 }
 
 const dayMs = 24 * 3_600_000
 /** Milliseconds between two checks for shutdown. */
 const pollIntervalMs = 500
-/** The number of rooms that are emptied in one batch. */
+/** The number of expired rooms to process in one batch. */
 const batchSize = 200
 
-/** Redacts an event of an expired room. Only its recording time and its Merkle leaf remain. */
+/** Redacts an event of an expired room. Only the time at which it was stored and its Merkle leaf remain. */
 const toEmptiedEvent = (erasureId: string, stream: string, event: RecordedEvent): RecordedEvent => ({
   ...event,
   stream,
@@ -45,7 +45,7 @@ const toEmptiedEvent = (erasureId: string, stream: string, event: RecordedEvent)
   metadata: { schema: 1, recordedAt: event.metadata['recordedAt'] ?? null, erasure: createErasureMark(erasureId, event) },
 })
 
-/** Empties rooms that are older than the retention period. Their Merkle leaves are kept, so every proof stays valid. */
+/** Removes the data of rooms that are older than the retention period. Their Merkle leaves remain, so every proof stays valid. */
 export const createRetention = (deps: RetentionDeps) => {
   const { store, stamp, derivedFiles, onRewritten, logger, days, roomIndex, retryPolicy = defaultErasureRetryPolicy } = deps
   const recorder = createErasureRecorder(store, stamp)
@@ -56,14 +56,14 @@ export const createRetention = (deps: RetentionDeps) => {
   let unfinishedBatchId: string | undefined
   let needsCompaction = false
 
-  /** Returns the room's events, or none if the room has been used since the cutoff or has an open operation. */
+  /** Returns the events of an expired room. Returns an empty array if the room has been used since the cutoff or has an open operation. */
   const readIfExpired = async (roomId: string, before: string): Promise<readonly RecordedEvent[]> => {
     const events = await Array.fromAsync(store.readStream(toRoomStreamName(roomId)))
     const { life, operations } = foldRoom(readRoomEvents(events, isRoomNotFound))
     return life?.status === 'destroyed' && life.updatedAt < before && !operations.some(isOperationOpen) ? events : []
   }
 
-  /** Returns the rooms that can be emptied now. The index may be behind, and does not consider open operations. */
+  /** Returns the rooms that have really expired. The room index is not enough, because it may lag and it ignores open operations. */
   const filterExpired = async (roomIds: readonly string[], before: string): Promise<readonly string[]> => {
     const expiredIds: string[] = []
     for (const roomId of roomIds) {
@@ -81,7 +81,7 @@ export const createRetention = (deps: RetentionDeps) => {
     }
     const erasureId = randomUUID()
     unfinishedBatchId = erasureId
-    // The last event of the log cannot be rewritten, so this marker goes first.
+    // Append a marker first, because the last event in the log cannot be rewritten.
     await store.append(erasureJournalStream, [createNonRoomEvent('RoomsEmptied', { erasureId }, stamp.now())], 'any')
     const changes = await rewriteWithRetry(store, async () => {
       const batch: EventReplacement[] = []
@@ -99,7 +99,7 @@ export const createRetention = (deps: RetentionDeps) => {
       const ids = changes.map((change) => [change.before.id, change.after.id] as const)
       await Promise.all(derivedFiles.map((file) => file.rewrite({ streams, ids })))
       onRewritten()
-      // The record comes last, so a missing record tells `finishInterrupted` that the steps above may be missing too.
+      // Write the erasure record last. If it is missing after a crash, `finishInterrupted` knows that the steps above may be incomplete.
       const emptiedEvents = changes.map(({ after }) => after).toSorted((a, b) => Number(a.position - b.position))
       await recorder.appendAll(emptiedRoomPrefix, emptiedEvents, erasureId, 'room-ledger')
       rooms += streams.length
@@ -107,7 +107,7 @@ export const createRetention = (deps: RetentionDeps) => {
     unfinishedBatchId = undefined
   }
 
-  /** Finds the batches that emptied more events than they recorded. */
+  /** Finds interrupted retention batches. Such a batch has redacted more events than its erasure records list. */
   const findUnrecordedBatches = async (): Promise<Set<string>> => {
     const markers = await Array.fromAsync(store.readStream(erasureJournalStream))
     if (!markers.some(({ type }) => type === 'RoomsEmptied')) {
@@ -154,7 +154,10 @@ export const createRetention = (deps: RetentionDeps) => {
   }
   const resume = (): Promise<void> => withRewriteLock(store, finishInterrupted)
 
-  /** Lists destroyed rooms, oldest first. Waits for the index, which would otherwise miss rooms. @returns undefined on shutdown */
+  /**
+   * Lists destroyed rooms, oldest first. Waits for the index to catch up, so that no room is missed.
+   * @returns undefined on shutdown
+   */
   const listDestroyed = async (cursor: string | undefined) => {
     const head = await store.head()
     while (!stopping.signal.aborted) {
@@ -174,7 +177,7 @@ export const createRetention = (deps: RetentionDeps) => {
       await resume()
     }
     const before = getCutoff()
-    // The cursor moves past rooms that cannot be emptied yet, so they do not block the rooms after them.
+    // The cursor advances past rooms that have not expired yet, so they do not block the rooms after them.
     let page = days > 0 ? await listDestroyed(undefined) : undefined
     while (page) {
       const candidates = page.items.filter(({ updatedAt }) => updatedAt < before).map(({ roomId }) => roomId)
@@ -202,7 +205,7 @@ export const createRetention = (deps: RetentionDeps) => {
       await runOnce()
       backoff.reset()
       nextRunInMs = dayMs
-      // Without retention, the only job is to compact after a batch that `resume` has finished.
+      // If retention is disabled, this task runs only once, to compact the store after `resume` has finished an interrupted batch.
       if (days === 0) {
         void task.stop()
       }
@@ -213,14 +216,14 @@ export const createRetention = (deps: RetentionDeps) => {
     },
   })
   return {
-    /** Null if rooms are kept forever. */
+    /** Returns null if retention is disabled and rooms are stored indefinitely. */
     status: (): RetentionStatus | null => (days === 0 ? null : { days, before: getCutoff(), rooms }),
     /** Finishes the batches that a crash has interrupted. Call this before serving requests. @throws StoreUnavailable */
     resume,
     start: (): void => task.start(),
     stop: async (): Promise<void> => {
       stopping.abort()
-      // Shutdown waits for the current batch, but not for a compaction, which can take much longer.
+      // Shutdown waits for the current batch. It does not wait for compaction, which can take much longer.
       void task.stop()
       await emptying.catch(() => undefined)
     },

@@ -9,9 +9,12 @@ import { findRoomsInUse, isProgressStream } from './find-account.js'
 import { erasureIdOf } from './erasure-recorder.js'
 import { rewriteWithRetry } from './rewrite-with-retry.js'
 
-/** What all attempts of one erasure have changed in this process. It includes writes that failed, because they may have taken effect. */
+/**
+ * The changes that an erasure has made in this process, across all attempts. Failed writes are included, because they may have taken
+ * effect.
+ */
 export interface ErasureChanges {
-  /** Both the old and the new name of a renamed stream. */
+  /** The changed streams. A renamed stream is listed under both its old and its new name. */
   readonly streams: Set<string>
   /** New event IDs by old ID. */
   readonly ids: Map<string, string>
@@ -21,11 +24,14 @@ interface RewriteOptions {
   readonly streams: ReadonlySet<string>
   /** The position at which this attempt began. Later events are left alone. */
   readonly cutoff: bigint
-  /** Extended by this attempt. */
+  /** The changes from earlier attempts. This attempt adds its own changes to them. */
   readonly changes: ErasureChanges
 }
 
-/** The claim of an Idempotency-Key holds a hash of the request, from which the account could be guessed. */
+/**
+ * Redacts the idempotency key claims of erased requests. Each claim contains a hash of its request, which could be used to guess the
+ * account.
+ */
 const redactClaims = async (store: EventStore, erasedEvents: readonly RecordedEvent[]): Promise<void> => {
   const requests = erasedEvents.filter(({ data }) => 'requestedBy' in data && 'operationId' in data)
   await rewriteWithRetry(store, async () => {
@@ -56,8 +62,8 @@ export const rewriteAccount = async (
   const roomsInUse = isResumed ? await findRoomsInUse(store, pending.account, streams) : []
 
   /**
-   * A resumed erasure also covers the events that were written while it was interrupted, such as access log entries. The exception is a
-   * room that is new or in use again: its later events are new data.
+   * Reads the events to erase. A resumed erasure also covers events that were written during the interruption, such as access log entries.
+   * The exception is a room that was created or became active again in the meantime, because its later events count as new data.
    */
   const readErasable = async (stream: string): Promise<readonly RecordedEvent[]> => {
     const events = await read(stream)
@@ -68,7 +74,7 @@ export const rewriteAccount = async (
   }
 
   const currentNames = new Set<string>()
-  // Progress streams come last, because they need the new IDs of the events that they refer to.
+  // Rewrite the delivery progress streams last, because they need the new IDs of the events that they refer to.
   for (const stream of [...streams].toSorted((a, b) => Number(isProgressStream(a)) - Number(isProgressStream(b)))) {
     changes.streams.add(stream)
     const rewritten = await rewriteWithRetry(store, async () => eraser.eraseIn(await readErasable(stream)))
@@ -76,7 +82,8 @@ export const rewriteAccount = async (
     changes.streams.add(currentName)
     currentNames.add(currentName)
     if (currentName.startsWith(roomStreamPrefix)) {
-      // Read from the store, because an earlier attempt may have rewritten the room and failed before it reached the claims.
+      // Reread the stream, because an earlier attempt may have rewritten its events but failed before redacting their idempotency key
+      // claims.
       const erasedEvents = (await read(currentName)).filter((event) => erasureIdOf(event) === pending.erasureId)
       await redactClaims(store, erasedEvents)
     }

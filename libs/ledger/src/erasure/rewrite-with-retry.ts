@@ -1,6 +1,6 @@
 import type { EventStore, EventReplacement } from '#store'
 
-/** Computes changes and applies them. Computes them again if another instance has rewritten the same events in the meantime. */
+/** Computes event replacements and applies them. Starts over if another instance has rewritten the same events in the meantime. */
 export const rewriteWithRetry = async (
   store: EventStore,
   computeChanges: () => Promise<readonly EventReplacement[]>,

@@ -11,7 +11,7 @@ const legacyLedgerPath = 'data/room-ledger.db'
 
 /**
  * Prevents starting an empty ledger by mistake. Looks for an existing ledger at the legacy path or under another name in `DATA_DIR`, and
- * for derived files that show that a ledger exists somewhere else.
+ * for read-model databases, which indicate that a ledger exists somewhere else.
  * @returns the problem and how to fix it, or undefined if it is safe to create a new ledger
  */
 export const findOtherLedger = async (settings: LedgerSettings): Promise<SettingProblem | undefined> => {

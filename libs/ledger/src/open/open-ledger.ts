@@ -10,8 +10,8 @@ import { openStore, type OpenedStore, type OpenStoreOptions } from './open-store
 /**
  * Opens the configured ledger, and initializes it if it is new.
  * @param onWaiting see `OpenStoreOptions`
- * @throws SettingsError if the ledger belongs to a different application, whose rooms would all be recorded as gone, or if the settings
- *   may have been meant for another ledger
+ * @throws SettingsError if the settings may have been meant for another ledger, or if the ledger belongs to a different application. With
+ *   the wrong application, reconciliation would mark every room as destroyed.
  * @throws Error with the setting's name if the store cannot be opened
  */
 export const openLedger = async (settings: Settings, logger: Logger, onWaiting?: OpenStoreOptions['onWaiting']): Promise<OpenedStore> => {

@@ -11,7 +11,7 @@ import {
 import { deriveId } from '../envelope.js'
 import { observeRoom, type RoomCheckDeps } from '../reconciliation/reconcile-room.js'
 
-/** Makes the REST call for a command. The permit is its reserved slot in the vendor's rate limit. */
+/** Makes the vendor REST call for a command. `permit` is the rate limit slot that was reserved for the call. */
 export type VendorCall = (permit: CallPermit) => Promise<VendorCallResult>
 
 export interface VendorCallDeps extends RoomCheckDeps {
@@ -20,8 +20,8 @@ export interface VendorCallDeps extends RoomCheckDeps {
 }
 
 /**
- * Calls the vendor once and records the outcome. A vendor failure never throws: an unclear outcome is recorded as unresolved and left to
- * the operation reconciler.
+ * Calls the vendor once and stores the outcome. It does not throw if the vendor call fails. An unclear outcome is stored as unresolved,
+ * and the operation reconciler resolves it later.
  */
 export const callVendorAndRecordOutcome = async (
   deps: VendorCallDeps,
@@ -57,7 +57,7 @@ const toOutcome = (operationId: string, result: VendorCallResult): Outcome => {
 }
 
 /**
- * Handles a create request for a room that already exists and belongs to us. The request succeeds only if the existing room matches it.
+ * Handles a request to create a room that already exists in this application. It succeeds only if the room matches the request.
  * If the room cannot be read right now, the operation stays open.
  * @returns undefined if the vendor's original response should be recorded
  */

@@ -7,13 +7,18 @@ import { deriveId } from '../envelope.js'
 export const deriveOperationId = (requestedBy: Requester, key: string): string =>
   deriveId('operation', requestedBy.kind, requestedBy.id, key)
 
-/** Replaces the request hash after an erasure. A request with that key then returns the redacted operation. */
+/**
+ * An erasure replaces the request hash in an idempotency key claim with this value. Reusing the key then returns the redacted operation.
+ */
 export const erasedClaimHash = 'erased'
 
-/** Returns the stream that stores the claim of an operation's key. */
+/** Returns the name of the stream that stores an operation's idempotency key claim. */
 export const claimStreamOf = (operationId: string): string => `idempotency-${operationId}`
 
-/** Finds an existing claim of the operation's key. `roomId` is set only after an erasure, which may have changed the room's ID. */
+/**
+ * Finds an operation's idempotency key claim, if there is one. `roomId` is set only after an erasure, which may have changed the room's
+ * ID.
+ */
 export const findClaim = async (
   store: EventStore,
   operationId: string,
@@ -25,8 +30,8 @@ export const findClaim = async (
 }
 
 /**
- * Claims a key for one command, permanently and across all instances. The operation ID is derived from the credential and the key, and
- * the stream with that ID accepts only one claim.
+ * Reserves an idempotency key for one command, permanently and across all instances. The operation ID is derived from the credential and
+ * the key, and only the first append to that ID's stream succeeds.
  * @param recorded is the existing operation with that ID, if there is one
  * @returns false if the key was already used for a different command or on behalf of a different person
  */
@@ -38,13 +43,14 @@ export const claimIdempotencyKey = async (
 ): Promise<boolean> => {
   const { operationId, requestedBy } = command
   const sha256 = hashOf(command, requestedBy.onBehalfOf)
-  // The event ID includes the request hash, so an identical claim is a retry, and a different body or person is a conflict.
+  // The event ID includes the request hash. An identical request therefore counts as a retry, while a different body or `On-Behalf-Of`
+  // value causes a conflict.
   const claim = createNonRoomEvent('IdempotencyKeyClaimed', { operationId, sha256 }, now(), deriveId('claim', operationId, sha256))
   if (recorded === undefined && (await store.append(claimStreamOf(operationId), [claim], 'noStream')).ok) {
     return true
   }
   const claimedHash = (await findClaim(store, operationId))?.sha256
-  // Release 9db1f1e left the person out of the hash, so only the recorded operation identifies them.
+  // Release 9db1f1e did not include `On-Behalf-Of` in the hash, so compare it with the stored operation instead.
   if (recorded !== undefined && claimedHash === hashOf(command)) {
     return isSamePerson(recorded.requestedBy.onBehalfOf, requestedBy.onBehalfOf)
   }

@@ -8,11 +8,11 @@ import { isRefusal, type Refusal } from '../refusal.js'
 import { claimIdempotencyKey, findClaim, deriveOperationId } from './idempotency.js'
 import { callVendorAndRecordOutcome, type VendorCallDeps, type VendorCall } from './call-vendor.js'
 
-/** Limits the queue of each room. With a longer queue, a hanging vendor would keep commands waiting for minutes. */
+/** Limits each room's command queue, so that commands do not wait for minutes when the vendor API hangs. */
 const maxCommandsPerRoom = 100
 const retryAfterMs = 1000
 
-/** The vendor limits each API separately. A slot is reserved before the request is recorded, so that an overload records nothing. */
+/** The vendor rate-limits each API separately. A slot is reserved first, so that a throttled request is never stored. */
 const rateLimitedApis: Readonly<Record<OperationKind, WriteCommand>> = {
   'create-room': 'createRoom',
   'update-room': 'updateRoomInfo',
@@ -20,7 +20,7 @@ const rateLimitedApis: Readonly<Record<OperationKind, WriteCommand>> = {
   'destroy-room': 'destroyRoom',
 }
 
-/** Wraps the room mutex so that a command is rejected when `maxPerRoom` commands already hold or wait for the lock of its room. */
+/** Wraps the room mutex with a queue limit. A command is rejected if its room already has `maxPerRoom` commands running or waiting. */
 export const createCommandQueue = (roomMutex: KeyedMutex, maxPerRoom = maxCommandsPerRoom) => {
   const limiter = new ConcurrencyLimiter({ maxPerKey: maxPerRoom })
   return async <Result>(roomId: string, task: () => Promise<Result>): Promise<Result | Refusal> => {
@@ -46,7 +46,7 @@ export interface OperationRequest extends Omit<OperationCommand, 'operationId' |
 interface OperationRunnerDeps extends VendorCallDeps {
   readonly store: EventStore
   readonly requireReason: boolean
-  /** Ends all waits for completion, because a service that is shutting down no longer accepts the callbacks that complete operations. */
+  /** Stops waiting for operations to complete. During shutdown, the service no longer accepts the callbacks that would complete them. */
   readonly shutdownSignal: AbortSignal
   /** Called if the store fails after the vendor call. The operation stays open until a callback or a reconciliation check resolves it. */
   readonly onOutcomeNotRecorded: (operation: Operation, error: StoreUnavailable) => void
@@ -58,11 +58,11 @@ interface OperationRunnerDeps extends VendorCallDeps {
  * 2. Claim the idempotency key.
  * 3. Record the request.
  * 4. Call the vendor and record the outcome.
- * 5. Optionally, wait for the fact that confirms the operation.
+ * 5. Optionally, wait for the room event that confirms the operation.
  */
 export const createOperationRunner = (deps: OperationRunnerDeps) => {
   const { ledger, store, now, live, requireReason, shutdownSignal } = deps
-  // The vendor does not guarantee ordering, so a room's next call is sent only after the previous one has a response.
+  // The vendor does not guarantee ordering, so send only one request per room at a time.
   const enqueue = createCommandQueue(deps.roomMutex)
 
   const recordAndCall = async (
@@ -100,7 +100,7 @@ export const createOperationRunner = (deps: OperationRunnerDeps) => {
   const start = async (request: OperationRequest): Promise<Operation | Refusal> => {
     const command = toCommand(request)
     const claim = request.idempotencyKey === undefined ? undefined : await findClaim(store, command.operationId)
-    // A retry does not call the vendor, so it gets a response even if the vendor is unreachable.
+    // A retry returns the stored operation without calling the vendor, so it works even if the vendor is unreachable.
     const recorded = claim && (await ledger.findOperation(claim.roomId ?? command.roomId, command.operationId))
     if (recorded) {
       return (await claimIdempotencyKey(store, now, command, recorded)) ? recorded : { refused: 'idempotency-key-reused' }
@@ -114,7 +114,7 @@ export const createOperationRunner = (deps: OperationRunnerDeps) => {
 
   const waitForCompletion = async (started: Operation, deadline: number): Promise<Operation> => {
     for (let operation = started; ;) {
-      // Subscribe before reading, so that no change is missed. The timeout picks up writes by other instances.
+      // Subscribe before reading, so that no change is missed. Other instances send no notification, so also poll after a timeout.
       const change = ledger.waitForChange(operation.roomId, Math.max(0, Math.min(250, deadline - performance.now())))
       operation = (await ledger.findOperation(operation.roomId, operation.operationId).catch(ignoreUnavailable)) ?? operation
       if (!isOperationOpen(operation) || performance.now() >= deadline || shutdownSignal.aborted) {

@@ -15,12 +15,12 @@ import { createRequestLookup, type RequestAttribution } from './request-lookup.j
 import type { LoadedSegment, RoomReader } from './room-reader.js'
 
 interface OwnersQuery extends AsOf {
-  /** Default: no limit, because a partial trail is weak evidence. */
+  /** Default: no limit, because an incomplete ownership history is of little use in an audit. */
   readonly limit?: number | undefined
   readonly cursor?: string | undefined
 }
 
-/** An entry of the owner trail. It includes the requester and the reason if the change was requested through this service. */
+/** An entry in a room's ownership history. It includes the requester and the reason if the change was requested through this service. */
 type OwnersItem = Omit<OwnerTrailItem, 'revision'> & RequestAttribution & { readonly position: string }
 
 export interface OwnersPage extends Page<OwnersItem> {
@@ -29,7 +29,7 @@ export interface OwnersPage extends Page<OwnersItem> {
   readonly notes?: readonly string[]
 }
 
-/** Builds a page of a room's owners in chronological order, with the gaps between them. */
+/** Builds a page of a room's owners in chronological order, including any gaps in the ownership history. */
 export const buildOwnerPage = (
   roomId: string,
   room: RoomState,
@@ -41,10 +41,16 @@ export const buildOwnerPage = (
   return start === undefined ? { refused: 'bad-cursor' } : toPage(roomId, [trail], trail.items.slice(start), limit)
 }
 
-/** The maximum number of uncertain ranges to read separately. With more, the whole room is read. */
+/**
+ * The maximum number of stream segments with uncertain ownership times to read separately. If there are more, the whole stream is read
+ * instead.
+ */
 const maxUncertainRanges = 20
 
-/** Returns the same page as `buildOwnerPage`, but reads only the lives on that page and the lives that contain uncertain times. */
+/**
+ * Returns the same page as `buildOwnerPage` without loading the whole room. It reads only the stream segments that are on the page or that
+ * contain uncertain ownership times.
+ */
 export const readOwnerPage = async (
   reader: RoomReader<OwnerTrailEntry>,
   roomId: string,
@@ -94,7 +100,7 @@ export const readOwnerPage = async (
 }
 
 type AttributedItem = OwnerTrailItem & RequestAttribution
-/** The owner trail of one segment. */
+/** The ownership history of one segment of a room's stream. */
 type Trail = ReturnType<typeof buildTrail>
 
 const startOf = ({ from }: RoomSegment): number => from?.revision ?? 0
@@ -125,8 +131,8 @@ const toPage = (roomId: string, trails: readonly Trail[], remaining: readonly At
 }
 
 /**
- * Returns the index after the item that the cursor points to, or undefined if the cursor is invalid. A cursor includes the link because
- * one event can produce two items: the new owner, and a previous owner that is known only from that event.
+ * Returns the index after the item that the cursor points to, or undefined if the cursor is invalid. The cursor includes the item's `link`
+ * field, because one event can produce two items: one for the new owner, and one for a previous owner that no earlier event reported.
  */
 const findStartIndex = (items: readonly OwnerTrailItem[], room: RoomState, cursor: string): number | undefined => {
   const cursorKey = decodeListCursor(cursor, ['count', 'text'])

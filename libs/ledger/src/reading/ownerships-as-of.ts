@@ -4,19 +4,22 @@ import { wasOwnerAt, getRoomOwnerships, type Ownership, type AsOf } from '#room'
 import type { Refusal } from '../refusal.js'
 import type { RoomLedger } from '../room-ledger.js'
 
-/** The work limits for one page. When either is reached, the page ends even if it is not full. */
+/** Limits how many rooms and events are read for one page. When either limit is reached, the page ends even if it is not full. */
 const maxRooms = 200
 const maxFacts = 50_000
 
 /** The cursor contains the room to continue with, and how many of its items were already returned. */
 type OwnershipsQuery = AsOf & PageRequest
 
-/** `certain` is set only for a query with `at`. It is false if `at` falls within the bounds of an uncertain start or end. */
+/**
+ * `certain` is set only if the query has an `at` time. It is false if the ownership's start or end time is imprecise, so that it may not
+ * include `at`.
+ */
 export type OwnershipAsOf = Ownership & { readonly certain?: boolean }
 
 /**
- * Lists an account's ownerships as of another time, by reading the stream of each candidate room. Items are sorted by room ID, so that
- * pages are stable under concurrent changes, and chronologically within a room.
+ * Lists the rooms that an account owned as of a given time, by reading the stream of each candidate room. Items are sorted by room ID and
+ * then by time, so that pagination is stable during concurrent changes.
  */
 export const readOwnershipsAsOf = async (
   roomIndex: Pick<RoomIndex, 'roomsPossiblyOwnedBy'>,

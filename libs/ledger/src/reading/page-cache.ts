@@ -17,7 +17,7 @@ export const createPageCache = () => {
     maxSize: maxCharacters,
     sizeCalculation: ({ page }, key) => key.length + page.text.length,
   })
-  /** Counts the calls of `clear`. */
+  /** Incremented each time the cache is cleared. */
   let generation = 0
 
   /**
@@ -43,7 +43,8 @@ export const createPageCache = () => {
       const generationAtStart = generation
       const page = await readAsText()
       if (generation !== generationAtStart) {
-        // The page may contain erased data. `version` is outdated too, so the new result is not cached.
+        // The cache was cleared during the load, so the page may contain erased data. Load it again, and do not cache the result because
+        // `version` is outdated.
         return readAsText()
       }
       if (!isRefusal(page)) {
@@ -63,7 +64,10 @@ export const createPageCache = () => {
     return loadsInFlight.get(loadKey) as Promise<SerializedJson<Page> | Refusal>
   }
 
-  /** Drops all pages, including those that are being loaded. Call this after events were rewritten: versions can then repeat. */
+  /**
+   * Drops all pages, including those that are being loaded. Call this after events are rewritten, because the same version may then refer
+   * to different content.
+   */
   const clear = (): void => {
     generation += 1
     pages.clear()

@@ -12,10 +12,10 @@ export interface PositionWaiterDeps {
   readonly roomIndex: Pick<RoomIndex, 'status' | 'waitFor'>
 }
 
-/** The source of a response: the room streams (`ledger`), which are never behind, or the room index. */
+/** The data source for a response. The room streams (`ledger`) are always up to date, while the room index can lag. */
 type ReadModel = 'ledger' | 'roomIndex'
 
-/** How long a read waits for data that it requires. */
+/** The maximum time that a read waits for a read model or projection to catch up. */
 export const maxCatchUpWaitMs = 5000
 /** How long a read without `minPosition` waits for this instance's own writes. */
 const ownWritesWaitMs = 500
@@ -24,11 +24,14 @@ const pollIntervalMs = 50
 
 /**
  * Provides read-your-writes consistency. The returned function resolves when the read model has reached `minPosition`, a `position` from
- * an earlier response. It returns a refusal if the position is invalid or is not reached within 5 s. Without `minPosition`, it waits up
+ * an earlier response. It returns a `Refusal` if the position is invalid or is not reached within 5 s. Without `minPosition`, it waits up
  * to 500 ms for this instance's own writes, and then lets the read proceed.
  */
 export const createPositionWaiter = ({ store, ledger, roomIndex }: PositionWaiterDeps) => {
-  /** An erasure can rename a room, so that a position is never found. Such a position is old and counts as reached. */
+  /**
+   * An erasure can rename a room's stream, after which its old positions can no longer be found. Those positions are treated as already
+   * reached.
+   */
   const hasAnyErasure = async (): Promise<boolean> => {
     for await (const _ of store.readStream(erasuresStream, { limit: 1 })) {
       return true

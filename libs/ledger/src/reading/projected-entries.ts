@@ -22,10 +22,9 @@ const [firstPauseMs, maxPauseMs] = [2, 50]
 export type ProjectionReader = Pick<Projections, 'readEmitted' | 'readEmittedFor'>
 
 /**
- * Reads the entries that a projection emitted for a room's facts, in recording order. A duplicate fact has an entry too, but the room
- * ignores that fact, so its entry is omitted. If the projection has not emitted every fact within 5 s, this returns a refusal instead of
- * an incomplete list.
- * @param events are the events that `room` was folded from. Default: its whole stream.
+ * Reads the entries that a projection emitted for a room's events, in the order in which they were stored. Entries for duplicate events
+ * are omitted. If the projection does not catch up within 5 s, this returns a `Refusal` instead of an incomplete list.
+ * @param events are the events that were used to build `room`. Default: the room's whole stream.
  */
 export const readProjectedEntries = async <Entry extends ProjectedEntry>(
   projections: ProjectionReader,
@@ -50,7 +49,10 @@ export const readProjectedEntries = async <Entry extends ProjectedEntry>(
   return entries ?? { refused: 'not-caught-up' }
 }
 
-/** Waits for the entry of the room's newest fact. A projection emits one entry per fact in recording order, so that entry is the last. */
+/**
+ * Waits until the projection has processed the room's newest fact (state change event). Entries are emitted in stream order, so only the
+ * last entry has to be checked.
+ */
 const waitForLastFact = async (projections: ProjectionReader, stream: string, { factRevision }: RoomState): Promise<boolean> => {
   const deadline = performance.now() + maxCatchUpWaitMs
   const backoff = new Backoff({ initialMs: firstPauseMs, maxMs: maxPauseMs })

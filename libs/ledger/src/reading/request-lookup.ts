@@ -5,7 +5,10 @@ export interface RequestAttribution {
   readonly reason?: string
 }
 
-/** Creates a lookup of an operation's requester and reason. It returns an empty object for a change that was not requested here. */
+/**
+ * Creates a function that looks up an operation's requester and reason. It returns an empty object if the change was not requested through
+ * this service.
+ */
 export const createRequestLookup = ({ operations }: RoomState): ((operationId: string | undefined) => RequestAttribution) => {
   const byId = new Map(operations.map((operation) => [operation.operationId, operation]))
   return (operationId) => {

@@ -6,18 +6,18 @@ import { isRefusal, type Refusal } from '../refusal.js'
 import { createRequestLookup, type RequestAttribution } from './request-lookup.js'
 import type { LoadedSegment, RoomReader } from './room-reader.js'
 
-/** The cursor contains the last returned entry's revision in the room's stream, so it stays valid when the projection is rebuilt. */
+/** The cursor contains the room stream revision of the last returned entry, so it stays valid when the projection is rebuilt. */
 export interface HistoryQuery extends AsOf, PageRequest {
   readonly order: 'asc' | 'desc'
   readonly types?: readonly string[] | undefined
   /** Filters by `occurredAt`. `from` is inclusive and `to` is exclusive. Both are RFC 3339, in UTC, with milliseconds. */
   readonly from?: string | undefined
   readonly to?: string | undefined
-  /** Includes requests and outcomes along with the facts. */
+  /** Includes API requests and their outcomes, in addition to the room's state changes. */
   readonly includeOperations: boolean
 }
 
-/** Reads a page of a room's history in recording order. It loads only as much of the room as the page needs. */
+/** Reads a page of a room's history in the order in which it was stored. Loads only the part of the stream that the page needs. */
 export const readHistoryPage = async (reader: RoomReader<HistoryFact>, roomId: string, query: HistoryQuery) => {
   const { order, limit, cursor } = query
   // Cursors from release 9db1f1e contain a second number.
@@ -69,7 +69,7 @@ const isVisibleAsOf = ({ metadata }: RoomEvent, asOf: AsOf): boolean =>
 /** Converts a request or an outcome to a history entry. */
 const toCallEntry = ({ id, type, revision, data, metadata: { occurredAt, timeSource, recordedAt, source, actor } }: RoomEvent) => ({
   revision,
-  // A request has no life, because it is not yet known which life it will affect.
+  // A room can be destroyed and created again. When a request is made, it is not yet known which incarnation it will affect.
   life: null,
   eventId: id,
   type,

@@ -19,12 +19,15 @@ export interface RoomReaderDeps {
   readonly roomIndex: Pick<RoomIndex, 'findSegment' | 'lastFactRevisionOf' | 'uncertainLives'>
 }
 
-/** One or more consecutive lives of a room, with their projected entries. */
+/**
+ * A segment of a room's stream with its projected entries. It covers one or more consecutive incarnations of the room (creation to
+ * destruction).
+ */
 export interface LoadedSegment<Entry> extends RoomSegment {
-  /** The state folded from the events of these lives only. */
+  /** The room state built from only this segment's events. */
   readonly room: RoomState
   readonly entries: readonly Entry[]
-  /** The room's lifecycle state before these lives. */
+  /** The room's lifecycle state just before this segment. */
   readonly lifecycle: LifecycleState | undefined
 }
 
@@ -32,24 +35,24 @@ type SegmentRange = Omit<SegmentRequest, 'before'>
 
 /** Reads only the segments of a room that a response needs. */
 export interface RoomReader<Entry> {
-  /** The revision of the room's newest fact. */
+  /** The revision of the room's newest fact (state change event). */
   readonly lastFactRevision: number
   read(range: SegmentRange): Promise<LoadedSegment<Entry> | Refusal>
   readAll(): Promise<LoadedSegment<Entry> | Refusal>
-  /** Returns the ranges in which the start or end of an ownership may be known only within bounds. */
+  /** Returns the stream ranges in which the exact start or end time of an ownership may be unknown. */
   uncertainRanges(): readonly SegmentRange[]
 }
 
-/** Long rooms are read in full one at a time, because each needs memory for all of its facts. */
+/** Only one room with a long history is fully loaded at a time, because all of its events must fit in memory. */
 const fullReadMutex = new KeyedMutex()
 
 /** Sorts after every timestamp. */
 const afterAllTimes = '~'
 
 /**
- * Opens a reader for a room's projected entries. A long room is read in segments, using the split points in the room index. The whole
- * room is read for an as-of query, and whenever a segment's first fact shows that the index is wrong. A read returns a refusal if the
- * room has no facts as of the requested time.
+ * Opens a reader for a room's projected entries. A long stream is read in segments, using the split points in the room index. The whole
+ * stream is read for a point-in-time query, or if a segment does not start where the index says. A read returns a `Refusal` if the room
+ * has no events as of the requested time.
  */
 export const openRoomReader = async <Entry extends ProjectedEntry>(
   { ledger, projections, roomIndex }: RoomReaderDeps,
@@ -57,7 +60,7 @@ export const openRoomReader = async <Entry extends ProjectedEntry>(
   { at, knownAt }: AsOf,
 ): Promise<RoomReader<Entry> | Refusal> => {
   const { roomId } = target
-  // Read the index before the room. Otherwise, the index could include facts that are newer than the loaded room.
+  // Read the index before the room. Otherwise, the index could include events that are newer than the loaded room.
   const indexedRevision = roomIndex.lastFactRevisionOf(roomId)
   const { snapshot, life, factRevision } = await ledger.loadCurrent(roomId)
   if (!life) {
@@ -80,7 +83,7 @@ export const openRoomReader = async <Entry extends ProjectedEntry>(
   }
 
   const isIndexBehind = factRevision > indexedRevision
-  // A fact that is not indexed yet may be late, which invalidates the split points that come after it in time.
+  // An event that is not indexed yet may have arrived out of order, so ignore any split points that are later than its timestamp.
   const [earliestUnindexed] = isIndexBehind ? (await ledger.loadSegment(roomId, indexedRevision + 1)).room.facts : []
   const before = earliestUnindexed?.metadata.occurredAt ?? afterAllTimes
   return {

@@ -14,7 +14,8 @@ const expectsCallback = (operation: Operation, life: Life | undefined): boolean 
     return true
   }
   const missing = getRequestedFields(operation).filter((field) => !seen.includes(field))
-  // The vendor's update callback includes every field that a command can set, except `notice`, which no known edition sends.
+  // The vendor's update callback includes every field that a command can set, except `notice`. No known version of the API sends that
+  // field.
   return missing.some(
     (field) => field !== 'notice' && !isSameValue(parameters[field as keyof RoomInfo], life?.info[field as keyof RoomInfo]),
   )
@@ -23,35 +24,44 @@ const expectsCallback = (operation: Operation, life: Life | undefined): boolean 
 interface OperationReconcilerDeps extends ResolveOperationDeps, Pick<RoomIndex, 'openOperations' | 'roomsToReconcile'> {
   /** Milliseconds to wait for the callback of an accepted operation. */
   readonly confirmationMs: number
-  /** Milliseconds to wait before checking an accepted operation that no callback can confirm. */
+  /** Milliseconds to wait before checking an accepted operation with the vendor, if no callback is expected to confirm it. */
   readonly promptMs: number
   /** Milliseconds to wait for the outcome of a call that may still be in flight, for example in another instance. */
   readonly callMs: number
   readonly onError: (error: unknown, roomId: string) => void
-  /** Milliseconds between the two checks that must both show that an accepted command was not carried out. Default: 5,000. */
+  /**
+   * The delay between two reconciliation checks, in milliseconds. An accepted command is rejected only if both checks show that it had no
+   * effect. Default: 5,000.
+   */
   readonly secondCheckMs?: number
 }
 
 const tickMs = 250
 /** The page size for queries of the room index. */
 const pageSize = 500
-/** How often to query the index for rooms whose check was lost, because this or another process stopped before running it. */
+/** How often to query the index for rooms that still need reconciliation because a process stopped before checking them. */
 const sweepIntervalMs = 30_000
-/** Checks of different rooms run concurrently, so that a vendor that hangs on some rooms does not block the others. */
+/** Rooms are reconciled concurrently, so that a vendor request that hangs for one room does not block the others. */
 const maxConcurrent = 32
-/** The backoff after a check that got no clear response. */
+/** The retry backoff for a reconciliation check that got no clear response from the vendor. */
 const retryBackoff = { initialMs: 500, maxMs: 30_000 }
 
-/** The scheduling state of an open operation or a scheduled room. Times come from `performance.now()`, which is monotonic. */
+/**
+ * The scheduling state of an open operation, or of a room that is waiting for reconciliation. Times come from the monotonic
+ * `performance.now()`.
+ */
 interface Progress {
   readonly status: string
   /** When this process first saw the current status. */
   readonly seenAt: number
-  /** When a check first showed that an accepted command was not carried out. After a restart, both checks are repeated. */
+  /**
+   * When reconciliation first showed that an accepted command had no effect. This is not persisted, so both reconciliation checks are
+   * repeated after a restart.
+   */
   firstCheckAt?: number
-  /** When to retry, after a check that got no clear response. */
+  /** When to retry if the vendor gave no clear response. */
   retryAt?: number
-  /** The number of consecutive checks without a clear response. */
+  /** The number of consecutive attempts that got no clear response from the vendor. */
   failures: number
 }
 
@@ -66,9 +76,9 @@ interface Task {
 }
 
 /**
- * Ensures that no operation stays open. It goes through the open operations several times a second and resolves those that are due. If
- * the vendor gives no clear response, the operation is retried with backoff, after operations with fewer failures. A restart loses
- * nothing, because open operations and rooms that need a check are derived from the ledger.
+ * Ensures that every operation eventually completes. It polls the open operations several times a second and resolves those that are due.
+ * If the vendor gives no clear response, the operation is retried with backoff, and operations with fewer failures go first. No work is
+ * lost on restart, because the open operations and the rooms to reconcile are derived from the ledger.
  */
 export const createOperationReconciler = (deps: OperationReconcilerDeps) => {
   const { ledger, openOperations, roomsToReconcile, confirmationMs, promptMs, callMs, secondCheckMs = 5000, onError } = deps
@@ -93,10 +103,10 @@ export const createOperationReconciler = (deps: OperationReconcilerDeps) => {
       return retryAt
     }
     const { roomId, status, answeredAt, requestedAt } = operation
-    // The wall clock may have been adjusted since the recorded time, so the wait never starts later than when this process saw the status.
+    // The wall clock may have been adjusted since the timestamp was stored. Cap the start time at when this process first saw the status.
     const afterWaiting = (waitMs: number): number =>
       Math.min(performance.now() + Date.parse(answeredAt ?? requestedAt) - Date.now(), seenAt) + waitMs
-    // Even if the first check did not wait for a callback, the second one waits for the full confirmation timeout.
+    // The second reconciliation check always waits for the full confirmation timeout, even if the first one ran early.
     if (firstCheckAt !== undefined) {
       return Math.max(firstCheckAt + secondCheckMs, afterWaiting(confirmationMs))
     }
@@ -109,7 +119,7 @@ export const createOperationReconciler = (deps: OperationReconcilerDeps) => {
     return status === 'accepted' && expectsCallback(operation, life) ? afterWaiting(confirmationMs) : soonest
   }
 
-  /** Returns true if no retry is needed, because the operation has ended or its second check is scheduled. */
+  /** Returns true if no retry is needed, because the operation has ended or a second reconciliation check is scheduled. */
   const tryResolve = async (operation: Operation, progress: Progress): Promise<boolean> => {
     const { firstCheckAt = Infinity } = progress
     const result = await resolveOperation(deps, operation, performance.now() - firstCheckAt >= secondCheckMs)
@@ -206,14 +216,14 @@ export const createOperationReconciler = (deps: OperationReconcilerDeps) => {
 
   return {
     start: (): void => ticker.start(),
-    /** Stops the reconciler and waits for the checks in flight. */
+    /** Stops the reconciler and waits for pending reconciliation checks to finish. */
     stop: async (): Promise<void> => {
       await ticker.stop()
       await Promise.all(inFlight.values())
     },
     /** Schedules a reconciliation check of the room for the next tick. */
     scheduleReconcile: (roomId: string): void => void scheduledRooms.add(roomId),
-    /** Returns true if a check of the room is in flight or scheduled. */
+    /** Returns true if a reconciliation check of the room is running or scheduled. */
     isReconciling: (roomId: string): boolean => inFlight.has(roomId) || scheduledRooms.has(roomId),
   }
 }

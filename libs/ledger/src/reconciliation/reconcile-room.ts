@@ -8,7 +8,7 @@ export interface RoomCheckDeps {
   readonly live: LiveEngine
   readonly ledger: RoomLedger
   readonly now: () => string
-  /** Serializes the vendor calls for each room. Checks share the queue with commands. */
+  /** Serializes the vendor calls for each room. Commands and reconciliation checks use the same mutex. */
   readonly roomMutex: KeyedMutex
 }
 
@@ -44,17 +44,18 @@ export const reconcileRoom = (deps: RoomCheckDeps, roomId: string) =>
   })
 
 export interface BackgroundCheckDeps extends RoomCheckDeps {
-  /** Returns true while callbacks are being imported. Rooms with imported facts are not checked until the import ends. */
+  /** Returns true while callbacks are being imported. Rooms with imported events are not reconciled until the import ends. */
   readonly isImporting: () => Promise<boolean>
-  /** Called if the room is active in the ledger but missing at the vendor. Returns true if it may be recorded as gone. */
+  /** Called if the room is active in the ledger but missing at the vendor. Returns true if it may be marked as destroyed. */
   readonly mayRecordAsGone: () => Promise<boolean>
   readonly shouldCheck?: (state: RoomState) => boolean
   readonly decide?: typeof decideObservation
 }
 
 /**
- * Runs a reconciliation check that the service started itself. Its conditions are evaluated after the room's mutex is acquired.
- * @returns the outcome `skipped` if the room is not eligible, or `missing` if the vendor did not find it but it is not recorded as gone
+ * Runs a reconciliation check that the service started itself. The room's eligibility is evaluated after its mutex is acquired.
+ * @returns the outcome `skipped` if the room is not eligible, or `missing` if the vendor did not find the room and it may not be marked as
+ *   destroyed yet
  */
 export const reconcileInBackground = (deps: BackgroundCheckDeps, roomId: string) =>
   deps.roomMutex.runExclusive(roomId, async () => {
@@ -74,15 +75,15 @@ export const reconcileInBackground = (deps: BackgroundCheckDeps, roomId: string)
   })
 
 /**
- * Records an observation. In the result, `adopted` is true if the ledger has just recorded its first fact about the room, and `found`
- * lists the new facts in recording order.
+ * Stores the differences between the ledger and the room state that the vendor returned. In the result, `adopted` is true if the ledger
+ * did not know the room before, and `found` lists the new events in order.
  */
 const recordObservation = async ({ ledger }: RoomCheckDeps, observation: Observation, decide = decideObservation) => {
   const { result, state, appended } = await ledger.record(observation.roomId, (current) => ({
     events: decide(current, observation),
     result: { wasKnown: current.life !== undefined },
   }))
-  // A check that was overtaken by a callback records nothing either, but it does not prove that the room is unchanged.
+  // If a callback arrived during the vendor request, the response may be stale and does not prove that the room is unchanged.
   const wasOvertaken = state.heardAt >= observation.observedAt
   if (appended.length === 0 && observation.exists && state.life?.status === 'active' && !wasOvertaken) {
     ledger.unchangedChecks.remember(observation)

@@ -9,9 +9,9 @@ import { createOperationReconciler } from './operation-reconciler.js'
 
 /** The vendor's own timeout is 3 s (trtc 63398). After that, it no longer carries out the call. */
 const vendorTimeoutMs = 3000
-/** The delay before checking an operation that no callback is expected to confirm, in case one arrives anyway. */
+/** The delay before checking an operation with the vendor when no callback is expected. It leaves time for a callback to arrive anyway. */
 const promptMs = 200
-/** The drift scan skips a room for at most this long after its last fact, to give its callbacks time to arrive. */
+/** The drift scan skips a room for at most this long after its latest event, to give further callbacks time to arrive. */
 const maxQuietMs = 3_000
 
 export interface ReconcilerDeps extends RoomCheckDeps {
@@ -24,12 +24,15 @@ export interface ReconcilerDeps extends RoomCheckDeps {
   readonly maxCallMs: number
   /** The number of rooms that the drift scan checks per second. 0 disables the scan. */
   readonly reconcileRate: number
-  /** Called with the result of each check in the drift scan, and the types of the facts that it recorded. */
+  /** Called for each room that the drift scan checks, with the result and the types of any events that were stored. */
   readonly onCheck: (result: DriftCheckResult, found: readonly string[]) => void
   readonly logger: Logger
 }
 
-/** Runs the two background jobs that read from the vendor: resolving operations that no callback confirms, and the drift scan. */
+/**
+ * Runs the two background jobs that query the vendor. The operation reconciler resolves unconfirmed operations, and the drift scan finds
+ * changes that callbacks missed.
+ */
 export const createReconciler = (deps: ReconcilerDeps) => {
   const { store, roomIndex, now, confirmationTimeoutMs, maxCallMs, reconcileRate, onCheck, logger } = deps
   const driftHold = createDriftHold(store, now)
@@ -39,7 +42,7 @@ export const createReconciler = (deps: ReconcilerDeps) => {
       `${missing} of ${looked} rooms are missing at the vendor, so none is recorded as gone. Check that LIVE_BASE_URL and LIVE_SDK_APP_ID name the right application, then decide with POST /v1/drift`,
     ),
   )
-  // No client is waiting for these checks, so client requests get priority.
+  // Background reconciliation calls the vendor at low priority, because no client is waiting for it.
   const backgroundDeps = { ...deps, ...roomIndex, live: deps.live.inBackground() }
   const operationReconciler = createOperationReconciler({
     ...backgroundDeps,

@@ -15,7 +15,7 @@ import { deriveId } from '../envelope.js'
 import { observeRoom, type BackgroundCheckDeps } from './reconcile-room.js'
 
 export interface ResolveOperationDeps extends BackgroundCheckDeps {
-  /** How long after a call without a clear response the vendor may still carry it out, in milliseconds. */
+  /** How long the vendor may still execute a call that got no clear response, in milliseconds. */
   readonly graceMs: number
 }
 
@@ -23,8 +23,8 @@ export interface ResolveOperationDeps extends BackgroundCheckDeps {
  * Resolves an operation that no callback has confirmed, by reading the room from the vendor.
  *
  * The operation is confirmed if the room matches the request, or if the vendor accepted the request and the room does not contradict it.
- * Otherwise, it is rejected. If the vendor had accepted the request, that takes two contradicting checks.
- * @param wasContradictedBefore is true if a check returned `contradicted` at least `secondCheckMs` ago
+ * Otherwise, it is rejected. If the vendor accepted the request, the room must contradict it in two separate reconciliation checks.
+ * @param wasContradictedBefore is true if this function returned `contradicted` at least `secondCheckMs` ago
  * @returns `ended`, `contradicted` if a second check must confirm the contradiction, or `open` if the check must be repeated
  */
 export const resolveOperation = (deps: ResolveOperationDeps, { roomId, operationId, kind }: Operation, wasContradictedBefore: boolean) =>
@@ -32,7 +32,7 @@ export const resolveOperation = (deps: ResolveOperationDeps, { roomId, operation
     const { ledger, graceMs, mayRecordAsGone } = deps
     const findOpenOperation = ({ operations }: RoomState): Operation | undefined =>
       operations.find((operation) => operation.operationId === operationId && isOperationOpen(operation))
-    // The confirming fact may have arrived while this task was waiting for the mutex.
+    // A callback may have confirmed the operation while this task was waiting for the mutex.
     if (!findOpenOperation(await ledger.loadCurrent(roomId))) {
       return 'ended'
     }
@@ -47,7 +47,7 @@ export const resolveOperation = (deps: ResolveOperationDeps, { roomId, operation
       if (events === 'contradicted') {
         return { events: [], result: { isContradicted: true } }
       }
-      // While a missing room is in doubt, no fact is recorded, but the operation is still rejected.
+      // If the missing room may not be marked as destroyed yet, store only the rejection of the operation.
       const eventsToRecord = isTrusted ? events : events.filter(({ event }) => event.type === 'RequestRejected')
       return { events: eventsToRecord, result: { isContradicted: false } }
     })
@@ -57,7 +57,10 @@ export const resolveOperation = (deps: ResolveOperationDeps, { roomId, operation
     return result.isContradicted ? 'contradicted' : 'open'
   })
 
-/** Decides whether an observation confirms or rejects an open operation. No events means that it must be checked again. */
+/**
+ * Decides whether the room state from the vendor confirms or rejects an open operation. Returns no events if the room must be checked
+ * again.
+ */
 const decideResolution = (
   state: RoomState,
   operation: Operation,
@@ -66,7 +69,7 @@ const decideResolution = (
   wasContradictedBefore: boolean,
 ): readonly DecidedEvent[] | 'contradicted' => {
   const { operationId, status, answeredAt, requestedAt } = operation
-  /** Rejects the operation, and records any other observed changes without attributing them to it. */
+  /** Rejects the operation. Any other observed changes are stored without being attributed to the operation. */
   const reject = (vendor: VendorAnswer, cause: string): readonly DecidedEvent[] => {
     const { operationId: _, ...unattributed } = observation
     const rejected = { type: 'RequestRejected', data: { operationId, vendor, cause } } as const

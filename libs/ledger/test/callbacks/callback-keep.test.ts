@@ -24,7 +24,7 @@ describe('LIVE_CALLBACK_KEEP', () => {
 
   const recordingNames = ['Live.CallbackAfterCloudRecordingChanged', 'Follow.CallbackAfterCloudRecordingChanged']
   it.each(recordingNames.flatMap((setting) => recordingNames.map((bodyCommand) => [setting, bodyCommand] as const)))(
-    'with LIVE_CALLBACK_KEEP=%s, stores a body named %s once under either name in the query',
+    'with LIVE_CALLBACK_KEEP=%s, stores a %s callback once, whichever alias the URL uses',
     async (setting, bodyCommand) => {
       const store = createMemoryStore()
       const { receive } = createTestReceiver(store, { keep: [setting] })
@@ -39,7 +39,7 @@ describe('LIVE_CALLBACK_KEEP', () => {
 
   // The vendor added recording callbacks in March 2026 (tc 647/64413), and is likely to add others.
   it.each(['Live.CallbackAfterCloudRecordingChanged', 'Live.CallbackAfterWhatIsYetToCome', 'Call.CallbackAfterRecordChanged'])(
-    'keeps the listed command %s whether or not it is known, and quarantines a similar one',
+    'stores the allowlisted command %s even if it is unrecognized, and quarantines a near match',
     async (command) => {
       const store = createMemoryStore()
       const { receive } = createTestReceiver(store, { keep: [command] })

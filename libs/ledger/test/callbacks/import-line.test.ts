@@ -45,7 +45,7 @@ describe('parseImportLine', () => {
     ['CloudWatch Logs Insights as CSV', `2026-03-01 10:00:00.310,"${body.replaceAll('"', '""')}",api/stream`, { receivedAt }],
     ['CloudWatch, exported to S3', `${receivedAt} ${body}`, { receivedAt }],
     ['journald', json({ __REALTIME_TIMESTAMP: `${unixMs}123`, MESSAGE: body }), { receivedAt }],
-  ])('extracts the original callback and its context from this format: %s', (_what, line, more) => {
+  ])('extracts the callback and its request details from the log format: %s', (_what, line, more) => {
     const { command, clientIp, optPlatform, receivedAt: at, ...read } = parseImportLine(line, now) as unknown as Record<string, unknown>
     expect(read).toEqual({ receivedFrom: 'import', body })
     const found = { command, clientIp, optPlatform, receivedAt: at }

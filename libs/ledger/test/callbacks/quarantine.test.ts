@@ -52,7 +52,7 @@ describe('replaying a quarantined callback', () => {
     ['a timestamp that is a string', update({}, { EventTime: String(Date.parse(yesterday)) })],
     ['a timestamp of 0', update({}, { EventTime: 0 })],
     ['a numeric command', update({}, { CallbackCommand: 7 })],
-  ])('records a callback once that was quarantined because of %s', async (_what, body) => {
+  ])('stores the callback exactly once if it was quarantined because of %s', async (_what, body) => {
     const { store, ledger, quarantine } = setUp()
     await seedQuarantine(store, body)
     expect(await quarantine.replay(eventId, 'operator')).toEqual({ eventId, result: 'recorded' })
@@ -64,7 +64,7 @@ describe('replaying a quarantined callback', () => {
     ['9999', '9999-12-31T23:59:59.999Z', '9999-12-31T23:59:59.999Z'],
     ['in the past, but an hour after its receipt', Date.parse(yesterday) + 3_600_000, '2026-03-26T18:29:16.000Z'],
     ['1970', 1, '1970-01-01T00:00:01.000Z'],
-  ])('checks the plausibility of a timestamp (%s) against the original receipt time', async (_what, EventTime, claimedAt) => {
+  ])('falls back to the original receipt time if the timestamp is implausible (%s)', async (_what, EventTime, claimedAt) => {
     const { store, ledger, quarantine } = setUp()
     await seedQuarantine(store, update({}, { EventTime }))
     await quarantine.replay(eventId, 'operator')
@@ -81,7 +81,7 @@ describe('replaying a quarantined callback', () => {
     })
   })
 
-  it('still does not recognize a callback with an invalid required field', async () => {
+  it('fails if the callback has an invalid required field', async () => {
     const { store, quarantine } = setUp()
     await seedQuarantine(store, update({ RoomId: {} }))
     expect(await quarantine.replay(eventId, 'operator')).toEqual({ refused: 'still-not-recognised', why: 'RoomId is required' })
@@ -90,7 +90,7 @@ describe('replaying a quarantined callback', () => {
   it.each([
     ['whose URL and body name different commands', 'Live.CallbackAfterDestroyRoom', '{"CallbackCommand":"Live.CallbackAfterSomethingNew"}'],
     ['whose URL names no command', undefined, '{"CallbackCommand":"Live.CallbackAfterSomethingNew"}'],
-  ])('leaves a single unchanged entry for an unknown callback %s', async (_what, command, body) => {
+  ])('leaves the quarantine unchanged for an unknown callback %s', async (_what, command, body) => {
     const { quarantine, send, listed } = setUp()
     expect(await send(command, body)).toMatchObject({ kind: 'quarantined' })
     const before = await listed()
@@ -99,7 +99,7 @@ describe('replaying a quarantined callback', () => {
     expect(before.items).toHaveLength(1)
   })
 
-  it('still does not recognize a valid body whose URL names a different command', async () => {
+  it('fails if the URL and the body specify different commands', async () => {
     const { quarantine, send, listed } = setUp()
     const body =
       '{"CallbackCommand":"Live.CallbackAfterChangeOwner","RoomId":"r","CurrentOwner_Account":"b","OriginalOwner_Account":"a","EventTime":1774546156000}'

@@ -7,7 +7,7 @@ export const today = '2026-03-27T08:00:00.000Z'
 
 /**
  * Creates a callback receiver with a fixed clock.
- * @param keep lists the vendor commands to keep
+ * @param keep lists the callback commands to store unchanged, like `LIVE_CALLBACK_KEEP`
  */
 export const createTestReceiver = (store: EventStore, { keep = [] }: { readonly keep?: readonly string[] } = {}) => {
   const now = () => today

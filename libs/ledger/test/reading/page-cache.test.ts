@@ -28,7 +28,7 @@ describe('the page cache', () => {
     expect(room.read).toBe(1)
   })
 
-  it('does not cache a refusal', async () => {
+  it('does not cache an error result', async () => {
     const pages = createPageCache()
     expect(await pages.getOrLoad([], 1, async () => ({ refused: 'not-caught-up' }))).toEqual({ refused: 'not-caught-up' })
     expect(await pages.getOrLoad([], 1, async () => ({ items: [1] }))).toEqual({ text: '{"items":[1]}' })
@@ -43,7 +43,7 @@ describe('clearing the page cache', () => {
     expect(await pages.getOrLoad([], 1, async () => ({ owner: 'carla' }))).toEqual({ text: '{"owner":"carla"}' })
   })
 
-  it('does not return, share, or cache the result of a load that was in flight', async () => {
+  it('discards the result of a load that was in flight', async () => {
     const pages = createPageCache()
     const slowRead = Promise.withResolvers<{ owner: string }>()
     const reads = [slowRead.promise]

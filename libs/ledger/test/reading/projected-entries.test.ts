@@ -6,10 +6,10 @@ import { decideObservation } from '#room'
 import { readProjectedEntries } from '../../src/reading/projected-entries.js'
 import { createRoomLedger } from '../../src/room-ledger.js'
 
-/** The first check records one fact. Each of the four later checks finds a new owner and records two. */
+/** The first reconciliation check stores one event. Each of the next four finds a new owner and stores two events. */
 const allRevisions = [0, 1, 2, 3, 4, 5, 6, 7, 8]
 
-/** Reads the room's entries from a projection whose output passes through `emitted`. Returns their revisions, or the refusal. */
+/** Reads the room's entries from a projection whose output is filtered by `emitted`. Returns their revisions, or the error result. */
 const readWithProjection = async (emitted: (entries: readonly EmittedEvent[]) => readonly EmittedEvent[]) => {
   const store = createMemoryStore()
   let time = Date.now() - 60_000

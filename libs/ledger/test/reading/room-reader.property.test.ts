@@ -57,7 +57,7 @@ const everyPage = async <Page extends { readonly nextCursor: string | null }>(
   return pages
 }
 
-it('returns the same pages from segments as from the whole room, even if the index is behind', async () => {
+it('returns the same pages whether the stream is read in segments or in full, even if the index lags', async () => {
   const tempDir = mkdtempSync(join(tmpdir(), 'room-ledger-parts-'))
   onTestFinished(() => rmSync(tempDir, { recursive: true, force: true }))
   let files = 0

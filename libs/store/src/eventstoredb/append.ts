@@ -26,7 +26,8 @@ export const createRetryingAppender = (connection: EsdbConnection, reader: EsdbR
         }
         await retryPolicy.waitOrThrow(error)
       }
-      // Without a specific revision, the server deduplicates only by IDs in its memory, which a restart clears. So check before retrying.
+      // Without a specific expected revision, the server deduplicates only with an in-memory ID cache, which a restart clears. Check
+      // whether the events were stored before retrying.
       if (expected === 'any' || expected === 'exists') {
         const stored = await findLastAppendedEvent(reader, stream, events)
         if (stored) {

@@ -35,7 +35,7 @@ const toMessage = ({ id, type, data, metadata }: EventToAppend): BatchRequest.Pr
   return message
 }
 
-/** Sets no deadline, because the server would compare a time from this machine's clock with its own clock. */
+/** No deadline is set, because the server would compare it with its own clock, which may differ from this machine's. */
 const buildOptions = (stream: string, expected: ExpectedRevision): BatchRequest.Options => {
   const identifier = new shared.StreamIdentifier().setStreamName(Buffer.from(stream))
   const options = new BatchAppendReq.Options().setStreamIdentifier(identifier)
@@ -124,7 +124,7 @@ const handleResponses = (call: BatchCall): PendingAppends => {
   }
   call.on('data', (response: BatchResponse) => {
     const error = response.getError()
-    // Errors such as "Server Is Not Ready" concern the node, not the append. They end every other kind of call, so end this one too.
+    // Errors such as "Server Is Not Ready" apply to the whole node. End the call, as these errors do for all other kinds of gRPC calls.
     if (error?.getDetails()?.getTypeName() === 'google.protobuf.Empty') {
       abandonServer(call, error.getMessage())
       return

@@ -8,9 +8,9 @@ import { withRetry } from './retry.js'
 
 /** How long a read waits for the server's next message. */
 const idleTimeoutMs = 3_000
-/** This many of the newest events are read directly from the log, because their links may not have been written yet. */
+/** The number of recent events to read directly from the log, because `$by_category` may not have linked them yet. */
 const recentEventCount = 50
-/** Counting unlinked events stops at this number. */
+/** The maximum count to report for events that `$by_category` has not linked yet. */
 const maxUnlinkedCount = 500
 
 interface LinkedEvent {
@@ -21,7 +21,7 @@ interface LinkedEvent {
 
 /**
  * Finds the newest events of a category, such as `room`, through the links that the `$by_category` system projection writes to `$ce-room`.
- * A filtered read of the log would scan every event in between, and a projection rebuild leaves a very large number of those.
+ * A filtered read of the log would have to scan past all newer events, and a projection rebuild writes a very large number of those.
  *
  * @param retryForMs how long to retry while the server is unavailable
  */
@@ -57,7 +57,7 @@ export const createCategoryReader = (connection: EsdbConnection, retryForMs: num
     lastEntry: async (category: string, types?: ReadonlySet<string>): Promise<number> =>
       (await findLastLinked(category, types))?.linkRevision ?? -1,
 
-    /** Counts the events of a category that have no link yet, up to 500. */
+    /** Counts the events in a category that `$by_category` has not linked yet, up to 500. */
     countUnlinked: async (category: string): Promise<number> => {
       const prefix = `${category}-`
       // Read the events before the links, so that an event that is linked between the two reads counts as linked.

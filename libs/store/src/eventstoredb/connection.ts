@@ -10,7 +10,7 @@ export class InvalidConnectionString extends Error {
 /** This hint is needed because the client silently truncates a password at a colon. */
 export const passwordEncodingHint = 'In a password, characters such as : % ? @ / must be percent-encoded (a colon as %3A)'
 
-/** Many calls fail at the same time, and one new client is enough for all of them. */
+/** Limits how often the client is replaced. Many calls can fail at the same time, and they can all share one new client. */
 const minRenewalIntervalMs = 500
 const closeTimeoutMs = 3_000
 
@@ -43,7 +43,7 @@ export const openEsdbConnection = (connectionString: string, logger?: Logger): E
       if (closing.signal.aborted || performance.now() - clientCreatedAt < minRenewalIntervalMs) {
         return
       }
-      // The old client is not disposed of, because that would leave its calls waiting forever. They end by themselves.
+      // Do not dispose of the old client, because its pending calls would then hang forever. They finish on their own.
       client = createClient(connectionString)
       clientCreatedAt = performance.now()
     },

@@ -5,7 +5,7 @@ import type { EsdbReader } from './read.js'
 import { createStoreClosedError } from './retry.js'
 import { createLogFollower } from './log-follower.js'
 
-/** Each append in flight may wait for up to `retryForMs`. Beyond this limit, an append is rejected immediately. */
+/** Limits pending appends, because each one may wait for up to `retryForMs`. Further appends are rejected immediately. */
 const maxAppendsInFlight = 10_000
 /** For this long after a successful append, `assertWritable` skips its test write. */
 const recentWriteMs = 2_000
@@ -40,7 +40,7 @@ export const createEsdbEventStore = ({ connection, reader, retryForMs, head }: E
   const append: EventStore['append'] = async (stream, events, expected) => {
     const headBeforeAppend = knownHead
     const result = await appendToServer(stream, events, expected)
-    // Even a conflict proves that the server's writer works. An append without events is only a read.
+    // Even a conflict proves that the server can process writes. An append without events does not, because it only reads.
     if (events.length > 0) {
       lastWriteAt = performance.now()
     }

@@ -28,15 +28,15 @@ export const readLogFiltered = (client: EventStoreDBClient, range: LogRange): Re
   return new ReadStream<ResolvedEvent>(startCall, convertGrpcEvent, {})
 }
 
-/** Substitutes for every message, so that none has to be deserialized. */
+/** Returned in place of each message, to avoid the cost of deserializing it. */
 const placeholderEvent = new streams.ReadResp().setEvent(new streams.ReadResp.ReadEvent())
 /** The first byte of a `caught_up` message (field 8). Servers since 23.10 send one right after they confirm a subscription. */
 const caughtUpTag = 0x42
 const toNotification = (bytes: Buffer): ReadResponse => (bytes[0] === caughtUpTag ? new streams.ReadResp() : placeholderEvent)
 
 /**
- * Subscribes to the end of the log, and emits `true` for each new event, and occasionally without one. Events are not deserialized. A
- * follower that wants them must read them separately.
+ * Subscribes to the end of the log and emits `true` for each new event. Spurious notifications are possible. Events are not deserialized,
+ * so followers must read them separately.
  */
 export const subscribeToLogGrowth = (client: EventStoreDBClient): ReadStream<true> => {
   const request = buildReadRequest({ direction: 'backwards', limit: 'live' })

@@ -19,7 +19,10 @@ import { maxEventsPerBatch, createSharedLogReads } from './shared-reads.js'
 
 /** The interval between polls while the log is growing. Events that arrive in between are read as one batch. */
 const pollInterval = { initialMs: 100, maxMs: 400 }
-/** The interval grows when a poll returns at least this many events and all followers can wait, because fewer, larger reads cost less. */
+/**
+ * The poll interval increases when a poll returns at least this many events and all followers tolerate delay. Fewer, larger reads are
+ * cheaper.
+ */
 const busyPollEventCount = 20
 /** The subscription is restarted if it is silent for this long, because the connection may be dead. */
 const idleTimeoutMs = 30_000
@@ -86,8 +89,8 @@ export const createLogFollower = (
     eventsSinceLastPoll += events.length
     lastReadEvent = events.at(-1) ?? lastReadEvent
     const position = events.at(-1)?.position ?? (head > after ? head : after)
-    // A partial batch counts as caught up only during polling. Otherwise the next read might be a long time away, and until then the
-    // position would not cover later events in other streams.
+    // A partial batch counts as caught up only while polling. Otherwise, the next read might not happen for a long time, and until then
+    // the follower's position would not advance past later events in other streams.
     const isKeepingUp = isPolling && after === livePosition
     const caughtUp = events.length === 0 || (isKeepingUp && events.length < maxEventsPerBatch)
     if (caughtUp || isKeepingUp) {

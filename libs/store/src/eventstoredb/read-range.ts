@@ -15,7 +15,7 @@ interface ReadTimeouts {
 
 /**
  * Reads a small range of the log. Returns fewer events than the limit only if there are no more. The server counts tombstones against the
- * limit, so a read that they cut short is repeated with a larger limit.
+ * limit, so the read is repeated with a larger limit if tombstones made the result too short.
  */
 export const readLogRange = async (
   connection: EsdbConnection,

@@ -12,7 +12,10 @@ import { createStoreClosedError, createRetryPolicy } from './retry.js'
 /** If the server sends nothing for this long, the read is canceled and resumed from its last event. */
 const idleTimeoutMs = 5_000
 
-/** Creates reads that resume after the last received event when the connection fails. They give up after `retryForMs` without progress. */
+/**
+ * Creates a reader that resumes after the last received event when the connection fails. A read gives up after `retryForMs` without
+ * progress.
+ */
 export const createEsdbReader = (connection: EsdbConnection, retryForMs: number) => {
   const { closing } = connection
   const deletedStreams = new Set<string>()

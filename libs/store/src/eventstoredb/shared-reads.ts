@@ -5,7 +5,7 @@ export const maxEventsPerBatch = 500
 
 interface SharedRead {
   readonly batch: Promise<LogBatch>
-  /** The count of the growth signal when the read started. */
+  /** The value of `LogGrowthSignal.count` when the read started. */
   readonly growthCount: number
   /** A full batch stays valid when the log grows, because new events cannot change it. */
   isFull?: true

@@ -44,7 +44,10 @@ class CpuStarved extends Error {
   override readonly message = 'The projection timed out because it did not get enough CPU time'
 }
 
-/** The timeout measures wall-clock time, so a script is blamed only after it has used at least half of the timeout in CPU time. */
+/**
+ * The timeout measures wall-clock time. It is reported as a projection fault only if the script has used at least half of that time on the
+ * CPU.
+ */
 const createTimeLimitedRunner = (): ScriptRunner => {
   let cpuTimeMs = 0
   return (script, context) => {

@@ -37,7 +37,7 @@ export const createEmbeddedProjections = (store: EventLog, definitions: readonly
   const outputs = new LRUCache<string, CachedOutput>({ maxSize: maxCachedCharacters, sizeCalculation: ({ characters }) => characters + 1 })
   const compiledByName = new Map<string, CompiledProjection>()
   const processedCounts = new Map<string, number>()
-  /** Counts the rebuilds. Output that was read before a rebuild may contain erased data, and is not cached. */
+  /** Incremented on each rebuild. Output from a read that started before a rebuild is not cached, because it may contain erased data. */
   let generation = 0
 
   const assertKnownProjection = (name: string): void => {

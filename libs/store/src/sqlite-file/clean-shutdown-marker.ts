@@ -12,7 +12,7 @@ const markerPattern = /^\d+ \d{19}\n$/
 export const writeCleanShutdownMarker = (file: string): void => {
   try {
     // Backdate the file, because a change in the next few milliseconds could otherwise get the same timestamp. Use whole seconds, because
-    // copies preserve those.
+    // copying a file may drop the fractional part.
     const backdatedSeconds = Math.floor(Date.now() / 1000) - 10
     utimesSync(file, backdatedSeconds, backdatedSeconds)
     const fingerprint = getFingerprint(file)

@@ -10,7 +10,10 @@ import { storeFormatVersion, matchesSchema } from './schema.js'
 export interface IntegrityCheckLimits {
   /** A file up to this size is checked on the calling thread. A larger file is checked in a worker. */
   readonly maxInlineBytes: number
-  /** How long opening waits for the worker's result. After a clean shutdown, it is instead the delay before the check starts. */
+  /**
+   * How long to wait for the worker's result when opening the file. After a clean shutdown, this is the delay before the integrity check
+   * starts.
+   */
   readonly waitMs: number
 }
 

@@ -29,7 +29,10 @@ const serializeHead = ({ position, checksum }: AcknowledgedHead): string => {
   return `${fields} ${crc32(fields)}`.padEnd(headFileBytes - 1).concat('\n')
 }
 
-/** Returns `absent` if the database was copied without its head file, or was written by a release that has no head file. */
+/**
+ * Reads the newest acknowledged position from the `-head` file. Returns `absent` if the database was copied without that file, or was
+ * written by a release that did not create it.
+ */
 export const readHeadFile = (path: string): AcknowledgedHead | 'absent' | 'damaged' => {
   if (!existsSync(getHeadFilePath(path))) {
     return 'absent'
@@ -41,8 +44,9 @@ export const readHeadFile = (path: string): AcknowledgedHead | 'absent' | 'damag
 }
 
 /**
- * Opens the head file for the lifetime of the store. It is overwritten in place after each commit, without an fsync. Killing the process
- * loses no write. After a power failure, the file may name an earlier event than the store's last, which is harmless.
+ * Opens the file that tracks the newest acknowledged event. It stays open for the lifetime of the store, and is overwritten in place after
+ * each commit, without an fsync. These writes survive a process crash. After a power failure, the file may point to an earlier event than
+ * the last one in the store, which is harmless.
  */
 export const openHeadFile = (path: string, head: AcknowledgedHead): HeadFile => {
   const descriptor = openSync(getHeadFilePath(path), constants.O_RDWR | constants.O_CREAT, 0o600)
@@ -59,14 +63,14 @@ export const openHeadFile = (path: string, head: AcknowledgedHead): HeadFile => 
       try {
         writeSync(descriptor, serializeHead(newHead), 0, 'latin1')
       } catch {
-        // The events themselves are durable, and the next commit writes the head file again.
+        // Ignore the error. The events are already durable, and the next commit writes this file again.
       }
     },
     close: () => closeSync(descriptor),
   }
 }
 
-/** The minimum interval between two identity checks, which take a few microseconds each. */
+/** The minimum interval between checks that the database files have not been deleted or replaced. Each check takes a few microseconds. */
 const identityCheckIntervalMs = 200
 
 /**

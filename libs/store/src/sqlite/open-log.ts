@@ -85,7 +85,7 @@ const withPageCache = (reader: SqliteLogReader): SqliteLogReader => {
     logPage: (after, end, prefixes, limit) => {
       const { events, position } = getPageAfter(after, end)
       const matching = prefixes ? events.filter(({ stream }) => prefixes.some((prefix) => stream.startsWith(prefix))) : events
-      // The cached position does not apply to a page that the limit cuts short, so such a page is read separately.
+      // If the limit truncates the page, the cached end position would be wrong, so read the page again with the limit.
       return matching.length <= limit ? { events: matching, position } : reader.logPage(after, end, prefixes, limit)
     },
   }

@@ -113,7 +113,7 @@ type RowTuple = readonly [
   checksum: number,
 ]
 
-/** The file no longer contains what was written. The read fails instead of returning wrong data. */
+/** Thrown when a read finds corrupt data in the file, so that incorrect events are never returned. */
 export class StoreCorrupted extends StoreUnavailable {}
 
 const readPage = (

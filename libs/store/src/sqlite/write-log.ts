@@ -38,7 +38,7 @@ export const prepareAppend = (stream: string, events: readonly EventToAppend[], 
 export interface CommitResult {
   /** One result per append, in the same order. */
   readonly results: readonly AppendResult[]
-  /** The last event that was written, or undefined if no event was. */
+  /** The last event that was written, or undefined if nothing was written. */
   readonly last: AcknowledgedHead | undefined
 }
 

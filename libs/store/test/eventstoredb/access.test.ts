@@ -53,7 +53,7 @@ describe('a server with users and TLS', () => {
     await store.close()
   })
 
-  it('lets any user manage projections, only admins delete them, and anonymous clients do nothing', async () => {
+  it('requires a login to manage projections, and admin rights to delete them', async () => {
     const as = (url: string) => EventStoreDBClient.connectionString(url)
     const [user, nobody] = [as(double.urlAs('service', users.service.password)), as(double.url)]
     const typeOf = (call: Promise<unknown>) =>

@@ -42,7 +42,7 @@ const write = async (store: EventStore, stream: string, count: number, expectRev
 /** Defines the tests for dropped connections, which run against every test server. */
 export const describeConnectionDrops = (server: { readonly url: string }): void => {
   describe('a connection that is dropped repeatedly', () => {
-    it('neither loses nor duplicates events for writers or followers', async () => {
+    it('does not lose or duplicate events for writers or subscribers', async () => {
       const line = await startCuttableProxy(server.url)
       const store = await openEsdbEventStore({ connectionString: line.url })
       const category = createUniqueCategory()

@@ -53,7 +53,7 @@ describe('an invalid server certificate', () => {
       makeCertificate(undefined, 'node7'),
       /certificate of localhost does not match that host name \(valid names: DNS:node7, IP/,
     ],
-  ])('is reported with its specific problem if it %s', async (_, made, message) => {
+  ])('produces a specific error message if it %s', async (_, made, message) => {
     const certificate = await made
     const double = await startDouble({ tls: true, certificate })
     const opening = openEsdbEventStore({ connectionString: double.url.replace('127.0.0.1', 'localhost'), retryForMs: 500 })

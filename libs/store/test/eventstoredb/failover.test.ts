@@ -9,7 +9,7 @@ import { createCountingProjection } from './projections/workbench.js'
 
 const { definition } = createCountingProjection()
 
-/** While a cluster has no leader, the client connects to a follower node, which still serves it. These tests start in that state. */
+/** While a cluster has no leader, the client connects to a follower node and stays connected to it. These tests start in that state. */
 describe('a client that is connected to a follower node', () => {
   let cluster: Cluster
   let store: EventStore
@@ -26,7 +26,7 @@ describe('a client that is connected to a follower node', () => {
   })
   const appendsOpenAt = (index: number): number => cluster.members[index]!.calls.open('batchAppend')
 
-  it('moves to the leader to append, and to the next leader when the first one dies', async () => {
+  it('reconnects to the leader to append, and fails over when that leader dies', async () => {
     await appendOk(store, 'room-1', [numberedEvent(0)], 'noStream')
     expect(appendsOpenAt(0)).toBe(1)
     await cluster.stop(0)
@@ -36,7 +36,7 @@ describe('a client that is connected to a follower node', () => {
     expect(getEventNumbers(await collect(store.readStream('room-1')))).toEqual([0, 1])
   })
 
-  it('moves to the next leader if the current one is cut off from the cluster', async () => {
+  it('fails over when the leader is partitioned from the cluster', async () => {
     await appendOk(store, 'room-1', [numberedEvent(0)], 'noStream')
     cluster.isolate(0)
     cluster.lead(1)

@@ -10,7 +10,7 @@ import { useEsdbDoubles } from './support.js'
 
 const doubles = useEsdbDoubles()
 
-it("does not treat a subscription's caught-up message as log growth", async () => {
+it("does not treat a subscription's caught-up message as a new event", async () => {
   const double = await doubles.start()
   const client = EventStoreDBClient.connectionString(double.url)
   onTestFinished(() => client.dispose())
@@ -72,7 +72,7 @@ const followLog = async (canWait = false) => {
   }
 }
 
-it('reaches the end of the log if events, including filtered ones, arrive just before the subscription starts', async () => {
+it('catches up on events, including filtered ones, that arrive just before the subscription starts', async () => {
   const { streams, confirm, next } = await followLog()
   streams.push('room-1', 'checkpoints')
   confirm()

@@ -8,7 +8,7 @@ import { useEsdbDoubles } from './support.js'
 const { store: openStore } = useEsdbDoubles()
 const inTests = (path: string) => fileURLToPath(new URL(`../../../../test/${path}`, import.meta.url))
 
-it('runs the protocol double as a separate process that two stores share and that exits on SIGTERM', async () => {
+it('runs the fake EventStoreDB server in its own process, serves two stores, and exits on SIGTERM', async () => {
   const run = ['--conditions=source', '--experimental-transform-types', '--import', inTests('support/run-typescript.mjs')]
   const child = spawn(process.execPath, [...run, inTests('double/main.ts')], { stdio: ['ignore', 'pipe', 'inherit'] })
   onTestFinished(() => void child.kill('SIGKILL'))

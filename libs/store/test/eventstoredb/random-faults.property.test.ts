@@ -123,7 +123,7 @@ describe('a server with random faults', () => {
     expect(double.faults.met.length).toBeGreaterThan(50)
   })
 
-  it('loses and duplicates nothing when 500 appends hit 50 faults', async () => {
+  it('does not lose or duplicate events across 500 appends with 50 injected faults', async () => {
     const double = await start()
     const store = await openStore(double)
     double.faults.random({ seed: 20_260_326, share: 0.12, faults: onAppend, atMost: 50 })

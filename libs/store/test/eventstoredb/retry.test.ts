@@ -73,7 +73,7 @@ describe('an append that fails', () => {
     expect(double.faults.met).toHaveLength(1)
   })
 
-  it('acknowledges a repeated append of a truncated event without a position', async () => {
+  it('succeeds without a position when it is retried after its event was truncated', async () => {
     const double = await start()
     const store = await openStore(double)
     const first = numberedEvent(0)
@@ -209,7 +209,7 @@ describe('a cluster', () => {
     await cluster.close()
   })
 
-  it('works again with the same store after discovery has failed for a while', async () => {
+  it('recovers without reopening the store after a temporary discovery failure', async () => {
     const cluster = await startCluster(2)
     const store = await openEsdbEventStore({ connectionString: cluster.url, retryForMs: 2_500 })
     await Promise.all([cluster.stop(0), cluster.stop(1)])

@@ -37,7 +37,7 @@ describe('rewriting events on EventStoreDB', () => {
     return { server, store, other }
   }
 
-  it('shows the new stream, ID, and content at the original positions to every reader, also after a restart', async () => {
+  it('returns the rewritten events at their original positions to all readers, even after a restart', async () => {
     const { server, store, other } = await start()
     const before = await collect(store.readAll())
     const now = await anonymizeStream(store, 'room-ann')
@@ -60,7 +60,7 @@ describe('rewriting events on EventStoreDB', () => {
     expect(await collect(other.readAll())).toEqual(before)
   })
 
-  it('continues a moved stream under its new name, and restarts the old name at revision 0', async () => {
+  it('appends to a moved stream under its new name, and restarts the old stream at revision 0', async () => {
     const { store } = await start()
     await anonymizeStream(store, 'room-ann')
     expect(await store.append('room-nobody', [numberedEvent(4)], 'noStream')).toEqual({ ok: false, expected: 'noStream', actual: 3 })
@@ -97,7 +97,7 @@ describe('rewriting events on EventStoreDB', () => {
     expect(await collect(other.readStream('room-shared'))).toEqual(now)
   })
 
-  it('reports a rewrite to a follower that has the old events, but not to one that starts from the beginning', async () => {
+  it('notifies only the followers that have already received the old events', async () => {
     const { store, other } = await start()
     const batches = async (after: bigint, upTo: bigint): Promise<readonly LogBatch[]> => {
       const found: LogBatch[] = []

@@ -40,8 +40,8 @@ const entries = (projections: Projections, stream = 'roomCount-1', options?: Rea
   Array.fromAsync(projections.readEmitted(stream, options))
 const revisions = async (...args: Parameters<typeof entries>) => (await entries(...args)).map(({ revision }) => revision)
 
-describe('embedded projections', () => {
-  it('include new events on each read, and process only those', async () => {
+describe('the embedded projection engine', () => {
+  it('processes only the new events on each read', async () => {
     const projections = createEmbeddedProjections(store, [counting()])
     await appendEvents(2)
     expect((await entries(projections)).map(({ data }) => data)).toEqual([{ revision: 0 }, { revision: 2 }])
@@ -51,7 +51,7 @@ describe('embedded projections', () => {
     expect(read).toBe(2)
   })
 
-  it('support reading in both directions, from a revision, and with a limit', async () => {
+  it('supports reading in both directions, from a revision, and with a limit', async () => {
     const projections = createEmbeddedProjections(store, [counting()])
     await appendEvents(700)
     expect(await revisions(projections)).toEqual(Array.from({ length: 700 }, (_, index) => index))
@@ -62,7 +62,7 @@ describe('embedded projections', () => {
     expect(await revisions(projections, 'another-1')).toEqual([])
   })
 
-  it('give each entry a stable ID and a reference to its source event', async () => {
+  it('gives each entry a stable ID and a reference to its source event', async () => {
     await appendEvents(1, 'room-1', { $correlationId: 'c-1' })
     const [first] = await entries(createEmbeddedProjections(store, [counting()]))
     const [cause] = await Array.fromAsync(store.readStream('room-1'))
@@ -72,7 +72,7 @@ describe('embedded projections', () => {
     expect(again!.id).toMatch(/^[0-9a-f]{8}-[0-9a-f]{4}-5/)
   })
 
-  it('name the event on which a handler throws, and try again on the next read', async () => {
+  it('reports which event made a handler throw, and retries on the next read', async () => {
     const projections = createEmbeddedProjections(store, [counting(`if (e.sequenceNumber === 2) throw new Error('cannot count that');`)])
     await appendEvents(1)
     expect(await revisions(projections)).toEqual([0])
@@ -82,7 +82,7 @@ describe('embedded projections', () => {
     }
   })
 
-  it('rebuild on request, reject unknown names, and always report that they are caught up', async () => {
+  it('rebuilds on request, rejects unknown names, and always reports that it is caught up', async () => {
     const projections = createEmbeddedProjections(store, [counting()])
     await appendEvents(2)
     await entries(projections)
@@ -97,7 +97,7 @@ describe('embedded projections', () => {
     ])
   })
 
-  it('retry a run that timed out without using CPU time', async () => {
+  it('retries a run that timed out without using CPU time', async () => {
     // This blocks the thread without using CPU time.
     const still = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 7000)'
     await appendEvents(1)

@@ -19,7 +19,7 @@ describe.each([
   ['room-history', 'roomHistory', 'RoomHistoryEntry', historyFact],
   ['owner-trail', 'ownerTrail', 'OwnerTrailEntry', toOwnerTrailEntry],
 ] as const)('the %s projection', (name, category, type, entryOf) => {
-  it('emits one matching entry per fact, in order, to the stream for the room', () => {
+  it("emits one entry per room event, in order, to the room's output stream", () => {
     fc.assert(
       fc.property(arbitraryLedgers, (facts) => {
         const run = createProjectionRunner(textOf(name))
@@ -42,7 +42,7 @@ describe.each([
     expect(run.emitted).toEqual([])
   })
 
-  it('copies the metadata of a fact to its entry', () => {
+  it("copies an event's metadata to its entry", () => {
     const more = { operationId: 'op-1', attribution: 'ambiguous', occurredAfter: 'a', claimedAt: 'b' }
     const run = createProjectionRunner(textOf(name))
     run.feed(createHistoryFact(1, 'OwnerChanged', { from: 'ann', to: 'bob' }, more))

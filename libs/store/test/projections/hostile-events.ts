@@ -2,7 +2,7 @@ import type { JsonObject } from '#store'
 import { createdFact, destroyedFact, createHistoryFact, createdFactWithCoarseTime, renamedFact, observedFact } from './history.js'
 import type { ProjectionInputEvent } from './projection-runner.js'
 
-/** The facts and requests of one room, with hostile content that a remote user could supply. */
+/** The events of one room, with malicious content that a remote user could supply. */
 export interface HostileCase {
   readonly what: string
   readonly events: readonly ProjectionInputEvent[]
@@ -52,7 +52,7 @@ const reserved = [
 const object = (pairs: readonly (readonly [string, string])[]): JsonObject => Object.fromEntries(pairs)
 const evidence = (body: string): JsonObject => ({ callback: { command: 'c', body } })
 
-/** Builds a room's life in which `text` appears repeatedly in every name and value that a remote user controls. */
+/** Builds a room's events so that `text` appears repeatedly in every name and value that a remote user controls. */
 const lifeWith = (text: string): ProjectionInputEvent[] => {
   const actor = { actor: { kind: 'account', id: text }, ...evidence(JSON.stringify({ [text]: text }, null, 2)) }
   const asked = { requestedBy: { kind: 'apiKey', id: 'k', onBehalfOf: text }, reason: text }

@@ -47,7 +47,7 @@ describe('hostile event content on the embedded engine', () => {
     expect(last.changes).toEqual([{ field: 'metadata.a\ufffd', before: null, after: '\ufffd😀', applied: true }])
   })
 
-  it('keeps the first 128 values of a fact, and reports how many were omitted', () => {
+  it('keeps the first 128 values of an event, and reports how many were omitted', () => {
     const entries = Object.fromEntries(Array.from({ length: 1000 }, (_, index) => [`k${index}`, 'v']))
     const { last } = projectHistory(createdFact(1), createHistoryFact(2, 'RoomMetadataSet', { entries }))
     expect(last.changes).toHaveLength(128)

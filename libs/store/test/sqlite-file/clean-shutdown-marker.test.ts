@@ -50,7 +50,7 @@ describe('the clean shutdown marker', () => {
     expect(consumeCleanShutdownMarker(copy)).toBe('intact')
   })
 
-  it('neither trusts nor writes a marker while the write-ahead log has content', () => {
+  it('is not trusted or written while the write-ahead log has content', () => {
     writeCleanShutdownMarker(file)
     writeFileSync(`${file}-wal`, 'rows')
     expect(consumeCleanShutdownMarker(file)).toBe('altered')

@@ -86,7 +86,7 @@ describe('a damaged file', () => {
     expect(readFileSync(`${copy}-wal`).equals(log)).toBe(true)
   })
 
-  it('rejects a file whose head file belongs to another ledger', async () => {
+  it('rejects a database whose -head file belongs to another ledger', async () => {
     const [path, other] = [await createFilledStore(), await createFilledStore()]
     copyFileSync(`${other}-head`, `${path}-head`)
     await expect(openSqliteEventStore(path)).rejects.toMatchObject({
@@ -94,7 +94,7 @@ describe('a damaged file', () => {
     })
   })
 
-  it('opens a copy that has no head file, and creates one', async () => {
+  it('opens a copy that has no -head file, and creates one', async () => {
     const path = await createFilledStore()
     rmSync(`${path}-head`)
     await (await openSqliteEventStore(path)).close()
@@ -111,7 +111,7 @@ describe('a file that was closed cleanly', () => {
     utimesSync(path, mtime, mtime)
   }
 
-  it('opens without a full check, and is rejected once the delayed check has found corruption', async () => {
+  it('opens without a full integrity check, and fails once the background check finds corruption', async () => {
     const path = await createFilledStore()
     corruptSilently(path)
     const logged: string[] = []
@@ -144,7 +144,7 @@ describe('a large file', () => {
     })
   })
 
-  it('opens while a slow check is running, then logs the corruption and rejects all calls', async () => {
+  it('opens while the integrity check is still running, then logs the corruption and rejects all calls', async () => {
     const path = await createFilledStore()
     alter(path, `UPDATE events SET type = 'Other' WHERE position = 8`)
     const logged: string[] = []

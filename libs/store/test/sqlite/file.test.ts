@@ -15,7 +15,7 @@ const openForTest = async () => {
 }
 
 describe('the SQLite store file', () => {
-  it('shows one readable row per event to an ordinary SQLite client while the store is open', async () => {
+  it('can be read by an ordinary SQLite client while the store is open, with one row per event', async () => {
     const { path, store } = await openForTest()
     const metadata = { occurredAt: '2026-03-26T17:29:16.000Z', recordedAt: '2026-03-26T17:29:17.123Z', source: 'callback' }
     const moved = numberedEvent(0, { type: 'OwnerChanged', data: { roomId: 'räume/1', to: 'bob' }, metadata })

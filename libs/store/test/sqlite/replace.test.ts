@@ -12,7 +12,7 @@ import { appendOk, collect, numberedEvents } from '../store-fixture.js'
 import { createFilledStore } from './filled-store.js'
 import { createDirectoryForTest } from './temporary-directory.js'
 
-describe('replacing a file that other threads open', () => {
+describe('replacing the database file while other threads use it', () => {
   it('waits for a running integrity check to finish', async () => {
     const path = await createFilledStore()
     const copy = `${path}-copy`

@@ -40,7 +40,7 @@ const fill = async (store: EventStore, rooms: number, each: number): Promise<rea
 }
 
 describe('rewriting events', () => {
-  it('shows the new stream, ID, and content at the original positions to every reader, also after a restart', async () => {
+  it('returns the rewritten events at their original positions to all readers, even after a restart', async () => {
     const { path, store } = await openForTest()
     const named = await fill(store, 6, 20)
     const reader = openSqliteEventLog(path)
@@ -76,7 +76,7 @@ describe('rewriting events', () => {
 })
 
 describe('compacting the store', () => {
-  it('removes the old content from every file, and loses no events while others append and follow', async () => {
+  it('removes the old content from every file without losing events during concurrent appends and subscriptions', async () => {
     const { path, store } = await openForTest()
     const named = await fill(store, 60, 60)
     const reader = openSqliteEventLog(path)

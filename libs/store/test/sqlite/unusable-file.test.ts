@@ -20,7 +20,7 @@ const crashWith = (path: string, sql: string) => {
   copyFileSync(`${path}.live-wal`, `${path}-wal`)
 }
 
-describe('opening a file that cannot be a store', () => {
+describe('opening a file that is not a usable store', () => {
   it.each<{ name: string; make: (path: string) => void; reason: string; expectedMessage: RegExp }>([
     {
       name: 'a text file',

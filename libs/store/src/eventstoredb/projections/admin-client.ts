@@ -6,9 +6,12 @@ import type { ProjectionRecord } from './plan.js'
 import { rethrowProjectionError } from './errors.js'
 
 const readTimeoutMs = 3_000
-/** The server never responds to a status request that arrives while it is starting its projections, but it responds to a retry. */
+/** The server drops status requests that arrive while it is starting its projections, so time out quickly and retry. */
 const statusTimeoutMs = 1_500
-/** The response to a change may never arrive. The caller then finds the result in the projection's records. */
+/**
+ * The server may never respond to a change request. After this timeout, the caller reads the projection's stored definition to find out
+ * whether the change was applied.
+ */
 const changeTimeoutMs = 2_000
 
 /**
@@ -21,7 +24,7 @@ export const createProjectionAdminClient = (connection: EsdbConnection, retryFor
   const sendQuery = <T>(request: (client: EventStoreDBClient) => Promise<T>): Promise<T> =>
     withRetry(connection, retryForMs, () => request(connection.client).catch(rethrowProjectionError))
 
-  /** Makes only one attempt. If the outcome is unknown, the projection's records show it. */
+  /** Sends a change request without retrying. If the outcome is unknown, the caller can check the projection's stored definition. */
   const sendChange = async (request: (client: EventStoreDBClient, options: BaseOptions) => Promise<void>): Promise<void> => {
     const { client } = connection
     await connectToLeader(client, changeTimeoutMs)
@@ -61,7 +64,7 @@ export const createProjectionAdminClient = (connection: EsdbConnection, retryFor
         await connectToLeader(client, readTimeoutMs)
         return client.getProjectionStatus(name, { deadline: statusTimeoutMs })
       }),
-    /** Returns the server's records of a projection, oldest first. The list is empty for an unknown projection. */
+    /** Returns the history of a projection's definition on the server, oldest first. The list is empty for an unknown projection. */
     records: async (name: string): Promise<ProjectionRecord[]> => {
       const events = await readSystemStream(`$projections-${name}`)
       return events.filter(({ event }) => event?.type === '$ProjectionUpdated').map(({ event }) => toProjectionRecord(event!.data))

@@ -12,7 +12,7 @@ import type { ProjectionAdminClient } from './admin-client.js'
 /** How long the deployment of one projection is retried. */
 const retryForMs = 10_000
 
-/** These rejections mean only that another instance was faster, or that the server is still applying a change. */
+/** These errors are retryable. They mean that another instance made the change first, or that the server is still applying a change. */
 const retryableReasons: readonly ProjectionErrorReason[] = ['Conflict', 'NotFound', 'OperationFailed']
 
 /**
@@ -84,8 +84,8 @@ const leaseDurationMs = 5_000
 const leasePollIntervalMs = 50
 
 /**
- * Runs `work` under a lease that all instances on the same store compete for. The lease is acquired by an append at the revision that was
- * just read. A lease can expire, and waiting for it can time out, so `work` must tolerate another instance that does the same work.
+ * Runs `work` while holding a lease that is shared by all instances on the same store. The lease is acquired by an append with optimistic
+ * concurrency. A lease can expire, and waiting for it can time out, so `work` must be safe to run in two instances at once.
  */
 export const withDeploymentLease = async (store: EventStore, work: () => Promise<void>): Promise<void> => {
   const holder = randomUUID()

@@ -1,7 +1,7 @@
 import { countEpochs, getRecordsSinceCreation, parseProjectionVersion } from './plan.js'
 import type { ProjectionAdminClient } from './admin-client.js'
 
-/** Entries expire quickly, because another instance may start a new epoch at any time. */
+/** Entries expire quickly, because another instance may reset a projection at any time. */
 const cacheTtlMs = 200
 
 interface DeployedProjection {

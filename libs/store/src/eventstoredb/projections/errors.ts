@@ -2,12 +2,12 @@ import { NotLeaderError } from '@eventstore/db-client'
 import { classifyClientError } from '../client-errors.js'
 
 /**
- * Why the server rejected a projection request. `Broken` means that the server cannot even report on the deployed source, and `Off` means
- * that projections are disabled on the server.
+ * Why a projection request failed. `Broken` means that the server cannot report the status of the deployed projection. `Off` means that
+ * projections are disabled on the server, or that the `$by_category` system projection did not start.
  */
 export type ProjectionErrorReason = 'NotFound' | 'Conflict' | 'OperationFailed' | 'NotAuthorized' | 'Broken' | 'Off'
 
-/** This is the only server setting needed, because the service itself enables the system projection that it depends on. */
+/** The only server setting that is required. The service enables the `$by_category` system projection itself. */
 const runProjectionsSetting = 'EVENTSTORE_RUN_PROJECTIONS=All'
 const explanations: Partial<Record<ProjectionErrorReason, string>> = {
   Off: `projections are disabled. Start the server with ${runProjectionsSetting}`,
@@ -35,7 +35,7 @@ export class ProjectionRequestRejected extends Error {
 export const isProjectionRejection = (error: unknown, reason: ProjectionErrorReason): boolean =>
   error instanceof ProjectionRequestRejected && error.reason === reason
 
-/** Creates the error for a server on which the ledger's projections would silently never advance. */
+/** Creates the error for a server configuration in which the ledger's projections would never process any events. */
 export const createProjectionsDisabledError = (problem: string): ProjectionRequestRejected =>
   new ProjectionRequestRejected('Off', {}, `${problem}. Start the server with ${runProjectionsSetting}`)
 

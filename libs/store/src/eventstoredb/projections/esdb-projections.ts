@@ -28,7 +28,7 @@ export interface EsdbProjectionsOptions {
   readonly logger?: Logger | undefined
 }
 
-/** Status requests give up sooner than deployments, because a late status is useless. */
+/** Status requests have a shorter retry timeout than deployments, because a delayed status is not useful. */
 const retryStatusForMs = 1_500
 const retryDeploymentForMs = 8_000
 const rebuildPollIntervalMs = 100
@@ -66,7 +66,7 @@ export const createEsdbProjections = (
 
   const getStatus = async (name: string): Promise<ProjectionStatus> => {
     const { category, types, target } = requireProjection(name)
-    // Query the stages in the order in which events pass through them, so that an event that advances in the meantime is not missed.
+    // Query the pipeline stages in order, so that an event that moves to the next stage between two queries is not missed.
     const unlinkedCount = await categoryReader.countUnlinked(category)
     const lastEntry = await categoryReader.lastEntry(category, types)
     const [{ lastHandledEntry, ...state }, deployment, inputProblem] = await Promise.all([

@@ -34,8 +34,8 @@ export interface DeploymentTarget {
 /**
  * Plans the next step from the server's records alone, so that if one instance crashes between two steps, another can continue.
  *
- * A version counts as rebuilt once an epoch has started with its source. A deployed version that is newer than the target is never
- * overwritten, so an old release can safely run next to a new one.
+ * A version counts as rebuilt once the projection has been created or reset with that version's source. A newer deployed version is never
+ * overwritten, so an old release can safely run alongside a new one.
  *
  * @param records the projection's records, oldest first
  */
@@ -60,7 +60,7 @@ export const planDeploymentStep = (records: readonly ProjectionRecord[], { query
   return latest.enabled ? 'leave' : 'enable'
 }
 
-/** Drops the records of earlier projections with the same name that were deleted. */
+/** Returns only the records since the projection was last created. Earlier records belong to a deleted projection with the same name. */
 export const getRecordsSinceCreation = (records: readonly ProjectionRecord[]): readonly ProjectionRecord[] =>
   records.slice(records.findLastIndex(({ deleted }) => deleted) + 1)
 

@@ -49,7 +49,10 @@ export async function* readEmitted(
   }
 }
 
-/** Finds the first entry by binary search. Each entry contains the revision of its source event, and entries are in that order. */
+/**
+ * Reads the entries that were emitted for the given source events. Entries are sorted by source revision, so a binary search finds the
+ * first one.
+ */
 export const readEmittedFor = async (
   read: Projections['readEmitted'],
   stream: string,

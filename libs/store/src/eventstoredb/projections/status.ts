@@ -61,8 +61,8 @@ export const fetchProjectionState = async (admin: ProjectionAdminClient, name: s
 }
 
 /**
- * Polls until the details are available. A projection reports the cause of a fault only shortly after it stops. It also reports nothing
- * right after it starts, for example on a new leader.
+ * Polls until the projection's details are available. The cause of a fault appears only a moment after the projection stops. The details
+ * are also unavailable right after the projection starts, for example on a new leader.
  */
 const pollDetails = async (admin: ProjectionAdminClient, name: string): Promise<ProjectionDetails> => {
   for (let poll = 0; ; poll += 1) {

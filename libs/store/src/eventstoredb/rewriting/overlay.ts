@@ -15,10 +15,10 @@ export interface StreamSegment {
   readonly shift: number
 }
 
-/** All events of `from` before revision `end` now appear in `to`. */
+/** Moves the events before revision `end` from the stream `from` to the stream `to`. */
 type StreamMove = { readonly from: string; readonly to: string; readonly end: number }
 
-/** The stored form of one chunk of a rewrite. */
+/** One batch of a rewrite, as it is stored. A large rewrite is split across several appends. */
 type RewriteChunk = {
   readonly rewritingId: string
   readonly events: readonly {
@@ -93,7 +93,7 @@ export const createRewriteOverlay = () => {
   return {
     getSegments,
 
-    /** Lists the server streams behind the matching logical streams. Covers only streams that a move has affected. */
+    /** Lists the server streams that store the events of the matching logical streams. Only streams affected by a move are included. */
     getServerStreams: (isMatch: (logicalStream: string) => boolean): readonly string[] =>
       [...segmentsByLogicalStream].flatMap(([logicalStream, segments]) =>
         isMatch(logicalStream) ? segments.map(({ stream }) => stream) : [],
@@ -114,7 +114,7 @@ export const createRewriteOverlay = () => {
       return { ...event, ...location, ...replacementsByPosition.get(position) }
     },
 
-    /** Summarizes the rewrites after one log position and up to another that affected any matching stream. */
+    /** Summarizes the rewrites in the position range `(after, upTo]` that affected a matching stream. */
     summarize: (after: bigint, upTo: bigint, isMatch: (stream: string) => boolean): RewriteSummary | undefined => {
       const relevant = rewrites.filter(({ position, streams }) => position > after && position <= upTo && streams.some(isMatch))
       if (relevant.length === 0) {

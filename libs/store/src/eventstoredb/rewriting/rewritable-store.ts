@@ -21,7 +21,9 @@ const matchesPrefixes = (stream: string, prefixes: readonly string[] | undefined
 /** For example, returns `room-` for `room-demo`. */
 const getCategoryPrefix = (stream: string): string => stream.slice(0, stream.indexOf('-') + 1) || stream
 
-/** Translates an expected revision for the server stream. Returns undefined if the stream is already known not to match. */
+/**
+ * Converts an expected revision in the logical stream to one in the server stream. Returns undefined if the append is certain to conflict.
+ */
 const toServerRevision = ({ first, shift }: StreamSegment, expected: ExpectedRevision): ExpectedRevision | undefined => {
   if (expected === 'any' || expected === 'exists') {
     return expected
@@ -123,7 +125,7 @@ export const createRewritableStore = async (store: EventStore) => {
     if (first === 0 && shift === 0) {
       return store.append(stream, events, expected)
     }
-    // The server cannot check `exists`, because the logical stream may be empty while the server stream is not, or the reverse.
+    // The server cannot check `exists`, because the logical stream may be empty when the server stream is not, or vice versa.
     const existsAsExpected = expected === 'exists' && (await readLastRevision(stream)) >= 0
     const serverRevision = existsAsExpected ? 'any' : toServerRevision(lastSegment, expected)
     if (serverRevision === undefined || serverRevision === 'exists') {
@@ -154,7 +156,7 @@ export const createRewritableStore = async (store: EventStore) => {
 
   async function* follow(options: FollowOptions = {}): AsyncGenerator<LogBatch> {
     const { after = -1n, prefixes } = options
-    // A follower at the start of the log has received no events, so it does not need to hear about earlier rewrites.
+    // A follower at the start of the log has received no events, so it does not need to be notified of earlier rewrites.
     let reportedUpTo = after < 0n ? overlayPosition : after
     const serverFilter = prefixes && { prefixes: [...toServerPrefixes(prefixes), overlayStream] }
     for await (const batch of store.follow({ ...options, ...serverFilter })) {

@@ -61,7 +61,7 @@ describe('client defect: all clients in a process share one map of pending batch
     ['without TLS', {}],
     ['with TLS and no user', { tls: true }],
     ['with TLS and a user', { tls: true, users: { me: { password: 'mine', groups: ['$admins'] } } }],
-  ])('does not affect one store when another store loses its server (%s)', async (_, options) => {
+  ])('keeps one store working when another store loses its server connection (%s)', async (_, options) => {
     const [healthy, dying] = [await start(options), await start(options)]
     const url = (double: typeof healthy) => ('users' in options ? double.urlAs('me', 'mine') : double.url)
     const [healthyStore, dyingStore] = [await openStore({ url: url(healthy) }), await openStore({ url: url(dying) }, { retryForMs: 100 })]
@@ -79,7 +79,7 @@ describe('client defect: all clients in a process share one map of pending batch
 })
 
 describe('client defect: throwOnAppendFailure=false reports the wrong revision', () => {
-  it('makes the raw client report revision 1 for a conflict, whatever the actual revision', async () => {
+  it('the raw client reports revision 1 for every conflict', async () => {
     const double = await start()
     const client = openRawClient(`${double.url}&throwOnAppendFailure=false`)
     await client.appendToStream(
@@ -90,7 +90,7 @@ describe('client defect: throwOnAppendFailure=false reports the wrong revision',
     expect(result).toMatchObject({ success: false, nextExpectedRevision: 1n })
   })
 
-  it('does not affect the store, which rejects that option and reports the actual revision', async () => {
+  it('the store rejects the option and reports the actual revision', async () => {
     const double = await start()
     await expect(openEsdbEventStore({ connectionString: `${double.url}&throwOnAppendFailure=false` })).rejects.toThrow(
       /throwOnAppendFailure/,
@@ -102,7 +102,7 @@ describe('client defect: throwOnAppendFailure=false reports the wrong revision',
 })
 
 describe('client defect: credentials are silently omitted without TLS', () => {
-  it('makes the store log a warning that omits the password', async () => {
+  it('the store logs a warning that does not include the password', async () => {
     const double = await start()
     const warnings: string[] = []
     await openStore({ url: double.urlAs('me', 'my-secret') }, { logger: collectMessages(warnings) })

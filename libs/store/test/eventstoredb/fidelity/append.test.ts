@@ -45,7 +45,7 @@ describe.each(esdbTestServers)('appending on $name', (engine) => {
       expect(await numbers(stream)).toEqual([0, 1, 2])
     })
 
-    it('writes a known ID again if the current revision is expected', async () => {
+    it('writes a duplicate event ID again if the expected revision is the current one', async () => {
       const stream = createUniqueStreamName()
       const known = createClientEvent(7)
       await append(stream, [known], NO_STREAM, path)
@@ -72,7 +72,7 @@ describe.each(esdbTestServers)('appending on $name', (engine) => {
       expect(await append(stream, make(id), expected, path)).toEqual(wrong(stream, expected, 0n))
     })
 
-    it('writes both events if a new ID precedes a known one and any revision is expected', async () => {
+    it('writes both events if a new ID precedes an existing ID and the expected revision is "any"', async () => {
       const stream = createUniqueStreamName()
       const id = randomUUID()
       await append(stream, [createClientEvent(0, id)], NO_STREAM, path)
@@ -124,7 +124,7 @@ describe.each(esdbTestServers)('appending on $name', (engine) => {
     })
   })
 
-  it("returns the last event's position, with equal commit and prepare parts, for an append and its retry", async () => {
+  it("returns the last event's position for both an append and its retry, with equal commit and prepare values", async () => {
     const stream = createUniqueStreamName()
     const events = [createClientEvent(0), createClientEvent(1), createClientEvent(2)]
     const first = await client().appendToStream(stream, events, { expectedRevision: NO_STREAM })
@@ -139,7 +139,7 @@ describe.each(esdbTestServers)('appending on $name', (engine) => {
     expect(new Set(positions.map((position) => (position as { commit: bigint }).commit)).size).toBe(3)
   })
 
-  it('acknowledges a repeated append of a truncated event without a position', async () => {
+  it('returns no position when an append is retried after its event was truncated', async () => {
     const stream = createUniqueStreamName()
     const first = createClientEvent(0)
     await append(stream, [first], NO_STREAM)

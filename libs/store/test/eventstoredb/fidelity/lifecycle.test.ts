@@ -42,7 +42,7 @@ describe.each(esdbTestServers)('the stream lifecycle on $name', (engine) => {
       expect(await raw.client.getStreamMetadata(stream)).toMatchObject({ metadata: { truncateBefore: 3 } })
     })
 
-    it('lets a metadata write recreate the stream without events', async () => {
+    it('is undone by a metadata write, which recreates the stream with no events', async () => {
       const stream = await streamOf(2)
       await raw.client.deleteStream(stream)
       await raw.client.setStreamMetadata(stream, { mine: 'yes' })
@@ -101,7 +101,7 @@ describe.each(esdbTestServers)('the stream lifecycle on $name', (engine) => {
       expect(read.metastreamRevision).toBe(written?.event?.position?.commit)
     })
 
-    it('makes a stream without events exist for appends, but not for reads', async () => {
+    it('causes appends to treat an empty stream as existing, while reads still report it as missing', async () => {
       const stream = createUniqueStreamName()
       await raw.client.setStreamMetadata(stream, { maxCount: 3 })
       expect(await raw.numbers(stream)).toEqual(missing(stream))
@@ -119,7 +119,7 @@ describe.each(esdbTestServers)('the stream lifecycle on $name', (engine) => {
       expect(await raw.numbers(stream)).toEqual([4, 5])
     })
 
-    it('hides the events before $tb, and keeps the stream readable even if that hides all of them', async () => {
+    it('hides the events before $tb, and keeps the stream readable even if all events are hidden', async () => {
       const stream = await streamOf(5)
       await raw.client.setStreamMetadata(stream, { truncateBefore: 3 })
       expect(await raw.numbers(stream)).toEqual([3, 4])

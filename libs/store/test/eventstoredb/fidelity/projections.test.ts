@@ -65,7 +65,7 @@ describe.each(esdbTestServers)('projections on $name', (engine) => {
     expect(await raw.client.getProjectionState(name, { partition: 'nobody' })).toEqual({})
   })
 
-  it('responds with NotFound for an unknown name, and with Conflict when creating a name that is taken', async () => {
+  it('responds with NotFound for an unknown name, and with Conflict for a duplicate name', async () => {
     const nobody = `nobody${randomUUID()}`
     for (const call of [
       () => raw.client.getProjectionState(nobody),
@@ -100,7 +100,7 @@ describe.each(esdbTestServers)('projections on $name', (engine) => {
     await vi.waitFor(async () => expect(await status(name)).toBe('Aborted/Stopped'), soon)
   })
 
-  it('keeps the state when the source is updated, and emits everything again at later revisions after a reset', async () => {
+  it('retains the state when the source is updated, and re-emits all events after a reset', async () => {
     const { name, room, category } = await begin(sum)
     await raw.append(room, [createClientEvent(1), createClientEvent(2)], NO_STREAM)
     await vi.waitFor(async () => expect(await raw.client.getProjectionState(name, { partition: room })).toEqual({ n: 3 }), soon)
@@ -129,7 +129,7 @@ describe.each(esdbTestServers)('projections on $name', (engine) => {
     ])
   })
 
-  it('faults with the position and the error if a handler throws, and still serves the state', async () => {
+  it('reports the position and the error if a handler throws, and still returns the state', async () => {
     const { name, room, category } = await begin(sum)
     await raw.append(room, [createClientEvent(5), { ...createClientEvent(0), type: 'Bad' }], NO_STREAM)
     await vi.waitFor(async () => expect(await status(name)).toBe('Faulted (Enabled)'), soon)
@@ -139,7 +139,7 @@ describe.each(esdbTestServers)('projections on $name', (engine) => {
     expect(await raw.client.getProjectionState(name, { partition: room })).toEqual({ n: 5 })
   })
 
-  it('faults on emit if emitting is disabled', async () => {
+  it('faults if a handler calls emit() while emitting is disabled', async () => {
     const { name, room } = await begin(sum, false)
     await raw.append(room, [createClientEvent(5)], NO_STREAM)
     await vi.waitFor(async () => expect(await status(name)).toBe('Faulted (Enabled)'), soon)
@@ -160,7 +160,7 @@ describe.each(esdbTestServers)('projections on $name', (engine) => {
     ])
   })
 
-  it('accepts source code that does not compile, and serves no state until it is fixed', async () => {
+  it('accepts source code that does not compile, but returns no state until it is fixed', async () => {
     const { name } = await begin(() => 'fromAll().when({')
     // Up to 23.10.6, requests for its status and for the list of projections both fail (EventStore pull request 4865).
     const thrown = '2 UNKNOWN: Exception was thrown by handler.'

@@ -20,7 +20,7 @@ describe.each(esdbTestServers)('reading on $name', (engine) => {
     [{ direction: BACKWARDS, fromRevision: START }, [0]],
     [{ fromRevision: END }, { error: 'unknown' }],
     [{ maxCount: 0 }, { error: 'unknown' }],
-  ])('reads a stream of five events with %o as %o', async (options, expected) => {
+  ])('reads a five-event stream with options %o and returns %o', async (options, expected) => {
     const stream = createUniqueStreamName()
     await raw.append(stream, events(5), NO_STREAM)
     expect(await raw.numbers(stream, options)).toEqual(expected)
@@ -134,7 +134,7 @@ describe.each(esdbTestServers)('reading on $name', (engine) => {
       ])
     })
 
-    it.each(['deleteStream', 'tombstoneStream'] as const)('gets a final link that marks the deletion after %s', async (how) => {
+    it.each(['deleteStream', 'tombstoneStream'] as const)('ends with a link that marks the deletion after %s', async (how) => {
       const stream = createUniqueStreamName()
       await raw.append(stream, events(1), NO_STREAM)
       await linked(stream, 1)

@@ -43,7 +43,7 @@ describe.each(esdbTestServers)('hostile event content on $name', (engine) => {
   afterAll(() => logTestedServers('hostile events'))
 
   it.each(projectionDefinitions.map((definition) => [definition.name, definition] as const))(
-    'keeps %s running, with the same output as the embedded engine, even across a restart',
+    "runs %s without faults and matches the embedded engine's output, even after a restart",
     async (_, definition) => {
       const { definition: isolated, streamOf, outputOf } = isolateProjection(definition)
       const instance = await bench.startInstance(isolated)

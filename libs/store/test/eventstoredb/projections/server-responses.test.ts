@@ -112,7 +112,7 @@ describe('reading emitted entries', () => {
       { id: 'e0', type: 'Entry', data: {}, metadata: { $causedBy: 'x' }, stream: 's', revision: 0 },
     ])
   })
-  it('hides entries from an earlier epoch, in both directions and with a limit', async () => {
+  it('hides entries from before a projection reset, in both directions and with a limit', async () => {
     expect(await revisions(both, 2)).toEqual([5, 6])
     expect(await revisions(both, 2, { limit: 1 })).toEqual([5])
     expect(await revisions(both, 2, { from: 4, limit: 2 })).toEqual([5, 6])
@@ -120,7 +120,7 @@ describe('reading emitted entries', () => {
     expect(await revisions(both, 2, { direction: 'backwards', from: 4 })).toEqual([])
     expect(await revisions(both.slice(0, 2), 2)).toEqual([])
   })
-  it('never mixes two epochs, even if the cached epoch is stale', async () => {
+  it('never mixes entries from before and after a reset, even if the cache is stale', async () => {
     expect(await revisions(both, -1)).toEqual([3, 4])
     expect(await revisions(both, -1, { direction: 'backwards' })).toEqual([6, 5])
   })
@@ -138,7 +138,7 @@ describe('reading emitted entries', () => {
       }
     }
   })
-  it("hides entries that none of the ledger's projections emitted", async () => {
+  it("hides entries that were not emitted by the ledger's projections", async () => {
     expect(await revisions([entry(0, '9:-1:0:4'), entry(1, 'nonsense')], -1)).toEqual([])
     expect(parseEpochMarker(undefined)).toBeUndefined()
   })
