@@ -5,7 +5,7 @@ export interface BackoffPolicy {
   readonly maxMs?: number
 }
 
-/** Keeps the delay finite however many failures there were. */
+/** Caps the exponent so that the delay stays finite after any number of failures. */
 const maxDoublings = 30
 
 /**

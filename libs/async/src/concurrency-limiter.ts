@@ -19,14 +19,14 @@ export interface Slot {
 
 export interface LimitReached {
   readonly acquired: false
-  /** If several limits are reached, the first in this order is reported. */
+  /** The limit that was reached. If several were reached, this is the first one in the order listed here. */
   readonly limit: 'maxPerKey' | 'maxTotal' | 'maxWeight'
 }
 
 /** Limits the work in flight, in total and per key. Work over a limit is rejected, never queued. */
 export class ConcurrencyLimiter {
   readonly #limits: Required<ConcurrencyLimits>
-  /** An idle key has no entry. */
+  /** The number of slots in use for each key. Idle keys have no entry. */
   readonly #inFlightByKey = new Map<string, number>()
   #inFlight = 0
   #weight = 0

@@ -1,4 +1,4 @@
-/** The number of appends that can share one commit of the store. */
+/** Matches the number of appends that the event store can commit in one transaction. */
 const defaultConcurrency = 500
 
 /**

@@ -9,13 +9,13 @@ export interface PeriodicTaskOptions {
   readonly runOnStart?: boolean
 }
 
-/** `setTimeout` fires immediately for a longer delay. */
+/** The longest delay that `setTimeout` supports. With a longer delay, it fires immediately. */
 const maxTimerMs = 2 ** 31 - 1
 
 /** Runs a background job repeatedly. Runs never overlap or queue up, and the timer does not keep the process alive. */
 export class PeriodicTask {
   readonly #options: PeriodicTaskOptions
-  /** Defined from `start()` to `stop()`. */
+  /** Set while the task is started, and undefined otherwise. */
   #controller: AbortController | undefined
   #timer: ReturnType<typeof setTimeout> | undefined
   #currentRun: Promise<void> | undefined
@@ -33,7 +33,7 @@ export class PeriodicTask {
     const { signal } = this.#controller
     const begin = (): void => (this.#options.runOnStart ? this.#run(signal) : this.#schedule(signal))
     if (this.#currentRun) {
-      // The last run before `stop()` has not finished yet.
+      // A run from before the last `stop()` is still in progress, so wait for it to finish.
       void this.#currentRun.then(begin)
     } else {
       begin()

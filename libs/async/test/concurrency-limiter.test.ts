@@ -7,7 +7,7 @@ const acquire = (limiter: ConcurrencyLimiter, request?: { key?: string; weight?:
   return slot
 }
 
-it('limits each key and the total, and names the limit that was reached', () => {
+it('enforces the per-key and total limits, and reports which limit was reached', () => {
   const limiter = new ConcurrencyLimiter({ maxTotal: 3, maxPerKey: 2 })
   const first = acquire(limiter, { key: 'ann' })
   acquire(limiter, { key: 'ann' })
@@ -56,7 +56,7 @@ it('keeps a released slot in use until its work has settled', async () => {
   expect(limiter.inFlight).toBe(0)
 })
 
-it('keeps a slot in use after its work has finished until it is released', async () => {
+it('does not free a slot until it is released, even if its work has finished', async () => {
   const limiter = new ConcurrencyLimiter({ maxTotal: 1 })
   const slot = acquire(limiter)
   expect(await slot.holdDuring(Promise.resolve('done'))).toBe('done')

@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises'
 import { expect, it } from 'vitest'
 import { forEachConcurrent } from '../src/index.js'
 
-it('processes each item once, with no more tasks at a time than allowed', async () => {
+it('processes each item once without exceeding the concurrency limit', async () => {
   const processed: number[] = []
   let running = 0
   let mostRunning = 0

@@ -1,4 +1,4 @@
-/** From this many characters on, a buffer is faster to send than a string, which is copied twice on its way to the socket. */
+/** JSON with at least this many characters is faster to send as a buffer, because a string is copied twice on its way to the socket. */
 const minBufferLength = 8 * 1024
 
 /** A value that is serialized once so that it can be sent in many responses. The JSON uses about a third of the memory of the value. */

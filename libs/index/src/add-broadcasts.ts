@@ -13,7 +13,7 @@ export const totalsOffsets = {
   likes: 6,
   withoutStatistics: 7,
   uncertain: 8,
-  /** The number of the broadcast that was counted last, plus 1. */
+  /** The index of the most recently counted broadcast, plus 1. Prevents counting a broadcast twice. */
   last: 9,
   /** 1 if any broadcast has contributed to the row. */
   isUsed: 10,
@@ -33,8 +33,8 @@ export interface TotalsQuery {
 }
 
 /**
- * The fast path, which covers nearly all broadcasts: adds those in `[startIndex, endIndex)` that fall in one bucket and need no split by
- * owner. Keep the loop small, because a small loop is compiled to faster code.
+ * The fast path, which covers nearly all broadcasts. Adds each broadcast in `[startIndex, endIndex)` that fits in one time bucket and does
+ * not have to be split by owner. Keep the loop small, because V8 compiles a small loop to faster code.
  * @returns the broadcasts that need `addSplitBroadcast`
  */
 const addSimpleBroadcasts = (

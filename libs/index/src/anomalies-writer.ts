@@ -20,7 +20,7 @@ export const createAnomaliesWriter = (db: DatabaseSync): TableWriter => {
     if (!previous) {
       return []
     }
-    // In a compacted room, only the anomalies of the facts that are still in memory can have changed.
+    // If the room's state is compacted, only the anomalies of events that are still in memory can have changed.
     if (state.snapshot) {
       return findRoomAnomalies(roomId, previous, options).map(toRow)
     }

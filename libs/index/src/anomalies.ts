@@ -28,7 +28,10 @@ export const anomalyConditions = ({ kinds, roomId, reviewed, since }: AnomalyFil
 /** Newest first. */
 export const anomalyOrder = { order: ['known_at', 'occurred_at', 'room_id', 'event_id', 'kind'], descending: true } as const
 
-/** Counts anomalies by kind. There can be a million, so the precomputed counts are used unless the filter has a room or a time. */
+/**
+ * Builds the SQL that counts anomalies by kind. There can be a million anomalies, so the query uses precomputed counts unless it filters
+ * by room or time.
+ */
 export const anomalyTotalsSql = (filter: AnomalyFilter): string => {
   const usesCountsTable = filter.roomId === undefined && filter.since === undefined
   const where = anomalyConditions(filter).map(([sql]) => `AND ${sql}`)

@@ -45,8 +45,8 @@ const allocateColumns = (length: number) => Object.fromEntries(columnNames.map((
 const loadBatchSize = 2_000
 
 /**
- * Holds the figures of all broadcasts in memory, in one typed array per column. Scanning a million broadcasts takes a few milliseconds
- * for any filter and sort order, so no SQL index has to be updated when a callback arrives. A broadcast takes 110 bytes.
+ * Caches the numeric data of all broadcasts in memory, in one typed array per column. Scanning a million broadcasts takes a few
+ * milliseconds for any filter and sort order, so no SQL index has to be updated when a callback arrives. Each broadcast uses 110 bytes.
  */
 export const createBroadcastColumns = (db: DatabaseSync) => {
   const columns = allocateColumns(1024)

@@ -14,7 +14,7 @@ export interface TimeBucket {
  * @schemaName BroadcastSum
  */
 export interface BroadcastTotals {
-  /** The account, room ID, or day. It is `null` for time whose owner is unknown. */
+  /** The account, room ID, or day. When grouping by owner, `null` collects the time for which the owner is unknown. */
   readonly key: string | null
   readonly broadcasts: number
   /** The total duration in seconds, counting only time that is known for certain. @fraction */
@@ -26,7 +26,7 @@ export interface BroadcastTotals {
   readonly likes: number
   /** The number of ended broadcasts for which the vendor reported no statistics. */
   readonly withoutStatistics: number
-  /** The number of broadcasts with a time or an owner that is known only within bounds. */
+  /** The number of broadcasts whose exact start, end, or time of an owner change is unknown. */
   readonly uncertain: number
 }
 
@@ -48,8 +48,8 @@ const batchSize = 250_000
 const spareRows = 10_000
 
 /**
- * Computes totals in batches, because each batch blocks the event loop. If a broadcast changes during the calculation, the values that it
- * has when its batch runs are used.
+ * Computes totals in batches so that the event loop is never blocked for long. If a broadcast changes during the calculation, its values
+ * are read at the time its batch runs.
  */
 export interface TotalsAccumulator {
   /** Returns true if more batches remain. */

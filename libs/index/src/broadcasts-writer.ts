@@ -11,8 +11,8 @@ import {
 import type { RoomChange } from './room-change.js'
 
 /**
- * Maintains one broadcast for each life of a room. Each change writes the figures as a new row, so that a reader can load only the rows
- * that have changed since its last read.
+ * Maintains one broadcast for each time a room is created. Every change inserts a new row into `broadcast_figures`, so that a reader can
+ * load only the rows that have changed since its last read.
  */
 export const createBroadcastsWriter = (db: DatabaseSync) => {
   const upsertView = db.prepare(
@@ -60,7 +60,7 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
     replaceFigures.run(roomId, life, ...Object.values(figures))
   }
 
-  /** Removes the broadcasts of all lives after `life`. By default, removes every broadcast of the room. */
+  /** Removes the room's broadcasts whose number is greater than `life`. By default, removes all of them. */
   const remove = (roomId: string, life = 0): void => {
     markFiguresDeleted.run(roomId, life)
     deleteBroadcasts.run(roomId, life)
@@ -86,7 +86,10 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
 
 const parseTime = (time: string | null | undefined): number | null => (time ? Date.parse(time) : null)
 
-/** Returns false if the new facts arrived in order, belong to the current life, and are of types that do not affect a broadcast. */
+/**
+ * Returns false if the new events cannot change any broadcast: they arrived in order, did not create the room again, and have no relevant
+ * event type.
+ */
 const mayChangeBroadcasts = (
   { facts: previousFacts, life: previousLife, operations: previousOperations }: RoomState,
   { facts, life, operations }: RoomState,

@@ -68,7 +68,7 @@ export const createBroadcastReader = (db: DatabaseSync) => {
     // One extra item shows whether there is another page.
     const topItems = createTopK(limit + 1, compare)
     let cutoff: number | undefined
-    /** The sort value of `cutoff`, the last broadcast that can still make the page. */
+    /** The sort value of `cutoff`, which is the last broadcast that can still be included in the page. */
     let cutoffValue = NaN
     for (let step = 0; step < size; step += 1) {
       // Broadcasts are numbered roughly by start time, so scanning in sort direction finds the best candidates early.
@@ -110,8 +110,8 @@ export const createBroadcastReader = (db: DatabaseSync) => {
       return first === Infinity ? undefined : first
     },
     /**
-     * Computes the totals of broadcasts. Duration counts in the buckets in which the time passed. The vendor's statistics count in the
-     * bucket in which the broadcast ended, and go to the account that owned it the longest.
+     * Computes the totals of broadcasts. A broadcast's duration is split across the time buckets that it overlaps. The vendor's statistics
+     * are added to the bucket in which the broadcast ended, and are credited to the account that owned it the longest.
      * @param buckets in chronological order
      * @param now Unix milliseconds; a live broadcast counts up to this time
      * @param filter selects one room or one owner. With an owner, only that owner's time is counted.

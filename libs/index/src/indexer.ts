@@ -8,7 +8,7 @@ import { createRoomSnapshotStore } from './room-snapshots.js'
 import { newestRecordedAtSql } from './schema.js'
 import { createRowWriter } from './row-writer.js'
 
-/** Roughly how many facts one transaction covers during a build. All of them are in memory at the same time. */
+/** The approximate number of room events per transaction during the initial build. All of them are in memory at the same time. */
 const factsPerTransaction = 5_000
 
 /** Applies room events to the tables of the index. */
@@ -24,7 +24,7 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
   const selectUnindexedRooms = db.prepare(
     'SELECT value FROM json_each(?) WHERE NOT EXISTS (SELECT 1 FROM room_views WHERE room_id = value)',
   )
-  /** An index without a checkpoint is first built in bulk up to this position. It is -1n if the index needs no build. */
+  /** The log position up to which a new index is built in bulk. It is -1n if the index has already been built. */
   let initialBuildEnd = readLogCheckpoint(db) && -1n
   let newestRecordedAt = String(db.prepare(newestRecordedAtSql).get()?.['recorded_at'] ?? '')
 
@@ -62,7 +62,7 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
         writeCheckpoint(checkpoint)
       }
     })
-    // Rooms that are written in full, as in a rebuild, are mostly old. Caching them would only waste memory.
+    // Cache only incrementally updated rooms. Rooms that a rebuild writes are mostly inactive, so caching them would waste memory.
     if (checkpoint) {
       builder.cache(compacted)
     }
@@ -120,7 +120,7 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
       remove(streams)
       logger?.warn({ streams }, `Removing the rooms of streams that were deleted from the store: ${streams.join(', ')}`)
     },
-    /** Removes the rooms whose events were rewritten, and indexes those that still exist again. */
+    /** Removes the rooms whose events were rewritten, and then reindexes the ones that still exist. */
     rewrite: async ({ streams }) => {
       const rooms = streams.filter((stream) => stream.startsWith(roomStreamPrefix))
       remove(rooms)

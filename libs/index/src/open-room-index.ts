@@ -77,7 +77,7 @@ export const openIndexReader = (projector: Projector, options: DerivedFileOption
     randomActiveRoom: query('randomActiveRoom'),
     ownerships: query('ownerships'),
     roomsPossiblyOwnedBy: query('roomsPossiblyOwnedBy'),
-    /** Loads the figures of all broadcasts in batches. Otherwise, the first query loads them all at once and blocks the event loop. */
+    /** Preloads all broadcasts into memory in batches. Otherwise, the first query would load them all at once and block the event loop. */
     loadBroadcasts: async (): Promise<void> => {
       while (read((reader) => reader.loadBroadcasts())) {
         await yieldToEventLoop()
@@ -92,11 +92,13 @@ export const openIndexReader = (projector: Projector, options: DerivedFileOption
     },
     /** Recomputes all rows of a room from its events, in the background. */
     repairRoom,
-    /** Returns the stored snapshot of a long room. Applying the events after its revision gives the current state. */
+    /**
+     * Returns the stored snapshot of a room with a long history. Apply the events after the snapshot's revision to get the current state.
+     */
     loadSnapshot: (roomId: string) => tryRead((reader) => reader.loadSnapshot(roomId, () => repairRoom(roomId))),
-    /** Returns the smallest segment of a room that covers the requested range. */
+    /** Returns the smallest segment of a room's stream that covers the requested range. */
     findSegment: (roomId: string, request: SegmentRequest): RoomSegment => tryRead((reader) => reader.findSegment(roomId, request)) ?? {},
-    /** Returns the revision of the room's newest indexed fact, or -1 if there is none. */
+    /** Returns the revision of the last vendor-reported event that was indexed for the room, or -1 if there is none. */
     lastFactRevisionOf: (roomId: string): number => tryRead((reader) => reader.lastFactRevisionOf(roomId)) ?? -1,
   }
 }

@@ -3,11 +3,11 @@ import { getRoomOwnerships, getReportedOwners, type RecordedFact, type RoomState
 import type { TableWriter } from './room-change.js'
 
 /**
- * An account that any fact of a room names as an owner, even if the account is not in the final owner trail. A query with an earlier
- * `knownAt` may still show it as the owner.
+ * An account that at least one event mentions as a room's owner. The account may be absent from the current ownership history, but a query
+ * with an earlier `knownAt` may still show it as the owner.
  */
 interface NamedOwner {
-  /** When the first fact that names the account was recorded. */
+  /** When the first event that mentions the account was recorded. */
   knownAt: string
   /** The earliest time at which the account may have owned the room: `''` if the start is unknown, `null` if it never did. */
   since: string | null
@@ -16,15 +16,15 @@ interface NamedOwner {
 }
 
 /**
- * Maintains the `ownerships` and `named_owners` tables. A fact typically changes one or two of a room's many ownerships, so only the
- * changed rows are written.
+ * Maintains the `ownerships` and `named_owners` tables. An event typically changes only one or two of a room's ownership periods, so only
+ * the changed rows are written.
  */
 export const createOwnersWriter = (db: DatabaseSync): TableWriter => {
   const deleteOwnership = db.prepare('DELETE FROM ownerships WHERE account = ? AND since = ? AND room_id = ? AND event_id = ?')
   const upsertOwnership = db.prepare('INSERT OR REPLACE INTO ownerships VALUES (?, ?, ?, ?, ?)')
   const replaceNamedOwner = db.prepare('INSERT OR REPLACE INTO named_owners VALUES (?, ?, ?, ?, ?)')
-  // A compacted room lacks its older facts, in which the account may also have been the owner, so the stored range is extended instead of
-  // replaced. The newest ownership always has the latest end.
+  // A compacted state lacks the room's older events, which may show the same account as the owner. Extend the stored time range instead of
+  // replacing it. The newest ownership period always has the latest end.
   const extendNamedOwner = db.prepare(
     `INSERT INTO named_owners VALUES (?, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET
        known_at = min(known_at, excluded.known_at), since = min(coalesce(since, excluded.since), coalesce(excluded.since, since)),
@@ -46,7 +46,7 @@ export const createOwnersWriter = (db: DatabaseSync): TableWriter => {
         upsertOwnership.run(account, since, roomId, eventId, view)
       }
     }
-    // Named owners are never deleted, because the facts that name them remain.
+    // Rows in `named_owners` are never deleted here, because the events that mention those accounts stay in the stream.
     for (const [account, { knownAt, since, until }] of namedOwners) {
       const row = before?.named.get(account)
       if (row?.knownAt !== knownAt || row.since !== since || row.until !== until) {
@@ -62,7 +62,7 @@ const toRows = (roomId: string, state: RoomState) => {
   for (const fact of state.facts) {
     const { from, to } = getReportedOwners(fact)
     const { recordedAt: knownAt } = fact.metadata
-    // Facts are sorted by `occurredAt`, not `recordedAt`, so compare the times to find the earliest mention.
+    // Events are sorted by `occurredAt`, not `recordedAt`, so compare the recording times to find the earliest mention.
     for (const account of [from, to]) {
       if (account !== undefined && knownAt <= (namedOwners.get(account)?.knownAt ?? knownAt)) {
         namedOwners.set(account, { knownAt, since: null, until: null })
@@ -86,7 +86,7 @@ const toRows = (roomId: string, state: RoomState) => {
 
 const ownerFactTypes = new Set<RecordedFact['type']>(['RoomCreated', 'OwnerChanged', 'RoomObserved', 'RoomDestroyed'])
 
-/** Returns false if there are no new facts, or if they all come after the existing facts and cannot affect the owner. */
+/** Returns false if there are no new events, or if they all come after the existing events and cannot affect the owner. */
 const mayChangeOwnerships = ({ facts: before }: RoomState, { facts }: RoomState): boolean => {
   if (facts.length === before.length) {
     return false

@@ -17,7 +17,7 @@ export const roomIdsSql = `
 
 export const activeRoomsSql = `SELECT room_id FROM rooms WHERE status = 'active' AND room_id > ? ORDER BY room_id LIMIT ?`
 
-/** The stored bounds of an ownership may come from a fact that was recorded after `knownAt`, so pass `at` only without `knownAt`. */
+/** The stored start and end of an ownership may come from an event recorded after `knownAt`. If `knownAt` is set, do not pass `at`. */
 export const roomsPossiblyOwnedSql = `
   SELECT room_id FROM named_owners
   WHERE account = :account AND room_id >= :from
@@ -64,9 +64,9 @@ export const createIndexQueries = (db: DatabaseSync) => {
     ...createSearch(db),
     ...createSplitPointReader(db),
     loadSnapshot: createRoomSnapshotStore(db).read,
-    /** Lists the rooms that have at least one fact. */
+    /** Lists the rooms that have at least one vendor-reported event. */
     listRooms: (query: RoomFilter & PageRequest) => readPage<IndexedRoom>(db, query, buildRoomsQuery(query)),
-    /** Returns a time that, passed as `recordedSince`, finds every room that changes from now on. Undefined if there are no rooms. */
+    /** Returns the time to pass as `recordedSince` to find every room that changes from now on, or undefined if there are no rooms. */
     recordedUntil: () => (selectNewestRecordedAt.get()?.['recorded_at'] as string | null) ?? undefined,
     findOperation: (operationId: string) => {
       const row = selectOperationRoom.get(operationId)
@@ -75,12 +75,12 @@ export const createIndexQueries = (db: DatabaseSync) => {
     /** Lists operations, newest first. */
     listOperations: (query: OperationFilter & PageRequest) =>
       readPage<Operation>(db, query, { table: 'operations', where: operationConditions(query), ...operationOrder }),
-    /** Lists operations that are neither confirmed nor rejected, oldest first. `after` is the last operation of the previous page. */
+    /** Lists the operations that are still pending, oldest first. `after` is the last operation of the previous page. */
     openOperations: ({ limit, after }: OpenOperationsRequest): readonly Operation[] =>
       selectOpenOperations.all(after?.requestedAt ?? '', after?.operationId ?? '', limit).map(parseViewColumn<Operation>),
-    /** Lists the rooms that need a reconciliation check, for example because a fact arrived after the room was destroyed. */
+    /** Lists the rooms that need a reconciliation check, for example because a change was reported after the room was destroyed. */
     roomsToReconcile: ({ limit, after = '' }: RoomIdsRequest) => toRoomIds(selectRoomsToReconcile.all(after, limit)),
-    /** Lists the rooms that have a fact or an operation. */
+    /** Lists the IDs of all rooms that have a vendor-reported event or an operation. */
     roomIds: ({ limit, after = '' }: RoomIdsRequest) => toRoomIds(selectRoomIds.all({ after, limit })),
     /** Counts the unreported changes that were found after `since` (RFC 3339, UTC, with milliseconds). */
     summarizeUnreported: (since: string): UnreportedChangeSummary => ({

@@ -8,7 +8,7 @@ export interface RoomFilter {
   readonly isPublicVisible?: boolean
   /** RFC 3339, in UTC, with milliseconds. */
   readonly updatedSince?: string
-  /** Matches rooms with an event that was recorded at or after this time, whenever it occurred. RFC 3339, in UTC, with milliseconds. */
+  /** Matches rooms with an event recorded at or after this time, regardless of when it occurred. RFC 3339, in UTC, with milliseconds. */
   readonly recordedSince?: string
   /** A case-insensitive substring of the room's ID, name, or owner. */
   readonly q?: string
@@ -29,22 +29,25 @@ export interface OperationFilter {
 /** A room as it appears in lists. */
 export interface IndexedRoom extends RoomView {
   /**
-   * Conditions that may need attention. `gap`: an owner change is missing. `late`: a fact was recorded after a newer fact of the same
-   * life. `uncertain`: the current state is in doubt, because a fact came after the room was destroyed or an operation has an unknown
-   * outcome. `anomaly`: the room has an unreported owner change, a change after it was destroyed, an operation that no callback confirmed
-   * or that was not carried out, or an implausible timestamp.
+   * Conditions that may need attention. `gap`: an owner change is missing. `late`: an event was recorded after a newer event of the same
+   * broadcast. `uncertain`: the current state is in doubt, because a change was reported after the room was destroyed or an operation has
+   * an unknown outcome. `anomaly`: the room has an unreported owner change, a change after it was destroyed, an implausible timestamp, or
+   * an operation that was not carried out or was never confirmed by a callback.
    */
   readonly flags: readonly RoomFlag[]
 }
 
-/** Summarizes the changes that reconciliation checks found and that no callback reported. Times are RFC 3339, or null if there is none. */
+/**
+ * Summarizes the changes that were found by reconciliation and never reported by a callback. Times are RFC 3339, or null if there is no
+ * such time.
+ */
 export interface UnreportedChangeSummary {
   readonly changes: number
-  /** How many of these changes are owner changes that no command explains. */
+  /** How many of these changes are owner changes that were not requested through this service. */
   readonly unexplainedOwners: number
-  /** When the most recent unreported change was found, even if that was before the period that is counted. */
+  /** When the most recent unreported change was found, even if that was before the requested period. */
   readonly foundAt: string | null
-  /** When the most recent callback that reported a change arrived. */
+  /** When the service last received a callback that reported a change. */
   readonly callbackAt: string | null
 }
 

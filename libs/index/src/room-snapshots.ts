@@ -4,8 +4,8 @@ import type { VersionedState } from '#store'
 import type { RoomState } from '#room'
 
 /**
- * Stores the compacted state of long rooms, so that loading a room does not have to replay its whole stream. A snapshot is only a cache.
- * If its checksum does not match, it is treated as missing.
+ * Stores the compacted state of rooms with long histories, so that loading a room does not have to replay its whole stream. A snapshot is
+ * only a cache. If its checksum does not match, it is treated as missing.
  */
 export const createRoomSnapshotStore = (db: DatabaseSync) => {
   const upsertSnapshot = db.prepare('INSERT OR REPLACE INTO room_states VALUES (?, ?, ?, ?, ?)')

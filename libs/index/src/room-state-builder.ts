@@ -22,15 +22,15 @@ export interface FoldedRoom extends RoomChange, VersionedState<RoomState> {
 export const recordedAtOf = ({ metadata: { recordedAt } }: RecordedEvent): string => (typeof recordedAt === 'string' ? recordedAt : '')
 
 export interface RoomStateBuilderOptions {
-  /** The total number of facts and operations in the LRU cache of rooms. Each takes a few hundred bytes. Default: 100,000. */
+  /** The maximum total number of events and operations in the LRU cache of rooms. Each takes a few hundred bytes. Default: 100,000. */
   readonly cacheSize?: number
-  /** Returns true if a vendor response means that the room does not exist, which calls for a reconciliation check. Default: never. */
+  /** Returns true if a vendor response means "room not found", in which case the room needs reconciliation. Defaults to always false. */
   readonly isRoomNotFound?: (answer: VendorAnswer) => boolean
-  /** Controls how many facts of each room stay in memory. */
+  /** Controls how many events of each room stay in memory. */
   readonly compactionLimits?: CompactionLimits
 }
 
-/** Long streams are folded in chunks of this many events, because a raw event takes many times the memory of its fact. */
+/** Long streams are folded in chunks of this many events, because raw events take far more memory than the folded state. */
 const foldChunkSize = 2_000
 
 /**

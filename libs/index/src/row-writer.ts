@@ -76,7 +76,7 @@ const createRoomsWriter = (db: DatabaseSync): TableWriter => {
     upsertRoom.run(
       roomId,
       room.status,
-      // A room with an unknown creation time predates what the ledger knows, so it sorts before all others.
+      // If the creation time is unknown, assume that the room predates the ledger, and sort it before all other rooms.
       room.createdAt ?? '',
       room.updatedAt,
       room.owner,
@@ -102,7 +102,7 @@ const createOperationsWriter = (db: DatabaseSync): TableWriter => {
   }
 }
 
-/** Maintains the rooms that need a reconciliation check, and the changes that only such a check has found. */
+/** Maintains two tables: the rooms that need a reconciliation check, and the unreported changes that reconciliation has found. */
 const createReconciliationWriter = (db: DatabaseSync): TableWriter => {
   const markForReconciliation = db.prepare('INSERT OR IGNORE INTO rooms_to_ask_about VALUES (?)')
   const unmarkForReconciliation = db.prepare('DELETE FROM rooms_to_ask_about WHERE room_id = ?')

@@ -6,7 +6,7 @@ import type { DerivedFileSchema } from '#index/derived'
  */
 const filterColumns = 'owner, activity_status, is_public_visible, categories, folded_id, folded_name'
 
-/** Matches ownerships whose start or end is known only within bounds. */
+/** Matches ownership periods whose exact start or end is unknown. */
 export const isUncertainOwnershipSql = `instr(view, 'Within":{') > 0`
 
 /**

@@ -7,7 +7,7 @@ import type { TableWriter } from './room-change.js'
 /** The minimum number of events between two stored split points. */
 const minEventsBetweenSplits = 25
 
-/** The events between two split points. A segment contains only complete lives, so it can be read without the rest of the stream. */
+/** The events between two split points. A segment contains only whole broadcasts, so it can be read without the rest of the stream. */
 export interface RoomSegment {
   /** Undefined if the segment starts at the beginning of the stream. */
   readonly from?: SplitPoint | undefined
@@ -16,7 +16,7 @@ export interface RoomSegment {
 }
 
 export interface SegmentRequest {
-  /** Whether `first` and `last`, the range that the segment must cover, are revisions or zero-based life numbers. */
+  /** Whether the requested range (`first` to `last`) is given in stream revisions or in zero-based broadcast numbers. */
   readonly by: 'revision' | 'life'
   readonly first: number
   readonly last: number
@@ -24,7 +24,7 @@ export interface SegmentRequest {
   readonly before: string
 }
 
-/** Maintains the split points of each room: the revisions between two lives at which its stream can be split. */
+/** Maintains each room's split points: the revisions between two broadcasts at which the stream can be split and read in parts. */
 export const createSplitPointWriter = (db: DatabaseSync): TableWriter => {
   const upsertSplitPoint = db.prepare('INSERT OR REPLACE INTO room_cuts VALUES (?, ?, ?, ?, ?)')
   const selectLastRevision = db.prepare('SELECT max(revision) AS revision FROM room_cuts WHERE room_id = ?')
@@ -38,7 +38,7 @@ export const createSplitPointWriter = (db: DatabaseSync): TableWriter => {
     if (!earliest) {
       return
     }
-    // A late fact invalidates the split points that come after it in time.
+    // An event that arrives late invalidates every split point at or after its `occurredAt`.
     if (earliest.metadata.occurredAt <= (previous?.facts.at(-1)?.metadata.occurredAt ?? '')) {
       deleteSplitPointsFrom.run(roomId, earliest.metadata.occurredAt)
     }
@@ -72,7 +72,7 @@ export const createSplitPointReader = (db: DatabaseSync) => {
   const after = prepareLookups('>', 'ASC')
   const selectUncertainLives = db.prepare(uncertainLivesSql)
   const selectFactRevision = db.prepare(`SELECT json_extract(view, '$.revision') AS revision FROM room_views WHERE room_id = ?`)
-  /** Skips split points whose checksum does not match, which only makes the segment longer. */
+  /** Returns the first split point with a valid checksum. Skipping a corrupt one is safe, because that only makes the segment longer. */
   const findFirstValid = (roomId: string, rows: Iterable<Record<string, SQLOutputValue>>): SplitPoint | undefined => {
     for (const row of rows) {
       const [revision, life, createdAt] = [Number(row['revision']), Number(row['life']), String(row['created_at'])]
@@ -88,7 +88,7 @@ export const createSplitPointReader = (db: DatabaseSync) => {
       to: findFirstValid(roomId, after[by].iterate(roomId, lastRevision, before)),
     }),
     lastFactRevisionOf: (roomId: string): number => Number(selectFactRevision.get(roomId)?.['revision'] ?? -1),
-    /** Lists the room's lives in which the start or end of an ownership is known only within bounds, in ascending order. */
+    /** Returns the numbers of the room's broadcasts in which an ownership has no exact start or end, in ascending order. */
     uncertainLives: (roomId: string): readonly number[] => selectUncertainLives.all(roomId).map(({ life }) => Number(life)),
   }
 }

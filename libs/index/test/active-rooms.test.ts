@@ -7,7 +7,7 @@ import { waitUntilCaughtUp, createTempDirectory, startTestIndex, openTempStore }
 import { created, creationRequested, destroyed, record, roomEvent } from './support/room-events.js'
 
 describe('active rooms', () => {
-  it('lists active rooms in ID order, page by page, without destroyed rooms', async () => {
+  it('pages through active rooms in ID order and excludes destroyed rooms', async () => {
     const store = await openTempStore()
     const roomIndex = await startTestIndex(store, { file: join(createTempDirectory(), 'directory.db') })
     expect([roomIndex.activeRooms({ limit: 10 }), roomIndex.randomActiveRoom()]).toEqual([[], undefined])

@@ -200,8 +200,8 @@ const newestFirst = (a: Operation, b: Operation): number =>
 const appendStep = (event: RoomEventInput, second: number, found = false) =>
   ({ kind: 'append', input: ['r1', event] as [string, RoomEventInput], second, loose: false, mine: false, found }) as const
 /**
- * A callback in the same millisecond as a check names the previous owner. Only then does the owner that the check found count as a
- * change.
+ * A callback in the same millisecond as a reconciliation check reports the previous owner. The owner that the check found counts as a
+ * change only after that callback arrives.
  */
 const tiedWithCheck = [
   appendStep({ type: 'RoomMetadataSet', data: { roomId: 'r1', entries: { k: 'v' } } }, 0),

@@ -39,7 +39,7 @@ const setUp = async () => {
 }
 
 describe('operations in the index', () => {
-  it('finds the room of an operation, and nothing for an unknown ID', async () => {
+  it("finds an operation's room, and returns undefined for an unknown ID", async () => {
     const { roomIndex } = await setUp()
     expect(roomIndex.findOperation('op-a')).toEqual({ roomId: 'r1' })
     expect(roomIndex.findOperation('op-d')).toEqual({ roomId: 'r2' })
@@ -77,7 +77,7 @@ describe('operations in the index', () => {
     }
   })
 
-  it('pages through open operations, oldest first, and drops those that have ended', async () => {
+  it('pages through pending operations, oldest first, and excludes completed ones', async () => {
     const { store, roomIndex } = await setUp()
     const open = roomIndex.openOperations({ limit: 10 })
     expect(open.map(({ operationId }) => operationId)).toEqual(['op-b', 'op-c'])

@@ -16,7 +16,7 @@ const setUp = async (rooms: Record<string, EventToAppend[]>) => {
 }
 
 describe("an account's ownerships", () => {
-  it('lists every ownership across rooms and lives, newest first', async () => {
+  it('lists ownership periods across all rooms and broadcasts, newest first', async () => {
     const { roomIndex, of } = await setUp({
       r1: [
         roomEvent(created('r1', 'anna'), 0),
@@ -82,7 +82,7 @@ describe("an account's ownerships", () => {
     expect(of('anna')).toEqual([['r1', 1, at(0), at(10)]])
   })
 
-  it('lists the ownership of a room that was only observed last, with a null start', async () => {
+  it('sorts an ownership with an unknown start last', async () => {
     const { of } = await setUp({ r1: [roomEvent(observed('r1', 'anna'), 10)], r2: [roomEvent(created('r2', 'anna'), 0)] })
     expect(of('anna')).toEqual([
       ['r2', 1, at(0), null],
@@ -90,14 +90,14 @@ describe("an account's ownerships", () => {
     ])
   })
 
-  it('renumbers lives when a late fact adds an earlier life', async () => {
+  it('renumbers broadcasts when a late event reveals an earlier one', async () => {
     const { store, roomIndex, of } = await setUp({ r1: [roomEvent(created('r1', 'anna'), 10)] })
     await record(store, 'r1', roomEvent(updated('r1', { roomName: 'x' }), 5, { recordedAt: at(20) }))
     await waitUntilCaughtUp(roomIndex)
     expect(of('anna')).toEqual([['r1', 2, at(10), null]])
   })
 
-  it('dates the first mention of an account by recording time, even if a late fact occurred earlier', async () => {
+  it("uses the earliest recording time as an account's first mention, even if a late event occurred earlier", async () => {
     const { roomIndex } = await setUp({
       r1: [roomEvent(ownerChanged('r1', 'anna', 'berta'), 10), roomEvent(created('r1', 'anna'), 0, { recordedAt: at(30) })],
     })

@@ -89,7 +89,7 @@ describe('query plans', () => {
     }
   })
 
-  it('reads operations of several statuses without sorting, and uses the partial index for open ones', () => {
+  it('filters operations by several statuses without sorting, and uses the partial index for pending ones', () => {
     const planOfStatus = (...status: OperationStatus[]): string =>
       planOf(
         buildPageSql({
@@ -103,7 +103,7 @@ describe('query plans', () => {
     expect(planOfStatus('rejected', 'unresolved')).toBe('SCAN operations USING INDEX operations_by_time')
   })
 
-  it('reads anomalies without sorting for any single filter except the room', () => {
+  it('reads anomalies without sorting for any single filter other than roomId', () => {
     const filters: AnomalyFilter[] = [{}, { kinds: ['owner-gap'] }, { reviewed: false }, { reviewed: true }, { since: 'x' }]
     const plans = filters.map((filter) => planOf(buildPageSql({ table: 'anomalies', where: anomalyConditions(filter), ...anomalyOrder })))
     for (const plan of plans) {
@@ -130,7 +130,7 @@ describe('query plans', () => {
     expect(plan.map(({ detail }) => String(detail))).toEqual(['SEARCH named_owners USING PRIMARY KEY (account=? AND room_id>?)'])
   })
 
-  it("finds a room's uncertain lives with the partial index", () => {
+  it("uses the partial index to find a room's broadcasts with uncertain ownership", () => {
     const [search] = db.prepare(`EXPLAIN QUERY PLAN ${uncertainLivesSql}`).all('r1')
     expect(search!['detail']).toBe('SEARCH ownerships USING INDEX doubtful_ownerships (room_id=?)')
   })

@@ -30,7 +30,7 @@ const buildIndex = async () => {
 }
 
 describe('reopening the index', () => {
-  it('resumes a long room from its snapshot without missing later events', async () => {
+  it('resumes a room with a long history from its snapshot without missing later events', async () => {
     const store = await openTempStore()
     const options = { file: join(createTempDirectory(), 'directory.db'), compactionLimits: { min: 2, max: 8 } }
     const first = await startTestIndex(store, options)
@@ -114,7 +114,7 @@ describe('reopening the index', () => {
     expect(idsOf(roomIndex)).toEqual(['r1', 'r2', 'r3'])
   })
 
-  it('rejects a file that is already open, without disturbing its user', async () => {
+  it('fails to open a file that is already in use, without affecting the running index', async () => {
     const { store, file } = await buildIndex()
     const roomIndex = await startTestIndex(store, { file })
     await expect(openRoomIndex({ file, store })).rejects.toThrow('in use')
@@ -165,7 +165,7 @@ describe('rebuilding the index', () => {
     expect(idsOf(roomIndex)).toHaveLength(4)
   })
 
-  it('leaves an index that is not running empty until it is started', async () => {
+  it('leaves a stopped index empty until it is started', async () => {
     const { store, file } = await buildIndex()
     const roomIndex = await openRoomIndex({ file, store })
     await roomIndex.rebuild()

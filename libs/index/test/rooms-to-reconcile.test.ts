@@ -8,7 +8,7 @@ const gone = (roomId: string) => ({ type: 'RoomDestroyed', data: { roomId, cause
 const nothingFound = (roomId: string) => ({ type: 'RoomObserved', data: { roomId, exists: false } }) as const
 
 describe('rooms that need a reconciliation check', () => {
-  it('lists rooms with a fact after their destruction, across restarts, until a later fact explains it', async () => {
+  it('lists a room that changed after being destroyed, even across restarts, until a later event explains the change', async () => {
     const store = await openTempStore()
     const file = join(createTempDirectory(), 'directory.db')
     const roomIndex = await startTestIndex(store, { file })
@@ -37,7 +37,7 @@ describe('rooms that need a reconciliation check', () => {
     await reopened.stop()
   })
 
-  it('lists a room that the vendor reported as not found, until a check explains it', async () => {
+  it('lists a room that the vendor reported as not found until it is reconciled', async () => {
     const store = await openTempStore()
     const roomIndex = await startTestIndex(store, { isRoomNotFound: ({ errorCode }) => errorCode === 100004 })
     const refused = { type: 'RequestRejected', data: { operationId: 'op', vendor: { errorCode: 100004 } } } as const

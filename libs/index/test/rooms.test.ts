@@ -29,7 +29,7 @@ const setUp = async (seed: (store: EventStore) => Promise<void>): Promise<RoomIn
   return { ...roomIndex, store }
 }
 
-it('gives a broadcast the latest recordedAt when two simultaneous facts sort against their recording order', async () => {
+it('uses the latest recordedAt for a broadcast when two simultaneous events are stored out of order', async () => {
   const roomIndex = await setUp((store) => record(store, 'r1', roomEvent(ownerChanged('r1', undefined, 'anna'), 0)))
   const metadataSet = (name: string, recorded: number) =>
     roomEvent({ type: 'RoomMetadataSet', data: { roomId: 'r1', entries: { k: 'v' } } }, 1, { id: idOf(name), recordedAt: at(recorded) })
@@ -77,7 +77,7 @@ describe('listed rooms', () => {
     })
   })
 
-  it('flags rooms that need attention, whether the cause was indexed in the first batch or later', async () => {
+  it('flags rooms that need attention during both the initial build and incremental updates', async () => {
     const roomIndex = await setUp(async (store) => {
       for (const id of ['plain', 'gap', 'late', 'future']) {
         await record(store, id, roomEvent(created(id, 'anna'), 0), roomEvent(updated(id, { roomName: 'b' }), 9))
@@ -108,7 +108,7 @@ describe('listed rooms', () => {
     })
   })
 
-  it('omits a requested room until its first fact arrives', async () => {
+  it('does not list a requested room until the vendor first reports it', async () => {
     const roomIndex = await setUp((store) => record(store, 'r1', roomEvent(updateRequested('r1', 'op'), 0)))
     expect(allOf(roomIndex)).toEqual([])
     expect(roomIndex.findOperation('op')).toEqual({ roomId: 'r1' })
@@ -204,7 +204,7 @@ describe('filtering and searching rooms', () => {
     expect(found('nobody')).toEqual([[], []])
   })
 
-  it('misses no room with recordedSince, despite late callbacks and clock skew', async () => {
+  it('returns every changed room for recordedSince, despite late callbacks and clock skew', async () => {
     const recorded = (second: number) => ({ recordedAt: at(second) })
     const seed = [
       ['a', roomEvent(created('a', 'anna'), 1, recorded(100))],

@@ -6,14 +6,14 @@ import { createSplitPointReader, createSplitPointWriter } from '../src/split-poi
 import { roomIndexSchema } from '../src/schema.js'
 
 const second = 1_000
-/** Ten lives of ten facts each, one second apart. */
+/** Ten broadcasts with ten events each, one second apart. */
 const facts: readonly RecordedFact[] = Array.from({ length: 100 }, (_, revision) => {
   const event = revision % 10 === 0 ? created('anna') : revision % 10 === 9 ? destroyed() : updated({ roomName: `${revision}` })
   return event.at(revision * second, {}, { revision })
 })
 const middle = { by: 'revision', first: 45, last: 45, before: '~' } as const
 
-describe('split points', () => {
+describe("split points in a room's stream", () => {
   let db: ReturnType<typeof createDerivedFile>
   const segmentAround = (request: Parameters<ReturnType<typeof createSplitPointReader>['findSegment']>[1] = middle) => {
     const { from, to } = createSplitPointReader(db).findSegment('r', request)
@@ -24,7 +24,7 @@ describe('split points', () => {
     createSplitPointWriter(db)({ roomId: 'r', state: foldRoom(facts), previous: undefined, recordedAt: '' })
   })
 
-  it('returns a segment that covers the requested range and contains only complete lives', () => {
+  it('returns a segment that covers the requested range and contains only whole broadcasts', () => {
     expect(segmentAround()).toEqual([30, 60])
     expect(segmentAround({ ...middle, first: 0, last: 99 })).toEqual([undefined, undefined])
     expect(segmentAround({ ...middle, by: 'life', first: 4, last: 4 })).toEqual([30, 60])
@@ -36,7 +36,7 @@ describe('split points', () => {
     expect(segmentAround()).toEqual([undefined, 60])
   })
 
-  it('removes the split points after a late fact', () => {
+  it('removes the split points that a late event invalidates', () => {
     const late = updated({ roomName: 'late' }).at(44_500, {}, { revision: 100 })
     createSplitPointWriter(db)({ roomId: 'r', state: foldRoom([...facts, late]), previous: foldRoom(facts), recordedAt: '' })
     expect(segmentAround()).toEqual([30, undefined])

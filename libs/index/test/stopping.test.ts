@@ -40,7 +40,7 @@ describe('stopping the index', () => {
     await stopped
   })
 
-  it('stops after a rebuild that could not create the file', async () => {
+  it('stops cleanly after a rebuild fails to create the file', async () => {
     const store = await openTempStore()
     const file = join(createTempDirectory(), 'directory.db')
     const roomIndex = await openRoomIndex({ store, file })

@@ -1,6 +1,6 @@
 /**
- * Reconstructs a room at a point in time. Facts that report a value are turned into time spans. If no callback reported a change, its time
- * is known only within bounds.
+ * Reconstructs a room at a point in time. Events that report a value are converted to time spans. If no callback reported a change, only a
+ * lower and an upper bound for its time are known.
  */
 import type { RecordedFact, RoomInfo } from './events.js'
 import { isSameValue } from './evidence.js'
@@ -22,7 +22,8 @@ export interface AsOf {
   /** Includes only events that occurred by this time, according to the vendor's timestamp if there is one. */
   readonly at?: string | undefined
   /**
-   * Includes only events that were recorded by this time. Each event is filtered by time, not revision, because instance clocks may differ.
+   * Includes only events that were recorded by this time. The filter compares each event's timestamp rather than cutting the stream at a
+   * revision, because the clocks of service instances may differ.
    */
   readonly knownAt?: string | undefined
 }
@@ -50,8 +51,8 @@ export interface RoomStateAsOf {
 }
 
 /**
- * Reconstructs a room from the facts that were recorded by `knownAt`. These facts are ordered first and then filtered by `at`. Requests
- * and outcomes pass through the same two filters. The running time is proportional to the number of events.
+ * Reconstructs a room from the events that were recorded by `knownAt`. These events are ordered first and then filtered by `at`. Both
+ * filters also apply to requests and their outcomes. The running time is proportional to the number of events.
  * @throws FullHistoryRequired if a filter is set and the state is compacted
  */
 export const getRoomStateAsOf = (state: RoomState, asOf: AsOf): RoomStateAsOf => {
@@ -83,12 +84,12 @@ export const getRoomStateAsOf = (state: RoomState, asOf: AsOf): RoomStateAsOf =>
   return { state: { ...earlierState, life: { ...life, owner } }, uncertain }
 }
 
-/** The facts of one life, with what is known about its start and end. */
+/** The events of one room life (creation to destruction), with what is known about its start and end. */
 export interface LifeSpan<T> {
   readonly life: number
-  /** The facts that took effect, in event-time order. */
+  /** The events that took effect, in the order they occurred. */
   readonly placed: readonly PlacedFact<T>[]
-  /** The earliest time at which the life can have begun, or `null` if there is no known lower bound. */
+  /** The earliest time at which the room can have been created, or `null` if there is no known lower bound. */
   readonly earliestStart: string | null
   readonly end: SpanEnd
 }
@@ -96,7 +97,7 @@ export interface LifeSpan<T> {
 /** The end of a span: an exact time, bounds, or undefined if the span is ongoing. */
 type SpanEnd = { readonly until: string } | { readonly untilWithin: TimeBounds } | undefined
 
-/** Groups placed facts by life, and works out when each life began and ended. */
+/** Groups ordered events by room life (creation to destruction), and determines when each life began and ended. */
 export const groupIntoLives = <T>(placed: readonly PlacedFact<T>[]): readonly LifeSpan<T>[] => {
   const lives: LifeSpan<T>[] = []
   let lastAbsentAt: string | null = null
@@ -107,7 +108,7 @@ export const groupIntoLives = <T>(placed: readonly PlacedFact<T>[]): readonly Li
     const effective = facts.filter(({ summary, afterDestroy }) => !afterDestroy && summary.exists !== false)
     const { summary, at } = effective[0]!
     const previous = lives.at(-1)
-    // The previous life's destroy was lost. That life ended after its last fact and before this life began.
+    // The previous broadcast has no `RoomDestroyed` event. It must have ended between its last event and the start of this broadcast.
     if (previous && !previous.end) {
       lives[lives.length - 1] = { ...previous, end: endBetween(previous.placed.at(-1)!.at, at) }
     }
@@ -142,28 +143,30 @@ export interface TimeInterval {
 /** An interval during which a field had one value. */
 export interface ValueSpan<V, T> extends TimeInterval {
   readonly value: V
-  /** The previous value as the fact reports it, or else the value of the previous span. It is `null` if no callback reported the change. */
+  /**
+   * The previous value according to the event, or else the value of the previous span. It is `null` if no callback reported the change.
+   */
   readonly from: V | null
   /**
    * How this span follows the previous one.
-   * - `inferred`: no fact set this value. A fact only mentions it, as a previous or final value.
-   * - `gap`: a change is missing. Either the fact reports an unexpected previous value, or only a check found the value.
+   * - `inferred`: no event set this value. An event only mentions it as a previous or final value.
+   * - `gap`: a change is missing. Either the event reports an unexpected previous value, or only reconciliation found the value.
    */
   readonly link: 'first' | 'continuous' | 'gap' | 'inferred'
-  /** The fact that reports the value. */
+  /** The event that reports the value. */
   readonly reportedBy: PlacedFact<T>
 }
 
-/** Returns the known owners in one life of a room, with the interval of each. */
+/** Returns the known owners of a room during one broadcast, each with the interval in which they owned it. */
 export const getOwnerSpans = <T>(life: LifeSpan<T>): readonly ValueSpan<string, T>[] => buildValueSpans(life, ({ summary }) => summary.to)
 
-/** @param getValue returns the value that a fact reports for the field, if any */
+/** @param getValue returns the value that an event reports for the field, if any */
 const buildValueSpans = <V, T>(
   { placed, earliestStart, end }: LifeSpan<T>,
   getValue: (placed: PlacedFact<T>) => V | undefined,
 ): readonly ValueSpan<V, T>[] => {
   const spans: ValueSpan<V, T>[] = []
-  /** The last time at which the value of the latest span was known to apply. */
+  /** The last time at which the field was known to still have the latest span's value. */
   let lastKnownAt = earliestStart
   for (const reportedBy of placed) {
     const value = getValue(reportedBy)
@@ -185,7 +188,7 @@ const buildValueSpans = <V, T>(
       isSameValue(value, latest.value) &&
       explainsCheck(reportedBy, reportedFrom, latest, spans.at(-2))
     ) {
-      // The callback replaces the span that the check started.
+      // The callback gives the exact time of the change, so discard the span that came from the reconciliation check.
       spans.pop()
       lastKnownAt = latest.sinceWithin?.after ?? null
     }
@@ -240,21 +243,25 @@ const getLink = ({ type }: FactSummary, isFirst: boolean, isChangeMissing: boole
   return isChangeMissing ? 'gap' : 'continuous'
 }
 
-/** True if a change is missing between a span and the previous span of the same life. */
+/** True if an unreported change occurred between a span and the previous span of the same broadcast. */
 export const followsGap = ({ link, from }: Pick<ValueSpan<unknown, unknown>, 'link' | 'from'>, previous: unknown): boolean =>
   previous !== undefined && (link === 'inferred' || (link === 'gap' && from === null))
 
-/** True if a fact gives the exact time of a change. Checks and destroys show only that a value had been set by their time. */
+/** True if an event gives the exact time of a change. Reconciliation and `RoomDestroyed` events give only an upper bound. */
 const reportsChange = ({ type, source }: FactSummary): boolean =>
   type !== 'RoomDestroyed' && type !== 'RoomObserved' && source !== 'reconciliation'
 
 /**
- * True if reconciliation recorded the fact as a change from `value`. A late fact may since have put a different owner before the change.
+ * True if reconciliation recorded this event as a change from `value`. The comparison is needed because a late callback may since have
+ * inserted a different owner before the change.
  */
 const isReconciledChangeFrom = ({ type, source, from }: FactSummary, value: unknown): boolean =>
   source === 'reconciliation' && (type === 'RoomUpdated' || (type === 'OwnerChanged' && from === value))
 
-/** True if a callback reports a change that a check saw shortly before. This order is possible when the vendor's clock is ahead of ours. */
+/**
+ * True if a callback reports the same change that a reconciliation check saw shortly before. The callback can have the later timestamp
+ * when the vendor's clock is ahead of ours.
+ */
 const explainsCheck = <V, T>(
   { at }: PlacedFact<T>,
   reportedFrom: V,
@@ -275,7 +282,7 @@ const setSpanEnd = (span: { until: string | null; untilWithin?: TimeBounds }, en
 /** True if a time is strictly between the bounds. The state is known at each bound, but not in between. */
 export const isWithinBounds = (at: string, { after, by }: TimeBounds): boolean => (after === null || after < at) && at < by
 
-/** Returns the owner at a time within a life, or `null` if the owner is unknown. */
+/** Returns the owner at the given time during a broadcast, or `null` if the owner is unknown. */
 const findOwnerInLife = <T>(life: LifeSpan<T>, at: string): string | null =>
   getOwnerSpans(life).findLast(({ since, sinceWithin }) => (since ?? sinceWithin!.by) <= at)?.value ?? null
 
@@ -283,7 +290,7 @@ type Lives = readonly LifeSpan<RecordedFact>[]
 
 /**
  * Finds the fields of a room whose value is unknown at a given time.
- * @param lives all known lives of the room, including facts after `at`
+ * @param lives all known broadcasts of the room, including events after `at`
  * @param life the state of the room at `at`
  */
 const findUncertainFields = (lives: Lives, life: Life, at: string): readonly UncertainField[] => {
@@ -302,14 +309,14 @@ const findUncertainFields = (lives: Lives, life: Life, at: string): readonly Unc
   return fields.filter((field) => isWithinBounds(at, field))
 }
 
-/** If the start of a span is known only within bounds, the field's value is uncertain within those bounds. */
+/** Returns the periods in which a field's value is uncertain. There is one for each span whose exact start is unknown. */
 const findUncertainPeriods = <V, T>(field: string, spans: readonly ValueSpan<V, T>[]): readonly UncertainField[] =>
   spans.flatMap(({ value, sinceWithin }, index) => {
     const previous = spans[index - 1]
     return sinceWithin ? [{ field, candidates: previous ? [previous.value, value] : [value], ...sinceWithin }] : []
   })
 
-/** The status is uncertain if the room was recreated or destroyed at a time that is known only within bounds. */
+/** Returns the periods in which the room's status is uncertain, because it was re-created or destroyed at an unknown time. */
 const findUncertainStatus = (span: LifeSpan<RecordedFact>): readonly UncertainField[] => {
   const { end, earliestStart, placed } = span
   const atStart = isReusedWithoutCreate(span)
@@ -318,10 +325,13 @@ const findUncertainStatus = (span: LifeSpan<RecordedFact>): readonly UncertainFi
   return end && 'untilWithin' in end ? [...atStart, { field: 'status', candidates: ['active', 'destroyed'], ...end.untilWithin }] : atStart
 }
 
-/** True if the room ID was reused without a create: only a reconciliation check or a second destroy revealed this life. */
+/** True if the room ID was reused without a `RoomCreated` event. Only reconciliation or a second destroy callback revealed the reuse. */
 const isReusedWithoutCreate = ({ life, placed }: LifeSpan<unknown>): boolean => life > 1 && placed[0]!.summary.type !== 'RoomCreated'
 
-/** Between the end of a life and the first fact of a life without a create, the owner may be that of either life. */
+/**
+ * Handles a room that was re-created without a `RoomCreated` event. Until the new room's first event, either the old or the new owner may
+ * have owned it.
+ */
 const findUncertainOwnerBetweenLives = (lives: Lives, { life, owner }: Life): readonly UncertainField[] => {
   const next = lives.find((span) => span.life === life + 1)
   if (!next || !isReusedWithoutCreate(next)) {
@@ -332,11 +342,14 @@ const findUncertainOwnerBetweenLives = (lives: Lives, { life, owner }: Life): re
   if (nextOwner?.sinceWithin) {
     return nextOwner.value === owner ? [] : [{ field: 'owner', candidates: [...lastOwner, nextOwner.value], ...nextOwner.sinceWithin }]
   }
-  // No fact reports the first owner of the next life.
+  // No event says who owned the room when it was re-created.
   return owner === null ? [] : [{ field: 'owner', candidates: lastOwner, after: next.earliestStart, by: next.placed[0]!.at }]
 }
 
-/** Returns the attributes that a check or a destroy reported. Only these can reveal a change that had no callback. */
+/**
+ * Returns the attributes reported by reconciliation or by a `RoomDestroyed` event. Only these attributes can reveal a change that had no
+ * callback.
+ */
 const getObservedFields = ({ placed }: LifeSpan<RecordedFact>): readonly (keyof RoomInfo)[] => {
   const observations = placed.filter(({ summary }) => !reportsChange(summary))
   return [...new Set(observations.flatMap(({ fact }) => Object.keys(getReportedInfo(fact)) as (keyof RoomInfo)[]))]

@@ -1,14 +1,14 @@
 /**
- * A before-hook asks the application for permission, and the vendor waits for the response. Applications charge for gifts in these
- * hooks, so sending one twice charges twice.
+ * True for a before-hook: a callback in which the vendor asks the application for permission and waits for the response. Applications
+ * charge for gifts in these hooks, so delivering one twice would charge the user twice.
  */
 export const isBeforeHookCommand = (command: unknown): boolean => typeof command === 'string' && /\.CallbackBefore/i.test(command)
 
-/** Avoids parsing most bodies: JSON can only spell the name literally or with `\u` escapes of ASCII characters. */
+/** A cheap prefilter that avoids parsing most bodies. In JSON, the command name must appear either literally or with `\u` escapes. */
 const mayNameBeforeHook = /\.CallbackBefore|\\u00[2-7]/i
 
 /**
- * Checks the command in the query and the command in the body, because a backend may dispatch on either.
+ * Checks the callback command in both the query string and the body, because a backend may dispatch on either one.
  * @param body decompressed; it does not have to be valid JSON
  */
 export const isBeforeHook = (queryCommand: string | undefined, body: string): boolean =>

@@ -1,4 +1,4 @@
-/** Builds one broadcast for each life of a room, with its duration, its owners, and the vendor's statistics. */
+/** Builds a room's broadcasts. Each runs from creation to destruction, and has a duration, owners, and the vendor's statistics. */
 import { getOwnerSpans, groupIntoLives, type LifeSpan, type ValueSpan } from './as-of.js'
 import type { RecordedFact, Statistics } from './events.js'
 import type { OwnerTime, RoomSnapshot, RoomState, TimeBounds } from './room-state.js'
@@ -15,16 +15,19 @@ export interface Broadcast {
   readonly startedWithin?: TimeBounds
   readonly endedAt: string | null
   readonly endedWithin?: TimeBounds
-  /** The duration. It is `null` while the broadcast is live, or if its start or end is known only within bounds. @fraction */
+  /** The duration in seconds. It is `null` while the broadcast is live, or if its exact start or end is unknown. @fraction */
   readonly seconds: number | null
-  /** The time during which the room is known to have been open. A live broadcast counts up to now. Summaries add up this time. @fraction */
+  /** How long the room is known to have been open. A live broadcast counts up to now. Summaries add up this value. @fraction */
   readonly secondsAtLeast: number
-  /** The vendor's reason for the destroy, or `null` if none was reported. `Superseded` means that the destroy was lost and the room ID was reused. */
+  /**
+   * The vendor's reason for destroying the room, or `null` if none was reported. `Superseded` means that the destroy callback was lost and
+   * the room ID was reused.
+   */
   readonly cause: string | null
   readonly owners: readonly OwnerTime[]
   readonly statistics: Statistics | null
   readonly statisticsSource: 'callback' | 'command' | null
-  /** Whether the start, the end, or an owner's period is known only within bounds. */
+  /** True if the exact time of the start, the end, or an owner change is unknown. */
   readonly uncertain: boolean
   /** The latest recording time of the events that this broadcast may depend on. */
   readonly recordedAt: string
@@ -33,7 +36,7 @@ export interface Broadcast {
 /** A broadcast without `secondsAtLeast`, which depends on the current time while the broadcast is live. */
 export type StoredBroadcast = Omit<Broadcast, 'secondsAtLeast'>
 
-/** Builds one broadcast for each life of a room. The running time is proportional to the number of facts. */
+/** Builds one broadcast for each time the room was created. The running time is proportional to the number of events. */
 export const buildBroadcasts = (
   roomId: string,
   { facts, operations, snapshot }: Pick<RoomState, 'facts' | 'operations' | 'snapshot'>,
@@ -41,9 +44,9 @@ export const buildBroadcasts = (
   const placed = placeFacts(facts, summarizeFact, snapshot?.from)
   const factsByLife = Map.groupBy(placed, ({ life }) => life)
   const relevantFacts = findRelevantFacts(placed)
-  // A late fact may renumber the lives after it, so a broadcast's `recordedAt` also covers the facts of all earlier lives.
+  // A late event may renumber all later broadcasts, so a broadcast's `recordedAt` also covers the events of all earlier broadcasts.
   let recordedAt = snapshot ? getSnapshotRecordedAt(snapshot, facts) : ''
-  // Compaction retains only the end of the life before the snapshot's life, so that broadcast is not rebuilt.
+  // Skip the broadcast that precedes the snapshot's broadcast. Compaction retains only its final events, so it cannot be rebuilt.
   const spans = groupIntoLives(placed).filter(({ life }) => life >= (snapshot?.life?.life ?? 0))
   return spans.map((span, index) => {
     const lifeFacts = factsByLife.get(span.life)!
@@ -79,10 +82,13 @@ export const buildBroadcasts = (
 
 const broadcastFactTypes = new Set<RecordedFact['type']>(['RoomCreated', 'RoomUpdated', 'OwnerChanged', 'RoomObserved', 'RoomDestroyed'])
 
-/** True if a fact that arrives in order can change a broadcast. A late fact of any type can, because it may be the last fact of a life. */
+/**
+ * True if an event of this type can change a broadcast when it arrives in order. A late event of any type can change a broadcast, because
+ * it may turn out to be the broadcast's last event.
+ */
 export const affectsBroadcasts = ({ type }: RecordedFact): boolean => broadcastFactTypes.has(type)
 
-/** Returns the facts that may have changed a broadcast: those that begin a life, have a relevant type, or arrived late. */
+/** Returns the events that may have changed a broadcast. An event qualifies if it starts a broadcast, has a relevant type, or was late. */
 const findRelevantFacts = (placed: readonly PlacedFact<RecordedFact>[]): ReadonlySet<RecordedFact> => {
   const relevant = new Set<RecordedFact>()
   let lowestLaterRevision = Infinity
@@ -107,29 +113,29 @@ const getEnd = ({ end }: LifeSpan<RecordedFact>): BroadcastEnd =>
   end && 'untilWithin' in end ? { endedAt: null, endedWithin: end.untilWithin } : { endedAt: end?.until ?? null }
 
 /**
- * Returns the `recordedAt` contribution of the facts in a snapshot. If a newer fact was recorded before the snapshot's last fact, that
- * last fact was late, so it counts whatever its type.
+ * Returns the latest recording time among the snapshot's events that affect broadcasts. The last event in the snapshot also counts,
+ * regardless of its type, if it was recorded after a newer event.
  */
 const getSnapshotRecordedAt = ({ until, last, toldAt }: RoomSnapshot, facts: readonly RecordedFact[]): string =>
   facts.some(({ revision, metadata }) => revision < last.factRevision && metadata.occurredAt > until)
     ? maxTimestamp(toldAt, last.heardAt)
     : toldAt
 
-/** Returns the latest recording time of the facts that affect broadcasts, or `previous` if that is later. */
+/** Returns the latest recording time of the events that affect broadcasts, or `previous` if that is later. */
 export const getBroadcastsRecordedAt = (placed: readonly PlacedFact<RecordedFact>[], previous = ''): string => {
-  // A check of a room that never existed belongs to no broadcast.
+  // A reconciliation check of a room that never existed does not belong to any broadcast.
   const relevantFacts = findRelevantFacts(placed.filter(({ life }) => life > 0))
   return [...relevantFacts].reduce((latest, { metadata }) => maxTimestamp(latest, metadata.recordedAt), previous)
 }
 
-/** Returns the owners of a life except the last one, whose period may still change. */
+/** Returns all owners of a broadcast except the last one, whose period may still change. */
 export const getFormerOwners = (span: LifeSpan<RecordedFact>, snapshot: RoomSnapshot | undefined): readonly OwnerTime[] =>
   buildOwnerTimes(span, snapshot, false)
 
 /**
- * Divides a broadcast into owner periods that add up to its duration. The time within the bounds of an unreported change gets a period
- * with an unknown owner.
- * @param snapshot the room's snapshot, only if it was taken during this life
+ * Divides a broadcast into owner periods that add up to its duration. If the exact time of an owner change is unknown, the interval in
+ * which it happened becomes a period with an unknown owner.
+ * @param snapshot the room's snapshot, only if it was taken during this broadcast
  */
 const buildOwnerTimes = (
   span: LifeSpan<RecordedFact>,
@@ -139,7 +145,7 @@ const buildOwnerTimes = (
   const owners = getOwnerSpans(span)
   const start = getStart(span).startedAt
   const end = getEnd(span).endedAt
-  // The snapshot already has the periods of the owners before its last one.
+  // The snapshot already contains the periods of all earlier owners, so continue from its last owner.
   const lastSnapshotOwnerIndex = snapshot ? owners.findLastIndex(({ reportedBy }) => reportedBy.at <= snapshot.until) : 0
   const firstIndex = Math.max(0, lastSnapshotOwnerIndex)
   const times = [...(snapshot?.owners ?? [])]

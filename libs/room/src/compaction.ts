@@ -1,4 +1,4 @@
-/** Limits the memory that a long-lived room uses by replacing its older facts with a snapshot. */
+/** Limits the memory that a long-lived room uses by replacing its older events with a snapshot. */
 import { collectRoomActors } from './anomalies/operators-new-to-room.js'
 import { toAnomalySearchInput } from './anomalies/search-input.js'
 import { getOwnerSpans, groupIntoLives } from './as-of.js'
@@ -13,21 +13,22 @@ import { findLastRecordedFact, foldLife, isBackfilled } from './room.js'
 import { initialLifecycle, maxVendorClockLeadMs, placeFacts, summarizeFact, type LifecycleState, type PlacedFact } from './timeline.js'
 import { isOwnerRequested } from './unreported-changes.js'
 
-/** Limits on the number of facts that a room keeps in memory. */
+/** Limits on the number of events that a room keeps in memory. */
 export interface CompactionLimits {
-  /** Keep at least this many of the newest facts. Most late facts fall within this range, and so do not need the full history. */
+  /** The minimum number of recent events to retain. Most late events fall within this range, so they do not need the full history. */
   readonly min: number
-  /** Compact when the room has this many facts after its snapshot. */
+  /** Compaction runs once the room has this many events after its snapshot. */
   readonly max: number
 }
 const defaultLimits: CompactionLimits = { min: 16, max: 64 }
 
 /**
- * Replaces the old facts that newer facts do not depend on with a snapshot. The room's current state is unchanged, and later events fold to
- * the same result. A function that needs a removed fact throws `FullHistoryRequired`.
+ * Replaces old events with a snapshot, except for any that newer events depend on. The room's current state is unchanged, and later events
+ * fold to the same result. A function that needs a removed event throws `FullHistoryRequired`.
  *
- * The snapshot always ends on a second boundary, because a second-precision create may belong anywhere within its second. The room is not
- * compacted while it needs a reconciliation check, or shortly after a check found a change that a callback may still explain.
+ * The snapshot always ends on a whole second, because a creation time with one-second precision may lie anywhere within that second.
+ * Compaction is skipped while the room needs reconciliation. It is also skipped shortly after reconciliation has found a change, because
+ * the callback for that change may still arrive.
  */
 export const compactRoom = (state: RoomState, { min, max } = defaultLimits): RoomState => {
   const { facts, snapshot, operations, calls } = state
@@ -89,7 +90,7 @@ export const compactRoom = (state: RoomState, { min, max } = defaultLimits): Roo
 
 const getSecond = ({ metadata }: RecordedFact): string => metadata.occurredAt.slice(0, 'yyyy-mm-ddThh:mm:ss'.length)
 
-/** Returns the highest index in `(first, last]` whose fact is in a later second than the fact before it. */
+/** Returns the highest index in `(first, last]` at which an event falls in a later second than the previous event. */
 const findSecondBoundary = (facts: readonly RecordedFact[], first: number, last: number): number | undefined => {
   for (let index = last; index > first; index -= 1) {
     if (getSecond(facts[index - 1]!) < getSecond(facts[index]!)) {
@@ -103,8 +104,8 @@ const mayStillBeExplained = ({ metadata }: RecordedFact, until: string): boolean
   metadata.source === 'reconciliation' && Date.parse(until) - Date.parse(metadata.occurredAt) <= maxVendorClockLeadMs + clockToleranceMs
 
 /**
- * Returns the old facts that affect how newer facts are interpreted. They show how the latest life began, who its last owners were and
- * since when, how it ended, and how the previous life ended.
+ * Returns the old events that are still needed to interpret newer ones. They show how the latest broadcast began and ended, who its most
+ * recent owners were, and how the previous broadcast ended.
  */
 const findFactsToRetain = (oldFacts: readonly PlacedFact<RecordedFact>[]): readonly PlacedFact<RecordedFact>[] => {
   const life = oldFacts.at(-1)?.life ?? 0
@@ -119,7 +120,7 @@ const findFactsToRetain = (oldFacts: readonly PlacedFact<RecordedFact>[]): reado
   const retained = new Set([
     ...findEndFacts(oldFacts.filter((placed) => placed.life === life - 1)),
     lifeFacts.find(({ beginsLife }) => beginsLife),
-    // The report before each change gives the last time at which the previous owner was known.
+    // Also retain the event before each owner change, because it gives the last time at which the previous owner was confirmed.
     ...lastOwners.flatMap(({ reportedBy }) => [ownerReports[ownerReports.indexOf(reportedBy) - 1], reportedBy]),
     ownerReports.at(-1),
     ...effective.slice(-2),
@@ -129,20 +130,24 @@ const findFactsToRetain = (oldFacts: readonly PlacedFact<RecordedFact>[]): reado
   return oldFacts.filter((placed) => retained.has(placed))
 }
 
-/** Returns the fact that ended a life and the last fact that reported the room as gone. */
+/** Returns the event that ended a broadcast, and the last event that reported the room as gone. */
 const findEndFacts = (lifeFacts: readonly PlacedFact<RecordedFact>[]) => {
   const end = lifeFacts.find(({ summary, afterDestroy }) => summary.type === 'RoomDestroyed' && !afterDestroy)
   return end ? [end, lifeFacts.findLast(({ summary }) => summary.type === 'RoomDestroyed' || summary.exists === false)] : []
 }
 
-/** True if the facts end with changes to a destroyed room. A later destroy can prove a life that these changes belong to. */
+/**
+ * True if the last events are changes to a destroyed room. A later destroy callback may show that the room had been re-created, in which
+ * case these changes belong to the new room.
+ */
 const mayJoinLostLife = (oldFacts: readonly PlacedFact<RecordedFact>[]): boolean => {
   const last = oldFacts.findLast(({ summary }) => summary.exists !== false)
   return last !== undefined && last.afterDestroy && last.summary.type !== 'RoomDestroyed'
 }
 
 /**
- * True if the last owner changes share a millisecond. Their order is not final, because it depends on the next fact that reports an owner.
+ * True if the last owner changes occurred in the same millisecond. Their order is not final yet, because it depends on the next event that
+ * reports an owner.
  */
 const endsInTie = (oldFacts: readonly PlacedFact<RecordedFact>[]): boolean => {
   const last = oldFacts.findLast(({ summary: { type, to } }) => to !== undefined || type === 'RoomCreated' || type === 'RoomDestroyed')
@@ -152,8 +157,8 @@ const endsInTie = (oldFacts: readonly PlacedFact<RecordedFact>[]): boolean => {
 }
 
 /**
- * True if the retained facts keep their order, life, and time without the removed facts. The position of a second-precision create or a
- * tied owner change may depend on the facts around it.
+ * True if removing the other events leaves the order, broadcast number, and time of the retained events unchanged. Neighboring events can
+ * affect the position of simultaneous owner changes and of a `RoomCreated` event with one-second precision.
  */
 const isPlacementStable = (retained: readonly PlacedFact<RecordedFact>[], from: LifecycleState): boolean => {
   const ownerChangeTimes = retained.filter(({ summary }) => summary.type === 'OwnerChanged').map(({ summary }) => summary.occurredAt)
@@ -173,8 +178,8 @@ const getLifecycleBefore = ({ life, beginsLife, afterDestroy }: PlacedFact<Recor
 })
 
 /**
- * Finds the first operation that may still change or that the room's view uses, and returns it with all later operations. The later ones
- * are needed because they may explain its result.
+ * Finds the first operation that is still needed, because it may change or because the room's view uses it. Returns that operation and all
+ * later ones, since a later operation may explain its result.
  */
 const findOperationsToRetain = ({ operations, life }: RoomState, recentFacts: readonly RecordedFact[]): readonly Operation[] => {
   const firstRecentRevision = recentFacts.reduce((lowest, { revision }) => Math.min(lowest, revision), Infinity)

@@ -1,4 +1,4 @@
-/** Decides which events to append for an incoming fact, a command, or the vendor's response to a command. */
+/** Decides which events to append for a change reported by the vendor, a command, or the vendor's response to a command. */
 import {
   isFact,
   type Actor,
@@ -30,16 +30,19 @@ export interface DecidedEvent {
   }
 }
 
-/** A fact from a callback or a reconciliation check, before it is recorded. */
+/** An event from a callback or a reconciliation check that has not been stored yet. */
 export interface IncomingFact extends Omit<
   RoomEventMetadata,
   Exclude<AppendTimeField, 'occurredAt'> | 'operationId' | 'attribution' | '$correlationId' | '$causationId'
 > {
   readonly id: string
-  /** Computes the ID that earlier releases derived from the callback's raw bytes. The ledger may already have the fact under that ID. */
+  /** Computes the ID that earlier releases derived from the callback's raw bytes. The event may already be stored under that ID. */
   readonly formerId?: () => string
   readonly fact: Fact
-  /** Whether the fact may be the result of one of our requests. For a callback, our admin account must have made the change over REST. */
+  /**
+   * Whether the event may have been caused by one of our requests. For a callback, this is true only if our admin account made the change
+   * through the REST API.
+   */
   readonly ours: boolean
   /** The operation that triggered the reconciliation check. Never set for a callback. */
   readonly operationId?: string
@@ -49,9 +52,9 @@ export interface IncomingFact extends Omit<
 export const clockToleranceMs = 5000
 
 /**
- * Decides whether to record a fact, and links it to the operation that it confirms.
- * @returns the event to append, or an empty list if the fact is a duplicate
- * @throws FullHistoryRequired if the state is compacted and the fact may duplicate one that was removed
+ * Decides whether to store a vendor-reported event, and links it to the operation that it confirms.
+ * @returns the event to append, or an empty list for a duplicate
+ * @throws FullHistoryRequired if the state is compacted and the event may be a duplicate of a removed event
  */
 export const decideFact = (
   state: Pick<RoomState, 'facts' | 'operations' | 'snapshot'>,
@@ -86,9 +89,9 @@ export const decideFact = (
 }
 
 /**
- * Decides on a batch of facts for one room. The result is the same as calling `decideFact` and recording each fact in turn, but the room
- * is not folded again after each fact.
- * @returns the events to append for each fact. The list is empty for a fact that is already in the ledger or earlier in the batch.
+ * The batch version of `decideFact`, for one room. The result is the same as deciding and storing each event in turn, but the room's state
+ * is not recomputed after each one.
+ * @returns the events to append for each input. The list is empty if the input is already stored or appears earlier in the batch.
  */
 export const decideFacts = (state: RoomState, batch: readonly IncomingFact[]): readonly (readonly DecidedEvent[])[] => {
   if (batch.length === 1) {
@@ -107,8 +110,8 @@ export const decideFacts = (state: RoomState, batch: readonly IncomingFact[]): r
 }
 
 /**
- * Returns the life number of each event in a batch that is about to be appended, or undefined for requests and outcomes. A late fact may
- * renumber the lives afterward, but a stored event keeps its number.
+ * Returns the broadcast number (`life`) of each event that is about to be appended, or undefined for requests and outcomes. A late event
+ * may renumber the broadcasts afterward, but a stored event keeps its original number.
  */
 export const assignLifeNumbers = (state: RoomState, events: readonly DecidedEvent[]): readonly (number | undefined)[] => {
   const facts = events.filter(({ event }) => isFact(event)).map(toProvisionalFact)
@@ -124,13 +127,13 @@ const placeNewFacts = (state: RoomState, facts: readonly RecordedFact[]): readon
   return newest ? [newest] : placeFacts([...state.facts, ...facts], summarizeFact, state.snapshot?.from)
 }
 
-/** Treats a decided fact as if it were recorded. The revision and recording time are placeholders, and no decision depends on them. */
+/** Converts a pending event to the stored form. The revision and recording time are placeholders, and no decision depends on them. */
 const toProvisionalFact = ({ id, event, metadata }: DecidedEvent): RecordedFact => {
   const { callback: _, ...otherMetadata } = metadata
   return { ...event, id, revision: -1, metadata: { ...otherMetadata, recordedAt: metadata.occurredAt } } as unknown as RecordedFact
 }
 
-/** True if the ledger already has this fact, however long ago it was recorded. */
+/** True if this event is already stored, no matter how long ago it was recorded. */
 const isDuplicate = (
   { facts, snapshot }: Pick<RoomState, 'facts' | 'snapshot'>,
   { id, formerId, fact, occurredAt, timeSource, actor }: IncomingFact,
@@ -142,7 +145,7 @@ const isDuplicate = (
     }
     throw new FullHistoryRequired()
   }
-  // A duplicate has the same `occurredAt`, so binary search finds it. Receipt times differ on each retry, so those need a full scan.
+  // A duplicate has the same `occurredAt`, so binary search finds it. A receipt time differs on each retry, so scan all events instead.
   if (timeSource === 'received') {
     return facts.some(hasSameId)
   }
@@ -154,12 +157,13 @@ const isDuplicate = (
       return true
     }
   }
-  // A callback with an implausible timestamp was stored under its receipt time. On a retry the timestamp may be plausible, so match by ID.
+  // If a callback's timestamp was implausible, we stored its receipt time instead. The same timestamp may be plausible by the time the
+  // callback is retried, so match by ID rather than by time.
   const isMisdatedCopy = (known: RecordedFact): boolean => known.metadata.claimedAt !== undefined && hasSameId(known)
   return facts.some(isMisdatedCopy) || (snapshot?.misdated.some(isMisdatedCopy) ?? false)
 }
 
-/** Uses binary search to find the index of the first fact that does not sort before `key`. */
+/** Uses binary search to find the index of the first event that does not sort before `key`. */
 const findInsertionIndex = (facts: readonly RecordedFact[], key: FactSortKey): number => {
   let low = 0
   let high = facts.length
@@ -174,7 +178,7 @@ const findInsertionIndex = (facts: readonly RecordedFact[], key: FactSortKey): n
   return low
 }
 
-/** Returns the open operations that could have caused a fact, oldest first. */
+/** Returns the pending operations that could have caused an event, oldest first. */
 const findMatchingOperations = (
   { operations }: Pick<RoomState, 'operations'>,
   { ours, occurredAt, fact }: IncomingFact,
@@ -236,7 +240,7 @@ export const decideRequest = (state: RoomState, command: OperationCommand): Requ
   if (state.operations.some((operation) => operation.operationId === operationId)) {
     return { ok: true, events: [] }
   }
-  // A check that found no room is a fact with a revision, but the room is still unknown.
+  // A reconciliation check that found no room still has a revision. Ignore that revision, because the room is still unknown.
   const revision = state.life ? state.factRevision : -1
   if (ifMatch && !(revision >= 0 && ifMatch.some((match) => match === '*' || match === revision))) {
     return { ok: false, refusal: 'precondition-failed', revision }
@@ -262,7 +266,7 @@ export const decideOutcome = (state: RoomState, id: string, outcome: Outcome): r
   if (!operation || operation.status === 'rejected') {
     return []
   }
-  // For an unresolved operation, `vendor` holds an unclear response, which an acceptance may still replace.
+  // An unresolved operation may already have an ambiguous vendor response. A later acceptance is allowed to replace that response.
   if (outcome.type === 'RequestAccepted' && operation.vendor !== null && operation.status !== 'unresolved') {
     return []
   }

@@ -12,7 +12,7 @@ export interface RoomInfo {
   readonly isPublicVisible?: boolean
   readonly takeSeatMode?: string
   readonly notice?: string
-  // An update cannot set the remaining fields. A create can set `seatTemplate`, `maxSeatCount`, and `isUnlimitedRoomEnabled`.
+  // The remaining fields cannot be updated. `seatTemplate`, `maxSeatCount`, and `isUnlimitedRoomEnabled` can be set at creation.
   readonly roomType?: string
   readonly seatTemplate?: string
   readonly isSeatEnabled?: boolean
@@ -46,11 +46,14 @@ export interface Requester {
   readonly onBehalfOf?: string
 }
 
-/** The parameters of a command: `owner` for a create, `newOwner` for an owner change, and room attributes for a create or an update. */
+/**
+ * The parameters of a command. Creating a room uses `owner` and the room attributes, updating a room uses the attributes, and changing the
+ * owner uses `newOwner`.
+ */
 export interface OperationParameters extends RoomInfo {
   readonly owner?: string
   readonly newOwner?: string
-  /** Whether the vendor records the room. Only a create sets it, and the vendor never reports it. */
+  /** Whether cloud video recording is enabled. It can be set only when the room is created, and the vendor never reports it. */
   readonly isCloudRecordEnabled?: boolean
 }
 
@@ -65,7 +68,7 @@ interface RequestData {
 /** An event that the vendor reported, either in a callback or in response to a reconciliation check. */
 export type Fact =
   | {
-      /** A room was created. This begins a new life of the room ID. */
+      /** A room was created. A room ID can be reused, and each creation starts a new life (creation to destruction). */
       readonly type: 'RoomCreated'
       readonly data: { readonly roomId: string; readonly owner?: string; readonly info: RoomInfo }
     }
@@ -85,7 +88,7 @@ export type Fact =
       }
     }
   | {
-      /** A room was destroyed. This ends its current life. */
+      /** A room was destroyed. This ends the room's current life (creation to destruction). */
       readonly type: 'RoomDestroyed'
       readonly data: {
         readonly roomId: string
@@ -143,17 +146,20 @@ export type Request =
 /** The result of the vendor call that was made for a request. */
 export type Outcome =
   | {
-      /** The vendor accepted the request. A separate fact confirms that the change took effect. */
+      /** The vendor accepted the request. A separate event confirms that the change took effect. */
       readonly type: 'RequestAccepted'
       readonly data: { readonly operationId: string; readonly vendor: VendorAnswer; readonly statistics?: Statistics }
     }
   | {
-      /** The vendor rejected the request, or did not carry it out after accepting it or responding unclearly. */
+      /** The request failed. Either the vendor rejected it, or the change did not take effect after a successful or unclear response. */
       readonly type: 'RequestRejected'
       readonly data: {
         readonly operationId: string
         readonly vendor: VendorAnswer
-        /** Set if the ledger, not the vendor, rejected the request: `not-as-requested` after an unclear response, or `accepted-but-not-done` after a success response, which is then in `vendor`. */
+        /**
+         * Set if the ledger rejected the request rather than the vendor. The value is `not-as-requested` after an unclear response. It is
+         * `accepted-but-not-done` after a success response, and `vendor` then contains that response.
+         */
         readonly cause?: string
       }
     }
@@ -184,7 +190,7 @@ export interface Actor {
   readonly id: string
 }
 
-/** The callback that reported a fact, stored byte for byte. */
+/** The callback that reported an event, stored byte for byte. */
 export interface CallbackEvidence {
   readonly command: string
   readonly clientIp?: string
@@ -194,7 +200,10 @@ export interface CallbackEvidence {
   /** When the callback was received. Set only if it was recorded later: replayed from quarantine, or imported with its receipt time. */
   readonly receivedAt?: string
   readonly bodySha256: string
-  /** The SHA-256 hash of the body's content, ignoring key order, whitespace, and escapes. Used to detect duplicates. Older facts may not have it. */
+  /**
+   * The SHA-256 hash of the body's content, ignoring key order, whitespace, and escapes. Used to detect duplicates. Older events may not
+   * have it.
+   */
   readonly contentSha256?: string
   readonly body: string
   /** The rest of the HTTP request. Stored only if callback forwarding is enabled. */
@@ -224,7 +233,7 @@ export interface RoomEventMetadata {
   readonly source: Source
   /** Where the value of `occurredAt` came from. */
   readonly timeSource: TimeSource
-  /** If `timeSource` is `observed`, the last time at which the previous value was known to apply. */
+  /** If `timeSource` is `observed`, the last time at which the previous value was known to be current. */
   readonly occurredAfter?: string
   /** The vendor's timestamp, if it was implausible and was not used for `occurredAt`. A time after the year 9999 is shown as the last millisecond of that year. */
   readonly claimedAt?: string
@@ -238,14 +247,17 @@ export interface RoomEventMetadata {
   readonly actor: Actor
   /** The ID of the vendor application. */
   readonly sdkAppId: Integer
-  /** The operation that this fact confirms. The link is inferred; see `attribution`. */
+  /** The operation that this event confirms. The link is inferred; see `attribution`. */
   readonly operationId?: string
-  /** `ambiguous` if another open operation also matched this fact, otherwise `unique`. */
+  /** `ambiguous` if another pending operation also matched this event, otherwise `unique`. */
   readonly attribution?: 'unique' | 'ambiguous'
-  /** The life that a fact belongs to, as known when the fact was recorded. It is 0 for a check of a room that never existed. Older facts may not have it. */
+  /**
+   * The number of the room's life (creation to destruction) that the event belongs to, as known when the event was recorded. It is 0 for a
+   * reconciliation check of a room that never existed. Older events may not have it.
+   */
   readonly life?: Integer
   readonly callback?: CallbackEvidence
-  /** The operation ID for a request, its outcomes, and the fact that confirms it. Any other fact uses its own ID. */
+  /** For a request, its outcomes, and the event that confirms it, this is the operation ID. Any other event uses its own ID. */
   readonly $correlationId?: string
   /** The ID of the event that caused this one. */
   readonly $causationId?: string
@@ -256,7 +268,7 @@ export type RoomEvent = (Fact | Request | Outcome | Notice) & {
   readonly id: string
   readonly revision: number
   readonly metadata: RoomEventMetadata
-  /** Set by `toFoldedFact` if the fact was deduplicated by the raw bytes of its callback rather than by their content. */
+  /** Set by `toFoldedFact` if the event was deduplicated by its callback's raw bytes rather than by the parsed content. */
   readonly knownByBytes?: boolean
   /** Set by `toFoldedFact` if the callback was imported or replayed from quarantine. `receivedAt` is the original receipt time, if known. */
   readonly backfilled?: { readonly receivedAt?: string }

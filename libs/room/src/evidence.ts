@@ -1,6 +1,6 @@
 /**
- * Compares an operation with facts and reconciliation checks. It determines which requested fields have the requested value, which do not,
- * and whether something else explains the difference.
+ * Compares what an operation requested with what the vendor later reported. It determines which fields have the requested value, and
+ * whether something else explains any difference.
  */
 import type { Fact, OperationKind, OperationParameters, RecordedFact, RoomInfo } from './events.js'
 import { getReportedInfo, getReportedOwners, withPlausibleTime } from './timeline.js'
@@ -17,20 +17,20 @@ export interface ObservedRoom {
   readonly info?: RoomInfo
 }
 
-/** Returns the names of the requested fields that facts can confirm. A destroy has the single pseudo-field `destroyed`. */
+/** Returns the names of the requested fields that vendor events can confirm. A destroy command has one pseudo-field, `destroyed`. */
 export const getRequestedFields = ({ kind, parameters }: RequestedChange): readonly string[] =>
   kind === 'destroy-room' ? ['destroyed'] : Object.keys(parameters).filter((field) => field !== 'seatTemplate')
 
 /**
  * Returns the parameters that the vendor's room must match. The vendor documents `maxSeatCount` only for audio templates, so a different
- * seat count in a video room does not mean that the create failed.
+ * seat count in a video room does not mean that creating the room failed.
  */
 export const getBindingParameters = (parameters: OperationParameters): OperationParameters => {
   const { maxSeatCount: _, ...withoutSeatCount } = parameters
   return parameters.seatTemplate?.startsWith('Video') ? withoutSeatCount : parameters
 }
 
-/** Returns the requested fields for which a fact reports the requested value. */
+/** Returns the fields for which an event reports the requested value. */
 export const getFieldsConfirmedBy = ({ kind, parameters }: RequestedChange, fact: Fact): readonly string[] => {
   const { newOwner, owner, ...info } = parameters
   if (fact.type === 'RoomDestroyed') {
@@ -61,8 +61,8 @@ export const isSameValue = (a: unknown, b: unknown): boolean =>
  * One piece of evidence about an operation.
  * - `as-asked`: `field` had the requested value. The field is a requested field, `created`, or `destroyed`.
  * - `former-value`: the vendor reported `value` as the previous value of `field`.
- * - `life-ended`: the life that a create, update, or owner change applied to has ended.
- * - `end-reported`: a callback reported the end of that life.
+ * - `life-ended`: the room that the operation applied to no longer exists. Not used for destroy commands.
+ * - `end-reported`: a callback reported that this room ended.
  */
 interface Finding {
   readonly kind: 'as-asked' | 'former-value' | 'life-ended' | 'end-reported'
@@ -82,19 +82,19 @@ const endReported: Finding = { kind: 'end-reported' }
 
 interface PendingOperation extends RequestedChange {
   readonly requestedAt: string
-  /** The fields that the operation's own facts have confirmed. They count as done even if they have changed since. */
+  /** The fields confirmed by events attributed to this operation. They count as done even if their values have changed since. */
   readonly seen: readonly string[]
   readonly evidence?: OperationEvidence
 }
 
-/** Adds evidence from a fact that was recorded after the request but is not attributed to the operation. */
+/** Adds evidence from an event that was recorded after the request but is not attributed to the operation. */
 export const addEvidenceFromFact = <Operation extends PendingOperation>(operation: Operation, fact: RecordedFact): Operation => {
-  // A check records what it saw as `RoomObserved`. Its other facts, such as a destroy, are only the ledger's conclusions from that.
+  // Only `RoomObserved` contains what the vendor returned. Other reconciliation events are inferred from it, so they are not evidence.
   if (fact.metadata.source === 'reconciliation' && fact.type !== 'RoomObserved') {
     return operation
   }
   const { occurredAt, timeSource } = withPlausibleTime(fact.metadata)
-  // A fact that has only a receipt time may have occurred before the request.
+  // If only the receipt time is known, the event may have occurred before the request.
   const isAfterRequest = occurredAt > operation.requestedAt && timeSource !== 'received'
   return isAfterRequest ? addFindings(operation, extractFindings(operation, fact), occurredAt) : operation
 }
@@ -136,7 +136,7 @@ const addFindings = <Operation extends PendingOperation>(operation: Operation, f
 
 const extractFindings = (operation: PendingOperation, fact: RecordedFact): readonly Finding[] => {
   const isGone = fact.type === 'RoomDestroyed' || (fact.type === 'RoomObserved' && !fact.data.exists)
-  // The vendor reuses an ID only after its room is gone, so a create proves the destroy even if no callback reported it.
+  // A room ID can be reused only after the room is gone, so `RoomCreated` proves that the old room was destroyed.
   if (operation.kind === 'destroy-room') {
     return isGone || fact.type === 'RoomCreated' ? [fieldMatched('destroyed')] : []
   }
@@ -152,16 +152,16 @@ const extractFindings = (operation: PendingOperation, fact: RecordedFact): reado
     return findings
   }
   const provenFields = fact.type === 'RoomObserved' && isGone ? [] : ['created']
-  // A field that was updated after the create may have had the requested value at first, so its current value is no contradiction.
+  // A field that was updated later may have had the requested value at creation, so a different value now does not indicate failure.
   const updatedFields = fact.type === 'RoomUpdated' ? getSharedFields(operation.parameters, fact.data.info) : []
   return [...findings, ...[...provenFields, ...updatedFields].map(fieldMatched)]
 }
 
-/** True if a room was created as the operation requested. Any other create begins a life that is unrelated to the operation. */
+/** True if a room was created with the values that the operation requested. Otherwise, the new room is unrelated to the operation. */
 const matchesCreate = (operation: PendingOperation, { owner, info }: Omit<ObservedRoom, 'exists'>): boolean =>
   operation.kind === 'create-room' && getMismatchedFields({ ...operation, seen: [] }, { exists: true, owner, info }).length === 0
 
-/** Returns findings for the requested values that a fact confirms, and for the previous values that it reports. */
+/** Returns a finding for each requested value that the event confirms, and for each previous value that the event reports. */
 const extractValueFindings = (operation: PendingOperation, fact: RecordedFact): readonly Finding[] => {
   const previousValues = getPreviousValues(fact)
   const toFinding = (field: string): Finding =>
@@ -172,7 +172,7 @@ const extractValueFindings = (operation: PendingOperation, fact: RecordedFact): 
   return [...getFieldsConfirmedBy(operation, fact).map(fieldMatched), ...fieldsWithPreviousValue.map(toFinding)]
 }
 
-/** Returns the values that the room had just before an owner change or a destroy, keyed by parameter name. */
+/** Returns the values that the room had just before its owner changed or it was destroyed, keyed by parameter name. */
 const getPreviousValues = (fact: RecordedFact): Record<string, unknown> => {
   const { from, to } = getReportedOwners(fact)
   if (fact.type === 'OwnerChanged') {
@@ -184,13 +184,16 @@ const getPreviousValues = (fact: RecordedFact): Record<string, unknown> => {
   return {}
 }
 
-/** Returns the requested fields that have a different value in the observed room and that no fact has confirmed since the request. */
+/**
+ * Returns the requested fields that have a different value in the observed room, excluding any that an event has confirmed since the
+ * request.
+ */
 export const getContradictedFields = (operation: PendingOperation, observed: ObservedRoom): readonly string[] =>
   getMismatchedFields(operation, observed).filter((field) => !isDuringTargetLife(operation, getFindingTime(operation, fieldMatched(field))))
 
 /**
  * Returns the requested fields that have a different value in the observed room. A field that was not reported is not a mismatch. If the
- * room does not exist, every unconfirmed field of an update is a mismatch, and a create has the single mismatch `created`.
+ * room does not exist, every unconfirmed field of an update is a mismatch, and a create command has the single mismatch `created`.
  */
 const getMismatchedFields = (operation: PendingOperation, { exists, owner, info }: ObservedRoom): readonly string[] => {
   const { kind, seen } = operation
@@ -208,8 +211,9 @@ const getMismatchedFields = (operation: PendingOperation, { exists, owner, info 
 }
 
 /**
- * True if a mismatched field does not prove that the operation failed, because one of our later commands requested the observed value or
- * the value belongs to another life. The mismatch still counts if the vendor has since reported an unexplained previous value.
+ * True if a mismatched field does not prove that the operation failed. Either one of our later commands requested the observed value, or
+ * the room has since been destroyed or re-created. The mismatch still counts if the vendor has reported a previous value that no later
+ * command explains.
  * @param laterCommands the commands that were requested after the operation and not rejected
  */
 export const isFieldSuperseded = (
@@ -238,7 +242,7 @@ const hasUnexplainedPreviousValue = (operation: PendingOperation, field: string,
     .filter((finding) => finding.kind === 'former-value' && finding.field === field && isDuringTargetLife(operation, finding.at))
     .some(({ value }) => !laterCommands.some((command) => isSameValue(getValueSetBy(command, field), value)))
 
-/** True if a finding's time falls within the life that the operation applies to. */
+/** True if the given time is no later than the end of the room that the operation applies to. For a destroy command, any time counts. */
 const isDuringTargetLife = (operation: PendingOperation, at: string | undefined): boolean => {
   const end = getFindingTime(operation, lifeEnded)
   return at !== undefined && (operation.kind === 'destroy-room' || end === undefined || at <= end)

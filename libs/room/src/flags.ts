@@ -1,4 +1,4 @@
-/** Computes the flags that highlight rooms that need attention in a room list. The room index stores them. */
+/** Computes the warning flags that are shown in room lists. The room index stores them. */
 import { followsGap, getOwnerSpans, groupIntoLives } from './as-of.js'
 import { needsReconciliation } from './observation.js'
 import { isAnomalousOperation } from './operations.js'
@@ -9,15 +9,15 @@ import { findReconciledOwnerChanges, isOwnerRequested } from './unreported-chang
 export type RoomFlag = 'gap' | 'late' | 'uncertain' | 'anomaly'
 
 /**
- * Computes the flags that depend only on facts. Each change in `foundOwners` is also an anomaly, unless one of our operations explains it.
- * The running time is proportional to the number of facts in the state.
+ * Computes the flags that depend only on vendor-reported events. Each change in `foundOwners` is also an anomaly, unless one of our
+ * operations explains it. The running time is proportional to the number of events in the state.
  */
 export const computeFactFlags = ({ facts, snapshot }: Pick<RoomState, 'facts' | 'snapshot'>) => {
   const placed = placeFacts(facts, summarizeFact, snapshot?.from)
   const isAfterSnapshot = (at: string): boolean => !snapshot || at > snapshot.until
   const recentFacts = placed.filter(({ at }) => isAfterSnapshot(at))
   const lowestRevisionByLife = new Map<number, number>()
-  // Must be called for the newest fact first.
+  // Must be called in order from the newest event to the oldest.
   const trackAndCheckLate = (life: number, revision: number): boolean => {
     const lowest = lowestRevisionByLife.get(life) ?? Infinity
     lowestRevisionByLife.set(life, Math.min(lowest, revision))

@@ -5,19 +5,19 @@ import { placeFacts, withPlausibleTime, type EmittedEntry, type FactSummary, typ
 export type HistoryValue = string | number | boolean | null | readonly (string | number)[]
 export type FieldValue = readonly [field: string, value: HistoryValue]
 
-/** A fact as the `room-history` projection emits it. It contains only what the fact reported, and nothing that depends on other facts. */
+/** An entry of the `room-history` projection. It contains only the values from one event and does not depend on other events. */
 export interface HistoryFact extends EmittedEntry {
   /**
    * The reported values. A field is `owner`, an attribute such as `roomName`, `metadata.{key}` (`null` if the key was deleted), or
    * `admin.{account}` (whether the account is an administrator).
    */
   readonly values: readonly FieldValue[]
-  /** The number of additional values that the fact reported but that are not shown. */
+  /** The number of additional values that the event reported but that are not shown. */
   readonly omitted?: number
 }
 
 /**
- * A change that a fact made to one field. Administrators count as a single field, whose value is the list of accounts.
+ * A change that an event made to one field. Administrators count as a single field, whose value is the list of accounts.
  * @schemaName Change
  */
 export interface FieldChange {
@@ -25,26 +25,32 @@ export interface FieldChange {
   /** The previous value in event-time order. It is `null` if that value is unknown or the change was not applied. */
   readonly before: HistoryValue
   readonly after: HistoryValue
-  /** Whether the change took effect. It is false if a newer value of the field had already been recorded in this life, or the life had ended. */
+  /**
+   * Whether the change took effect. It is false if the room had already been destroyed, or if a newer value of the field had already been
+   * recorded for the same broadcast.
+   */
   readonly applied: boolean
 }
 
-/** A fact in a room's history, interpreted in the context of all other known facts. */
+/** An event in a room's history, interpreted in the context of all other known events. */
 export interface HistoryEntry extends Omit<HistoryFact, 'from' | 'to' | 'exists' | 'values'> {
-  /** The life that the fact belongs to. It is 0 for a reconciliation check of a room that never existed. */
+  /**
+   * The number of the room's life (creation to destruction) that the event belongs to. It is 0 for a reconciliation check of a room that
+   * never existed.
+   */
   readonly life: number
   readonly changes: readonly FieldChange[]
-  /** Whether the fact was recorded after a newer fact of the same life. */
+  /** Whether the event was recorded after a newer event of the same broadcast. */
   readonly late: boolean
-  /** Whether the life had already ended, in which case the fact changed nothing. */
+  /** Whether the room had already been destroyed, in which case the event had no effect. */
   readonly afterDestroy: boolean
 }
 
 /**
- * Builds a room's history, in recording order. The input may be in any order and may cover any number of lives. The running time is
+ * Builds a room's history, in recording order. The input may be in any order and may cover any number of broadcasts. The running time is
  * proportional to the number of reported values.
- * @param asOf `knownAt` limits the facts that are considered, and `at` then limits the entries that are returned
- * @param initial the lifecycle state before the first fact, if the facts start at a split point
+ * @param asOf `knownAt` limits the events that are considered, and `at` then limits the entries that are returned
+ * @param initial the lifecycle state before the first event, if the input starts in the middle of the stream
  */
 export const readHistory = (facts: Iterable<HistoryFact>, asOf: AsOf = {}, initial?: LifecycleState): readonly HistoryEntry[] => {
   const known = [...facts].filter(({ recordedAt }) => wasRecordedAsOf(recordedAt, asOf)).map(withPlausibleTime)
@@ -77,13 +83,13 @@ const summarizeHistoryFact = (fact: HistoryFact): FactSummary => {
 }
 
 interface Lateness {
-  /** Whether a newer fact of the same life was recorded first. */
+  /** Whether a newer event of the same broadcast was recorded first. */
   readonly isLate: boolean
   /** The fields for which a newer value was recorded first. */
   readonly outdatedFields: ReadonlySet<string>
 }
 
-/** Computes the lateness of each fact by scanning from the newest fact to the oldest. */
+/** Determines which events arrived out of order by scanning from the newest event to the oldest. */
 const computeLateness = (placed: readonly PlacedFact<HistoryFact>[]): readonly Lateness[] => {
   const lowestRevisionByKey = new Map<string, number>()
   const trackAndCheckLate = (key: string, revision: number): boolean => {
@@ -118,7 +124,7 @@ const buildChanges = (
   const others = values.filter((value) => !isAdminField(value))
   const applied = [
     ...others.filter(([field]) => isApplied(field)).map(([field, after]) => ({ field, before: previousValues.get(field) ?? null, after })),
-    // All administrator changes in a fact are shown as one change, which counts as applied if any of them was.
+    // An event's administrator changes are merged into one change. It counts as applied if at least one of them was applied.
     ...(appliedAdmins.length > 0
       ? [{ field: 'admins', before: listAdmins(previousValues), after: listAdmins([...previousValues, ...appliedAdmins]) }]
       : []),

@@ -6,7 +6,7 @@
  *
  * Terms used throughout:
  * - A *fact* is an event that records a room's state or a change to it. Only facts change a room.
- * - A *life* is one use of a room ID, from creation to destruction.
+ * - A *life* is one use of a room ID, from creation to destruction. It is also called a *broadcast*.
  * - An *operation* is a command sent through this service, tracked until it is confirmed or rejected.
  * - A *reconciliation check*, or *check*, reads a room from the vendor and compares it with the ledger.
  * - *Event-time order* is the order in which facts occurred. *Recording order* is the order in which they were appended to the stream.
@@ -35,10 +35,10 @@ export * from './owner-lookup.js'
 export * from './flags.js'
 export * from './anomalies/room-anomalies.js'
 export * from './anomalies/new-anomalies.js'
-// One broadcast for each life of a room.
+// Broadcasts: the periods from a room's creation to its destruction.
 export * from './broadcasts.js'
 export * from './known-periods.js'
-// Long streams: keeping only recent facts in memory, and reading only part of a stream.
+// Long streams: keeping only recent events in memory, and reading only part of a stream.
 export * from './compaction.js'
 export * from './split-points.js'
 // Recognizing callbacks that ask for permission instead of reporting an event.

@@ -23,7 +23,7 @@ export const getEarliestBroadcastEnd = (broadcast: StoredBroadcast): number | nu
 }
 
 /**
- * Adds the time during which the room is known to have been open.
+ * Returns the broadcast with `secondsAtLeast`, which is how long the room is known to have been open.
  * @param now Unix milliseconds; a live broadcast counts up to this time
  */
 export const withSecondsAtLeast = (broadcast: StoredBroadcast, now: number): Broadcast => {

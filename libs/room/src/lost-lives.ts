@@ -1,21 +1,21 @@
-/** Detects a life whose create was lost, from the destroy callback that ended it. */
+/** Detects that a room was re-created even though its create callback was lost. The evidence is a second destroy callback. */
 import type { RoomEventMetadata } from './events.js'
 
-/** The fields of a fact that show whether the room existed. */
+/** The fields of an event that show whether the room existed. */
 interface LifeEvidence extends Pick<RoomEventMetadata, 'occurredAt' | 'timeSource' | 'source'> {
   readonly type: string
   readonly exists?: boolean | undefined
 }
 
-/** Reports of a room's end that are at most this far apart describe the same end, because their clocks differ. */
+/** Two reports that a room ended count as the same event if they are at most this far apart. The tolerance allows for clock skew. */
 const sameEndToleranceMs = 60_000
 
 const isMuchLater = (time: string, earlier: string): boolean => Date.parse(time) - Date.parse(earlier) > sameEndToleranceMs
 
 /**
- * True if a fact about a destroyed room is the destroy of another life. Only the vendor's `EventTime` is proof, because a
- * receipt time may belong to a delayed callback about the earlier end.
- * @param endedAt when the previous life ended; undefined if that destroy is not among the facts of a compacted room
+ * True if this event is a second destroy callback that proves the room was re-created in between. Only the vendor's `EventTime` counts as
+ * proof, because a late receipt time may just be a delayed callback about the first destruction.
+ * @param endedAt when the room was previously destroyed; undefined if compaction has removed that event
  */
 export const provesAnotherLife = ({ type, source, timeSource, occurredAt }: LifeEvidence, endedAt: string | undefined): boolean => {
   const isTimedDestroy = type === 'RoomDestroyed' && source === 'callback' && timeSource === 'eventTime'
@@ -25,9 +25,9 @@ export const provesAnotherLife = ({ type, source, timeSource, occurredAt }: Life
 type SortedFacts = readonly { readonly summary: LifeEvidence }[]
 
 /**
- * Finds the first fact of the next life, if only that life's destroy proves that it existed.
- * @param start index of the first fact after the previous life ended
- * @returns the fact's index, or undefined if no destroy proves a life before a create or a reconciliation check begins one
+ * Finds the first event of a re-created room whose existence is proven only by its destroy callback.
+ * @param start the index of the first event after the room was previously destroyed
+ * @returns the event's index, or undefined if there is no such callback before the room is next created or found by reconciliation
  */
 export const findLostLifeStart = (sorted: SortedFacts, start: number, endedAt: string | undefined): number | undefined => {
   for (let index = start; index < sorted.length; index += 1) {
@@ -42,13 +42,13 @@ export const findLostLifeStart = (sorted: SortedFacts, start: number, endedAt: s
   return undefined
 }
 
-/** Walks back from a destroy to the last evidence that the room was gone. Facts before that evidence are not part of this life. */
+/** Scans backward from a destroy callback to the last evidence that the room was gone. The re-created room's events start after that. */
 const findFirstFact = (sorted: SortedFacts, start: number, destroyIndex: number): number => {
   const destroyedAt = sorted[destroyIndex]!.summary.occurredAt
   let first = destroyIndex
   for (let index = destroyIndex - 1; index >= start; index -= 1) {
     const { type, exists, occurredAt } = sorted[index]!.summary
-    // A check that finds no room just before the destroy saw this same destroy, but was dated by our clock.
+    // Skip a reconciliation check that found no room just before the callback. It saw the same destruction, but was timed by our clock.
     if (type === 'RoomDestroyed' || (exists === false && isMuchLater(destroyedAt, occurredAt))) {
       break
     }

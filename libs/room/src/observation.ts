@@ -14,7 +14,7 @@ import { FullHistoryRequired, type Life, type RoomState } from './room-state.js'
 import { findLastRecordedFact } from './room.js'
 import { getReportedInfo, getReportedOwners, maxTimestamp, maxVendorClockLeadMs, placeFacts, summarizeFact } from './timeline.js'
 
-/** A reconciliation check that found an open room exactly as the ledger had it, and so recorded nothing. */
+/** A reconciliation check that found an active room unchanged, and therefore stored no events. */
 export interface UnchangedCheck {
   readonly observedAt: string
   /** The names of the fields in the vendor's response, including `owner`. */
@@ -27,24 +27,24 @@ export interface Observation extends ObservedRoom {
   readonly owner?: string
   /** When the request was sent to the vendor, by the same clock that sets `recordedAt`. */
   readonly observedAt: string
-  /** The operation that the check is meant to resolve, if any. */
+  /** The operation that this reconciliation check is meant to resolve, if any. */
   readonly operationId?: string
-  /** The latest earlier check that found no change. A change that this check finds happened after it. */
+  /** The most recent reconciliation check that found no change. Any change found now must have happened after that check. */
   readonly previousCheck?: UnchangedCheck | undefined
   /** Derives an event ID from a name that is unique within this observation. */
   readonly eventId: (name: string) => string
 }
 
 /**
- * Decides what to record for a reconciliation check: a fact for each change that no callback reported, followed by `RoomObserved`.
+ * Decides what to store for a reconciliation check: an event for each change that no callback reported, followed by `RoomObserved`.
  *
  * Nothing is recorded in these cases:
- * - The check finds nothing new, resolves no operation, and explains no inconsistency.
- * - The check resolves no operation, and a create, a destroy, or another check was recorded while it was in flight.
- * - The check contradicts a fact that was recorded while it was in flight, and would be ordered after that fact. The vendor's response may
- *   be stale, so the caller should check again.
+ * - The check is not for an operation, finds nothing new, and does not explain an inconsistency.
+ * - The check is not for an operation, and the room was created, destroyed, or checked again while the request was in flight.
+ * - The check contradicts an event that was recorded while the request was in flight, and would be ordered after that event. The vendor's
+ *   response may be stale, so the caller should check again.
  *
- * @throws FullHistoryRequired if the state is compacted and the decision needs older facts
+ * @throws FullHistoryRequired if the state is compacted and the decision needs older events
  */
 export const decideObservation = (state: RoomState, observation: Observation): readonly DecidedEvent[] => {
   const decided = decideCheckFacts(state, observation)
@@ -74,7 +74,7 @@ const decideCheckFacts = (state: RoomState, observation: Observation): readonly 
       ...(occurredAfter !== undefined && { occurredAfter }),
       source: 'reconciliation',
       actor: ledgerActor,
-      // A change that a check finds may be the result of an open operation, even if the check was made for another reason.
+      // A change found by reconciliation may be the result of a pending operation, even if the check ran for another reason.
       ours: operationId === undefined,
       ...(resolvesOperation && { operationId: operation.operationId }),
     })
@@ -82,8 +82,9 @@ const decideCheckFacts = (state: RoomState, observation: Observation): readonly 
 }
 
 /**
- * Returns the event time of a check. The check must sort after the facts that were recorded before it started, even if the vendor's clock
- * is ahead of ours. Otherwise, a check right after a create would sort before that create and begin a life of its own.
+ * Returns the event time for a reconciliation check. The check must sort after all events recorded before it started, even if the vendor's
+ * clock is ahead of ours. Otherwise, a check right after the room's creation would sort before `RoomCreated` and be treated as a separate
+ * broadcast.
  */
 const getCheckEventTime = ({ facts }: RoomState, observedAt: string): string => {
   const limit = addMilliseconds(observedAt, maxVendorClockLeadMs)
@@ -94,7 +95,8 @@ const getCheckEventTime = ({ facts }: RoomState, observedAt: string): string => 
 const addMilliseconds = (time: string, ms: number): string => new Date(Date.parse(time) + ms).toISOString()
 
 /**
- * @param concurrentFacts the facts recorded while the check was in flight. They may be newer than the check, so it never overrides them.
+ * @param concurrentFacts the events recorded while the reconciliation request was in flight. They may be newer than the response, so they
+ * are never overridden.
  */
 const deriveFacts = (state: RoomState, observation: Observation, concurrentFacts: readonly RecordedFact[]): readonly Fact[] => {
   const { roomId, exists, owner, info, operationId } = observation
@@ -103,7 +105,7 @@ const deriveFacts = (state: RoomState, observation: Observation, concurrentFacts
   const missedChanges = isSuperseded || !life ? [] : findMissedChanges(life, observation, concurrentFacts)
   const hasNewInformation =
     missedChanges.length > 0 || needsReconciliation(state) || (exists && (!life || revealsUnknownValue(life, observation)))
-  // A check with nothing to add, such as one for a room that never existed, is recorded only if an operation depends on it.
+  // If the reconciliation check found nothing new, store it only when an operation is waiting for the result.
   if (operationId === undefined && (isSuperseded || !hasNewInformation)) {
     return []
   }
@@ -113,11 +115,11 @@ const deriveFacts = (state: RoomState, observation: Observation, concurrentFacts
   ]
 }
 
-/** True if a check reports a field that had no known value. The field may never have changed, so only `RoomObserved` records it. */
+/** True if reconciliation returned a field whose value was unknown. This is not necessarily a change, so only `RoomObserved` is stored. */
 const revealsUnknownValue = (life: Life, { owner, info = {} }: Observation): boolean =>
   (owner !== undefined && life.owner === null) || getSharedFields(info, info).some((field) => life.info[field] === undefined)
 
-/** Returns facts for the known values that have changed without a callback. */
+/** Returns events for the known values that have changed without a callback. */
 const findMissedChanges = (
   life: Life,
   { roomId, exists, owner, info = {} }: Observation,
@@ -141,7 +143,7 @@ const findMissedChanges = (
   return facts
 }
 
-/** Returns the last time, up to `time`, at which all the values that a fact replaces were known to apply. */
+/** Returns the last time, up to `time`, at which all the values that an event replaces were known to be current. */
 const computeOccurredAfter = (
   { facts, life }: RoomState,
   fact: Fact,
@@ -166,7 +168,7 @@ const computeOccurredAfter = (
     if (!report) {
       return []
     }
-    // The check confirmed only the values that the ledger had at that time.
+    // The earlier reconciliation check confirms a value only if that value was already stored when the check ran.
     const isConfirmed =
       earlierCheck !== undefined && earlierCheck.fields.includes(field) && report.fact.metadata.recordedAt < earlierCheck.observedAt
     return [isConfirmed ? maxTimestamp(report.at, earlierCheck.observedAt) : report.at]
@@ -175,8 +177,9 @@ const computeOccurredAfter = (
 }
 
 /**
- * True if every requested field that a check reports has the requested value, or had it according to a fact since the request. A response
- * that includes none of the requested fields proves nothing, except for a create, where it is enough that the room exists.
+ * True if a reconciliation check shows that the operation took effect. Each requested field in the response must have the requested value,
+ * unless an event since the request has already confirmed that field. A response without any of the requested fields proves nothing. For a
+ * create command, however, it is enough that the room exists.
  */
 export const isAsRequested = (operation: Operation, observed: ObservedRoom): boolean => {
   if (getContradictedFields(operation, observed).length > 0) {
@@ -189,7 +192,7 @@ export const isAsRequested = (operation: Operation, observed: ObservedRoom): boo
   return getRequestedFields(operation).some((field) => reported[field] !== undefined || operation.seen.includes(field))
 }
 
-/** True if the observed room cannot be the result of the fact. */
+/** True if the observed room cannot be the result of the event. */
 const contradicts = ({ exists, owner, info = {} }: ObservedRoom, fact: Fact): boolean => {
   switch (fact.type) {
     case 'RoomDestroyed':
@@ -206,8 +209,8 @@ const contradicts = ({ exists, owner, info = {} }: ObservedRoom, fact: Fact): bo
 }
 
 /**
- * True if a newly recorded fact is overridden by an earlier check, but may really be newer than that check. The two are dated by different
- * clocks, so only another check can determine the room's state.
+ * True if an earlier reconciliation check overrides a newly recorded event, although the event may actually be newer. Their timestamps
+ * come from different clocks, so only another check can determine the room's state.
  */
 export const needsAnotherCheck = ({ life, facts }: Pick<RoomState, 'life' | 'facts'>, factId: string): boolean => {
   const fact = facts.find(({ id }) => id === factId)
@@ -219,7 +222,7 @@ export const needsAnotherCheck = ({ life, facts }: Pick<RoomState, 'life' | 'fac
     if (type !== 'RoomObserved' || revision > fact.revision || metadata.occurredAt < occurredAt) {
       return false
     }
-    // If the vendor's clock is ahead, `getCheckEventTime` may have dated the check later than it really ran.
+    // If the vendor's clock is ahead, `getCheckEventTime` may have moved the check's timestamp forward. Use the earlier of the two times.
     const checkedAt = metadata.occurredAt < metadata.recordedAt ? metadata.occurredAt : metadata.recordedAt
     return Date.parse(checkedAt) - Date.parse(occurredAt) <= clockToleranceMs
   })
@@ -236,7 +239,10 @@ const hasChangedAfterDestroy = ({ facts }: RoomState, { destroyedBy }: Life): bo
   return lastChangeRevision >= 0 && !facts.some(({ type, revision }) => type === 'RoomObserved' && revision > lastChangeRevision)
 }
 
-/** True if the vendor rejected a command with "room not found", and neither a later check nor a create after the request explains it. */
+/**
+ * True if the vendor rejected a command with "room not found" and the mismatch is still unresolved. A later reconciliation check resolves
+ * it, as does creating the room after the request.
+ */
 const isMissingAtVendor = ({ calls, operations, facts }: RoomState): boolean => {
   const rejection = calls.findLast((call): call is RoomEvent & Outcome => call.deniesRoom === true)
   const operation = operations.find(({ operationId }) => operationId === rejection?.data.operationId)

@@ -1,4 +1,4 @@
-/** Folds requests, outcomes, and facts into the state of a room's operations. */
+/** Folds requests, their outcomes, and vendor-reported events into the state of a room's operations. */
 import {
   factTypes,
   isFact,
@@ -31,7 +31,7 @@ export type OperationStatus = 'requested' | 'accepted' | 'confirmed' | 'rejected
 export interface Confirmation extends Pick<RoomEventMetadata, 'source' | 'occurredAt' | 'recordedAt'> {
   readonly eventId: string
   readonly attribution: 'unique' | 'ambiguous'
-  /** The requested fields that neither a callback nor a reconciliation check confirmed. */
+  /** The requested fields that were not confirmed by a callback or a reconciliation check. */
   readonly unverified?: readonly string[]
 }
 
@@ -51,7 +51,7 @@ export interface Operation {
   readonly cause: string | null
   /** When the vendor last responded, or when the service stopped waiting for a response. */
   readonly answeredAt: string | null
-  /** The requested fields that facts attributed to this operation have confirmed so far. */
+  /** The requested fields that have been confirmed so far by events attributed to this operation. */
   readonly seen: readonly string[]
   /** Evidence from the room's other events since the request. Omitted if there is none or the operation has ended. */
   readonly evidence?: OperationEvidence
@@ -70,7 +70,7 @@ const kindByRequestType = new Map(Object.entries(requestTypes).map(([kind, type]
 
 export const outcomeTypes = ['RequestAccepted', 'RequestRejected', 'RequestUnresolved'] as const satisfies readonly Outcome['type'][]
 
-/** The types of all facts, requests, outcomes, and notices in a room's stream. */
+/** All event types in a room's stream: vendor-reported events, requests, outcomes, and notices. */
 export const roomEventTypes: readonly string[] = [
   ...factTypes,
   ...kindByRequestType.keys(),
@@ -85,7 +85,7 @@ export const isRequestOrOutcome = ({ type }: { readonly type: string }): boolean
 /** The rejection cause for a request that the vendor accepted but did not carry out. */
 export const acceptedButNotDone = 'accepted-but-not-done'
 
-/** True if the operation has been neither confirmed nor rejected. */
+/** True if the operation is still pending, meaning that it has not been confirmed or rejected yet. */
 export const isOperationOpen = ({ status }: Pick<Operation, 'status'>): boolean => status !== 'confirmed' && status !== 'rejected'
 
 /** True if the vendor accepted the operation but did not carry it out, or if only a reconciliation check confirmed it. */
@@ -98,7 +98,7 @@ export const evolveOperations = (operations: readonly Operation[], event: RoomEv
     return [...operations, createOperation(event)]
   }
   const operationId = getOperationId(event)
-  // Most facts arrive when no operation is open.
+  // Fast path: most events arrive when no operation is pending.
   if (operationId === undefined && !operations.some(isOperationOpen)) {
     return operations
   }
@@ -120,7 +120,8 @@ export const buildOperations = (events: readonly RoomEvent[]): readonly Operatio
   eventsByOperationId.delete(undefined)
   return [...eventsByOperationId].flatMap(([id, ownEvents]) => {
     const foldedAlone = ownEvents.reduce(evolveOperations, [])
-    // Interpreting a check needs evidence from other events. An open operation needs that evidence too, because it may still be checked.
+    // An operation's own events are enough unless it was, or may still be, resolved by reconciliation. That result also depends on the
+    // room's other events.
     if (!foldedAlone.some(isOperationOpen) && !ownEvents.some(({ type }) => type === 'RoomObserved')) {
       return foldedAlone
     }
@@ -135,7 +136,7 @@ export const isRequest = (event: RoomEvent): event is RoomEvent & Request => kin
 export const getOperationId = (event: RoomEvent): string | undefined =>
   'operationId' in event.data ? event.data.operationId : event.metadata.operationId
 
-/** Evidence is needed only to resolve an open operation. */
+/** Drops an operation's `evidence` once it is confirmed or rejected, because the evidence is no longer needed. */
 const dropEvidenceIfEnded = (operation: Operation): Operation => {
   if (isOperationOpen(operation) || !operation.evidence) {
     return operation
@@ -144,7 +145,7 @@ const dropEvidenceIfEnded = (operation: Operation): Operation => {
   return ended
 }
 
-/** Collects evidence from an event that does not belong to the operation: a fact, or the vendor's acceptance of a later command. */
+/** Collects evidence from an event that does not belong to the operation, such as a callback or the acceptance of a later command. */
 const collectEvidence = (operation: Operation, event: RoomEvent, operations: readonly Operation[]): Operation => {
   if (isFact(event)) {
     return addEvidenceFromFact(operation, event)
@@ -194,7 +195,7 @@ const evolveOperation = (previous: Operation, event: RoomEvent, operations: read
       // If the ledger itself rejects the operation, keep the vendor's earlier response and statistics.
       const isRejectedByLedger = cause === acceptedButNotDone || Object.keys(vendor).length === 0
       const response = isRejectedByLedger ? (operation.vendor ?? vendor) : vendor
-      // An explicit rejection overrides an inferred confirmation, because someone else must have caused that fact.
+      // An explicit rejection overrides an inferred confirmation, because someone else must have made the matching change.
       return { ...responded, status: 'rejected', confirmation: null, vendor: response, cause }
     }
     case 'RequestUnresolved': {
@@ -206,20 +207,23 @@ const evolveOperation = (previous: Operation, event: RoomEvent, operations: read
   }
 }
 
-/** The fact type that confirms each kind of operation, even if the fact does not report every requested field. */
+/** The event type that confirms each kind of operation, even if the event does not report every requested field. */
 const confirmingFactTypes: Partial<Record<OperationKind, Fact['type']>> = {
   'create-room': 'RoomCreated',
   'change-owner': 'OwnerChanged',
   'destroy-room': 'RoomDestroyed',
 }
 
-/** Options of a create that its callback may omit or override. No read follows that callback, so they stay unverified. */
+/**
+ * Room creation options that the create callback may omit or override. The room is not fetched again after that callback, so such options
+ * stay unverified.
+ */
 const createOptions: ReadonlySet<string> = new Set(['maxSeatCount', 'isUnlimitedRoomEnabled', 'isCloudRecordEnabled'])
 
 const applyAttributedFact = (operation: Operation, event: RecordedFact, operations: readonly Operation[]): Operation => {
   const { source, occurredAt, recordedAt, attribution = 'unique' } = event.metadata
   const isCheck = event.type === 'RoomObserved'
-  // Earlier releases recorded a contradicting check as a confirmation, so stored streams may contain one.
+  // Earlier releases attributed a reconciliation check to the operation even if it showed a failure. Those events are still stored.
   if (isCheck && isContradicted(operation, event.data, operations)) {
     return operation.status === 'accepted'
       ? { ...operation, status: 'rejected', answeredAt: recordedAt, confirmation: null, cause: acceptedButNotDone }
@@ -227,7 +231,8 @@ const applyAttributedFact = (operation: Operation, event: RecordedFact, operatio
   }
   const seen = [...new Set([...operation.seen, ...getFieldsConfirmedBy(operation, event)])]
   const missing = getRequestedFields(operation).filter((field) => !seen.includes(field))
-  // The fields of an update may arrive in separate callbacks. A check also records the changed fields before the full `RoomObserved`.
+  // An update may be confirmed across several callbacks, so wait for the remaining fields. Reconciliation likewise stores events for the
+  // changed fields before its final `RoomObserved` event.
   if (missing.length > 0 && !isCheck && event.type !== confirmingFactTypes[operation.kind]) {
     return { ...operation, seen }
   }
@@ -243,15 +248,15 @@ const applyAttributedFact = (operation: Operation, event: RecordedFact, operatio
 
 /**
  * True if a reconciliation check shows that an operation was not carried out. That is the case if a requested field has a different value,
- * no fact since the request showed the requested value, and none of our later commands explains the current value.
+ * no event since the request showed the requested value, and none of our later commands explains the current value.
  *
- * These facts prove that an operation was carried out, whatever the check shows:
- * - A later create proves a destroy, and a later destroy proves a create.
- * - An owner change proves that the previous owner it reports had become the owner.
- * - A destroy proves that the final values it reports had been set.
+ * Some later events prove that an operation was carried out, regardless of what the check shows:
+ * - `RoomCreated` proves that a destroy command succeeded, and `RoomDestroyed` proves that a create command succeeded.
+ * - `OwnerChanged` proves that the account it reports as the previous owner did own the room.
+ * - `RoomDestroyed` proves that the final values it reports had been set.
  *
- * Without such a fact or another explanation, the check decides, whether or not the room still exists. The vendor's success response alone
- * is not enough to confirm an operation.
+ * Without such an event or another explanation, the result of the check is final, whether or not the room still exists. The vendor's
+ * success response alone is not enough to confirm an operation.
  * @param operations all operations of the room, in request order
  */
 export const isContradicted = (operation: Operation, observed: ObservedRoom, operations: readonly Operation[]): boolean => {

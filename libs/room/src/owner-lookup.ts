@@ -8,7 +8,10 @@ import { isReconciledDestroy, placeFacts, summarizeFact, type PlacedFact } from 
 /** What is known about a room's owner at a given time. `evidence` lists the IDs of the events that support the result. */
 export type OwnerLookupResult = { readonly evidence: readonly string[] } & (
   | ({ readonly is: 'owned'; readonly owner: string } & TimeInterval)
-  /** The owner was one of the candidates or an unreported account. `firstHeard` is true if the life has no earlier known owner. */
+  /**
+   * The owner was one of the candidates or an unreported account. `firstHeard` is true only if the first candidate is the broadcast's
+   * first known owner and the start of that ownership is uncertain.
+   */
   | ({ readonly is: 'uncertain'; readonly candidates: readonly string[]; readonly firstHeard: boolean } & TimeBounds)
   /** The room may already have been destroyed. */
   | ({ readonly is: 'perhaps-gone'; readonly candidates: readonly string[] } & TimeBounds)
@@ -18,13 +21,13 @@ export type OwnerLookupResult = { readonly evidence: readonly string[] } & (
   | { readonly is: 'perhaps-back'; readonly end: Pick<TimeInterval, 'until' | 'untilWithin'>; readonly candidates: readonly string[] }
   /** The room existed, but no event reports its owner. */
   | { readonly is: 'unnamed' }
-  /** The time is before the room's first event. `from` is the time of that event, if any, and `created` is true if it is a create. */
+  /** The time is before the room's first event. `from` is the time of that event, if any. `created` is true if it is `RoomCreated`. */
   | { readonly is: 'unheard'; readonly from?: string; readonly created?: boolean }
 )
 
 /**
  * Determines who owned a room at `at`. The result includes the start and end of the ownership, if known, even if it ended after `at`.
- * @param facts the facts of one room, without duplicates
+ * @param facts the vendor-reported events of one room, without duplicates
  */
 export const findOwnerAt = (facts: readonly RecordedFact[], { at, knownAt }: AsOf & { readonly at: string }): OwnerLookupResult => {
   const known = facts.filter(({ metadata }) => wasRecordedAsOf(metadata.recordedAt, { knownAt }))
@@ -40,7 +43,7 @@ export const findOwnerAt = (facts: readonly RecordedFact[], { at, knownAt }: AsO
   return explainMissingOwner(placeFacts(known, summarizeFact), items, at)
 }
 
-/** Builds the result for a time that falls within the bounds of an unreported change. */
+/** Builds the result for a time at which an unreported change may or may not have happened yet. */
 const describePossibleOwners = (
   possibleOwners: readonly OwnerTrailItem[],
   trail: readonly OwnerTrailItem[],
@@ -95,8 +98,8 @@ const explainMissingOwner = (
 }
 
 /**
- * Returns the facts directly before and after `at` that suggest a destroyed room existed again, which would mean that a create was lost.
- * A destroy, or a check that finds no room, shows that the room is gone from then on.
+ * Returns the events directly before and after `at` that suggest a destroyed room existed again, which would mean that a create callback
+ * was lost. The room counts as gone again after another `RoomDestroyed` event, or after a reconciliation check that does not find it.
  */
 const findActivityAfterDestroy = (at: string, placed: readonly PlacedRecordedFact[], endedLife: number): readonly PlacedRecordedFact[] => {
   const lifeFacts = placed.filter(({ life }) => life === endedLife)

@@ -14,12 +14,12 @@ import type { Actor, RecordedFact, Requester } from './events.js'
 import type { RoomState, TimeBounds } from './room-state.js'
 import { placeFacts, summarizeFact, withPlausibleTime, type EmittedEntry, type LifecycleState, type PlacedFact } from './timeline.js'
 
-/** A fact as the `owner-trail` projection emits it. */
+/** An event in the form that the `owner-trail` projection emits. */
 export interface OwnerTrailEntry extends EmittedEntry {
   readonly cause?: string | null
 }
 
-/** Converts a recorded fact to the entry that the `owner-trail` projection would emit for it. */
+/** Converts a stored event to the entry that the `owner-trail` projection would emit for it. */
 export const toOwnerTrailEntry = (fact: RecordedFact): OwnerTrailEntry => {
   const { occurredAfter, claimedAt, recordedAt, actor, operationId, attribution } = fact.metadata
   const { revision } = fact
@@ -28,8 +28,8 @@ export const toOwnerTrailEntry = (fact: RecordedFact): OwnerTrailEntry => {
 }
 
 /**
- * A period in which an account owned the room. `since` is `null` if the start is known only within bounds. `until` is `null` if the period
- * is ongoing or its end is known only within bounds.
+ * A period in which an account owned the room. `since` is `null` if the exact start is unknown. `until` is `null` if the period is ongoing
+ * or its exact end is unknown.
  */
 export interface OwnerTrailItem extends TimeInterval, Omit<EmittedEntry, 'type' | 'occurredAt' | 'exists' | 'from' | 'to'> {
   readonly life: number
@@ -38,12 +38,15 @@ export interface OwnerTrailItem extends TimeInterval, Omit<EmittedEntry, 'type' 
   readonly requestedBy?: Requester
   readonly reason?: string
   /**
-   * How this owner follows the previous one. `gap` means that the vendor reported a different previous owner than the trail has, or that
-   * only a reconciliation check found this owner (`from` is then `null`). `inferred` means that the account is known only as another
-   * owner's predecessor or as the last owner of a life, and `eventId` is the event that mentions the account.
+   * How this owner follows the previous one. `gap` means that an owner change is missing: either the vendor reported an unexpected
+   * previous owner, or only a reconciliation check found this owner (`from` is then `null`). `inferred` means that an event only mentions
+   * the account, as the previous owner or as the owner when the room was destroyed. `eventId` then refers to that event.
    */
   readonly link: ValueSpan<string, unknown>['link']
-  /** Whether this change was recorded after a newer change in the same life, including one that a reconciliation check found and this change explains. */
+  /**
+   * Whether this change was recorded after a newer change in the same broadcast. It is also true if a reconciliation check found this
+   * change before its callback arrived.
+   */
   readonly late: boolean
 }
 
@@ -111,8 +114,8 @@ export const getRoomOwnerships = (
   )
 
 /**
- * Finds the owner changes in one life that were recorded after a newer change.
- * @param spanStarts the facts that start an owner's period, which count as changes whatever their type
+ * Finds the owner changes in one broadcast that were recorded after a newer change.
+ * @param spanStarts the events that start an owner's period. They count as changes regardless of their type.
  */
 const findLateChanges = <T extends OwnerTrailEntry>(
   placed: readonly PlacedFact<T>[],
@@ -175,7 +178,7 @@ type Verdict = 'yes' | 'no' | 'maybe'
 const hasBegun = ({ since, sinceWithin }: TimeInterval, at: string): Verdict => hasPassed(since, sinceWithin, at) ?? 'yes'
 const hasEnded = ({ until, untilWithin }: TimeInterval, at: string): Verdict => hasPassed(until, untilWithin, at) ?? 'no'
 
-/** Checks whether an exact or bounded time had passed by `at`. Returns undefined if there is neither a time nor bounds. */
+/** Checks whether a time had passed by `at`. The time may be exact or given as a range. Returns undefined if both are missing. */
 const hasPassed = (time: string | null, bounds: TimeBounds | undefined, at: string): Verdict | undefined => {
   if (time !== null) {
     return time <= at ? 'yes' : 'no'
@@ -198,7 +201,7 @@ const reopenIfNotEnded = (item: OwnerTrailItem, at: string): OwnerTrailItem => {
   return { ...rest, until: null }
 }
 
-/** Checks whether an ownership period includes a time. The result is `maybe` if the time is within the bounds of the period's start or end. */
+/** Checks whether an ownership period includes a time. Returns `maybe` if the answer depends on an uncertain start or end. */
 export const wasOwnerAt = (interval: TimeInterval, at: string): Verdict => {
   const [begun, ended] = [hasBegun(interval, at), hasEnded(interval, at)]
   if (begun === 'no' || ended === 'yes') {
@@ -217,7 +220,7 @@ export interface OwnerNote {
   readonly text: string
 }
 
-/** Returns a note for each period in which the owner, or the end of the room, is unknown. */
+/** Returns a note for each period in which it is unknown who owned the room or whether the room still existed. */
 export const describeOwnerGaps = (
   items: readonly Pick<OwnerTrailItem, 'life' | 'to' | 'sinceWithin' | 'untilWithin' | 'eventId'>[],
 ): readonly OwnerNote[] =>

@@ -12,7 +12,7 @@ export interface TimeBounds {
   readonly by: string
 }
 
-/** The state of a room in one life. A `null` value is unknown. */
+/** The state of a room during one life, from creation to destruction. A `null` value is unknown. */
 export interface Life {
   readonly life: number
   readonly status: 'active' | 'destroyed'
@@ -29,7 +29,7 @@ export interface Life {
   /** The period in which the room was destroyed. Set only if a reconciliation check found that it was gone. */
   readonly destroyedWithin?: TimeBounds
   readonly destroyCause: string | null
-  /** The IDs of the facts that report the end of this life: first the fact that ended it, then any that repeat the report. */
+  /** The IDs of the events that report the room's destruction. The first event ended the broadcast, and the rest are repeated reports. */
   readonly destroyedBy: readonly string[]
   readonly statistics: Statistics | null
 }
@@ -37,7 +37,7 @@ export interface Life {
 /** A period of a broadcast with a single owner. `account` is `null` if the owner is unknown. */
 export interface OwnerTime {
   readonly account: string | null
-  /** `null` if the period began before the room's first recorded fact. */
+  /** `null` if the period began before the room's first recorded event. */
   readonly since: string | null
   /** `null` if the period is ongoing, or lasted until the room ended at an unknown time. */
   readonly until: string | null
@@ -45,54 +45,57 @@ export interface OwnerTime {
   readonly seconds: number | null
 }
 
-/** The accounts and credentials that have acted in a room, and the accounts that its facts mention. */
+/** The accounts and credentials that have made changes to a room, and the accounts that the room's events mention. */
 export interface RoomActors {
   /** When the first action was recorded. Omitted if there has been no action yet. */
   readonly firstRecordedAt?: string
   /** The key of each actor, from `getActorKey`. */
   readonly acted: readonly string[]
-  /** The accounts that a fact has listed as an owner or administrator. */
+  /** The accounts that an event has listed as an owner or administrator. */
   readonly named: readonly string[]
 }
 
 /**
- * A summary of the facts that `compactRoom` removed from a room's state. Old facts that later ones depend on stay in `RoomState.facts`.
- * For example, an owner change needs the previous owner's fact in order to end that owner's period.
+ * A summary of the events that `compactRoom` removed from a room's state. An old event stays in `RoomState.facts` if later events depend
+ * on it. For example, an owner change needs the previous owner's event in order to end that owner's period.
  */
 export interface RoomSnapshot {
-  /** The snapshot covers all facts that occurred at or before this time (RFC 3339). */
+  /** The snapshot covers all events that occurred at or before this time (RFC 3339). */
   readonly until: string
-  /** The lifecycle state before the first retained fact. */
+  /** The lifecycle state before the first retained event. */
   readonly from: LifecycleState
-  /** The latest life as of `until`. */
+  /** The state of the room's most recent broadcast as of `until`. */
   readonly life: Life | undefined
-  /** The highest revision among the facts of `life`. If a newer fact has a lower revision, one of those facts arrived late. */
+  /** The highest revision among the latest broadcast's events. If a newer event has a lower revision, an event arrived out of order. */
   readonly lifeRevision: number
-  /** The most recently recorded of the facts that the snapshot covers. */
+  /** The revision and recording time of the last recorded event that the snapshot covers. */
   readonly last: Pick<RoomState, 'factRevision' | 'heardAt'>
-  /** Facts with an implausible timestamp after `until`. It may be plausible when the callback is retried, so they are matched by ID. */
+  /**
+   * Events whose vendor timestamp was implausible and later than `until`. The timestamp may be plausible by the time the callback is
+   * retried, so these events are retained to detect duplicates by ID.
+   */
   readonly misdated: readonly RecordedFact[]
   readonly isBackfilled: boolean
   readonly flags: { readonly gap: boolean; readonly late: boolean; readonly anomaly: boolean }
-  /** The owners of `life`, except the last one. */
+  /** All owners of the most recent broadcast except the last one. */
   readonly owners: readonly OwnerTime[]
-  /** The latest recording time of the covered facts that affect the room's broadcasts. */
+  /** The latest recording time among the snapshot's events that affect the room's broadcasts. */
   readonly toldAt: string
   readonly actors: RoomActors
 }
 
-/** Thrown when a result depends on facts that compaction removed. The caller should load the room's full history and try again. */
+/** Thrown when a result depends on events that compaction removed. The caller should load the room's full history and try again. */
 export class FullHistoryRequired extends Error {
   override readonly name = 'FullHistoryRequired'
 }
 
 /** The state folded from the stream of one room ID. It is immutable plain data, which the room index stores as JSON. */
 export interface RoomState {
-  /** The snapshot of older facts. Set only if the state has been compacted. */
+  /** The snapshot of older events. Set only if the state has been compacted. */
   readonly snapshot?: RoomSnapshot
-  /** The facts, without duplicates, sorted by `compareFacts`. */
+  /** The vendor-reported events, without duplicates, sorted by `compareFacts`. */
   readonly facts: readonly RecordedFact[]
-  /** The latest life, or undefined if no fact shows that the room has existed. */
+  /** The state of the room's most recent life (creation to destruction), or undefined if no event shows that the room ever existed. */
   readonly life: Life | undefined
   readonly operations: readonly Operation[]
   /** The request and outcome events, in recording order. They are needed to rebuild the operations as of an earlier time. */
@@ -104,9 +107,11 @@ export interface RoomState {
    * The revision of the first event read, or -1 if there is none. A value above 0 means that earlier events were deleted from the store.
    */
   readonly firstRevision: number
-  /** The revision of the last recorded fact, or -1 if there is none. This is the room's ETag, so requests and outcomes do not change it. */
+  /**
+   * The revision of the last vendor-reported event, or -1 if there is none. It is the room's ETag. Requests and outcomes do not change it.
+   */
   readonly factRevision: number
-  /** The recording time of the last recorded fact, or an empty string if there is none. */
+  /** When the last vendor-reported event was recorded, or an empty string if there is none. */
   readonly heardAt: string
 }
 

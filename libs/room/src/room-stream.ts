@@ -1,6 +1,6 @@
 import { currentSchemaVersion, type RoomEvent, type VendorAnswer } from './events.js'
 
-/** Each room ID has one stream, `room-{roomId}`, which covers all its lives and is the source of truth. */
+/** Each room ID has one stream, `room-{roomId}`, which is the source of truth. A re-created room continues in the same stream. */
 export const roomCategory = 'room'
 export const roomStreamPrefix = `${roomCategory}-`
 

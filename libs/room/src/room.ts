@@ -29,13 +29,13 @@ import {
 /**
  * Applies new events, given in recording order, to a room's state.
  *
- * A fact is usually newer than all the others, and is then applied on its own, however long the history is. A late fact is inserted at its
- * event time and all facts are folded again, so a late change takes effect only if no newer change overrides it.
+ * An event is usually newer than all the others, so it can be applied without replaying the history. A late event is inserted at the time
+ * it occurred, and all events are folded again. A late change therefore takes effect only if no newer change overrides it.
  * @throws FullHistoryRequired if the state is compacted and the events concern the removed history
  */
 export const evolveRoom = (state: RoomState, events: readonly RoomEvent[]): RoomState => {
   const facts = events.filter(isFact).map(toFoldedFact)
-  // Most batches contain only facts, and can skip the three scans below.
+  // Most batches contain only vendor-reported events, so the three scans below can be skipped.
   const eventsToScan = facts.length === events.length ? [] : events
   const calls = eventsToScan.filter(isRequestOrOutcome)
   const reviews = eventsToScan.flatMap(extractReviews)
@@ -55,7 +55,7 @@ export const evolveRoom = (state: RoomState, events: readonly RoomEvent[]): Room
   }
 }
 
-/** True if a fact occurred in the period that the snapshot covers, or an event refers to an operation that compaction removed. */
+/** True if an event occurred in the period that the snapshot covers, or refers to an operation that compaction removed. */
 const affectsCompactedHistory = (
   { snapshot, operations }: RoomState,
   events: readonly RoomEvent[],
@@ -83,7 +83,7 @@ export const foldRoom = (events: readonly RoomEvent[]): RoomState => evolveRoom(
 export const isBackfilled = ({ facts, snapshot }: Pick<RoomState, 'facts' | 'snapshot'>): boolean =>
   snapshot?.isBackfilled === true || facts.some(({ backfilled }) => backfilled !== undefined)
 
-/** Returns the revision and recording time of the last recorded fact, or those of `previous` if its revision is higher. */
+/** Returns the revision and recording time of the event with the highest revision. Returns `previous` if its revision is higher. */
 export const findLastRecordedFact = (facts: readonly RecordedFact[], previous: Pick<RoomState, 'factRevision' | 'heardAt'> = initialRoom) =>
   facts.reduce(
     (last, { revision, metadata }) => (revision >= last.factRevision ? { factRevision: revision, heardAt: metadata.recordedAt } : last),
@@ -94,7 +94,7 @@ export const foldOperations = (facts: readonly RecordedFact[], calls: readonly R
   buildOperations([...calls, ...facts].toSorted((a, b) => a.revision - b.revision))
 
 /**
- * Converts a fact to its in-memory form, with a plausible time and only the metadata that the domain reads. The rest, especially the
+ * Converts an event to its in-memory form, with a plausible time and only the metadata that the domain reads. The rest, especially the
  * callback body, would take most of the memory. Every result has the same object shape, which speeds up property access.
  */
 export const toFoldedFact = ({ id, type, data, revision, metadata }: RecordedFact): RecordedFact => {
@@ -130,15 +130,15 @@ const addFacts = ({ facts: knownFacts, life, snapshot }: RoomState, newFacts: re
   return { facts, life }
 }
 
-/** Sorts facts and folds them into the room's latest life. The input may be in any order and may contain duplicates. */
+/** Sorts events and folds them into the room's current state. The input may be in any order and may contain duplicates. */
 export const foldFacts = (facts: readonly RecordedFact[], snapshot?: RoomSnapshot): FoldedFacts => {
   const sorted = sortAndDeduplicate(facts)
   return { facts: sorted, life: foldLife(placeFacts(sorted, summarizeFact, snapshot?.from), snapshot) }
 }
 
 /**
- * Sorts facts by event time and removes duplicates. Earlier releases deduplicated callbacks by their bytes, so a retry with different
- * formatting may be stored as a second fact with its own ID. In that case, only the copy that was recorded first is kept.
+ * Sorts events by the time they occurred and removes duplicates. Earlier releases deduplicated callbacks by their bytes, so a retry with
+ * different formatting may be stored as a second event with its own ID. In that case, only the copy that was recorded first is kept.
  */
 const sortAndDeduplicate = (facts: readonly RecordedFact[]): readonly RecordedFact[] => {
   const factsById = new Map(facts.map((fact) => [fact.id, fact]))
@@ -153,7 +153,7 @@ const sortAndDeduplicate = (facts: readonly RecordedFact[]): readonly RecordedFa
   return sorted.filter((fact) => !duplicates.has(fact))
 }
 
-/** Returns a key that is equal for facts with the same content. It detects duplicates of `knownByBytes` facts, whose IDs may differ. */
+/** Returns a key that is equal for events with the same content. It detects duplicates of `knownByBytes` events, whose IDs may differ. */
 export const getFactContentKey = ({
   type,
   data,
@@ -162,8 +162,8 @@ export const getFactContentKey = ({
   JSON.stringify([type, metadata.occurredAt, data, metadata.actor])
 
 /**
- * The fast path of `placeFacts`, for a fact that is newer than all the others.
- * @returns the placed fact, or undefined if all facts must be placed again
+ * The fast path of `placeFacts`, for an event that is newer than all the others.
+ * @returns the event with its position in the timeline, or undefined if the whole timeline must be rebuilt
  */
 export const tryPlaceNewestFact = ({ facts, life }: FoldedFacts, fact: RecordedFact): PlacedFact<RecordedFact> | undefined => {
   const summary = summarizeFact(fact)
@@ -173,11 +173,12 @@ export const tryPlaceNewestFact = ({ facts, life }: FoldedFacts, fact: RecordedF
     return undefined
   }
   if (life?.destroyedAt && provesAnotherLife(summary, life.destroyedAt)) {
-    // The new life takes over the facts since the previous destroy.
+    // The room must have been re-created, so the events since it was last destroyed have to be reassigned to the new broadcast.
     return undefined
   }
   if (type === 'RoomDestroyed') {
-    // A second-precision create in the same second may have to move after this destroy. Only the last few facts can be in that second.
+    // A `RoomCreated` event with one-second precision may have to move after this event if both are in the same second. Only the last few
+    // events need to be searched.
     const second = occurredAt.slice(0, 19)
     const last = facts.findLast((known) => known.metadata.occurredAt < second || isSecondPrecisionCreate(summarizeFact(known)))
     if (last && last.metadata.occurredAt >= second) {
@@ -187,7 +188,7 @@ export const tryPlaceNewestFact = ({ facts, life }: FoldedFacts, fact: RecordedF
   return placeNextFact({ life: life?.life ?? 0, isOpen: life?.status === 'active' }, fact, summary)
 }
 
-/** Folds facts that are already in event-time order into the room's latest life. */
+/** Folds events that are already in chronological order into the state of the room's most recent broadcast. */
 export const foldLife = (placed: readonly PlacedFact<RecordedFact>[], snapshot?: RoomSnapshot): Life | undefined =>
   placed.filter(({ at }) => !snapshot || at > snapshot.until).reduce<Life | undefined>(evolveLife, snapshot?.life)
 
@@ -203,7 +204,7 @@ const evolveLife = (current: Life | undefined, placed: PlacedFact<RecordedFact>)
   if (reportsEnd && current.status === 'destroyed') {
     return applyRepeatedEnd(current, fact)
   }
-  // A check that finds no room does not end the life. The `RoomDestroyed` fact that is recorded with the check does.
+  // A `RoomObserved` event that found no room does not mark the room as destroyed. The accompanying `RoomDestroyed` event does that.
   return afterDestroy || (reportsEnd && fact.type === 'RoomObserved') ? current : applyFact(current, placed)
 }
 
@@ -223,7 +224,7 @@ const createLife = ({ fact, at, life }: PlacedFact<RecordedFact>): Life => ({
   statistics: null,
 })
 
-/** Facts are applied in event-time order, so each value in a fact replaces the previous value. */
+/** Events are applied in chronological order, so each reported value replaces the previous value. */
 const applyFact = (previous: Life, { fact, summary, at }: PlacedFact<RecordedFact>): Life => {
   const life = { ...previous, updatedAt: at, owner: summary.to ?? previous.owner, info: { ...previous.info, ...getReportedInfo(fact) } }
   switch (fact.type) {
@@ -252,7 +253,10 @@ const applyFact = (previous: Life, { fact, summary, at }: PlacedFact<RecordedFac
   }
 }
 
-/** Applies another report that a life has ended. If a check found the destroy first, the callback adds only its cause and statistics. */
+/**
+ * Applies a repeated report that the room was destroyed. If reconciliation noticed the destruction first, the callback adds only the cause
+ * and statistics.
+ */
 const applyRepeatedEnd = (life: Life, fact: RecordedFact): Life => {
   const destroyedBy = [...life.destroyedBy, fact.id]
   if (fact.type !== 'RoomDestroyed' || life.destroyCause !== null || fact.data.cause === null) {
@@ -281,8 +285,8 @@ export const getLifeStatistics = (
 }
 
 /**
- * Builds the API representation of a room, for single responses and lists. Its `revision` is that of the last recorded fact.
- * @returns undefined if no fact shows that the room has existed
+ * Builds the API representation of a room, for single responses and lists. `revision` refers to the last vendor-reported event.
+ * @returns undefined if no event shows that the room ever existed
  */
 export const toRoomView = (roomId: string, state: RoomState) => {
   const { life, operations, factRevision, heardAt, erasures } = state
@@ -297,7 +301,7 @@ export const toRoomView = (roomId: string, state: RoomState) => {
     revision: factRevision,
     /** The number of erasures that have replaced an account in this room's events. Omitted if there have been none. */
     ...(erasures !== undefined && { erasures }),
-    /** When the last fact was recorded, from a callback or a reconciliation check. A check that finds nothing new records no fact. */
+    /** When the last event from a callback or a reconciliation check was recorded. A check that finds nothing new does not update it. */
     vendorHeardAt: heardAt,
     pendingOperations: getOpenOperations(state).map(({ operationId, kind, status, requestedAt }) => ({
       operationId,

@@ -3,24 +3,24 @@ import type { RoomState } from './room-state.js'
 import { placeFacts, summarizeFact, type LifecycleState, type PlacedFact } from './timeline.js'
 
 /**
- * A position between two lives in a room's stream where no fact on one side affects the other side. The history and owners of some lives
- * can therefore be read without loading the whole stream.
+ * A position in a room's stream after the room was destroyed and before it was created again. Events on one side do not affect the other
+ * side, so the history and owners on either side can be read without loading the whole stream.
  */
 export interface SplitPoint {
   /** The revision of the first event after the split point. */
   readonly revision: number
-  /** The number of lives before the split point. */
+  /** The number of broadcasts before the split point. */
   readonly life: number
-  /** When the next life was created. A late fact that occurred at or before this time invalidates the split point. */
+  /** When the room was created again. A late event that occurred at or before this time invalidates the split point. */
   readonly createdAt: string
 }
 
 export const getLifecycleAtSplit = ({ life }: Pick<SplitPoint, 'life'>): LifecycleState => ({ life, isOpen: false })
 
-/** Returns the split points among the facts in a room's state, in stream order. */
+/** Returns the split points among the events in a room's state, in stream order. */
 export const findSplitPoints = ({ facts, snapshot }: Pick<RoomState, 'facts' | 'snapshot'>): readonly SplitPoint[] => {
   const placed = placeFacts(facts, summarizeFact, snapshot?.from)
-  /** For each index, the lowest revision among that fact and all newer facts. */
+  /** For each index, the lowest revision among the event at that index and all newer events. */
   const lowestRevisionFrom = placed.map(({ fact }) => fact.revision)
   for (let index = placed.length - 2; index >= 0; index -= 1) {
     lowestRevisionFrom[index] = Math.min(lowestRevisionFrom[index]!, lowestRevisionFrom[index + 1]!)

@@ -1,11 +1,11 @@
 /**
- * Puts facts in event-time order and assigns each fact to a life of the room. The result depends only on the set of facts, never on the
- * order in which they arrived.
+ * Sorts events by the time they occurred and assigns each one to a room life (creation to destruction). The result depends only on the set
+ * of events, never on the order in which they arrived.
  */
 import type { Fact, RecordedFact, RoomEvent, RoomEventMetadata, RoomInfo } from './events.js'
 import { findLostLifeStart } from './lost-lives.js'
 
-/** The fields that determine a fact's position in the timeline. Projection entries include them, and `summarizeFact` extracts them. */
+/** The fields that determine an event's position in the timeline. Projection entries include them, and `summarizeFact` extracts them. */
 export interface FactSummary extends Pick<RoomEventMetadata, 'occurredAt' | 'occurredAfter' | 'timeSource' | 'source'> {
   readonly eventId: string
   readonly type: string
@@ -13,28 +13,29 @@ export interface FactSummary extends Pick<RoomEventMetadata, 'occurredAt' | 'occ
   readonly exists?: boolean | undefined
   /** For `OwnerChanged`, the previous owner as reported by the vendor. */
   readonly from?: string | undefined
-  /** The owner that the fact reports. */
+  /** The owner that the event reports. */
   readonly to?: string | undefined
 }
 
-/** The fields that both projections emit for every fact. */
+/** The fields that the `room-history` and `owner-trail` projections both emit for every event. */
 export interface EmittedEntry
   extends FactSummary, Pick<RoomEventMetadata, 'claimedAt' | 'recordedAt' | 'actor' | 'operationId' | 'attribution'> {
   readonly revision: number
 }
 
-/** A fact with its position in the room's timeline. */
+/** An event with its position in the room's timeline. */
 export interface PlacedFact<T> {
   readonly fact: T
   readonly summary: FactSummary
   /**
-   * When the fact takes effect. This is its own time, unless it is a create that was moved after a destroy and takes that destroy's time.
+   * When the event takes effect. This is normally its own timestamp. If a `RoomCreated` event was moved after a `RoomDestroyed` event, it
+   * uses that event's timestamp.
    */
   readonly at: string
-  /** The life number, starting at 1. It is 0 for a check of a room that never existed. */
+  /** The broadcast number, starting at 1. It is 0 for a reconciliation check of a room that never existed. */
   readonly life: number
   readonly beginsLife: boolean
-  /** Whether the life had already ended. Such a fact is stored and shown, but has no effect. */
+  /** Whether the room had already been destroyed. If so, the event is stored and shown, but has no effect. */
   readonly afterDestroy: boolean
 }
 
@@ -44,13 +45,13 @@ export const maxVendorClockLeadMs = 60_000
 /** The vendor's product did not exist before this time, so an earlier timestamp must be wrong. */
 export const earliestPlausibleTime = '2015-01-01T00:00:00.000Z'
 
-/** True if a vendor timestamp is neither too old nor too far in the future. Both arguments are RFC 3339 UTC with milliseconds. */
+/** True if a vendor timestamp is not too old and not too far in the future. Both arguments are RFC 3339 UTC with milliseconds. */
 export const isPlausibleTime = (claimedAt: string, receivedAt: string): boolean =>
   claimedAt >= earliestPlausibleTime && (claimedAt <= receivedAt || Date.parse(claimedAt) - Date.parse(receivedAt) <= maxVendorClockLeadMs)
 
 type FactTimes = Pick<RoomEventMetadata, 'occurredAt' | 'timeSource' | 'recordedAt' | 'claimedAt'>
 
-/** Replaces an implausible vendor timestamp with the fact's recording time, and keeps the original in `claimedAt`. */
+/** Replaces an implausible vendor timestamp with the event's recording time, and preserves the original in `claimedAt`. */
 export const withPlausibleTime = <T extends FactTimes>(times: T): T => {
   const { occurredAt, timeSource, recordedAt } = times
   const isVendorTime = timeSource === 'eventTime' || timeSource === 'createTime'
@@ -62,7 +63,7 @@ export const withPlausibleTime = <T extends FactTimes>(times: T): T => {
 
 type ReportedOwners = Pick<FactSummary, 'from' | 'to' | 'exists'>
 
-/** Returns the previous and current owner that a fact reports and, for a check, whether the room exists. */
+/** Returns the previous and current owner that an event reports. For `RoomObserved`, also returns whether the room exists. */
 export const getReportedOwners = ({ data }: Fact): ReportedOwners => {
   const reported: { readonly roomId: string; readonly owner?: string; readonly lastInfo?: { readonly owner?: string } } & ReportedOwners =
     data
@@ -70,7 +71,7 @@ export const getReportedOwners = ({ data }: Fact): ReportedOwners => {
   return { from, to: to ?? owner ?? lastInfo?.owner, exists }
 }
 
-/** Returns the room attributes that a fact reports. */
+/** Returns the room attributes that an event reports. */
 export const getReportedInfo = ({ data }: Fact): RoomInfo => {
   if ('info' in data) {
     return data.info ?? {}
@@ -101,7 +102,7 @@ export type FactSortKey = Pick<FactSummary, 'eventId' | 'type' | 'occurredAt'>
 
 export const getFactSortKey = ({ id: eventId, type, metadata: { occurredAt } }: RoomEvent): FactSortKey => ({ eventId, type, occurredAt })
 
-/** Orders facts by time, then by type, then by ID. All timestamps have the same RFC 3339 UTC format, so they compare as strings. */
+/** Orders events by time, then by type, then by ID. All timestamps have the same RFC 3339 UTC format, so they compare as strings. */
 export const compareFacts = (a: FactSortKey, b: FactSortKey): number =>
   compareStrings(a.occurredAt, b.occurredAt) ||
   (rankByType[a.type] ?? 9) - (rankByType[b.type] ?? 9) ||
@@ -112,17 +113,20 @@ export const maxTimestamp = (a: string, b: string): string => (a > b ? a : b)
 
 const compareStrings = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
 
-/** Which life a room is in at some point of its timeline, and whether that life is still open. */
+/** A room's lifecycle at a point in its timeline: how many times it has been created, and whether it is still open. */
 export interface LifecycleState {
-  /** The number of the latest life, or 0 before the first. */
+  /** The number of the most recent broadcast, or 0 if there has been none. */
   readonly life: number
   readonly isOpen: boolean
 }
 
-/** The lifecycle state of a room before its first fact. */
+/** The lifecycle state of a room before its first event. */
 export const initialLifecycle: LifecycleState = { life: 0, isOpen: false }
 
-/** Assigns a fact to a life, based only on earlier facts. Detecting a lost create also needs later facts; see `placeFacts`. */
+/**
+ * Assigns an event to a broadcast, based only on earlier events. Detecting a lost create callback also requires later events; see
+ * `placeFacts`.
+ */
 export const placeNextFact = <T>(
   { life, isOpen }: LifecycleState,
   fact: T,
@@ -138,14 +142,15 @@ export const placeNextFact = <T>(
 type Entry<T> = Pick<PlacedFact<T>, 'fact' | 'summary'>
 
 /**
- * Puts facts in event-time order and assigns each to a life. Three cases need more than a sort:
+ * Sorts events chronologically and assigns each one to a room life (creation to destruction). Three cases need more than a sort:
  *
  * - Owner changes in the same millisecond are ordered so that each one continues from the previous owner.
- * - If the open life is destroyed in the same second as a second-precision create, the room ID was reused immediately. The create moves
- *   after the destroy and takes the destroy's time.
- * - A destroy long after the previous destroy proves that a create was lost. The facts between the two destroys belong to that new life.
+ * - If an open room is destroyed and created in the same second, and the creation time has one-second precision, the room ID was reused
+ *   immediately. `RoomCreated` moves after `RoomDestroyed` and takes its timestamp.
+ * - If a room is destroyed a second time long after the first, a create callback was lost. The events in between belong to the re-created
+ *   room.
  *
- * @param initial the lifecycle state before the first of the facts
+ * @param initial the lifecycle state before the first event
  */
 export const placeFacts = <T>(facts: Iterable<T>, summarize: (fact: T) => FactSummary, initial = initialLifecycle): PlacedFact<T>[] => {
   const sorted = [...facts].map((fact) => ({ fact, summary: summarize(fact) })).toSorted((a, b) => compareFacts(a.summary, b.summary))
@@ -189,17 +194,17 @@ export const placeFacts = <T>(facts: Iterable<T>, summarize: (fact: T) => FactSu
   return placed
 }
 
-/** True for a create whose time was rounded down to a whole second. A millisecond timestamp ends in `.000` only by chance. */
+/** True for a `RoomCreated` event whose time was rounded down to a whole second. A millisecond timestamp ends in `.000` only by chance. */
 export const isSecondPrecisionCreate = ({ type, timeSource, occurredAt }: FactSummary): boolean =>
   type === 'RoomCreated' && timeSource === 'createTime' && occurredAt.endsWith('.000Z')
 
-/** True for a destroy that was found by a reconciliation check rather than reported by a callback. */
+/** True for a `RoomDestroyed` event that came from a reconciliation check rather than a callback. */
 export const isReconciledDestroy = ({ type, source }: FactSummary): boolean => type === 'RoomDestroyed' && source === 'reconciliation'
 
 /**
- * Returns the last time at which a value was known to apply before a fact replaced it. A change found by reconciliation may carry the time
- * of an earlier check that still saw the old value.
- * @param reportedAt the time of the last fact that reported the old value
+ * Returns the last time at which the old value was known to be current before a change. For a change found by reconciliation, this may be
+ * the time of an earlier check that still saw the old value.
+ * @param reportedAt the time of the last event that reported the old value
  */
 export const getChangeLowerBound = ({ source, occurredAt, occurredAfter }: FactSummary, reportedAt: string): string => {
   if (source !== 'reconciliation' || occurredAfter === undefined || occurredAfter > occurredAt) {
@@ -215,7 +220,7 @@ const isDestroyedWithinSecond = <T>(sorted: readonly Entry<T>[], index: number, 
     if (summary.type === 'RoomDestroyed') {
       return true
     }
-    // Another create has superseded the open life, so any later destroy belongs to a different life.
+    // The room was created again, so any later `RoomDestroyed` event belongs to the new room.
     if (summary.type === 'RoomCreated' && !isSecondPrecisionCreate(summary)) {
       return false
     }
@@ -244,13 +249,13 @@ const reorderTiedOwnerChanges = <T>(
 }
 
 /**
- * Looks ahead to see who should own the room after a group of tied owner changes. The next fact that reports an owner decides this. If
- * that fact is one of several tied changes, the previous owner of each is a candidate.
+ * Looks ahead to see who should own the room after a group of simultaneous owner changes. The next event that reports an owner gives the
+ * answer. If that event is itself one of several simultaneous changes, the previous owner of each is a candidate.
  *
- * Facts after the end of the life are ignored, so that they cannot change the last owner of a destroyed room.
+ * Events after the room is destroyed are ignored, so that they cannot change its last owner.
  */
 const findExpectedFinalOwners = <T>(sorted: readonly Entry<T>[], start: number, isOpen: boolean): readonly (string | undefined)[] => {
-  // A create that moves after this life's destroy belongs to the next life.
+  // Skip a `RoomCreated` event that will be moved after `RoomDestroyed`, because it belongs to the next broadcast.
   const isDeferred = (index: number, { summary }: Entry<T>): boolean =>
     isOpen && isSecondPrecisionCreate(summary) && isDestroyedWithinSecond(sorted, index, summary)
   const nextIndex = sorted.findIndex(
@@ -277,20 +282,20 @@ const findExpectedFinalOwners = <T>(sorted: readonly Entry<T>[], start: number, 
   return owners
 }
 
-/** The most tied owner changes for which every order is tried. This is more than the vendor produces in one millisecond. */
+/** The maximum number of simultaneous owner changes for which every order is tried. The vendor produces fewer in one millisecond. */
 const maxExhaustiveChainLength = 8
 
 interface Chain {
-  /** Indexes into the list of tied changes. */
+  /** Indexes into the list of simultaneous owner changes. */
   readonly order: readonly number[]
   readonly gaps: number
 }
 
 /**
- * Orders tied owner changes so that the chain has as few gaps as possible. Among equally good orders, it prefers a change that continues
- * from the previous owner, and then the input order.
+ * Orders simultaneous owner changes so that as many as possible start from the previous change's new owner. Among equally good orders, it
+ * prefers a change that continues from the previous owner, and then the input order.
  * @param owner the owner before the changes, if known
- * @param finalOwners the owners that later facts expect at the end of the chain; empty if there is no expectation
+ * @param finalOwners the possible owners after the last change, according to later events; empty if unknown
  */
 const orderAsChain = <T>(
   tied: readonly Entry<T>[],
@@ -325,7 +330,7 @@ const orderAsChain = <T>(
   return findBestChain([...tied.keys()], owner).order.map((index) => tied[index]!)
 }
 
-/** Orders tied owner changes by always taking the first change that continues the chain, without looking ahead. */
+/** Orders simultaneous owner changes by always taking the first change that starts from the current owner, without looking ahead. */
 const orderAsChainGreedily = <T>(tied: readonly Entry<T>[], owner: string | undefined): Entry<T>[] => {
   const remaining = [...tied]
   const ordered: Entry<T>[] = []

@@ -1,4 +1,4 @@
-/** Finds the changes that a reconciliation check discovered and no callback reported. */
+/** Finds changes that were discovered by reconciliation and never reported by a callback. */
 import { getOwnerSpans, groupIntoLives } from './as-of.js'
 import { clockToleranceMs } from './decide.js'
 import type { RecordedFact, RoomInfo } from './events.js'
@@ -14,7 +14,7 @@ export interface ReconciledOwnerChange {
   readonly found: string
   /** The period in which the owner changed, possibly more than once. */
   readonly within: TimeBounds
-  /** The fact that reported `expected`, and the fact that the check recorded. */
+  /** The event that reported `expected`, and the event that the reconciliation check stored. */
   readonly eventIds: readonly [string, string]
   readonly occurredAt: string
   readonly recordedAt: string
@@ -22,7 +22,7 @@ export interface ReconciledOwnerChange {
   readonly knownAt: string
 }
 
-/** Returns the owner changes that only a check discovered. If a late callback reports such a change, it is no longer included. */
+/** Returns the owner changes that only reconciliation discovered. A change is no longer included once a late callback reports it. */
 export const findReconciledOwnerChanges = (placed: readonly PlacedFact<RecordedFact>[]): readonly ReconciledOwnerChange[] => {
   if (!placed.some(({ fact }) => fact.type === 'RoomObserved' || isFromReconciliation(fact))) {
     return []
@@ -43,11 +43,14 @@ export const findReconciledOwnerChanges = (placed: readonly PlacedFact<RecordedF
   )
 }
 
-/** True if one of our operations explains the owner that a check found: it requested that owner and had not been confirmed earlier. */
+/**
+ * True if one of our operations explains an owner change that reconciliation found. The operation must have requested that owner, and must
+ * not have been rejected or already confirmed.
+ */
 export const isOwnerRequested = (operations: readonly Operation[], { found, occurredAt, recordedAt }: ReconciledOwnerChange): boolean => {
   const latestRequestTime = new Date(Date.parse(occurredAt) + clockToleranceMs).toISOString()
   return operations.some(({ kind, status, parameters, requestedAt, confirmation }) => {
-    // A create that specifies no owner matches any owner.
+    // A create command that does not specify an owner matches any owner.
     const requestedOwner = kind === 'create-room' ? (parameters.owner ?? found) : parameters.newOwner
     const wasConfirmedEarlier = confirmation !== null && confirmation.recordedAt < recordedAt
     return requestedOwner === found && status !== 'rejected' && requestedAt <= latestRequestTime && !wasConfirmedEarlier
@@ -56,14 +59,14 @@ export const isOwnerRequested = (operations: readonly Operation[], { found, occu
 
 /** A change that a reconciliation check found, and whose callback has not arrived. */
 export interface UnreportedChange {
-  /** The event that the check recorded. */
+  /** The event that the reconciliation check stored. */
   readonly eventId: string
   readonly recordedAt: string
-  /** Whether this is an owner change that no command sent through this service explains. Such a change is an anomaly. */
+  /** Whether this is an owner change that was not requested through this service. Such a change is an anomaly. */
   readonly isUnexplainedOwner: boolean
 }
 
-/** Returns the changes to a room whose callbacks are still missing. The running time is proportional to the number of facts. */
+/** Returns the changes to a room whose callbacks are still missing. The running time is proportional to the number of events. */
 export const findUnreportedChanges = ({
   facts,
   operations,
@@ -84,7 +87,7 @@ export const findUnreportedChanges = ({
     if (!isFromReconciliation(fact)) {
       return false
     }
-    // A room that a check discovers for the first time may predate the ledger. No callback is expected then, unless we created the room.
+    // A room that reconciliation discovers for the first time may predate the ledger, so expect a callback only if we created the room.
     if (fact.type === 'RoomObserved') {
       return beginsLife && (life > 1 || isCreatedByUs(operations, fact))
     }
@@ -117,8 +120,8 @@ const isCreatedByUs = (operations: readonly Operation[], { metadata: { operation
   operations.some((operation) => operation.operationId === operationId && operation.kind === 'create-room')
 
 /**
- * True if a callback reports the change that a check found. The callback's event time must be between the last time at which the old value
- * was known and the check, allowing for clock skew.
+ * True if a callback reports the same change that reconciliation found. The callback's event time must fall after the old value was last
+ * seen and before the reconciliation check, allowing for clock skew.
  */
 const reportsSameChange = (report: PlacedFact<RecordedFact>, finding: PlacedFact<RecordedFact>): boolean => {
   const { fact: callback, at } = report
@@ -137,7 +140,7 @@ const reportsSameChange = (report: PlacedFact<RecordedFact>, finding: PlacedFact
   if (occurredAfter === undefined || at >= occurredAfter) {
     return true
   }
-  // The lower bound may be the time of a check. Our clock dated that check, and the vendor's clock may be behind.
+  // The lower bound may come from a reconciliation check, which uses our clock. Allow for the vendor's clock being behind.
   const arrivedLater = report.life === finding.life && callback.revision > found.revision
   return arrivedLater && Date.parse(occurredAfter) - Date.parse(at) <= clockToleranceMs
 }

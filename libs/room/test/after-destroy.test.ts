@@ -30,7 +30,7 @@ describe('changes after a room is destroyed', () => {
     expect(needsReconciliation(given(...recorded(...facts)).state)).toBe(expected)
   })
 
-  it('records one check that finds no room, after which no reconciliation is needed', () => {
+  it('needs no further reconciliation once a check confirms that the room is gone', () => {
     const before = given(...recorded(start, end, after))
     const room = before.when(decideCheck({ exists: false })).records(observed(false))
     expect(needsReconciliation(room.state)).toBe(false)

@@ -40,7 +40,7 @@ const anyFact: fc.Arbitrary<Fact> = fc.oneof(
   },
 )
 
-/** Event times packed into a few seconds, which produces same-millisecond ties, several lives, and second-precision creates. */
+/** Event times packed into a few seconds. This produces simultaneous events, re-created rooms, and whole-second creation times. */
 const eventTimeMs = fc.oneof(
   fc.integer({ min: 0, max: 3 }).map((s) => s * 1000),
   fc.integer({ min: 0, max: 3500 }),
@@ -49,7 +49,7 @@ const eventTimeMs = fc.oneof(
 
 type GeneratedFact = readonly [Fact, number, boolean, number]
 
-/** A life that ends with owner changes in the same millisecond, followed by a change after the destroy. */
+/** A broadcast that ends with owner changes in the same millisecond, followed by a change after the room is destroyed. */
 const tiedEnd: fc.Arbitrary<readonly GeneratedFact[]> = fc
   .tuple(fc.array(fc.tuple(account, account), { minLength: 2, maxLength: 3 }), fc.constantFrom(301, 500), fc.tuple(account, account))
   .map(([tied, end, [from, to]]) => [

@@ -53,7 +53,7 @@ const cases: [Request['type'], object, string, Observation, boolean][] = [
 ]
 
 describe('isAsRequested', () => {
-  it.each(cases)('evaluates %s with %j when the room %s', (type, parameters, _, observation, expected) => {
+  it.each(cases)('checks whether %s with parameters %j took effect when the room %s', (type, parameters, _, observation, expected) => {
     const [operation] = foldRoom([requested(type, 'op', parameters, 0)]).operations
     expect(isAsRequested(operation!, observation)).toBe(expected)
   })

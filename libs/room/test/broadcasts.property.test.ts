@@ -8,7 +8,7 @@ import { vendorHistories } from './vendor-history.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
 describe('buildBroadcasts', () => {
-  it('matches the reference implementation for lost, late, simultaneous, and duplicate facts', () => {
+  it('matches the reference implementation for lost, late, simultaneous, and duplicate events', () => {
     fc.assert(
       fc.property(arbitraryLedgers, (all) => {
         const facts = all.map(withTotals)
@@ -21,7 +21,7 @@ describe('buildBroadcasts', () => {
     )
   })
 
-  it('takes recordedAt from the next create if the destroy was lost', () => {
+  it('takes recordedAt from the next RoomCreated event if the destroy callback was lost', () => {
     const rows = buildBroadcasts('r', foldRoom([created('anna').at(0), created('ben').at(5_000)]))
     expect(rows[0]).toMatchObject({ cause: 'Superseded', recordedAt: at(5_000) })
   })

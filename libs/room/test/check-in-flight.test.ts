@@ -34,7 +34,7 @@ const receivedFact = (event: Parameters<typeof fact>[0], ms: number, recordedMs:
 const decide = (events: readonly RoomEvent[], observation: Parameters<typeof buildObservation>[0], checkStartMs: number) =>
   decideObservation(foldRoom(events), buildObservation(observation, checkStartMs))
 
-describe('a callback that arrives while a check is in flight', () => {
+describe('a callback that arrives while a reconciliation check is in flight', () => {
   const room = receivedFact(created('anna', { roomName: 'a', category: [1] }), 0, 100)
   const asked = 1000
 
@@ -67,7 +67,7 @@ describe('a callback that arrives while a check is in flight', () => {
     expect(decide(events, response, asked)).toEqual([])
   })
 
-  it('records only the observation, dated at the start of the check, if an operation depends on it', () => {
+  it('stores only RoomObserved, timestamped at the start of the check, if an operation is waiting for it', () => {
     const request = requested('OwnerChangeRequested', 'op', { newOwner: 'ben' }, 500)
     const events = [room, request, accepted('op', 600), receivedFact(ownerChanged('ben', 'carla'), 1050, 1090)]
     const decided = decide(events, { owner: 'ben', operationId: 'op' }, asked)
@@ -78,11 +78,11 @@ describe('a callback that arrives while a check is in flight', () => {
   })
 })
 
-describe("a check when the vendor's clock is ahead", () => {
+describe("a reconciliation check when the vendor's clock is ahead", () => {
   const ahead = 2000
   const room = receivedFact(created('anna', { roomName: 'a' }), ahead, 10)
 
-  it('is ordered after a create that was just recorded, and does not begin a new life', () => {
+  it("sorts after a room's recent creation and does not start a new broadcast", () => {
     const decided = decide([room], { owner: 'anna', info: { roomName: 'a', notice: 'n' } }, 100)
     expect(decided.map(({ metadata }) => metadata.occurredAt)).toEqual([at(ahead + 1)])
     expect(append(foldRoom([room]), decided, 200).life).toMatchObject({ life: 1, origin: 'created', info: { roomName: 'a', notice: 'n' } })
@@ -96,19 +96,19 @@ describe("a check when the vendor's clock is ahead", () => {
     expect(decideObservation(after, buildObservation({ owner: 'carla' }, 300))).toEqual([])
   })
 
-  it('destroys a room that is missing right after its create', () => {
+  it('marks a room as destroyed if it is missing right after its creation', () => {
     const state = append(foldRoom([room]), decide([room], { exists: false }, 100), 200)
     expect(state.life).toMatchObject({ life: 1, status: 'destroyed', destroyCause: null })
   })
 
-  it('keeps its own time if a fact is further ahead than clock skew can explain', () => {
+  it('keeps its own timestamp if an event is too far in the future to be clock skew', () => {
     const [event] = decide([receivedFact(created('anna'), 3_600_000, 10)], { owner: 'ben' }, 100)
     expect(event?.metadata.occurredAt).toBe(at(100))
   })
 })
 
-describe('a check after any sequence of facts', () => {
-  it('leaves the room as observed, and records nothing when repeated', () => {
+describe('a reconciliation check after any sequence of events', () => {
+  it('updates the room to match the vendor, and stores nothing when repeated', () => {
     const responses = fc.oneof(
       fc.constant({ exists: false }),
       fc.record({
@@ -119,7 +119,7 @@ describe('a check after any sequence of facts', () => {
     )
     fc.assert(
       fc.property(arbitraryFacts(), responses, fc.integer({ min: 0, max: 6000 }), (all, response, asked) => {
-        // A destroy in the same second as a second-precision create is ordered before it, as if the room ID had been reused.
+        // If the creation time has one-second precision, a `RoomDestroyed` event in that second sorts first, as if the room ID was reused.
         fc.pre(asked >= 4000 || !all.some(({ metadata }) => metadata.timeSource === 'createTime'))
         const recordedEarlier = all.map((original): RecordedFact => ({
           ...original,
@@ -151,18 +151,18 @@ describe('statistics that are only in the response to the destroy command', () =
   it.each([
     ['before', 25],
     ['after', 600],
-  ])('are kept when a late destroy callback is dated %s the check that found the room gone', (_, ms) => {
+  ])('are retained when a late destroy callback is timestamped %s the reconciliation check', (_, ms) => {
     expect(getStatistics([...asked, found])).toEqual({ statistics, statisticsSource: 'command' })
     expect(getStatistics([...asked, found, receivedFact(destroyed(), ms, 700)])).toEqual({ statistics, statisticsSource: 'command' })
   })
 
-  it('are shown when a check confirms the operation because the callback was not attributed to it', () => {
+  it('are shown when reconciliation confirms the operation instead of the callback', () => {
     const gone = recorded(observed(false), { occurredAt: at(500), source: 'reconciliation', operationId: 'op' })
     expect(getStatistics([...asked, receivedFact(destroyed(), 25, 40), gone])).toEqual({ statistics, statisticsSource: 'command' })
     expect(foldRoom([...asked, receivedFact(destroyed(), 25, 40), gone]).life?.updatedAt).toBe(at(25))
   })
 
-  it('are not carried over to the next life', () => {
+  it('are not carried over when the room is created again', () => {
     expect(getStatistics([...asked, found, receivedFact(created('eva'), 800, 810)])).toEqual({ statistics: null, statisticsSource: null })
   })
 })

@@ -86,7 +86,7 @@ describe('compactRoom', () => {
     expect(compactions).toBeGreaterThan(casesOf(300))
   })
 
-  it('preserves the state of a life with 200,000 facts', () => {
+  it('preserves the state of a room with 200,000 events', () => {
     const facts = Array.from({ length: 200_000 }, (_, n) =>
       fact(updated({ roomName: `${n}` }), n * 1000, {}, { revision: n + 1, id: `${n}` }),
     )
@@ -96,7 +96,7 @@ describe('compactRoom', () => {
     expect(life).toEqual(room.life)
   })
 
-  it('does not compact simultaneous owner changes until a later change has fixed their order', () => {
+  it('does not compact simultaneous owner changes until a later change determines their order', () => {
     const tied = [ownerChanged(undefined, 'ben').at(1_000), ownerChanged(undefined, 'dora').at(1_000)]
     const room = foldRoom([created('anna').at(0), ...tied, updated({ roomName: 'later' }).at(2_000)])
     expect(compactRoom(room, limits).snapshot).toBeUndefined()

@@ -106,7 +106,7 @@ describe('decideOutcome', () => {
     ['was confirmed before the response arrived', [request, confirmedBy], ['accepted', 'rejected']],
     ['was accepted and confirmed', [request, accepted('op-1'), confirmedBy], ['rejected']],
   ]
-  it.each(rules)('records only outcomes that add information to an operation that %s', (_, events, written) => {
+  it.each(rules)('ignores redundant vendor responses when the operation %s', (_, events, written) => {
     const names = Object.keys(outcomes) as Name[]
     expect(names.filter((name) => decideOutcome(foldRoom(events), 'o', outcomes[name]).length > 0)).toEqual(written)
   })

@@ -24,8 +24,8 @@ const none = { operationId: undefined, attribution: undefined }
 const toBen = (operationId: string, ms: number): RoomEvent => requested('OwnerChangeRequested', operationId, { newOwner: 'ben' }, ms)
 const change = ownerChanged('anna', 'ben')
 
-describe('attributing a fact to an operation', () => {
-  it('links the fact to the one open operation that it fulfills', () => {
+describe('attributing an event to an operation', () => {
+  it('links the event to the only matching pending operation', () => {
     const request = toBen('op-1', 1000)
     const [event] = decideFact(foldRoom([created('anna').at(0), request]), callback(change, 2000))
     expect(event).toEqual({
@@ -44,7 +44,7 @@ describe('attributing a fact to an operation', () => {
     })
   })
 
-  it('correlates a fact with itself and keeps its callback if there is no operation', () => {
+  it("uses the event's own ID as the correlation ID and retains the callback if no operation matches", () => {
     const evidence = { command: 'c', receivedFrom: '10.0.0.1', bodySha256: 'hash', body: '{}' }
     const [event] = decideFact(foldRoom([]), callback(change, 2000, { callback: evidence, occurredAfter: at(1) }))
     expect(event?.metadata).toMatchObject({ $correlationId: 'callback at 2000', callback: evidence, occurredAfter: at(1) })
@@ -66,7 +66,7 @@ describe('attributing a fact to an operation', () => {
     })
   })
 
-  it('attributes a fact to an operation that the vendor has already accepted', () => {
+  it('attributes an event to an operation that the vendor has already accepted', () => {
     expect(getAttribution([toBen('op-1', 1000), accepted('op-1', 1100)], callback(change, 2000)).operationId).toBe('op-1')
   })
 
@@ -130,7 +130,7 @@ describe('an update whose fields arrive in separate callbacks', () => {
   it('attributes the second field to the same operation', () => {
     expect(getAttribution([updateRequest, first], callback(updated({ category: [1] }), 2000)).operationId).toBe('op-1')
   })
-  it('does not attribute a field that the operation has already seen', () => {
+  it('does not attribute a field that was already confirmed for the operation', () => {
     expect(getAttribution([updateRequest, first], callback(updated({ roomName: 'x' }), 2000))).toEqual(none)
   })
   it('attributes a repeated field to another operation that requested it', () => {
@@ -142,17 +142,17 @@ describe('an update whose fields arrive in separate callbacks', () => {
   })
 })
 
-describe('duplicate facts', () => {
-  it('ignores a fact that was already recorded, even if it now matches an operation', () => {
+describe('duplicate events', () => {
+  it('ignores an event that was already recorded, even if it now matches an operation', () => {
     const incoming = callback(change, 2000)
     const recorded = fact(change, 2000, {}, { id: incoming.id })
     expect(decideFact(foldRoom([recorded, toBen('op-1', 1000)]), incoming)).toEqual([])
   })
-  it('ignores a duplicate from an earlier life', () => {
+  it('ignores a duplicate from before the room was re-created', () => {
     const life = [created('anna').at(0), fact(change, 2000, {}, { id: 'callback at 2000' }), destroyed().at(3000)]
     expect(decideFact(foldRoom([...life, created('anna').at(4000)]), callback(change, 2000))).toEqual([])
   })
-  it('records a different fact with the same timestamp', () => {
+  it('stores a different event with the same timestamp', () => {
     expect(decideFact(foldRoom([fact(change, 2000, {}, { id: 'other' })]), callback(change, 2000))).toHaveLength(1)
   })
 })

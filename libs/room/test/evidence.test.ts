@@ -65,8 +65,8 @@ const evidenceCases: [string, RequestType, Fact, Fact, readonly string[] | null]
   ['the same update by someone else', 'RoomUpdateRequested', updated({ roomName: 'a', category: [1] }), renamed, ['roomName', 'category']],
 ]
 
-describe('evidence from facts after the request', () => {
-  it.each(evidenceCases)('takes %s into account when a check contradicts %s', (_, kind, told, observation, unverified) => {
+describe('resolving an operation using later events', () => {
+  it.each(evidenceCases)('takes %s into account when reconciliation contradicts %s', (_, kind, told, observation, unverified) => {
     const events = [...acceptedOperationEvents(kind), fact(told, 20_000), recordedCheck(observation)]
     const { status, confirmation, cause } = foldOperation(events)
     expect([status, cause, confirmation?.unverified]).toEqual(
@@ -91,23 +91,26 @@ describe('evidence from facts after the request', () => {
   it.each<[RequestType, Fact, Fact, readonly string[] | null]>([
     // The previous owner is only the ledger's assumption.
     ['OwnerChangeRequested', ownerChanged('ben', 'eva'), observed(true, 'eva'), null],
-    // The destroy is only the ledger's conclusion from the check.
+    // The ledger only inferred this `RoomDestroyed` event from the reconciliation check.
     ['OwnerChangeRequested', destroyed(null), observedMissing, null],
-    // The destroy may belong to an earlier life whose destroy callback was lost.
+    // This `RoomDestroyed` event may belong to an earlier broadcast whose destroy callback was lost.
     ['RoomCreationRequested', destroyed(null), observedMissing, null],
     ['RoomCreationRequested', updated({ roomName: 'b' }), observed(true, 'anna', { roomName: 'b' }), null],
     ['OwnerChangeRequested', observed(true, 'ben'), observedPresent, ['newOwner']],
     ['OwnerChangeRequested', observedMissing, observedMissing, null],
-  ])('counts only what an earlier check observed as evidence for %s: %j, then %j', (kind, reported, observation, unverified) => {
-    const { status, confirmation } = foldOperation([
-      ...acceptedOperationEvents(kind),
-      fact(reported, 20_000, found),
-      recordedCheck(observation),
-    ])
-    expect([status, confirmation?.unverified]).toEqual(unverified ? ['confirmed', unverified] : ['rejected', undefined])
-  })
+  ])(
+    'ignores events inferred by an earlier reconciliation check when resolving %s (earlier: %j, latest: %j)',
+    (kind, reported, observation, unverified) => {
+      const { status, confirmation } = foldOperation([
+        ...acceptedOperationEvents(kind),
+        fact(reported, 20_000, found),
+        recordedCheck(observation),
+      ])
+      expect([status, confirmation?.unverified]).toEqual(unverified ? ['confirmed', unverified] : ['rejected', undefined])
+    },
+  )
 
-  it('ignores the requested owner appearing in a later life, in any arrival order', () => {
+  it('does not confirm an owner change if the requested owner only takes over a re-created room', () => {
     const later = [
       ownerChanged('anna', 'eva').at(15_000),
       destroyed().at(20_000),
@@ -137,7 +140,7 @@ describe('evidence from facts after the request', () => {
     ['OwnerChangeRequested', 'RoomDestructionRequested', observedMissing, { errorCode: 0 }, 'confirmed'],
     ['OwnerChangeRequested', 'RoomDestructionRequested', observedPresent, { errorCode: 0 }, 'rejected'],
   ] as const)(
-    'resolves %s using the acceptance of a later %s (check: %j, response: %j) as %s',
+    'resolves %s after a later %s is accepted (observed: %j, response: %j, expected: %s)',
     (first, second, observation, vendor, status) => {
       const events = [...acceptedOperationEvents(first), ...buildSecondCommand(second, vendor), recordedCheck(observation)]
       expect(foldOperation(events).status).toBe(status)
@@ -149,7 +152,7 @@ describe('evidence from facts after the request', () => {
   )
 })
 
-describe('evidence from later commands', () => {
+describe('resolving an operation using later commands', () => {
   /** Builds two commands of the same kind, and the outcome of the second. */
   const buildTwoCommands = (
     kind: RequestType,
@@ -199,12 +202,12 @@ describe('evidence from later commands', () => {
       ['newOwner'],
     ],
     ['the owner from a third command, preceded by an unrelated owner', changes(third, told('eva', 'dora')), observed(true, 'dora'), null],
-  ])('resolves the first command when the check shows %s', (_, events, observation, unverified) => {
+  ])('resolves the first command when reconciliation finds %s', (_, events, observation, unverified) => {
     const { status, confirmation } = foldOperation([...events, recordedCheck(observation)])
     expect([status, confirmation?.unverified]).toEqual(unverified ? ['confirmed', unverified] : ['rejected', undefined])
   })
 
-  it('lets a later rename or destroy request explain what a check finds after a create', () => {
+  it("confirms a create command if a later rename or destroy command explains the room's state", () => {
     const rename = requested('RoomUpdateRequested', 'second', { roomName: 'c' }, 20_000)
     const destroy = requested('RoomDestructionRequested', 'second', {}, 20_000)
     const create = acceptedOperationEvents('RoomCreationRequested')

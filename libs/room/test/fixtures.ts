@@ -86,7 +86,7 @@ const outcome = (event: Outcome, ms: number): RoomEvent =>
 export const accepted = (operationId: string, ms = 0, statistics?: Statistics): RoomEvent =>
   outcome({ type: 'RequestAccepted', data: { operationId, vendor: { errorCode: 0 }, ...(statistics && { statistics }) } }, ms)
 
-/** Builds the result of a check that started at `ms`. The default time is later than every other event in the tests. */
+/** Builds the result of a reconciliation check that started at `ms`. The default time is later than every other event in the tests. */
 export const buildObservation = (answer: Omit<Partial<Observation>, 'observedAt'>, ms = 900_000): Observation => ({
   roomId,
   exists: true,

@@ -45,8 +45,8 @@ const receive = (state: RoomState, fact: RecordedFact): RoomState => {
   return event ? evolveRoom(state, [fact as RoomEvent]) : state
 }
 
-describe('folding facts', () => {
-  it('produces the same life regardless of order and duplicates', () => {
+describe('folding events into room state', () => {
+  it('produces the same room state regardless of order and duplicates', () => {
     fc.assert(
       fc.property(arbitraryShuffledFacts, ({ once, again }) => {
         expect(foldRoom(again).life).toEqual(foldRoom(once).life)
@@ -56,7 +56,7 @@ describe('folding facts', () => {
     )
   })
 
-  it('produces the same state one fact at a time, in batches, or all at once', () => {
+  it('produces the same state whether events are applied one at a time, in batches, or all at once', () => {
     fc.assert(
       fc.property(arbitraryShuffledFacts, fc.array(fc.integer({ min: 1, max: 4 })), ({ again }, sizes) => {
         const atOnce = foldRoom(again)
@@ -75,7 +75,7 @@ describe('folding facts', () => {
     )
   })
 
-  it('moves a second-precision create after a destroy in the same second that arrives last', () => {
+  it('orders RoomCreated after a late-arriving RoomDestroyed in the same second', () => {
     const loose = { timeSource: 'createTime' } as const
     const all = [created('anna').at(0), created('ben').at(1000, loose), metadataSet({}).at(1100), destroyed().at(1300)]
     expect(foldRoom(all).life).toMatchObject({ life: 2, status: 'active', owner: 'ben' })
@@ -101,7 +101,7 @@ describe('folding facts', () => {
     )
   })
 
-  it('detects a later duplicate of a fact that has no vendor timestamp', () => {
+  it('detects a duplicate of an event that has no vendor timestamp', () => {
     fc.assert(
       fc.property(arbitraryFacts(), arbitraryFacts({ maxLength: 3 }), ([first, ...rest], later) => {
         fc.pre(first !== undefined)
@@ -114,7 +114,7 @@ describe('folding facts', () => {
     )
   })
 
-  it('starts a new life without any state from the previous one after a destroy and a create', () => {
+  it('starts with a clean state when a destroyed room is created again', () => {
     fc.assert(
       fc.property(arbitraryFacts(), fc.boolean(), (all, withinSecond) => {
         const before = foldRoom(all).life?.life ?? 0
@@ -143,7 +143,7 @@ describe('folding facts', () => {
         } as RecordedFact
         const { life } = foldRoom([again, ...all, end])
         const wasOpen = foldRoom(all).life?.status === 'active'
-        // If no life is open, the create is not moved. It comes first in its second, and the destroy ends the life that it began.
+        // If the room is not open, `RoomCreated` is not moved. It comes first in its second, and `RoomDestroyed` then ends that broadcast.
         const comesFirst = withinSecond && !wasOpen
         expect(life).toMatchObject({
           owner: 'new',

@@ -19,7 +19,7 @@ export const given = (...events: readonly RoomEvent[]) => room(foldRoom(events))
 
 const room = (state: RoomState) => ({
   state,
-  /** Asserts that the current life has these values. */
+  /** Asserts that the room's current state has these values. */
   is: (life: Partial<Life>) => expect(state.life).toMatchObject(life),
   /** Records more events. */
   and: (...events: readonly RoomEvent[]) => room(evolveRoom(state, events)),
@@ -37,6 +37,6 @@ const room = (state: RoomState) => ({
   },
 })
 
-/** Returns the decision for a check that started at `ms`. The default time is later than every other event in the tests. */
+/** Returns the decision for a reconciliation check that started at `ms`. The default time is later than every other test event. */
 export const decideCheck = (answer: Omit<Partial<Observation>, 'observedAt'>, ms?: number) => (state: RoomState) =>
   decideObservation(state, buildObservation(answer, ms))

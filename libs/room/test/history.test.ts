@@ -23,7 +23,7 @@ const renamed = (roomName: string, ms: number) => updated({ roomName }).at(ms)
 const ownerChange = (from: string, to: string, ms: number) => ownerChanged(from, to).at(ms)
 
 describe('changes in the room history', () => {
-  it('lists the owner and attributes of a create', () => {
+  it('lists the initial owner and attributes when a room is created', () => {
     expect(changesIn([created('ann', { roomName: 'A', category: [1, 2] }).at(1)])).toEqual([
       [change('owner', null, 'ann'), change('roomName', null, 'A'), change('category', null, [1, 2])],
     ])
@@ -62,7 +62,7 @@ describe('changes in the room history', () => {
     ])
   })
 
-  it('includes the final values that a destroy reports, including the owner', () => {
+  it('includes the final owner and attributes from the destroy callback', () => {
     const last = fact(
       { type: 'RoomDestroyed', data: { roomId: 'r', cause: 'X', lastInfo: { roomName: 'B', owner: 'eve', viewCount: 7 } } },
       5,
@@ -73,13 +73,13 @@ describe('changes in the room history', () => {
   })
 })
 
-describe('late facts in the room history', () => {
+describe('late events in the room history', () => {
   it('marks a change as not applied, without a previous value, if a newer value was already recorded', () => {
     const [, , late] = historyOf(created('ann', { roomName: 'A' }).at(1), renamed('C', 9), renamed('B', 5))
     expect(late).toMatchObject({ late: true, changes: [change('roomName', null, 'B', false)] })
   })
 
-  it('does not apply a late change if a newer fact repeated the old value', () => {
+  it('does not apply a late change if a newer event repeated the old value', () => {
     expect(changesIn([created('ann', { roomName: 'A' }).at(1), renamed('A', 10), renamed('B', 5)])[2]).toEqual([
       change('roomName', null, 'B', false),
     ])
@@ -102,13 +102,13 @@ describe('late facts in the room history', () => {
       [ownerChange('ann', 'bob', 2000), ownerChange('bob', 'zoe', 5000), created('cid').at(4000), ownerChange('x', 'ann', 1000)],
       { life: 1, before: null, applied: false },
     ],
-  ])('computes life, before, and applied for %s', (_, facts, { life, ...expected }) => {
+  ])('computes the `life`, `before`, and `applied` fields for %s', (_, facts, { life, ...expected }) => {
     const last = historyOf(...facts).at(-1)!
     expect(last.life).toBe(life)
     expect(last.changes).toMatchObject([expected])
   })
 
-  it('assigns a late change to its own life, however many lives there are', () => {
+  it('assigns a late change to the correct broadcast, no matter how often the room was re-created', () => {
     const lives = Array.from({ length: 7 }, (_, n) => [created(`owner-${n}`).at(n * 100), destroyed().at(n * 100 + 50)]).flat()
     for (const n of [0, 3, 6]) {
       const last = historyOf(...lives, ownerChange(`owner-${n}`, 'late', n * 100 + 20)).at(-1)!
@@ -116,7 +116,7 @@ describe('late facts in the room history', () => {
     }
   })
 
-  it('does not apply facts after a destroy, and begins a new life when a check finds the room', () => {
+  it('ignores changes to a destroyed room, and starts a new broadcast when reconciliation finds the room', () => {
     const entries = historyOf(
       created('ann').at(1),
       destroyed().at(5),
@@ -135,13 +135,13 @@ describe('late facts in the room history', () => {
 })
 
 describe('times in the room history', () => {
-  it('gives a second-precision create the time of the destroy that it moves after', () => {
+  it('gives RoomCreated the timestamp of RoomDestroyed when the room is re-created in the same second', () => {
     const again = created('bob').at(5000, { timeSource: 'createTime' })
     const [, , entry] = historyOf(created('ann').at(0), destroyed().at(5300), again)
     expect(entry).toMatchObject({ life: 2, occurredAt: at(5300) })
   })
 
-  it('moves two second-precision creates after one destroy each, or both after a single destroy', () => {
+  it('orders two creations in the same second correctly whether the room is destroyed once or twice', () => {
     const creates = ['bob', 'cid'].map((owner) => created(owner).at(5000, { timeSource: 'createTime' }))
     const getLivesAndTimes = (...facts: RecordedFact[]) => historyOf(...facts).map(({ life, occurredAt }) => [life, occurredAt])
     const [first, second] = [destroyed().at(5300), destroyed().at(5600)]

@@ -8,7 +8,7 @@ import { referenceOwned, referenceTrail } from './reference/owners.js'
 import { referenceRoom } from './reference/room.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
-/** Deliberately injected bugs that need many facts, such as ties and second-precision creates, took up to 1,900 runs to find. */
+/** Some deliberately injected bugs appear only with many events, such as bugs in tie-breaking. They took up to 1,900 runs to find. */
 const runs = { numRuns: casesOf(2500) }
 
 /** Generates a ledger, a shuffled copy of its facts with duplicates, and the `at` and `knownAt` of a query. */

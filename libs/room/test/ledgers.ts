@@ -63,7 +63,7 @@ const checkFact: fc.Arbitrary<GeneratedFact> = fc
   )
   .map((event) => [event, checkMetadata] as const)
 
-/** Event times that are mostly packed into a few seconds, which produces ties, many lives, and second-precision creates. */
+/** Event times that are mostly packed into a few seconds. This produces simultaneous events and many re-created rooms. */
 const eventTimeMs = fc.oneof(
   fc.integer({ min: 0, max: 4 }).map((s) => s * 1000),
   fc.integer({ min: 0, max: 4500 }),
@@ -80,7 +80,7 @@ const implausibleTime = fc.constantFrom(
   at(recordedFrom + 60_100),
 )
 
-/** Times around the 60 s threshold after which a second destroy proves that a create was lost. */
+/** Times around the 60 s threshold after which a second destroy callback proves that a create callback was lost. */
 const spreadEventTimeMs = fc.oneof(
   fc.constantFrom(0, 1000, 60_000, 60_001, 61_000, 61_001, 120_001, 121_002, 182_000),
   fc.integer({ min: 0, max: 190_000 }),
@@ -94,7 +94,10 @@ const mostlyWithoutCreates = fc.oneof(
 const drawFacts = (facts: fc.Arbitrary<GeneratedFact>, times: fc.Arbitrary<number>) =>
   fc.array(fc.tuple(facts, times, fc.nat(19), fc.nat(9), implausibleTime), { minLength: 1, maxLength: 20 })
 
-/** Generates up to eight lives of facts in recording order, with checks and with lost, late, simultaneous, and future-dated callbacks. */
+/**
+ * Generates the events of up to eight broadcasts, in recording order. They include reconciliation checks and lost, late, simultaneous, and
+ * future-dated callbacks.
+ */
 export const arbitraryLedgers: fc.Arbitrary<RecordedFact[]> = fc
   .oneof(
     { weight: 2, arbitrary: drawFacts(anyFact, eventTimeMs) },

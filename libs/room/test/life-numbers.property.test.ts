@@ -33,7 +33,7 @@ const decisions = fc
   })
 
 describe('assignLifeNumbers', () => {
-  it('assigns each fact the life that follows from all facts recorded so far, in any order and batch size', () => {
+  it("numbers each event's broadcast based on all events stored so far, for any order and batch size", () => {
     fc.assert(
       fc.property(decisions, (batches) => {
         let state: RoomState = initialRoom
@@ -51,16 +51,16 @@ describe('assignLifeNumbers', () => {
     )
   })
 
-  it('assigns life 0 to a check of a room that never existed', () => {
+  it('returns 0 for a reconciliation check of a room that never existed', () => {
     expect(assignLifeNumbers(initialRoom, [decided(observed(false).at(0))])).toEqual([0])
   })
 
-  it('assigns a check and the destroy that it found to the life that ended', () => {
+  it('assigns the events to the ended broadcast when reconciliation finds that the room is gone', () => {
     const state = evolveRoom(initialRoom, [created('anna').at(0), destroyed().at(10), created('ben').at(20)])
     expect(assignLifeNumbers(state, [decided(destroyed(null).at(30)), decided(observed(false).at(30))])).toEqual([2, 2])
   })
 
-  it('assigns no life to requests and outcomes', () => {
+  it('returns undefined for requests and outcomes', () => {
     const metadata = { timeSource: 'received', source: 'command', actor: { kind: 'apiClient', id: 'dashboard' } } as const
     const state = evolveRoom(initialRoom, [created('anna').at(0)])
     const events: DecidedEvent[] = [

@@ -12,7 +12,7 @@ const late = 10_000
 const withRevision = (revision: number) => ({ revision, id: `~${revision}` })
 
 const destroyedAt = (ms: number, revision = 500) => destroyed().at(ms, {}, withRevision(revision))
-/** Facts that cannot begin a new life of a known room. */
+/** Events that cannot start a new broadcast in a known room. */
 const factsThatBeginNoLife = fc.oneof(
   fc.constantFrom('x', 'y').map((roomName) => updated({ roomName })),
   fc.constant(ownerChanged('x', 'y')),
@@ -21,8 +21,8 @@ const factsThatBeginNoLife = fc.oneof(
   fc.constant(destroyed('DestroyBySystem')),
 )
 
-describe('lives', () => {
-  it('numbers lives consecutively, begins each once, and never interleaves them', () => {
+describe('room lives (creation to destruction)', () => {
+  it('numbers broadcasts consecutively, starts each one once, and never interleaves them', () => {
     fc.assert(
       fc.property(arbitraryFacts(), (all) => {
         const placed = placeFacts(all, summarizeFact)
@@ -54,7 +54,7 @@ describe('lives', () => {
     )
   })
 
-  it('begins a new life with the observed values when a check finds a destroyed room', () => {
+  it('starts a new broadcast with the observed values when reconciliation finds that a destroyed room exists', () => {
     fc.assert(
       fc.property(arbitraryFacts(), fc.boolean(), (all, sameMoment) => {
         const gone = [...all, updated({}).at(late - 2, {}, withRevision(499)), destroyedAt(late)]
@@ -67,7 +67,7 @@ describe('lives', () => {
     )
   })
 
-  it('begins a new life with each create, whether or not a destroy was recorded', () => {
+  it('starts a new broadcast on every RoomCreated event, even without a preceding RoomDestroyed', () => {
     fc.assert(
       fc.property(arbitraryFacts(), (all) => {
         const again = foldRoom([...all, created('new', { roomName: 'n' }).at(late, {}, withRevision(500))]).life!
@@ -85,7 +85,7 @@ describe('lives', () => {
     )
   })
 
-  it('ends the earlier life with a late destroy and leaves the next life unchanged', () => {
+  it('applies a late destroy callback to the earlier broadcast and leaves the next one unchanged', () => {
     fc.assert(
       fc.property(arbitraryFacts(), fc.integer({ min: 1, max: 999 }), (all, ms) => {
         const first = created('first').at(late, {}, withRevision(500))
@@ -101,7 +101,7 @@ describe('lives', () => {
     )
   })
 
-  it('keeps the newest value of each field in the current life, and leaves omitted fields unchanged', () => {
+  it('uses the newest value of each field and leaves omitted fields unchanged', () => {
     fc.assert(
       fc.property(arbitraryFacts(), (all) => {
         const { life } = foldRoom(all)
@@ -121,7 +121,7 @@ describe('lives', () => {
     )
   })
 
-  it('counts a life for each reuse of a room ID within the same second', () => {
+  it('counts each reuse of a room ID within the same second as a separate broadcast', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 5 }), fc.integer({ min: 1, max: 150 }), fc.infiniteStream(fc.nat()), (uses, step, order) => {
         const again = Array.from({ length: uses }, (_, i) => [

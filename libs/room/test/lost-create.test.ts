@@ -24,8 +24,8 @@ const listLives = (facts: readonly RecordedFact[]): number[] => readHistory(fact
 const permute = <T>(items: readonly T[]): T[][] =>
   items.length < 2 ? [[...items]] : items.flatMap((item, index) => permute(items.toSpliced(index, 1)).map((rest) => [item, ...rest]))
 
-describe('a destroy that follows a destroy', () => {
-  it('proves a second life with its own statistics', () => {
+describe('two destroy callbacks with no create callback in between', () => {
+  it('infers a second broadcast with its own statistics', () => {
     const room = foldRoom([...firstLife(), destroyedWithCoins(3 * hour, 50_000)])
     expect(room.life).toMatchObject({ life: 2, origin: 'observed', status: 'destroyed', createdAt: null, owner: null })
     expect(buildBroadcasts('r', room)).toMatchObject([
@@ -40,17 +40,17 @@ describe('a destroy that follows a destroy', () => {
     ['missing an EventTime', 3 * hour, { timeSource: 'received' }, 1],
     ['dated with an implausible EventTime', 9 * hour, { recordedAt: at(3 * hour) }, 1],
     ['found by a reconciliation check', 3 * hour, byCheck, 1],
-  ] as const)('counts the lives when the second destroy is %s', (_, ms, metadata, lives) => {
+  ] as const)('counts the broadcasts correctly when the second destroy event is %s', (_, ms, metadata, lives) => {
     expect(foldRoom([...firstLife(), destroyed().at(ms, metadata)]).life?.life).toBe(lives)
   })
 
-  it('measures the 60 s from the end of the life, not from a repeated destroy', () => {
+  it('measures the 60 s tolerance from the original destroy callback rather than a repeated one', () => {
     const first = firstLife()
     const destroys = [50, 100, 150, 170].map((seconds) => destroyed().at(hour + seconds * 1000))
     expect(listLives([...first, ...destroys])).toEqual([1, 1, 1, 2, 2, 3])
   })
 
-  it('assigns the facts between the two destroys to the new life, in any arrival order', () => {
+  it('assigns the events in between to the second broadcast, in any arrival order', () => {
     const facts = [...firstLife(), updated({ roomName: 'Encore' }).at(2 * hour), destroyed().at(3 * hour), created('cid').at(4 * hour)]
     for (const order of permute(facts)) {
       const room = order.reduce((state, next) => evolveRoom(state, [next]), initialRoom)
@@ -59,7 +59,7 @@ describe('a destroy that follows a destroy', () => {
     }
   })
 
-  it('no longer reports the facts of the new life as changed-after-destroy anomalies', () => {
+  it("stops reporting the second broadcast's events as changed-after-destroy anomalies", () => {
     const facts = [...firstLife(), updated({ roomName: 'Encore' }).at(2 * hour)]
     const listKinds = (all: readonly RecordedFact[]): string[] =>
       findRoomAnomalies('r', foldRoom(all), { lateMs: minute })
@@ -69,7 +69,7 @@ describe('a destroy that follows a destroy', () => {
     expect(listKinds([...facts, destroyed().at(3 * hour)])).toEqual([])
   })
 
-  it('leaves a fact out of the new life if a later check found no room', () => {
+  it('excludes an event from the second broadcast if a later reconciliation check found no room', () => {
     const facts = [
       ...firstLife(),
       updated({ roomName: 'Stray' }).at(hour + 5),
@@ -79,7 +79,7 @@ describe('a destroy that follows a destroy', () => {
     expect(listLives(facts)).toEqual([1, 1, 1, 1, 2])
   })
 
-  it('reports the status and the owner as unknown between the two destroys', () => {
+  it('reports the status and the owner as unknown between the two callbacks', () => {
     const room = foldRoom([...firstLife(), destroyed().at(3 * hour)])
     const bounds = { after: at(hour), by: at(3 * hour) }
     const { state, uncertain } = getRoomStateAsOf(room, { at: at(2 * hour) })
@@ -91,7 +91,7 @@ describe('a destroy that follows a destroy', () => {
     expect(findOwnerAt(room.facts, { at: at(2 * hour) }).is).toBe('perhaps-back')
   })
 
-  it('gives the same life when the room was compacted before the second destroy', () => {
+  it('produces the same state if the room was compacted before the second callback', () => {
     const strays = [updated({ roomName: 'Encore' }).at(2 * hour), metadataSet({ topic: 'jazz' }).at(2 * hour + minute)]
     const checks = [0, 1000].map((ms) => observed(false).at(2 * hour + 2 * minute + ms, byCheck))
     const before = foldRoom([...firstLife(), ...strays, ...checks])
@@ -101,7 +101,7 @@ describe('a destroy that follows a destroy', () => {
     expect(evolveRoom(compacted, second).life?.info).toEqual({ roomName: 'Encore' })
   })
 
-  it('sets the start of the life when the lost create arrives late', () => {
+  it("sets the broadcast's start time when the missing create callback arrives late", () => {
     const facts = [...firstLife(), ownerChanged('ben', 'cid').at(2.5 * hour), destroyed().at(3 * hour), created('ben').at(2 * hour)]
     expect(foldRoom(facts).life).toMatchObject({ life: 2, origin: 'created', createdAt: at(2 * hour), owner: 'cid' })
   })

@@ -15,7 +15,7 @@ import {
 import { append, at, created, fact, observed, getOperation, ownerChanged, updated } from './fixtures.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
-describe('operations of any kind, with any facts and checks', () => {
+describe('resolving any operation after any sequence of events', () => {
   const info = fc.record({ roomName: fc.constantFrom('a', 'b'), category: fc.constantFrom([1], [2]) }, { requiredKeys: [] })
   const owner = fc.constantFrom('anna', 'ben', 'eva')
   const callbackFact: fc.Arbitrary<Fact> = fc.oneof(
@@ -31,7 +31,7 @@ describe('operations of any kind, with any facts and checks', () => {
   const kinds = fc.constantFrom(...(Object.keys(defaultParameters) as RequestType[]))
   const facts = fc.array(fc.tuple(callbackFact, fc.integer({ min: 0, max: 50_000 })), { maxLength: 4 })
 
-  it('confirms a contradicted operation only with evidence from a later fact, and gives the same result in historical queries', () => {
+  it('confirms an operation that reconciliation contradicts only if a later event proves it succeeded', () => {
     fc.assert(
       fc.property(kinds, facts, checkResult, (kind, others, observation) => {
         const events = [
@@ -54,7 +54,7 @@ describe('operations of any kind, with any facts and checks', () => {
     )
   })
 
-  it('resolves an operation the same way regardless of the order in which facts arrive', () => {
+  it('resolves an operation the same way regardless of the order in which events arrive', () => {
     fc.assert(
       fc.property(
         kinds,
@@ -76,7 +76,7 @@ describe('operations of any kind, with any facts and checks', () => {
     )
   })
 
-  it('confirms an operation after a check that does not contradict it', () => {
+  it('confirms an operation when reconciliation does not contradict it', () => {
     fc.assert(
       fc.property(kinds, checkResult, (kind, checkFact) => {
         const state = foldRoom(acceptedOperationEvents(kind))

@@ -45,7 +45,7 @@ describe('an operation that the vendor accepted but did not carry out', () => {
     })
   })
 
-  it.each(contradictions)('rejects %s (%s) that is contradicted by the check %j', (_, kind, observation) => {
+  it.each(contradictions)('rejects %s (%s) when reconciliation returns %j', (_, kind, observation) => {
     expect(contradicts(acceptedOperationEvents(kind), observation)).toBe(true)
     const stored = recordedCheck(observation)
     expect(foldOperation([...acceptedOperationEvents(kind), stored])).toMatchObject({
@@ -58,13 +58,13 @@ describe('an operation that the vendor accepted but did not carry out', () => {
     })
   })
 
-  it.each(agreements)('confirms %s (%s) after the check %j, with unverified fields %j', (_, kind, observation, unverified) => {
+  it.each(agreements)('confirms %s (%s) when reconciliation returns %j, leaving %j unverified', (_, kind, observation, unverified) => {
     expect(contradicts(acceptedOperationEvents(kind), observation)).toBe(false)
     const { status, confirmation } = foldOperation([...acceptedOperationEvents(kind), recordedCheck(observation)])
     expect([status, confirmation?.unverified]).toEqual(['confirmed', unverified])
   })
 
-  it('leaves an operation open after a contradicting check if the vendor never accepted it', () => {
+  it('leaves an operation pending if reconciliation contradicts it but the vendor never accepted it', () => {
     const [before, request] = acceptedOperationEvents('OwnerChangeRequested')
     expect(foldOperation([before!, request!, recordedCheck(observed(true, 'anna'))])).toMatchObject({
       status: 'requested',
@@ -80,7 +80,7 @@ describe('an operation that the vendor accepted but did not carry out', () => {
     expect(contradicts(events, observed(true, 'anna', { roomName: 'c', category: [2] }))).toBe(true)
   })
 
-  it('stays rejected when a matching check or callback arrives later', () => {
+  it('stays rejected even if a later callback or reconciliation check matches the request', () => {
     const events = [...acceptedOperationEvents('OwnerChangeRequested'), rejectedBy()]
     for (const late of [recordedCheck(observed(true, 'ben')), ownerChanged('anna', 'ben').at(12_000, { operationId: 'op' })]) {
       expect(foldOperation([...events, late])).toMatchObject({ status: 'rejected', cause: 'accepted-but-not-done', confirmation: null })

@@ -53,30 +53,30 @@ describe('decideObservation', () => {
     after.when(decideCheck(response, 950_000)).records()
   })
 
-  it('records a destroy without a cause if the room is gone', () => {
+  it('stores RoomDestroyed without a cause if the room is gone', () => {
     const after = room.when(missing).records(destroyed(null), observed(false))
     after.is({ status: 'destroyed', destroyCause: null, destroyedAt: checkedAt })
   })
 
-  it('adopts a room that the ledger does not know', () => {
+  it('starts tracking a room that is not in the ledger yet', () => {
     const after = given()
       .when(decideCheck({ owner: 'anna', info: { roomName: 'a' } }))
       .records(observed(true, 'anna', { roomName: 'a' }))
     after.is({ life: 1, origin: 'observed', owner: 'anna', createdAt: null, status: 'active' })
   })
 
-  it('begins a new life with only an observation if a destroyed room exists again', () => {
+  it('stores only RoomObserved and starts a new broadcast when a destroyed room reappears', () => {
     const check = room.and(destroyed().at(5000)).when(decideCheck({ owner: 'ben', info: { roomName: 'b' } }))
     check.records(observed(true, 'ben', { roomName: 'b' })).is({ life: 2, origin: 'observed', owner: 'ben', info: { roomName: 'b' } })
   })
 
-  it('records nothing when the same check is decided again', () => {
+  it('stores nothing when the same reconciliation result is processed twice', () => {
     const check = decideCheck({ owner: 'ben' })
     room.when(check).records(ownerChanged('anna', 'ben'), observed(true, 'ben')).when(check).records()
   })
 })
 
-describe('occurredAfter of a change that a check found', () => {
+describe('occurredAfter of a change found by reconciliation', () => {
   const getLowerBounds = (response: Parameters<typeof decideCheck>[0], ...events: readonly RoomEvent[]) =>
     Object.fromEntries(
       room
@@ -86,13 +86,13 @@ describe('occurredAfter of a change that a check found', () => {
     )
   const renamed = updated({ roomName: 'b' }).at(4000)
 
-  it('is the time of the last fact that reported the owner', () => {
+  it('is the time of the last event that reported the owner', () => {
     const others = [renamed, observed(true, undefined, { roomName: 'b' }).at(5000)]
     expect(getLowerBounds({ owner: 'ben' }, ...others).OwnerChanged).toBe(at(0))
     expect(getLowerBounds({ owner: 'ben' }, ownerChanged('anna', 'eva').at(3000), ...others).OwnerChanged).toBe(at(3000))
     expect(getLowerBounds({ owner: 'ben' }, observed(true, 'anna').at(6000), ...others).OwnerChanged).toBe(at(6000))
   })
-  it('is the time of the last fact that reported the changed field', () => {
+  it('is the time of the last event that reported the changed field', () => {
     const others = [renamed, ownerChanged('anna', 'ben').at(5000)]
     expect(getLowerBounds({ info: { category: [2] } }, ...others).RoomUpdated).toBe(at(0))
     expect(getLowerBounds({ info: { roomName: 'c' } }, ...others).RoomUpdated).toBe(at(4000))
@@ -107,13 +107,13 @@ describe('occurredAfter of a change that a check found', () => {
         .decided.map(({ metadata }) => metadata.occurredAfter),
     ).toEqual([undefined])
   })
-  it('is the time of the last fact of any type if the room is gone or exists again', () => {
+  it('is the time of the last event of any type if the room has disappeared or reappeared', () => {
     expect(getLowerBounds({ exists: false }, renamed).RoomDestroyed).toBe(at(4000))
     expect(getLowerBounds({}, renamed, destroyed().at(6000)).RoomObserved).toBe(at(6000))
   })
 })
 
-describe('a check that resolves an operation', () => {
+describe('a reconciliation check that resolves an operation', () => {
   const buildRequest = (type: Parameters<typeof requested>[0], parameters: object): RoomEvent => requested(type, 'op', parameters, 1000)
   /** Adds events to an existing room, then runs a check for the operation. */
   const resolveOperation = (events: readonly RoomEvent[], response: Partial<Observation>, known = room) => {
@@ -122,7 +122,7 @@ describe('a check that resolves an operation', () => {
     return { decided: check.decided.map(({ event, metadata }) => [event.type, metadata.operationId]), operation: operations[0]!, life }
   }
 
-  it('attributes both the change and the observation to an update of a field that has no callback', () => {
+  it('attributes both the change and the observation to an update that triggers no callback', () => {
     const noticed = observed(true, 'anna', { notice: 'before' }).at(500)
     const { decided, operation } = resolveOperation([noticed, buildRequest('RoomUpdateRequested', { notice: 'n' }), accepted('op')], {
       owner: 'ben',
@@ -137,7 +137,7 @@ describe('a check that resolves an operation', () => {
     expect(operation.confirmation).not.toHaveProperty('unverified')
   })
 
-  it('confirms an update that changed nothing with only the observation', () => {
+  it('confirms a no-op update using only the RoomObserved event', () => {
     const { decided, operation } = resolveOperation([buildRequest('RoomUpdateRequested', { roomName: 'a' })], { info: { roomName: 'a' } })
     expect(decided).toEqual([['RoomObserved', 'op']])
     expect(operation).toMatchObject({ status: 'confirmed', seen: ['roomName'] })
@@ -150,7 +150,7 @@ describe('a check that resolves an operation', () => {
     expect(operation).toMatchObject({ status: 'confirmed', confirmation: { unverified: ['notice'] } })
   })
 
-  it('confirms an owner change with the OwnerChanged fact', () => {
+  it('confirms an owner change with the OwnerChanged event', () => {
     const { decided, operation } = resolveOperation([buildRequest('OwnerChangeRequested', { newOwner: 'ben' })], { owner: 'ben' })
     expect(decided).toEqual([
       ['OwnerChanged', 'op'],
@@ -159,7 +159,7 @@ describe('a check that resolves an operation', () => {
     expect(operation).toMatchObject({ status: 'confirmed', confirmation: { eventId: 'check-900000-OwnerChanged' } })
   })
 
-  it('rejects an accepted owner change if the room is gone, and does not attribute the destroy to it', () => {
+  it('rejects an accepted owner change if the room is gone, and does not link RoomDestroyed to the operation', () => {
     const { decided, operation } = resolveOperation([buildRequest('OwnerChangeRequested', { newOwner: 'ben' }), accepted('op')], {
       exists: false,
     })
@@ -170,7 +170,7 @@ describe('a check that resolves an operation', () => {
     expect(operation).toMatchObject({ status: 'rejected', cause: 'accepted-but-not-done', seen: [], confirmation: null })
   })
 
-  it('confirms a create and adopts the room', () => {
+  it('confirms a create command and starts tracking the room', () => {
     const response = { owner: 'anna', info: { roomName: 'a' } }
     const { operation, life: after } = resolveOperation(
       [buildRequest('RoomCreationRequested', { owner: 'anna', roomName: 'a' })],
@@ -184,7 +184,7 @@ describe('a check that resolves an operation', () => {
   it.each([
     ['a known', room, ['RoomDestroyed', 'RoomObserved']],
     ['an unknown', given(), ['RoomObserved']],
-  ])('confirms the destroy of %s room that is gone', (_, known, types) => {
+  ])('confirms a destroy command for %s room that no longer exists', (_, known, types) => {
     const { decided, operation } = resolveOperation([buildRequest('RoomDestructionRequested', {})], { exists: false }, known)
     expect(decided).toEqual(types.map((type) => [type, 'op']))
     expect(operation).toMatchObject({ status: 'confirmed', confirmation: { source: 'reconciliation' } })

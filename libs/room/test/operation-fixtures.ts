@@ -19,7 +19,7 @@ export const acceptedOperationEvents = (kind: RequestType, parameters = defaultP
 export const rejectedBy = (vendor: object = { errorCode: 0 }): RoomEvent =>
   recorded({ type: 'RequestRejected', data: { operationId: 'op', vendor, cause: 'accepted-but-not-done' } }, { source: 'command' })
 
-/** Builds a check that is attributed to the operation whatever it observed, as earlier releases did. */
+/** Builds a reconciliation event that is attributed to the operation regardless of its result, as earlier releases did. */
 export const recordedCheck = (seen: Fact): RoomEvent =>
   fact(seen, 60_000, { source: 'reconciliation', timeSource: 'observed', operationId: 'op' })
 export const foldOperation = (events: readonly RoomEvent[]): Operation => getOperation(foldRoom(events), 'op')

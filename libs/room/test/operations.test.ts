@@ -131,27 +131,27 @@ describe('an update of several fields', () => {
     ])
     expect(operation).toMatchObject({ status: 'accepted', seen: ['roomName', 'category'], confirmation: null })
   })
-  it('is confirmed by the fact that reports its last field', () => {
+  it('is confirmed by the event that reports its last field', () => {
     const last = attributedFact(updated({ notice: 'n' }), 40)
     expect(operationOf([update, attributedFact(updated({ roomName: 'x', category: [1] }), 30), last])).toMatchObject({
       status: 'confirmed',
       confirmation: { eventId: last.id },
     })
   })
-  it('is confirmed with no unverified fields by a check that shows the remaining ones', () => {
+  it('is fully confirmed when reconciliation verifies the remaining fields', () => {
     const check = reconciled(observed(true, 'anna', { notice: 'n', roomName: 'later' }), 50)
     const { status, confirmation: by } = operationOf([update, attributedFact(updated({ roomName: 'x', category: [1] }), 30), check])
     expect([status, by]).toEqual(['confirmed', expect.objectContaining({ eventId: check.id, source: 'reconciliation' })])
     expect(by).not.toHaveProperty('unverified')
   })
-  it('is confirmed by a check that omits some fields, and lists them as unverified', () => {
+  it('lists fields as unverified when the confirming reconciliation check omits them', () => {
     const check = reconciled(observed(true, 'anna', { roomName: 'x' }), 50)
     expect(operationOf([update, check])).toMatchObject({ status: 'confirmed', confirmation: { unverified: ['category', 'notice'] } })
   })
 })
 
-describe('confirming a create or a destroy', () => {
-  it('confirms a create with the observation rather than a partial change, and lists unverified fields', () => {
+describe('confirming create and destroy commands', () => {
+  it('waits for RoomObserved to confirm a create command, and lists unverified fields', () => {
     const create = requested('RoomCreationRequested', 'op', { owner: 'anna', roomName: 'x', seatTemplate: 's', category: [1] }, 10)
     const drift = reconciled(updated({ roomName: 'x' }), 50)
     const check = reconciled(observed(true, 'anna', { roomName: 'x' }), 50)
@@ -161,13 +161,13 @@ describe('confirming a create or a destroy', () => {
       confirmation: { eventId: check.id, unverified: ['category'] },
     })
   })
-  it('fully confirms a create with a callback that omits requested fields', () => {
+  it('fully confirms a create command even if the callback omits requested fields', () => {
     const create = requested('RoomCreationRequested', 'op', { owner: 'anna', roomName: 'x' }, 10)
     const operation = operationOf([create, attributedFact(created('anna'), 20)])
     expect(operation.status).toBe('confirmed')
     expect(operation.confirmation).not.toHaveProperty('unverified')
   })
-  it('confirms a destroy when a check finds no room', () => {
+  it('confirms a destroy command when reconciliation finds no room', () => {
     const destroy = requested('RoomDestructionRequested', 'op', {}, 10)
     expect(operationOf([destroy, reconciled(observed(false), 50)])).toMatchObject({ status: 'confirmed', seen: ['destroyed'] })
   })
@@ -201,7 +201,7 @@ describe('getLifeStatistics', () => {
     expect(getStatistics([created('anna').at(0), destroy, acceptance, destroyed().at(30)])).toEqual(nothing)
     expect(getStatistics([created('anna').at(0), destroy, acceptance, end, created('anna').at(40)])).toEqual(nothing)
   })
-  it('adds the cause and statistics from a callback that arrives after a check found the room gone', () => {
+  it('adds the cause and statistics from a callback that arrives after reconciliation found the room gone', () => {
     const found = reconciled(destroyed(null), 30)
     const callback = fact({ type: 'RoomDestroyed', data: { roomId: 'r', cause: 'DestroyBySystem', statistics } }, 40)
     const events = [created('anna').at(0), found, callback]

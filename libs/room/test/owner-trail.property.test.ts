@@ -31,8 +31,8 @@ const chain = fc.uniqueArray(fc.stringMatching(/^[a-z]{1,3}$/), { minLength: 2, 
   }),
 )
 
-describe('the owner trail for any facts', () => {
-  it('has the same items in any recording order, except for revision and late', () => {
+describe('the owner trail for any sequence of events', () => {
+  it('has the same items in any recording order, apart from the `revision` and `late` fields', () => {
     fc.assert(
       fc.property(inAnyOrder, ({ all, again }) => {
         const bare = ({ items, ...rest }: OwnerTrail) => ({
@@ -45,7 +45,7 @@ describe('the owner trail for any facts', () => {
     )
   })
 
-  it("ends with the room's current owner, whose period is open exactly while the room exists", () => {
+  it('ends with the current owner, whose period stays open until the room is destroyed', () => {
     fc.assert(
       fc.property(trailFacts, (all) => {
         const { life } = foldRoom(all)
@@ -58,7 +58,7 @@ describe('the owner trail for any facts', () => {
     )
   })
 
-  it('ends each period where the next one in that life begins, or within the same bounds', () => {
+  it('ends each ownership period where the next one in the same broadcast begins', () => {
     fc.assert(
       fc.property(trailFacts, (all) => {
         const { items } = trailOf(all)
@@ -76,7 +76,7 @@ describe('the owner trail for any facts', () => {
     )
   })
 
-  it('has a gap before each owner whose succession was not reported', () => {
+  it('has a gap wherever an owner change was not reported', () => {
     fc.assert(
       fc.property(trailFacts, (all) => {
         const { items, gaps, continuous } = trailOf(all)
@@ -97,7 +97,7 @@ describe('the owner trail for any facts', () => {
     )
   })
 
-  it('has one gap if any change but the last is lost, and none once that change arrives', () => {
+  it('has one gap when an intermediate owner change is lost, and closes it when the change arrives', () => {
     fc.assert(
       fc.property(chain, fc.nat(), (all, pick) => {
         fc.pre(all.length > 2)
@@ -112,7 +112,7 @@ describe('the owner trail for any facts', () => {
     )
   })
 
-  it('marks a change as late exactly if it was recorded after a newer one', () => {
+  it('marks a change as late if and only if it was recorded after a newer one', () => {
     fc.assert(
       fc.property(
         chain.chain((all) => fc.shuffledSubarray(all, { minLength: all.length, maxLength: all.length })),

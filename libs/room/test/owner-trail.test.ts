@@ -13,7 +13,7 @@ const annaToBenAt = (ms: number) => ownerChanged('anna', 'ben').at(ms)
 const benToCarlaAt = (ms: number) => ownerChanged('ben', 'carla').at(ms)
 
 describe('the owner trail', () => {
-  it('is empty and continuous if there are no facts', () => {
+  it('is empty and continuous if there are no events', () => {
     expect(trailOf()).toEqual({ items: [], continuous: true, gaps: [] })
   })
 
@@ -61,7 +61,7 @@ describe('the owner trail', () => {
     ])
   })
 
-  it('infers the previous owner if the first fact is an owner change', () => {
+  it('infers the previous owner if the first event is an owner change', () => {
     const trail = trailOf(annaToBenAt(10))
     expect(rows(trail)).toEqual([
       [1, null, 'anna', null, at(10), 'inferred', false],
@@ -104,8 +104,8 @@ describe('the owner trail', () => {
   })
 })
 
-describe('the owner trail across lives', () => {
-  it('ends the last period at the destroy and ignores later changes', () => {
+describe('the owner trail of a room that is destroyed and re-created', () => {
+  it('ends the last period when the room is destroyed, and ignores later changes', () => {
     const trail = trailOf(annaAt(0), annaToBenAt(10), destroyed().at(30), benToCarlaAt(40), destroyed().at(50))
     expect(rows(trail)).toEqual([
       [1, null, 'anna', at(0), at(10), 'first', false],
@@ -121,13 +121,13 @@ describe('the owner trail across lives', () => {
     ])
   })
 
-  it('bounds the end of a life by the next create until its lost destroy arrives', () => {
+  it("uses the next creation as the upper bound of a broadcast's end until its destroy callback arrives", () => {
     const facts = [annaAt(0), created('eva').at(40)]
     expect(trailOf(...facts).items[0]).toMatchObject({ to: 'anna', since: at(0), until: null, untilWithin: { after: at(0), by: at(40) } })
     expect(rows(trailOf(...facts, destroyed().at(30)))[0]).toEqual([1, null, 'anna', at(0), at(30), 'first', false])
   })
 
-  it('adds a late change to its own life and leaves the next life unchanged', () => {
+  it('adds a late change to the earlier broadcast and leaves the next one unchanged', () => {
     expect(rows(trailOf(annaAt(0), benToCarlaAt(20), destroyed().at(30), created('eva').at(40), annaToBenAt(10)))).toEqual([
       [1, null, 'anna', at(0), at(10), 'first', false],
       [1, 'anna', 'ben', at(10), at(20), 'continuous', true],
@@ -136,25 +136,25 @@ describe('the owner trail across lives', () => {
     ])
   })
 
-  it('drops a change when a late destroy turns out to precede it', () => {
+  it('drops an owner change when a late callback shows that the room was already destroyed', () => {
     expect(rows(trailOf(annaAt(0), annaToBenAt(20), destroyed().at(10)))).toEqual([[1, null, 'anna', at(0), at(10), 'first', false]])
   })
 
-  it('is empty if no fact reports an owner', () => {
+  it('is empty if no event reports an owner', () => {
     expect(trailOf(metadataSet({ k: 'v' }).at(0), destroyed().at(10), reconciled(observed(false), 20)).items).toEqual([])
     expect(trailOf(reconciled(observed(false), 0)).items).toEqual([])
   })
 })
 
 describe('owners found by reconciliation checks', () => {
-  it('leaves the start unknown for the first owner of an adopted room', () => {
+  it("leaves the first owner's start time unknown for a newly discovered room", () => {
     expect(rows(trailOf(reconciled(observed(true, 'anna'), 10), annaToBenAt(20)))).toEqual([
       [1, null, 'anna', null, at(20), 'first', false],
       [1, 'anna', 'ben', at(20), null, 'continuous', false],
     ])
   })
 
-  it('sets the start when the create of an adopted room arrives late', () => {
+  it('sets the start time when the create callback of a discovered room arrives late', () => {
     expect(rows(trailOf(reconciled(observed(true, 'anna'), 10), annaAt(0)))).toEqual([[1, null, 'anna', at(0), null, 'first', false]])
   })
 
@@ -184,7 +184,7 @@ describe('owners found by reconciliation checks', () => {
     expect(gaps).toMatchObject([{ expected: 'anna', found: 'ben' }])
   })
 
-  it('replaces a change that a check found with its late callback', () => {
+  it('replaces a discovered owner change when its callback arrives late', () => {
     const { items, continuous } = trailOf(annaAt(0), reconciled(ownerChanged('anna', 'ben'), 20), annaToBenAt(10))
     expect(items.map(({ to, since, source, late }) => [to, since, source, late])).toEqual([
       ['anna', at(0), 'callback', false],

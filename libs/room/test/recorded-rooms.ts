@@ -98,7 +98,10 @@ const withMonotonicRecordingTimes = (events: readonly RoomEvent[]): readonly Roo
   })
 }
 
-/** Dates a check by its recording time, with a lower bound after every earlier fact, so that no earlier callback reports its change. */
+/**
+ * Timestamps a reconciliation event with its recording time. Its lower bound is after all earlier events, so no earlier callback can
+ * report the same change.
+ */
 const withCheckTimes = (event: RoomEvent, index: number, events: readonly RoomEvent[]): RoomEvent => {
   const { source, recordedAt } = event.metadata
   if (source !== 'reconciliation') {

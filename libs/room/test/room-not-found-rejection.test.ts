@@ -14,7 +14,7 @@ const request = (): RoomEvent => requested('OwnerChangeRequested', 'op', { newOw
 const roomCreated = (): RoomEvent => created('anna').at(0)
 const notFoundEvents = (): RoomEvent[] => [roomCreated(), request(), rejected(1)]
 
-describe('a "room not found" rejection for a room that the ledger has', () => {
+describe('a "room not found" rejection for a known room', () => {
   it.each<[string, () => RoomEvent[], boolean]>([
     ['the rejection alone', notFoundEvents, true],
     ['the rejection and a later owner change', () => [...notFoundEvents(), ownerChanged('anna', 'eva').at(2000)], true],
@@ -35,7 +35,7 @@ describe('a "room not found" rejection for a room that the ledger has', () => {
   it.each([
     ['finds the room unchanged', { exists: true, owner: 'anna', info: {} }, [observed(true, 'anna', {})]],
     ['finds no room', { exists: false }, [destroyed(null), observed(false)]],
-  ])('records one check that %s, after which no reconciliation is needed', (_, response, expected) => {
+  ])('needs no further reconciliation after one check that %s', (_, response, expected) => {
     const room = given(...notFoundEvents())
       .when(decideCheck(response))
       .records(...expected)

@@ -89,8 +89,8 @@ export const getTrueOwnerAt = ({ truth }: VendorHistory, ms: number): string | n
   truth.findLast((change) => change.ms <= ms)?.owner ?? null
 
 /**
- * True if the ledger has a fact about the room (or, with `isOwnerNamed`, about its owner) between `ms` and the end of that life. Without
- * such a fact, the ledger cannot detect a lost owner change or an entirely lost life.
+ * True if the ledger has an event about the room between `ms` and the end of that broadcast. With `isOwnerNamed`, the event must mention
+ * the owner. Without such an event, the ledger cannot detect a lost owner change or an entirely lost broadcast.
  */
 export const hasEvidenceOfOwner = ({ truth, ledger }: VendorHistory, ms: number, isOwnerNamed: boolean): boolean => {
   const gone = truth.find((change) => change.ms > ms && change.owner === null)?.ms ?? Infinity

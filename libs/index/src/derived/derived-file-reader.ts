@@ -5,7 +5,7 @@ import type { DerivedFileOptions } from './derived-file.js'
 import type { Projector } from './projector.js'
 
 /**
- * Reads a derived file over a separate connection from the projector's, which may be in another thread.
+ * Opens a read-only connection to a read-model database. The projector has its own connection, possibly in another thread.
  * @param projector writes the file. Stopping the reader also stops the projector.
  * @param createReader prepares the queries. It is called again whenever the file has been replaced.
  */
@@ -55,7 +55,7 @@ export const openDerivedFileReader = <Reader>(
     /** Returns an ID that changes whenever the file is replaced or its rows are rewritten. */
     fileId: (): string => projector.status().fileId,
     /**
-     * Waits until the file has reached the current end of the log. Returns false on timeout.
+     * Waits until the projector has processed every event that is currently in the log. Returns false on timeout.
      * @throws StoreUnavailable
      */
     catchUp: async (timeoutMs: number): Promise<boolean> => projector.waitFor(await store.head(), timeoutMs),

@@ -14,7 +14,7 @@ import {
 } from '#store/sqlite-file'
 import { isBuiltFromStore, logCheckpointTable, readLogCheckpoint } from './log-checkpoint.js'
 
-/** The tables of a derived file, not including the checkpoint table. */
+/** The tables of a read-model database, not including the checkpoint table. */
 export interface DerivedFileSchema {
   /** Increment this whenever the tables or their contents change. A file with a different version is rebuilt. */
   readonly formatVersion: number
@@ -30,9 +30,9 @@ export interface DerivedFileOptions {
 }
 
 /**
- * Opens a SQLite file that can be rebuilt from the event log at any time, so it never holds the only copy of anything. If the file is
- * missing, corrupt, or modified, has a different version, or was built from a different log, it is replaced with an empty one. The reason
- * for discarding a file is logged.
+ * Opens a read-model database: a SQLite file that can be rebuilt from the event log at any time. The file is replaced with an empty one if
+ * it is missing, corrupt, or modified, has a different version, or was built from a different log. The reason for discarding a file is
+ * logged.
  * @throws StoreUnavailable
  * @throws Error if another process has the file open, or its directory is not writable
  */
@@ -136,7 +136,7 @@ const findRebuildReason = async (db: DatabaseSync, file: string, { formatVersion
 const describeSchema = (db: DatabaseSync): string =>
   JSON.stringify(db.prepare('SELECT name, sql FROM sqlite_schema WHERE sql IS NOT NULL ORDER BY name').all())
 
-/** Creates a derived file with empty tables, deleting any existing file at that path. */
+/** Creates a read-model database with empty tables, deleting any existing file at that path. */
 export const createDerivedFile = (file: string, { formatVersion, tables }: DerivedFileSchema): DatabaseSync => {
   using _ = acquireFileSwapLock()
   for (const suffix of ['', '-wal', '-shm', '-journal', '-seal']) {
@@ -153,7 +153,10 @@ export const createDerivedFile = (file: string, { formatVersion, tables }: Deriv
   }
 }
 
-/** Durability is relaxed. A power failure may lose the latest rows, but it loses their checkpoint too, so they are rebuilt from the log. */
+/**
+ * Durability is relaxed for speed. A power failure may lose the latest rows, but the checkpoint is rolled back with them, so the projector
+ * writes them again.
+ */
 const connectionPragmas = `
   PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;
   PRAGMA journal_size_limit = ${64 * 1024 * 1024}; PRAGMA cache_size = ${-16 * 1024};`

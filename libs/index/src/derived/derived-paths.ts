@@ -1,10 +1,10 @@
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** Returns the path of a derived file. All of them are in one directory, which is safe to delete while the service is stopped. */
+/** Returns the path of a read-model database. They all share one directory, which is safe to delete while the service is stopped. */
 export const derivedFilePath = (dataDir: string, name: string): string => join(dataDir, 'derived', `${name}.db`)
 
-/** Moves derived files from next to the ledger, where earlier releases stored them, into the `derived` directory. */
+/** Moves read-model databases into the `derived` directory. Earlier releases stored them directly in the data directory. */
 export const moveLegacyDerivedFiles = (dataDir: string, names: readonly string[]): void => {
   for (const name of names) {
     const legacyPath = join(dataDir, `${name}.db`)
@@ -23,7 +23,7 @@ export const moveLegacyDerivedFiles = (dataDir: string, names: readonly string[]
   }
 }
 
-/** Deletes a derived file and its companion files from both the current and the legacy location. */
+/** Deletes a read-model database and its companion files from both the current and the legacy location. */
 export const removeDerivedFile = (dataDir: string, name: string): void => {
   for (const path of [join(dataDir, `${name}.db`), derivedFilePath(dataDir, name)]) {
     for (const suffix of ['-seal', '-wal', '-shm', '-lock', '']) {

@@ -1,6 +1,6 @@
 /**
- * Infrastructure for derived files: SQLite read models that a projector builds from the event log, usually in a worker thread. Start with
- * `open-projector.ts`, which writes a file, and `derived-file-reader.ts`, which reads it.
+ * Infrastructure for read-model databases ("derived files"). A projector builds each SQLite file from the event log, usually in a worker
+ * thread. Start with `open-projector.ts`, which writes a file, and `derived-file-reader.ts`, which reads it.
  */
 export { createDerivedFile, type DerivedFileOptions, type DerivedFileSchema } from './derived-file.js'
 export { derivedFilePath, moveLegacyDerivedFiles, removeDerivedFile } from './derived-paths.js'

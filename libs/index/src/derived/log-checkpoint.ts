@@ -1,10 +1,10 @@
 import type { DatabaseSync } from 'node:sqlite'
 import type { EventLog, RecordedEvent } from '#store'
 
-/** The last event that has been applied to a derived file. */
+/** The last event that has been applied to a read-model database. */
 export type LogCheckpoint = Pick<RecordedEvent, 'position' | 'stream' | 'revision' | 'id'>
 
-/** The SQL that creates the checkpoint table, which every derived file has. */
+/** The SQL that creates the checkpoint table, which every read-model database has. */
 export const logCheckpointTable =
   'CREATE TABLE checkpoint (position TEXT NOT NULL, stream TEXT NOT NULL, revision INTEGER NOT NULL, event_id TEXT NOT NULL) STRICT;'
 

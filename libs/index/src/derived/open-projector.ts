@@ -18,7 +18,7 @@ const compactionCatchUpTimeoutMs = 10_000
  */
 const walCheckpointPages = { following: 1_000, catchingUp: 15_000 }
 
-/** Applies events to the tables of a derived file. */
+/** Applies events to the tables of a read-model database. */
 export interface DerivedFileWriter {
   /** Applies the events and saves the last one as the checkpoint, in one transaction. */
   writeBatch(events: readonly RecordedEvent[]): void | Promise<void>
@@ -36,8 +36,8 @@ export interface ProjectorOptions extends DerivedFileOptions {
 }
 
 /**
- * Opens a projector, which keeps a derived file (see `openDerivedFile`) up to date with the event log once it is started. Use
- * `openDerivedFileReader` to read the file.
+ * Opens a projector. Once started, it keeps a read-model database (see `openDerivedFile`) up to date with the event log. Use
+ * `openDerivedFileReader` to query the database.
  * @param prefixes selects the streams that the file is built from
  * @param createWriter is called again whenever the file has been replaced
  * @throws StoreUnavailable
@@ -166,7 +166,7 @@ export const openProjector = async (
     stopController = new AbortController()
     following = follow(stopController.signal)
   }
-  // Starting, stopping, and maintenance are serialized, so that one task never writes to rows that another is discarding.
+  // Starting, stopping, and maintenance are serialized, so that no task writes rows while another task is discarding them.
   const mutex = new KeyedMutex()
   /** Stops following the log after the current batch, runs the task, and then resumes. */
   const withFollowingPaused = (task: (wasFollowing: boolean) => void | Promise<void>): Promise<void> =>
@@ -208,7 +208,7 @@ export const openProjector = async (
     rebuild: () =>
       withFollowingPaused((wasFollowing) => {
         if (wasFollowing) {
-          // Leave the replacement to the follow loop, which retries if it fails.
+          // Let the subscription loop replace the file, because the loop retries on failure.
           needsReplacement = true
         } else {
           replace()

@@ -9,7 +9,7 @@ export interface ProjectorStatus {
   readonly fileId: string
 }
 
-/** Follows the event log and maintains a derived file, in this thread or in a worker thread. */
+/** Subscribes to the event log and keeps a read-model database up to date, in this thread or in a worker thread. */
 export interface Projector {
   /** Starts following the log from the last checkpoint. If the store is unavailable, retries until it responds. */
   start(): Promise<void>

@@ -156,7 +156,7 @@ export const startProjectorThread = async (spawn: () => ProjectorThread, logger:
         compact: () => sendRequest({ name, method: 'compact' }),
       }
     },
-    /** Closes the derived files cleanly and ends the thread. */
+    /** Closes the read-model databases cleanly and ends the thread. */
     stop: async (): Promise<void> => {
       isStopping = true
       if (isOpen) {

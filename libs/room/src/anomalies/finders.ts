@@ -12,8 +12,8 @@ export interface AnomalyOptions {
 }
 
 /**
- * Finds callbacks whose previous owner differs from the last known owner, which means that a change is missing. Changes that only a check
- * revealed are left to `findUnreportedOwners`.
+ * Finds callbacks whose previous owner differs from the last known owner, which means that a change is missing. `findUnreportedOwners`
+ * handles the changes that only reconciliation discovered.
  */
 const findOwnerGaps = ({ facts, snapshot }: AnomalySearchInput) => {
   const { items, gaps } = readOwnerTrail(facts.map(toOwnerTrailEntry), {}, snapshot?.from)
@@ -29,7 +29,7 @@ const findOwnerGaps = ({ facts, snapshot }: AnomalySearchInput) => {
   })
 }
 
-/** Finds owner changes that a check discovered, that no callback reported, and that were not requested through this service. */
+/** Finds owner changes that reconciliation discovered, excluding any that a callback reported or that this service requested. */
 const findUnreportedOwners = ({ placed, operations }: AnomalySearchInput) =>
   findReconciledOwnerChanges(placed).filter((change) => !isOwnerRequested(operations, change))
 
@@ -48,8 +48,9 @@ const findLateCallbacks = ({ placed }: AnomalySearchInput, { lateMs }: AnomalyOp
   })
 
 /**
- * Finds changes to a destroyed room with no create in between, and checks that found a destroyed room to exist. A second destroy is not an
- * anomaly, because a check and a callback may both report the same one. `life` is the life that had ended.
+ * Finds signs of activity in a room that was destroyed and not created again: either a reported change, or a reconciliation check that
+ * found the room. A second `RoomDestroyed` event is not an anomaly, because reconciliation and a callback may both report the same
+ * destruction. In each result, `life` is the number of the broadcast that had ended.
  */
 const findChangesAfterDestroy = ({ placed }: AnomalySearchInput) => {
   let lastDestroy: PlacedFact<RecordedFact> | undefined
@@ -82,7 +83,8 @@ const findChangesAfterDestroy = ({ placed }: AnomalySearchInput) => {
 }
 
 /**
- * Finds operations that a check confirmed because no callback had arrived. `unverified` lists the fields that the check could not confirm.
+ * Finds operations that were confirmed by reconciliation because no callback had arrived. `unverified` lists the fields that
+ * reconciliation could not confirm.
  */
 const findConfirmedByReconciliation = ({ operations }: AnomalySearchInput) =>
   operations.flatMap(({ operationId, kind: operation, requestedBy, requestEventId, confirmation }) => {
@@ -95,8 +97,8 @@ const findConfirmedByReconciliation = ({ operations }: AnomalySearchInput) =>
   })
 
 /**
- * Finds operations that the vendor accepted but did not carry out. The evidence is the request and its rejection. Earlier releases recorded
- * no rejection in this case, so for their operations the contradicting check is used instead.
+ * Finds operations that the vendor accepted but did not carry out. The evidence is the request and its rejection. Earlier releases did not
+ * record a rejection in this case, so for their operations the evidence is the reconciliation check that revealed the failure.
  */
 const findAcceptedButNotDone = ({ placed, operations, calls }: AnomalySearchInput) =>
   operations.flatMap(({ operationId, kind: operation, requestedBy, requestEventId, cause }) => {
@@ -111,7 +113,7 @@ const findAcceptedButNotDone = ({ placed, operations, calls }: AnomalySearchInpu
       : []
   })
 
-/** Finds facts with an implausible vendor timestamp (`claimedAt`). Such facts are ordered by their receipt time. */
+/** Finds events with an implausible vendor timestamp (`claimedAt`). These events are ordered by their receipt time instead. */
 const findImplausibleTimes = ({ placed }: AnomalySearchInput) =>
   placed.flatMap(({ fact, life }) => {
     const { claimedAt } = fact.metadata

@@ -8,8 +8,8 @@ import { getActorKey } from './operators-new-to-room.js'
 import { runAnomalyFinders, type Anomaly } from './room-anomalies.js'
 
 /**
- * Finds the anomalies that were added between two states of a room, without searching its whole history. This works for most callbacks,
- * which arrive in order, for an active room, from an account that has acted in that room before.
+ * Finds the anomalies that were added between two states of a room, without searching its whole history. This shortcut covers the common
+ * case: a callback arrives in order, the room is active, and the account has made changes to the room before.
  * @returns the new anomalies, or undefined if existing anomalies may have changed and the whole room must be searched
  */
 export const findNewAnomalies = (
@@ -58,7 +58,7 @@ export const findNewAnomalies = (
 }
 
 /**
- * True if the event's actor also caused an earlier event that is not the result of an operation.
+ * True if the event's actor also caused an earlier event. Events that resulted from one of our operations do not count.
  * @param snapshotActors the keys of the actors in the room's snapshot
  */
 const hasActedBefore = (
@@ -78,7 +78,8 @@ const hasActedBefore = (
 const typesWithoutOwner = new Set<RecordedFact['type']>(['RoomUpdated', 'RoomMetadataSet', 'RoomMetadataDeleted', 'RoomAdminsChanged'])
 
 /**
- * True if a fact leaves the owner trail unchanged or only extends it. A change in the same millisecond as the last fact may be reordered.
+ * True if an event leaves the ownership history unchanged or only appends to it. An owner change in the same millisecond as the previous
+ * event does not qualify, because the two may be reordered.
  */
 const continuesOwnerChain = (fact: RecordedFact, owner: string | null, { metadata: { occurredAt } }: RecordedFact): boolean => {
   if (fact.type !== 'OwnerChanged') {
@@ -88,7 +89,10 @@ const continuesOwnerChain = (fact: RecordedFact, owner: string | null, { metadat
   return from === owner && to !== owner && fact.metadata.source === 'callback' && fact.metadata.occurredAt > occurredAt
 }
 
-/** True if an operation has changed that is or was anomalous, or that may explain an owner found by a reconciliation check. */
+/**
+ * True if a change to the operations could add or remove an anomaly. This happens if a changed operation is or was anomalous, or if it
+ * could explain an owner change that reconciliation found.
+ */
 const mayOperationsAffectAnomalies = ({ operations: previousOperations }: RoomState, { facts, operations }: RoomState): boolean => {
   if (operations === previousOperations) {
     return false

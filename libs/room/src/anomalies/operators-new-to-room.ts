@@ -5,23 +5,23 @@ import { getAnomalyTimes, type AnomalySearchInput } from './search-input.js'
 
 /**
  * Finds each actor's first action in a room, in event-time order. An actor is an account, or a credential for this service or the vendor's
- * REST API. The room's very first actor is not an anomaly. A fact that confirms one of our requests counts as the requester's action.
+ * REST API. The room's very first actor is not an anomaly. An event that confirms our own request counts as the requester's action.
  *
  * Each result may include:
- * - `life`: set only for a fact, because a request does not belong to a life.
+ * - `life`: the broadcast number. It is omitted for a request, because requests do not belong to a broadcast.
  * - `onBehalfOf`: the person that the credential claimed to act for.
- * - `namedBefore`: whether an earlier fact listed the account as an owner or administrator of the room.
+ * - `namedBefore`: whether an earlier event listed the account as an owner or administrator of the room.
  */
 export const findOperatorsNewToRoom = (input: AnomalySearchInput) => scanActors(input).operatorsNewToRoom
 
-/** Returns the accounts and credentials that have acted in a room, and the accounts that its facts mention. */
+/** Returns the accounts and credentials that have made changes to a room, and the accounts that the room's events mention. */
 export const collectRoomActors = (input: AnomalySearchInput): RoomActors => scanActors(input).actors
 
 export const getActorKey = ({ kind, id }: Actor): string => JSON.stringify([kind, id])
 
 const scanActors = ({ placed, calls, operations, snapshot }: AnomalySearchInput) => {
   const isAfterSnapshot = ({ metadata }: RoomEvent): boolean => !snapshot || metadata.occurredAt > snapshot.until
-  // The sort is stable, so facts keep their order, and a request sorts after facts with the same time.
+  // The sort is stable, so vendor events keep their order and come before requests with the same timestamp.
   const events = [...placed.map(({ fact }) => fact), ...calls].filter(isAfterSnapshot).toSorted(compareByEventTime)
   const lifeByFactId = new Map(placed.map(({ fact, life }) => [fact.id, life]))
   const operationIds = new Set(operations.map(({ operationId }) => operationId))

@@ -4,7 +4,7 @@ import { maxTimestamp, placeFacts, summarizeFact, type PlacedFact } from '../tim
 
 /** A room's state, prepared once for all anomaly finders. */
 export interface AnomalySearchInput extends Pick<RoomState, 'facts' | 'operations' | 'calls' | 'firstRevision' | 'snapshot'> {
-  /** The facts in event-time order, each with its life. */
+  /** The vendor-reported events in the order they occurred, each with its broadcast number. */
   readonly placed: readonly PlacedFact<RecordedFact>[]
 }
 
@@ -13,7 +13,7 @@ export const toAnomalySearchInput = (state: RoomState): AnomalySearchInput => ({
   placed: placeFacts(state.facts, summarizeFact, state.snapshot?.from).map(withEffectiveTime),
 })
 
-/** Sets a fact's `occurredAt` to the time at which the fact takes effect. */
+/** Sets an event's `occurredAt` to the time at which the event takes effect. */
 const withEffectiveTime = (placed: PlacedFact<RecordedFact>): PlacedFact<RecordedFact> => {
   const { fact, at } = placed
   return { ...placed, fact: { ...fact, metadata: { ...fact.metadata, occurredAt: at } } }

@@ -88,7 +88,7 @@ describe('anomalies for any room', () => {
     )
   })
 
-  it('reports changes after a destroy, none of which affects that life', () => {
+  it('reports changes made after a room is destroyed, without applying them to the room', () => {
     fc.assert(
       fc.property(arbitraryFactsWithActors, (facts) => {
         const changes = findAnomaliesOfKind('changed-after-destroy', facts)
@@ -97,7 +97,7 @@ describe('anomalies for any room', () => {
         for (const { fact } of told) {
           expect(odd).toContain(fact.id)
         }
-        // Removing these facts does not change the life. Observations stay, because they began a new life.
+        // Removing these events must not change the room's state. `RoomObserved` events stay, because they start a new broadcast.
         const without = facts.filter(({ id, type }) => !odd.has(id) || type === 'RoomObserved')
         expect(foldFacts(without).life).toEqual(foldFacts(facts).life)
         for (const { occurredAt, destroyedAt } of changes) {

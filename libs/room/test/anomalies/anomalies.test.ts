@@ -10,7 +10,7 @@ describe('owner-gap', () => {
     fact(ownerChanged('carla', 'dora'), 3000, { recordedAt: at(3100) }, { id: 'to-dora' }),
   ]
 
-  it('reports a change with an unexpected previous owner, citing that change and the one before', () => {
+  it('reports an owner change with an unexpected previous owner, and cites the last two owner events', () => {
     expect(findAnomaliesOfKind('owner-gap', chain)).toEqual([
       {
         kind: 'owner-gap',
@@ -30,7 +30,7 @@ describe('owner-gap', () => {
     expect(findAnomaliesOfKind('owner-gap', [...chain, fact(ownerChanged('ben', 'carla'), 2000)])).toEqual([])
   })
 
-  it('does not compare the first owner of a new life with the previous life', () => {
+  it("does not compare owners across a room's destruction and re-creation", () => {
     expect(findAnomaliesOfKind('owner-gap', [...chain.slice(0, 2), fact(destroyed(), 4000), fact(created('eve'), 5000)])).toEqual([])
   })
 })
@@ -62,7 +62,7 @@ describe('late-callback', () => {
     expect(findAnomaliesOfKind('late-callback', [delayedUpdate(month, imported(receivedAt))])).toMatchObject(expected)
   })
 
-  it('ignores facts that reconciliation recorded', () => {
+  it('ignores events that came from reconciliation', () => {
     expect(findAnomaliesOfKind('late-callback', [delayedUpdate(90_000, { source: 'reconciliation' })])).toEqual([])
   })
 })
@@ -70,7 +70,7 @@ describe('late-callback', () => {
 describe('changed-after-destroy', () => {
   const ended = [fact(created('anna'), 0), fact(destroyed(), 1000, {}, { id: 'end' })]
 
-  it('reports an update after the destroy, citing both events', () => {
+  it('reports an update to a destroyed room and cites both events', () => {
     const events = [...ended, fact(updated({ roomName: 'x' }), 2000, { actor: account('ben') }, { id: 'odd' })]
     expect(findAnomaliesOfKind('changed-after-destroy', events)).toEqual([
       {
@@ -88,7 +88,7 @@ describe('changed-after-destroy', () => {
     ])
   })
 
-  it('reports a check that finds a destroyed room', () => {
+  it('reports a destroyed room that reconciliation finds still exists', () => {
     const events = [...ended, fact(observed(true, 'anna'), 2000, { actor: system, source: 'reconciliation' }, { id: 'seen' })]
     expect(findAnomaliesOfKind('changed-after-destroy', events)).toMatchObject([
       { life: 1, type: 'RoomObserved', eventIds: ['end', 'seen'] },
@@ -114,7 +114,7 @@ describe('confirmed-by-reconciliation', () => {
     fact(ownerChanged('anna', 'ben'), 9000, { source, operationId: 'op' }, { id: 'confirms' }),
   ]
 
-  it('cites the request and the fact that the check recorded', () => {
+  it('cites the request and the reconciliation event', () => {
     expect(findAnomaliesOfKind('confirmed-by-reconciliation', ended('reconciliation'))).toEqual([
       {
         kind: 'confirmed-by-reconciliation',
@@ -130,7 +130,7 @@ describe('confirmed-by-reconciliation', () => {
     ])
   })
 
-  it('lists the fields that the check could not verify', () => {
+  it('lists the fields that reconciliation could not verify', () => {
     const asked = requested('RoomUpdateRequested', 'op', { notice: 'n', roomName: 'x' }, 1000)
     const check = fact(observed(true, 'anna', { roomName: 'x' }), 9000, { source: 'reconciliation', operationId: 'op' })
     expect(
@@ -138,7 +138,7 @@ describe('confirmed-by-reconciliation', () => {
     ).toMatchObject([{ operation: 'update-room', unverified: ['notice'] }])
   })
 
-  it('ignores operations that are open or were confirmed by a callback', () => {
+  it('ignores operations that are pending or were confirmed by a callback', () => {
     expect(findAnomaliesOfKind('confirmed-by-reconciliation', ended('callback'))).toEqual([])
     expect(findAnomaliesOfKind('confirmed-by-reconciliation', ended('reconciliation').slice(0, 3))).toEqual([])
   })
@@ -147,7 +147,7 @@ describe('confirmed-by-reconciliation', () => {
 describe('operator-new-to-room', () => {
   const by = (who: string, ms: number, id = who) => fact(updated({ roomName: id }), ms, { actor: account(who) }, { id })
 
-  it('reports each actor after the first one once', () => {
+  it("reports each new actor once, except for the room's first actor", () => {
     const events = [fact(created('anna'), 0), by('ben', 1000), by('anna', 2000, 'again'), by('ben', 3000, 'ben-again')]
     expect(findAnomaliesOfKind('operator-new-to-room', events)).toEqual([
       {
@@ -165,7 +165,7 @@ describe('operator-new-to-room', () => {
     ])
   })
 
-  it('reports the creator of a later life who has not acted before', () => {
+  it('reports a new account that re-creates the room', () => {
     const events = [
       fact(created('anna'), 0),
       fact(destroyed(), 1000),
@@ -187,7 +187,7 @@ describe('operator-new-to-room', () => {
     expect(findAnomaliesOfKind('operator-new-to-room', [fact(created('anna'), 0), fact(destroyed(), 1000, { actor: system })])).toEqual([])
   })
 
-  it("counts a fact that confirms our request as the requester's action", () => {
+  it('attributes an event that confirms our request to the requester', () => {
     const asked = requested('RoomCreationRequested', 'op', { owner: 'anna' }, 1000)
     const who = { actor: apiClient('dashboard') }
     const request = { ...asked, metadata: { ...asked.metadata, ...who } } as RoomEvent

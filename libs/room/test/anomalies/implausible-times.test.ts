@@ -34,7 +34,7 @@ describe('implausible-time', () => {
     ['in the year 9999', '9999-12-31T23:59:59.999Z'],
     ['in 1970', '1970-01-01T00:00:00.001Z'],
     ['at the end of 2014', '2014-12-31T23:59:59.999Z'],
-  ])('reports a fact that an earlier release stored with a time %s, and does not call it late', (_, claimedAt) => {
+  ])('reports an event stored by an earlier release with a timestamp %s, and does not flag it as late', (_, claimedAt) => {
     for (const timeSource of ['eventTime', 'createTime'] as const) {
       expect(findAnomaliesOfKind('implausible-time', [updateDatedAt(claimedAt, { timeSource })])).toMatchObject([
         { claimedAt, occurredAt: at(1000), recordedAt: at(1000), eventIds: ['odd'] },
@@ -48,7 +48,7 @@ describe('implausible-time', () => {
     ['at the start of 2015', '2015-01-01T00:00:00.000Z', {}],
     ['from our own clock', addMilliseconds(at(1000), 3_600_000), { timeSource: 'observed', source: 'reconciliation' }],
     ['the receipt time', addMilliseconds(at(1000), 3_600_000), { timeSource: 'received' }],
-  ])('ignores a fact whose time is %s', (_, claimedAt, more) => {
+  ])('ignores an event whose timestamp is %s', (_, claimedAt, more) => {
     expect(findAnomaliesOfKind('implausible-time', [updateDatedAt(claimedAt, more)])).toEqual([])
   })
 })

@@ -12,7 +12,7 @@ describe('accepted-but-not-done', () => {
       { source: 'command', recordedAt: at(9000), occurredAt: at(9000) },
       { id: 'rejection' },
     )
-  /** Builds a check that is attributed to the operation whatever it observed, as earlier releases did. */
+  /** Builds a reconciliation event that is attributed to the operation regardless of its result, as earlier releases did. */
   const check = (owner: string): RoomEvent =>
     fact(observed(true, owner), 8000, { source: 'reconciliation', operationId: 'op', recordedAt: at(9000) }, { id: 'check' })
   const found = {
@@ -33,7 +33,7 @@ describe('accepted-but-not-done', () => {
     expect(findAnomaliesOfKind('confirmed-by-reconciliation', events)).toEqual([])
   })
 
-  it('cites the contradicting check for an operation that an earlier release treated as confirmed', () => {
+  it('cites the reconciliation check if an earlier release wrongly confirmed the operation', () => {
     const events = [...begin, check('anna')]
     expect(findAnomaliesOfKind('accepted-but-not-done', events)).toEqual([
       { ...found, occurredAt: at(8000), eventIds: [request.id, 'check'] },
@@ -41,7 +41,7 @@ describe('accepted-but-not-done', () => {
     expect(findAnomaliesOfKind('confirmed-by-reconciliation', events)).toEqual([])
   })
 
-  it('is unaffected by a check after the rejection', () => {
+  it('is unaffected by a reconciliation check after the rejection', () => {
     const events = [...begin, rejection('accepted-but-not-done'), check('ben')]
     expect(findAnomaliesOfKind('accepted-but-not-done', events)).toEqual([found])
   })

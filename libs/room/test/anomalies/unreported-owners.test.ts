@@ -4,7 +4,7 @@ import { accepted, append, at, created, destroyed, buildObservation, observed, o
 import { findAnomaliesOfKind } from './fixtures.js'
 
 const second = 1000
-/** Appends the events that result from a check at `ms` that finds this owner. */
+/** Appends the events that result when a reconciliation check at `ms` finds this owner. */
 const withCheck = (events: readonly RoomEvent[], owner: string, ms: number): readonly RoomEvent[] => {
   const state = foldRoom(events)
   const decided = decideObservation(state, buildObservation({ owner }, ms))
@@ -18,7 +18,7 @@ const gaps = (events: readonly RoomEvent[]) => findAnomaliesOfKind('owner-gap', 
 describe('owner-change-unreported', () => {
   const ben = created('ben').at(0)
 
-  it('reports an owner that only a check found, cites both events, and flags the room', () => {
+  it('reports an owner change that only reconciliation found, and flags the room', () => {
     const events = withCheck([ben], 'noah', 60 * second)
     const change = events.find(({ type }) => type === 'OwnerChanged')!
     const within = { after: at(0), by: at(60 * second) }
@@ -49,7 +49,7 @@ describe('owner-change-unreported', () => {
     expect([unreported(whole), gaps(whole), computeRoomFlags(foldRoom(whole))]).toEqual([[], [], ['late']])
   })
 
-  it('reports an unchanged check once a late callback inserts another owner before it', () => {
+  it('reports an owner change when a late callback shows a different owner between two reconciliation checks', () => {
     const events = [
       ...withCheck([ben], 'ben', 30 * second),
       observed(true, 'ben').at(60 * second),
@@ -61,14 +61,14 @@ describe('owner-change-unreported', () => {
   const ownerChangeRequest = (operationId: string, newOwner: string, ms: number) =>
     requested('OwnerChangeRequested', operationId, { newOwner }, ms)
 
-  it('ignores an owner that we requested, but reports any other owner', () => {
+  it('ignores an owner change that we requested, but reports any other', () => {
     const ours = [ben, ownerChangeRequest('o', 'noah', 10 * second), accepted('o', 11 * second)]
     expect(unreported(withCheck(ours, 'noah', 60 * second))).toEqual([])
     expect(computeRoomFlags(foldRoom(withCheck(ours, 'noah', 60 * second)))).toEqual(['gap', 'anomaly'])
     expect(unreported(withCheck(ours, 'zoe', 60 * second))).toHaveLength(1)
   })
 
-  it('does not let a completed request explain a later change to the same owner', () => {
+  it('reports a later change to the same owner after our request has completed', () => {
     const done = [
       ben,
       ownerChangeRequest('o', 'noah', 10 * second),
@@ -86,7 +86,7 @@ describe('owner-change-unreported', () => {
     expect(unreported(events)).toEqual([])
   })
 
-  it('treats an owner that only the destroy callback reports as a gap', () => {
+  it('reports an owner-gap instead if only the destroy callback mentions the new owner', () => {
     const end = { type: 'RoomDestroyed', data: { roomId: 'r', cause: 'DestroyByUser', lastInfo: { owner: 'mia' } } } as const
     const events = [ben, { ...destroyed().at(5 * second), ...end }]
     expect([unreported(events), gaps(events)]).toEqual([[], [['ben', 'mia']]])

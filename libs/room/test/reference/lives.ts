@@ -1,6 +1,6 @@
 /**
- * An independent implementation of the rules for ordering facts and assigning lives. It is deliberately simple and slow, and shares no
- * code with the domain, so that property tests can compare the two.
+ * An independent implementation of the rules for ordering events and assigning them to broadcasts. It is deliberately simple and slow, and
+ * shares no code with the domain, so that property tests can compare the two.
  */
 import type { RecordedFact } from '../../src/index.js'
 
@@ -9,7 +9,7 @@ export interface ReferenceStep {
   /** When the fact takes effect. */
   readonly time: string
   readonly life: number
-  /** Whether the life had already ended, so that the fact has no effect. */
+  /** Whether the room had already been destroyed, so that the event has no effect. */
   readonly after: boolean
   readonly begins: boolean
 }
@@ -43,7 +43,7 @@ export const getReportedOwner = (fact: RecordedFact): string | undefined =>
         ? fact.data.owner
         : undefined
 
-/** A second-precision create moves after the previous life's destroy if both are in the same second. */
+/** A `RoomCreated` event with one-second precision moves after the previous `RoomDestroyed` event if both are in the same second. */
 const waits = (fact: RecordedFact, after: readonly RecordedFact[]): boolean => {
   const next = after.find((other) => other.type === 'RoomDestroyed' || (other.type === 'RoomCreated' && !isToTheSecond(other)))
   return (
@@ -61,7 +61,7 @@ const fromIn = (fact: RecordedFact): string | undefined => (fact.type === 'Owner
 /**
  * Returns the order with the fewest gaps, including a gap to the following facts. Ties are broken at each step by preferring a change
  * that continues the chain, and then by ID.
- * @param open whether a life is open after the changes
+ * @param open whether the room is open after the changes
  */
 const chained = (
   changes: readonly RecordedFact[],
@@ -69,7 +69,7 @@ const chained = (
   left: readonly RecordedFact[],
   open: boolean,
 ): RecordedFact[] => {
-  // A create that moves after the destroy belongs to the next life.
+  // A `RoomCreated` event that moves after `RoomDestroyed` belongs to the next broadcast.
   const after = left.filter((fact, i) => !(open && waits(fact, left.slice(i + 1))))
   const next = after.find((fact) => getReportedOwner(fact) !== undefined || fact.type === 'RoomCreated' || fact.type === 'RoomDestroyed')
   const together = after.filter(
@@ -96,8 +96,9 @@ const chained = (
 }
 
 /**
- * True if the first of these facts about a destroyed room belongs to a life whose create was lost: the next destroy is a callback
- * whose EventTime is more than 60 s after the previous end, and nothing before it begins a life or shows that the room was still gone.
+ * True if the first of these events shows that a destroyed room was re-created without a create callback. The next `RoomDestroyed` event
+ * must be a callback whose EventTime is more than 60 s after the previous end. No event before it may start a broadcast or show that the
+ * room was still gone.
  */
 const isInLostLife = (facts: readonly RecordedFact[], endedAt: string): boolean => {
   const destroy = facts.find(({ type }) => type === 'RoomDestroyed')
@@ -120,7 +121,7 @@ export const getLowerBound = ({ fact: { metadata }, time }: ReferenceStep, lastR
   return checkedAt > lastReportedAt && checkedAt <= time ? checkedAt : lastReportedAt
 }
 
-/** Returns the facts in event-time order, each with its life. */
+/** Returns the events in chronological order, each with its broadcast number. */
 export const buildSteps = (facts: readonly RecordedFact[]): ReferenceStep[] => {
   const todo = [...new Map(facts.map((fact) => [fact.id, fact])).values()].toSorted(
     (a, b) => getEffectiveTime(a).localeCompare(getEffectiveTime(b)) || rankOf(a.type) - rankOf(b.type) || (a.id < b.id ? -1 : 1),
@@ -176,7 +177,7 @@ export const buildSteps = (facts: readonly RecordedFact[]): ReferenceStep[] => {
     if (first) {
       take(first, getEffectiveTime(fact))
     }
-    // The life that the first create began may end in the same second. The other creates then move after that destroy.
+    // The first re-created room may be destroyed in the same second. The remaining `RoomCreated` events then move after that point.
     for (const other of others) {
       if (waits(other, todo)) {
         parked.push(other)

@@ -135,7 +135,7 @@ const end = (last: ReferenceTrailItem | undefined, steps: readonly ReferenceStep
   } else if (destroy || !next || own.at(-1)!.time === next.time) {
     last.until = destroy?.time ?? next?.time ?? null
   }
-  // The life's destroy was lost.
+  // The broadcast's destroy callback was lost.
   else {
     last.untilWithin = { after: own.at(-1)!.time, by: next.time }
   }

@@ -126,12 +126,15 @@ const roomOf = (steps: readonly ReferenceStep[]): ReferenceRoom | undefined => {
 const effective = (steps: readonly ReferenceStep[]): ReferenceStep[] =>
   steps.filter(({ fact, life, after }) => life > 0 && !after && !(fact.type === 'RoomObserved' && !fact.data.exists))
 
-/** A destroy that a check found is bounded by the life's last fact and the check. A reappearance is bounded by the last known absence. */
+/**
+ * If reconciliation found the room gone, it was destroyed between its last event and that check. If the room reappeared, it was created
+ * after it was last known to be gone.
+ */
 const findUncertainStatus = (steps: readonly ReferenceStep[]): ReferenceUncertainty[] =>
   effective(steps).flatMap((step, index, all): ReferenceUncertainty[] => {
     const { fact, time, life, begins } = step
     const last = all[index - 1]
-    // The previous life's destroy was lost.
+    // The previous broadcast's destroy callback was lost.
     if (begins && last && last.fact.type !== 'RoomDestroyed' && last.time < time) {
       return [{ field: 'status', candidates: ['active', 'destroyed'], after: last.time, by: time }]
     }
@@ -168,7 +171,7 @@ const lacksOfOwner = (items: readonly ReferenceTrailItem[], steps: readonly Refe
       : []
   })
 
-/** Covers the case where the next life has no create and no fact reports its first owner. */
+/** Covers a room that was re-created without a `RoomCreated` event, when no event reports its first owner. */
 const findUnnamedOwner = (
   items: readonly ReferenceTrailItem[],
   steps: readonly ReferenceStep[],
