@@ -13,17 +13,17 @@ const after: [Fact, number] = [ownerChanged('anna', 'ben'), 2000]
 
 describe('changes after a room is destroyed', () => {
   it.each<[string, [Fact, number][], boolean]>([
-    ['no facts after the destroy', [start, end], false],
-    ['a fact after the destroy', [start, end, after], true],
-    ['a fact that occurred after the destroy but arrived before it', [start, after, end], true],
-    ['a late fact that occurred before the destroy', [start, end, [updated({ roomName: 'a' }), 500]], false],
+    ['no events after its destruction', [start, end], false],
+    ['a change after its destruction', [start, end, after], true],
+    ['a change that occurred after its destruction but arrived first', [start, after, end], true],
+    ['a late change from before its destruction', [start, end, [updated({ roomName: 'a' }), 500]], false],
     ['a repeated destroy', [start, end, [destroyed('DestroyBySystem'), 1500]], false],
     ['a fact between two destroys', [start, end, after, [destroyed('DestroyBySystem'), 3000]], true],
-    ['a fact after the destroy, then a check that found no room', [start, end, after, [observed(false), 3000]], false],
+    ['a change after its destruction, then a check that found no room', [start, end, after, [observed(false), 3000]], false],
     ['a check that found no room, then a newer fact', [start, end, [observed(false), 1500], after], true],
     ['a later check that found the room', [start, end, after, [observed(true, 'ben'), 3000]], false],
     ['a create that explains the newer fact', [start, end, after, [created('ben'), 1500]], false],
-    ['a fact after the destroy of an earlier life', [start, end, after, [created('eva'), 5000], [destroyed(), 6000]], false],
+    ['a change after an earlier broadcast ended', [start, end, after, [created('eva'), 5000], [destroyed(), 6000]], false],
     ['no destroy', [start, after], false],
     ['no facts', [], false],
   ])('decides whether reconciliation is needed for a room with %s', (_, facts, expected) => {

@@ -55,10 +55,10 @@ describe('a callback that arrives while a reconciliation check is in flight', ()
   })
 
   it.each([
-    ['a create', [receivedFact(created('anna'), 1050, 1090)], { exists: false }],
-    ['a destroy', [room, receivedFact(destroyed(), 1050, 1090)], { exists: true, owner: 'anna' }],
+    ['a create callback', [receivedFact(created('anna'), 1050, 1090)], { exists: false }],
+    ['a destroy callback', [room, receivedFact(destroyed(), 1050, 1090)], { exists: true, owner: 'anna' }],
     [
-      'a destroy and a create',
+      'a pair of destroy and create callbacks',
       [room, receivedFact(destroyed(), 1040, 1080), receivedFact(created('eva'), 1050, 1090)],
       { exists: true, owner: 'anna' },
     ],

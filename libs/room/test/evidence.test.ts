@@ -47,7 +47,7 @@ const evidenceCases: [string, RequestType, Fact, Fact, readonly string[] | null]
   ['a destroy that lists the new owner', 'OwnerChangeRequested', destroyedWithLastInfo({ owner: 'ben' }), observedMissing, ['newOwner']],
   ['a destroy that lists the old owner', 'OwnerChangeRequested', destroyedWithLastInfo({ owner: 'anna' }), observedMissing, null],
   ['a destroy without final values', 'OwnerChangeRequested', destroyed(), observedMissing, ['newOwner']],
-  ['the start of another life', 'OwnerChangeRequested', created('eva'), observed(true, 'eva'), ['newOwner']],
+  ['a re-created room', 'OwnerChangeRequested', created('eva'), observed(true, 'eva'), ['newOwner']],
   [
     'a destroy that lists the requested values',
     'RoomUpdateRequested',

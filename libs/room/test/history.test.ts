@@ -93,12 +93,12 @@ describe('late events in the room history', () => {
 
   it.each([
     [
-      'a change in the life before a late create',
+      'a change that precedes a late create callback',
       [ownerChange('x', 'ann', 1000), ownerChange('bob', 'zoe', 5000), created('cid').at(4000), ownerChange('ann', 'bob', 2000)],
       { life: 1, before: 'ann', applied: true },
     ],
     [
-      'a change recorded after a newer fact of its life',
+      'a change recorded after a newer event of the same broadcast',
       [ownerChange('ann', 'bob', 2000), ownerChange('bob', 'zoe', 5000), created('cid').at(4000), ownerChange('x', 'ann', 1000)],
       { life: 1, before: null, applied: false },
     ],

@@ -48,7 +48,7 @@ describe('owner changes in the same millisecond', () => {
       0,
     ],
     [
-      'changes whose order only the destroy reveals',
+      'changes whose order only the destroy callback reveals',
       { before: ann, tied: [ownerChanged('ann', 'bob'), ownerChanged('ann', 'cid')], after: [destroyWithLastOwner('bob')] },
       'ann cid ann bob',
       1,

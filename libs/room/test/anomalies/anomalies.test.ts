@@ -98,8 +98,8 @@ describe('changed-after-destroy', () => {
   it.each([
     ['a repeated destroy', [fact(destroyed('DestroyBySystem'), 2000)]],
     ['a check that finds no room', [fact(observed(false), 2000)]],
-    ['changes in a new life', [fact(created('anna'), 2000), fact(updated({ roomName: 'y' }), 3000)]],
-    ['a late change that occurred before the destroy', [fact(updated({ roomName: 'y' }), 500)]],
+    ['changes to a re-created room', [fact(created('anna'), 2000), fact(updated({ roomName: 'y' }), 3000)]],
+    ['a late change that occurred before the room was destroyed', [fact(updated({ roomName: 'y' }), 500)]],
   ])('ignores %s', (_, more) => {
     expect(findAnomaliesOfKind('changed-after-destroy', [...ended, ...more])).toEqual([])
   })

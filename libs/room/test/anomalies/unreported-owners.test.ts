@@ -81,7 +81,7 @@ describe('owner-change-unreported', () => {
 
   it.each([
     ['a room that a check discovers for the first time', [observed(true, 'ben').at(0)]],
-    ['a new life that a check finds with a different owner', [ben, destroyed().at(second), observed(true, 'mia').at(2 * second)]],
+    ['a re-created room that has a different owner', [ben, destroyed().at(second), observed(true, 'mia').at(2 * second)]],
   ])('ignores %s', (_, events) => {
     expect(unreported(events)).toEqual([])
   })
