@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { isWeakHash, findSecretWeakness } from '#platform'
+import { isHashOfWeakSecret, findSecretWeakness } from '#platform'
 import { root } from './support/compose-model.js'
 
 /** The files that users read and copy from. Tests are excluded because they use their own secrets. */
@@ -26,10 +26,10 @@ describe('secrets published in the documentation and examples', () => {
 
   it.each(secrets)('rejects %s outside sandbox mode', (secret) => {
     expect(findSecretWeakness(secret)).toBeDefined()
-    expect(isWeakHash(createHash('sha256').update(secret).digest('hex'))).toBe(true)
+    expect(isHashOfWeakSecret(createHash('sha256').update(secret).digest('hex'))).toBe(true)
   })
 
   it.each(hashes)('rejects the API key with the hash %s outside sandbox mode', (hash) => {
-    expect(isWeakHash(hash)).toBe(true)
+    expect(isHashOfWeakSecret(hash)).toBe(true)
   })
 })

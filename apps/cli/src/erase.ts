@@ -1,7 +1,7 @@
-import { listUnerasedCopies, webhookStreams } from '#feed/deliveries'
+import { listManualErasureSteps, webhookStreams } from '#feed/deliveries'
 import { createConsumerStore, createFeed } from '#feed'
-import { createErasures, isRefusal } from '#ledger'
-import { removeDerivedFile } from '#index/derived'
+import { createAccountErasureService, isRefusal } from '#ledger'
+import { removeReadModelFile } from '#index/derived'
 import { logger } from './logger.js'
 import { print, UserError } from './run-command.js'
 import { loadServeSettings } from './settings.js'
@@ -28,8 +28,8 @@ export const eraseAccount = async (account: string, { reason, dryRun = false }: 
     const feed = createFeed({ store })
     // It is safe to delete the read-model databases, because the service rebuilds them when it starts.
     const removeDerivedFiles = async (): Promise<void> =>
-      ['directory', 'audit'].forEach((name) => removeDerivedFile(settings.dataDir, name))
-    const erasures = createErasures({
+      ['directory', 'audit'].forEach((name) => removeReadModelFile(settings.dataDir, name))
+    const erasures = createAccountErasureService({
       store,
       stamp: { sdkAppId: settings.live.sdkAppId, now },
       derivedFiles: [{ rewrite: removeDerivedFiles, rebuild: removeDerivedFiles, compact: async () => undefined }],
@@ -42,7 +42,7 @@ export const eraseAccount = async (account: string, { reason, dryRun = false }: 
     const consumers = (streams?: typeof webhookStreams) =>
       createConsumerStore({ store, locate: feed.locate, now, ...(streams && { streams }) })
     const remaining = () =>
-      listUnerasedCopies({
+      listManualErasureSteps({
         consumers: consumers(),
         webhooks: consumers(webhookStreams),
         keepsOriginals: settings.eventStore.kind === 'eventstoredb',

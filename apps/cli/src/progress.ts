@@ -1,7 +1,7 @@
 import { SingleBar } from 'cli-progress'
 
 /** Reports that more items are done. `count` defaults to 1. */
-export type AdvanceProgress = (count?: number) => void
+export type ProgressCallback = (count?: number) => void
 
 /**
  * Runs one step of a command and shows its progress, starting with the first completed item.
@@ -10,7 +10,7 @@ export type AdvanceProgress = (count?: number) => void
 export type RunWithProgress = <Result>(
   name: string,
   total: number | undefined,
-  work: (advance: AdvanceProgress) => Promise<Result>,
+  work: (advance: ProgressCallback) => Promise<Result>,
 ) => Promise<Result>
 
 const lineIntervalMs = 5_000

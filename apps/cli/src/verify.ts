@@ -9,7 +9,7 @@ import {
   type TrustedKeyLookup,
   type ExportVerdict,
 } from '#audit/export/verify'
-import type { AdvanceProgress, RunWithProgress } from './progress.js'
+import type { ProgressCallback, RunWithProgress } from './progress.js'
 import { toSingleLine, print, getErrorCode, UserError } from './run-command.js'
 import { readFileOption } from './service-client.js'
 
@@ -66,7 +66,7 @@ const readRotations = (file: string): readonly string[] => {
 }
 
 /** @param file a path, or `-` for standard input */
-async function* readChunks(file: string, advance: AdvanceProgress): AsyncGenerator<Buffer> {
+async function* readChunks(file: string, advance: ProgressCallback): AsyncGenerator<Buffer> {
   const chunks: AsyncIterable<Buffer> = file === '-' ? process.stdin : createReadStream(file)
   try {
     for await (const chunk of chunks) {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { adoptAllRooms, listPublicRooms } from '../src/adopt/adopt.js'
-import type { Adopter, AdoptionResult, RoomListResult } from '../src/adopt/adopters.js'
+import type { RoomAdopter, AdoptionResult, RoomListResult } from '../src/adopt/adopters.js'
 
 const transientFailure = { outcome: 'transient', reason: 'no usable response from the vendor' } as const
 
@@ -14,7 +14,7 @@ const createFakeAdopter = (
     callCounts.set(key, (callCounts.get(key) ?? 0) + 1)
     return callCounts.get(key)!
   }
-  const adopter: Adopter = {
+  const adopter: RoomAdopter = {
     adopt: async (roomId) => adopt(roomId, time(roomId)),
     list: async (next) => list(next, time(`page ${next}`)),
     close: async () => undefined,

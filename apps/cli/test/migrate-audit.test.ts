@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { evidenceStreams } from '#ledger'
+import { merkleTreeStreams } from '#ledger'
 import { adoptKey, createCheckpointSigner, openCheckpointStream, createNoteVerifier, type AuditLog } from '#audit'
 import type { EventStore } from '#store'
 import { openEsdbEventStore } from '#store/eventstoredb'
@@ -38,7 +38,7 @@ afterEach(async () => {
 })
 
 const openAudit = async (store: EventStore, name: string) => {
-  const auditLog = await openAuditLog({ store, streams: evidenceStreams, file: join(directory, `audit-${name}.db`) })
+  const auditLog = await openAuditLog({ store, streams: merkleTreeStreams, file: join(directory, `audit-${name}.db`) })
   opened.push(auditLog)
   await auditLog.start()
   expect(await auditLog.catchUp(10_000)).toBe(true)

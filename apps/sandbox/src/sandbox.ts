@@ -2,7 +2,7 @@ import Fastify from 'fastify'
 import { createCallbackSender, supportedCallbackCommands, type CallbackTarget } from './callback-sender.js'
 import { registerControlRoutes } from './control/routes.js'
 import { createFaultInjector } from './control/faults.js'
-import { defaultTimers, createAutoDestroy, type AutoDestroyTimers } from './rooms/auto-destroy.js'
+import { defaultTimers, createAutoDestroyScheduler, type AutoDestroyTimers } from './rooms/auto-destroy.js'
 import { rejectCrossOriginRequests } from './reject-cross-origin.js'
 import { createRoomStore } from './rooms/room-store.js'
 import type { SandboxContext } from './rooms/context.js'
@@ -40,7 +40,7 @@ export function createSandbox({ now = Date.now, ...options }: SandboxOptions = {
     autoDestroy.scheduleSweep()
   }
   const context: SandboxContext = { settings, rooms, target, faults, sender, now, markChanged: changed }
-  const autoDestroy = createAutoDestroy(context, timers, () => stateFile?.scheduleWrite())
+  const autoDestroy = createAutoDestroyScheduler(context, timers, () => stateFile?.scheduleWrite())
 
   // Requests that an injected fault left hanging must not delay shutdown.
   const app = Fastify({ forceCloseConnections: true })

@@ -12,7 +12,7 @@ const none = {}
  * Adds the headers, responses, and examples that Nest cannot infer. The operation is modified in place.
  * @returns the possible problem types, grouped by status. Each group becomes a shared response component.
  */
-export const completeOperation = (
+export const enrichOpenApiOperation = (
   operation: OpenApiOperation,
   responseSchema: JsonSchema | undefined,
   named: Named,

@@ -6,7 +6,7 @@ import { problemTypes, type ProblemType } from '#platform'
 import { AppModule } from '../src/app.module.js'
 import type { InfrastructureOptions } from '../src/infrastructure/infrastructure.module.js'
 import { readResponseSchemas, type JsonSchema } from './response-schemas.js'
-import { completeOperation, describeProblems, type OpenApiOperation } from './complete-operation.js'
+import { enrichOpenApiOperation, describeProblems, type OpenApiOperation } from './complete-operation.js'
 import { responseHeaders, tagDescriptions } from './operations.js'
 import { callbackResponseSchema, callbackRequestBody, describeVendorCallback } from './vendor-callback.js'
 
@@ -18,7 +18,7 @@ const controllers = [
 const eventsPage = ['apps/service/src/feed/events-page.ts', 'EventsPage'] as const
 
 /** Generates the OpenAPI 3.1 document from the code. Nest describes the requests, and the responses are derived from their types. */
-export const describeApi = async (): Promise<object> => {
+export const generateOpenApiDocument = async (): Promise<object> => {
   const responses = readResponseSchemas(controllers.toSorted(), {
     listEvents: eventsPage,
     readConsumerEvents: eventsPage,
@@ -56,7 +56,7 @@ export const describeApi = async (): Promise<object> => {
   responses.byMethod.set(callback.operationId!, callbackResponseSchema)
   const problemGroups = Object.values(paths)
     .flatMap((path) => Object.values(path) as OpenApiOperation[])
-    .flatMap((operation) => completeOperation(operation, responses.byMethod.get(operation.operationId!), named))
+    .flatMap((operation) => enrichOpenApiOperation(operation, responses.byMethod.get(operation.operationId!), named))
   callback.requestBody = callbackRequestBody
   return {
     ...document,

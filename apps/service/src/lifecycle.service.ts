@@ -1,7 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common'
 import type { CheckpointSigner } from '#audit'
 import type { Feed } from '#feed'
-import type { Retention, Reconciler } from '#ledger'
+import type { RetentionService, Reconciler } from '#ledger'
 import type { LiveEngine } from '#live-engine'
 import { withTimeout, LOGGER, type Logger } from '#platform'
 import { CHECKPOINT_SIGNER } from './audit/tokens.js'
@@ -40,7 +40,7 @@ export class LifecycleService {
     @Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngine,
     @Inject(TRACING) private readonly tracing: Tracing | undefined,
     @Inject(RECONCILER) private readonly reconciler: Reconciler,
-    @Inject(RETENTION) private readonly retention: Retention,
+    @Inject(RETENTION) private readonly retention: RetentionService,
     @Inject(CHECKPOINT_SIGNER) private readonly checkpointSigner: CheckpointSigner,
     @Inject(FEED) private readonly feed: Feed,
     @Inject(LOGGER) private readonly logger: Logger,

@@ -1,7 +1,7 @@
 import type { ReadConsistencyService } from '../src/infrastructure/read-consistency.service.js'
 
 /** Replaces `ReadConsistencyService` in tests whose read models are already up to date. */
-export const alwaysConsistent = {
+export const readConsistencyStub = {
   waitForLedger: async () => undefined,
   waitForIndex: async () => undefined,
   indexLag: async () => ({}),

@@ -3,13 +3,13 @@ import { Ajv2020 } from 'ajv/dist/2020.js'
 import openapiTS, { astToString, COMMENT_HEADER } from 'openapi-typescript'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { formatGeneratedFile } from '../../../libs/feed/generate/files.js'
-import { describeApi } from '../generate/open-api.js'
+import { generateOpenApiDocument } from '../generate/open-api.js'
 
 const file = 'docs/openapi.json'
 
 describe('the OpenAPI document', () => {
   let text: string
-  beforeAll(async () => void (text = await formatGeneratedFile(file, JSON.stringify(await describeApi()))))
+  beforeAll(async () => void (text = await formatGeneratedFile(file, JSON.stringify(await generateOpenApiDocument()))))
 
   it('matches the code (run `npm run schemas` to update it)', () => expect(text).toMatchFileSnapshot(`../../../${file}`))
 

@@ -16,7 +16,7 @@ import { GetOwnerTrailHandler, GetOwnerTrailQuery } from '../src/rooms/queries/g
 import { GetRoomHistoryHandler, GetRoomHistoryQuery } from '../src/rooms/queries/get-room-history.handler.js'
 import { GetRoomHandler, GetRoomQuery } from '../src/rooms/queries/get-room.handler.js'
 import { ListOwnershipsHandler, ListOwnershipsQuery } from '../src/rooms/queries/list-ownerships.handler.js'
-import { alwaysConsistent } from './always-consistent.js'
+import { readConsistencyStub } from './always-consistent.js'
 import { generateRandomLedgers, type RandomLedger } from './random-ledgers.js'
 
 describe('point-in-time queries on 1,000 random ledgers', () => {
@@ -85,7 +85,7 @@ describe('point-in-time queries on 1,000 random ledgers', () => {
   }
 
   it('returns the same room as the reference model', async () => {
-    const rooms = new GetRoomHandler(ledger, alwaysConsistent)
+    const rooms = new GetRoomHandler(ledger, readConsistencyStub)
     await check(async (sample) => {
       const result = await unwrap(rooms.execute(new GetRoomQuery(sample.roomId, sample.asOf)))
       const expected = referenceRoom(getKnownFacts(sample), sample.asOf.at)
@@ -97,7 +97,7 @@ describe('point-in-time queries on 1,000 random ledgers', () => {
   })
 
   it('returns the same owner trail as the reference model', async () => {
-    const owners = new GetOwnerTrailHandler(projections, ledger, roomIndex, createPageCache(), alwaysConsistent)
+    const owners = new GetOwnerTrailHandler(projections, ledger, roomIndex, createPageCache(), readConsistencyStub)
     await check(async (sample) => {
       const result = await unwrap(owners.execute(new GetOwnerTrailQuery(sample.roomId, sample.asOf)).then(parsed))
       const { items, gaps } = referenceTrail(getKnownFacts(sample), sample.asOf.at)
@@ -106,7 +106,7 @@ describe('point-in-time queries on 1,000 random ledgers', () => {
   })
 
   it('returns the same history as the reference model, in recorded order', async () => {
-    const histories = new GetRoomHistoryHandler(projections, ledger, roomIndex, createPageCache(), alwaysConsistent)
+    const histories = new GetRoomHistoryHandler(projections, ledger, roomIndex, createPageCache(), readConsistencyStub)
     const readAll = async (roomId: string, params: object) => {
       const items: object[] = []
       let cursor: string | null = null
@@ -135,7 +135,7 @@ describe('point-in-time queries on 1,000 random ledgers', () => {
   })
 
   it('returns the same ownership periods as the reference model, including uncertain ones', async () => {
-    const ownerships = new ListOwnershipsHandler(roomIndex, ledger, alwaysConsistent)
+    const ownerships = new ListOwnershipsHandler(roomIndex, ledger, readConsistencyStub)
     const readAll = async (account: string, params: AsOf) => {
       const items: object[] = []
       let cursor: string | null = null

@@ -6,11 +6,11 @@ import { roomIndexSchema } from '../../../libs/index/src/schema.js'
 import { arbitraryLedgers, withTotals } from '../../../libs/room/test/ledgers.js'
 import { referenceBroadcasts, referenceTotals } from '../../../libs/room/test/reference/broadcasts.js'
 import { casesOf } from '../../../test/support/random-cases.js'
-import { createDerivedFile } from '#index/derived'
+import { createReadModelFile } from '#index/derived'
 import type { RoomIndex } from '#index'
 import { foldRoom, type RecordedFact } from '#room'
 import { SummarizeBroadcastsHandler, SummarizeBroadcastsQuery } from '../src/broadcasts/queries/summarize-broadcasts.handler.js'
-import { alwaysConsistent } from './always-consistent.js'
+import { readConsistencyStub } from './always-consistent.js'
 
 const start = Date.UTC(2026, 2, 26, 17)
 const hour = 3_600_000
@@ -60,7 +60,7 @@ describe('broadcast summaries', () => {
         fc.array(arbitraryLedgers, { minLength: 1, maxLength: 3 }),
         fc.array(queries, { minLength: 5, maxLength: 5 }),
         async (all, summaryQueries) => {
-          using db = createDerivedFile(':memory:', roomIndexSchema)
+          using db = createReadModelFile(':memory:', roomIndexSchema)
           const [writer, reader] = [createBroadcastsWriter(db), createBroadcastReader(db)]
           const rooms = all.map((facts, n) => ({
             roomId: `room ${n}`,
@@ -79,7 +79,7 @@ describe('broadcast summaries', () => {
             return sums.finish()
           }
           const directory = { ...reader, loadBroadcasts: async () => undefined, sumBroadcasts }
-          const handler = new SummarizeBroadcastsHandler(directory as unknown as RoomIndex, alwaysConsistent)
+          const handler = new SummarizeBroadcastsHandler(directory as unknown as RoomIndex, readConsistencyStub)
           for (const { by, zone, period, owner } of summaryQueries) {
             const [from, to] = period ?? [0, now + 1]
             const options = {

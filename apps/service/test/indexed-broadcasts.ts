@@ -1,5 +1,5 @@
 import type { BroadcastTotals } from '#index'
-import { createDerivedFile } from '#index/derived'
+import { createReadModelFile } from '#index/derived'
 import { foldRoom, type Broadcast, type RoomEvent } from '#room'
 import { createBroadcastsWriter } from '../../../libs/index/src/broadcasts-writer.js'
 import { createBroadcastReader } from '../../../libs/index/src/broadcasts.js'
@@ -21,7 +21,7 @@ export const indexBroadcasts = async (
   rooms: readonly { readonly roomId: string; readonly events: readonly RoomEvent[] }[],
   now: number,
 ): Promise<IndexedBroadcasts> => {
-  using db = createDerivedFile(':memory:', roomIndexSchema)
+  using db = createReadModelFile(':memory:', roomIndexSchema)
   const writer = createBroadcastsWriter(db)
   for (const { roomId, events } of rooms) {
     writer.write({ roomId, state: foldRoom(events), previous: undefined })

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { findFailing } from '../src/deliveries/webhook-status.js'
+import { findFailingWebhooks } from '../src/deliveries/webhook-status.js'
 
 it('lists failing and failed webhooks, longest wait first', () => {
   const states = [
@@ -8,7 +8,7 @@ it('lists failing and failed webhooks, longest wait first', () => {
     { name: 'resting', state: 'paused', lag: 9, since: '2026-03-01T17:00:00.000Z' } as const,
     { name: 'crm', state: 'failed', lag: 5, since: '2026-03-20T17:00:00.000Z' } as const,
   ]
-  expect(findFailing(states)).toEqual([
+  expect(findFailingWebhooks(states)).toEqual([
     { name: 'crm', state: 'failed', since: '2026-03-20T17:00:00.000Z' },
     { name: 'billing', state: 'failing', since: '2026-03-26T17:00:00.000Z' },
   ])

@@ -56,5 +56,5 @@ const parseErasureMarker = (value: unknown): ErasureMarker | undefined => {
  * Returns true if the audit log covers a stream.
  * @param names The names of the covered streams. A name that ends in `-` is a prefix.
  */
-export const isStreamCovered = (names: readonly string[], stream: string): boolean =>
+export const isAuditedStream = (names: readonly string[], stream: string): boolean =>
   names.some((name) => (name.endsWith('-') ? stream.startsWith(name) : stream === name))

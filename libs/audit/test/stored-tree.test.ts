@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { createDerivedFile } from '#index/derived'
+import { createReadModelFile } from '#index/derived'
 import { type RecordedEvent } from '#store'
 import { hashLeaf, toMerkleLeaf, computeRoot } from '../src/index.js'
 import { getStoredNodeIndex } from '../src/merkle/tree.js'
@@ -11,7 +11,7 @@ const event = (n: number): RecordedEvent => ({ ...buildEvent(n), stream: 'room-a
 const rootOf = ({ readNode }: ReturnType<typeof createStoredTreeReader>, size: number): Buffer => computeRoot(size, readNode)
 
 it('rolls back a batch that fails midway, and appends the next batch correctly', () => {
-  const db = createDerivedFile(':memory:', auditTables)
+  const db = createReadModelFile(':memory:', auditTables)
   const { writeBatch } = createStoredTreeWriter(db, ['room-'])
   const tree = createStoredTreeReader(db)
   const first = Array.from({ length: 200 }, (_, n) => event(n))
@@ -31,7 +31,7 @@ it('rolls back a batch that fails midway, and appends the next batch correctly',
 })
 
 it('rejects a tree size that is invalid or exceeds the number of leaves', () => {
-  const db = createDerivedFile(':memory:', auditTables)
+  const db = createReadModelFile(':memory:', auditTables)
   createStoredTreeWriter(db, ['room-']).writeBatch([event(0), event(1)])
   const { within } = createStoredTreeReader(db)
   expect([0, 1, 2].map(within)).toEqual([0, 1, 2])

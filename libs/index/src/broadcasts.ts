@@ -1,5 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { withSecondsAtLeast, type Broadcast, type StoredBroadcast } from '#room'
+import { withMinimumDuration, type Broadcast, type StoredBroadcast } from '#room'
 import { createBroadcastColumns, type BroadcastColumns } from './broadcast-columns.js'
 import type { TotalsGrouping } from './add-broadcasts.js'
 import { createTotalsCalculator, type TotalsAccumulator, type TimeBucket, type TotalsFilter } from './broadcast-totals.js'
@@ -89,7 +89,7 @@ export const createBroadcastReader = (db: DatabaseSync) => {
     const page = results.slice(0, limit)
     const end = page.at(-1)
     return {
-      items: page.map((broadcast) => withSecondsAtLeast(parseViewColumn<StoredBroadcast>(selectView.get(broadcast)!), now)),
+      items: page.map((broadcast) => withMinimumDuration(parseViewColumn<StoredBroadcast>(selectView.get(broadcast)!), now)),
       nextCursor: end !== undefined && results.length > limit ? encodePageCursor(listName, [valueOf(end), roomIdOf(end), life[end]]) : null,
     }
   }

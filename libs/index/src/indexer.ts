@@ -1,9 +1,9 @@
 import type { DatabaseSync } from 'node:sqlite'
 import type { RecordedEvent } from '#store'
-import { createLogCheckpointWriter, readLogCheckpoint, type DerivedFileWriter, type ProjectorOptions } from '#index/derived'
+import { createLogCheckpointWriter, readLogCheckpoint, type ReadModelWriter, type ProjectorOptions } from '#index/derived'
 import { parseRoomStreamName, roomStreamPrefix } from '#room'
 import { inTransaction } from '#store/sqlite-file'
-import { createRoomStateBuilder, recordedAtOf, type FoldedRoom, type RoomStateBuilderOptions } from './room-state-builder.js'
+import { createRoomStateBuilder, recordedAtOf, type VersionedRoomChange, type RoomStateBuilderOptions } from './room-state-builder.js'
 import { createRoomSnapshotStore } from './room-snapshots.js'
 import { newestRecordedAtSql } from './schema.js'
 import { createRowWriter } from './row-writer.js'
@@ -12,7 +12,7 @@ import { createRowWriter } from './row-writer.js'
 const factsPerTransaction = 5_000
 
 /** Applies room events to the tables of the index. */
-export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions & ProjectorOptions): DerivedFileWriter => {
+export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions & ProjectorOptions): ReadModelWriter => {
   const { store, logger } = options
   const writer = createRowWriter(db)
   const snapshots = createRoomSnapshotStore(db)
@@ -46,7 +46,7 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
     return corrections
   }
 
-  const write = (folded: readonly FoldedRoom[], corrections: ReadonlyMap<string, string>, checkpoint?: RecordedEvent): void => {
+  const write = (folded: readonly VersionedRoomChange[], corrections: ReadonlyMap<string, string>, checkpoint?: RecordedEvent): void => {
     const compacted = folded.map((room) => ({ ...room, state: builder.compact(room.state) }))
     inTransaction(db, () => {
       writer.write(folded)
@@ -97,7 +97,7 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
   }
   /** Reads each room from its stream, up to the log position `end`, and writes its rows. */
   const writeFullRooms = async (streams: readonly string[], end: bigint): Promise<void> => {
-    let folded: FoldedRoom[] = []
+    let folded: VersionedRoomChange[] = []
     let factCount = 0
     for (const stream of streams) {
       const room = await builder.foldUpTo(stream, end)

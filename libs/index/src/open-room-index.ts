@@ -1,12 +1,12 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
-import { openProjector, openDerivedFileReader, type DerivedFileOptions, type Projector, type ProjectorOptions } from '#index/derived'
+import { openProjector, openReadModelReader, type ReadModelFileOptions, type Projector, type ProjectorOptions } from '#index/derived'
 import { roomStreamPrefix, toRoomStreamName } from '#room'
 import type { RoomStateBuilderOptions } from './room-state-builder.js'
 import { createIndexer } from './indexer.js'
 import { createIndexQueries, type IndexQueries } from './queries.js'
 import type { SegmentRequest, RoomSegment } from './split-points.js'
 import { roomIndexSchema } from './schema.js'
-import { markPersonalData } from '#store'
+import { markErrorAsSensitive } from '#store'
 
 export type RoomIndexOptions = ProjectorOptions & RoomStateBuilderOptions
 
@@ -14,7 +14,7 @@ export type RoomIndexOptions = ProjectorOptions & RoomStateBuilderOptions
 export type RoomIndex = ReturnType<typeof openIndexReader>
 
 /**
- * Opens the room index. Call `start` to make it follow the log from its checkpoint. An unusable file is rebuilt (see `openDerivedFile`).
+ * Opens the room index. Call `start` to make it follow the log from its checkpoint. An unusable file is rebuilt (see `openReadModelFile`).
  * @throws StoreUnavailable
  * @throws Error if another process has the file open, or its directory is not writable
  */
@@ -29,9 +29,9 @@ export const openIndexWriter = (options: RoomIndexOptions): Promise<Projector> =
  * Opens the read side of the index.
  * @param projector is the write side. Stopping the reader also stops it.
  */
-export const openIndexReader = (projector: Projector, options: DerivedFileOptions) => {
+export const openIndexReader = (projector: Projector, options: ReadModelFileOptions) => {
   const { logger } = options
-  const { read, ...lifecycle } = openDerivedFileReader(projector, options, createIndexQueries)
+  const { read, ...lifecycle } = openReadModelReader(projector, options, createIndexQueries)
   /** Wraps a query so that it always runs against the current file, even after a rebuild. */
   const query = <Name extends keyof IndexQueries>(name: Name) =>
     ((...args: unknown[]) => read((reader) => Reflect.apply(reader[name], reader, args))) as IndexQueries[Name]
@@ -53,7 +53,7 @@ export const openIndexReader = (projector: Projector, options: DerivedFileOption
     logger?.warn('The snapshot of a room does not match its events. Rebuilding it from the event log')
     void projector
       .rewrite({ streams: [toRoomStreamName(roomId)], ids: [] })
-      .catch((error: unknown) => logger?.warn({ err: markPersonalData(error) }, 'Could not rebuild the snapshot of a room'))
+      .catch((error: unknown) => logger?.warn({ err: markErrorAsSensitive(error) }, 'Could not rebuild the snapshot of a room'))
       .finally(() => repairing.delete(roomId))
   }
   return {

@@ -14,7 +14,7 @@ import {
 } from '#room'
 import type { RoomChange } from './room-change.js'
 
-export interface FoldedRoom extends RoomChange, VersionedState<RoomState> {
+export interface VersionedRoomChange extends RoomChange, VersionedState<RoomState> {
   readonly stream: string
 }
 
@@ -42,12 +42,12 @@ export const createRoomStateBuilder = (
   { cacheSize = 100_000, isRoomNotFound = () => false, compactionLimits }: RoomStateBuilderOptions,
   loadSnapshot: (roomId: string) => VersionedState<RoomState> | undefined,
 ) => {
-  const cachedRooms = new LRUCache<string, Pick<FoldedRoom, 'state' | 'revision'>>({
+  const cachedRooms = new LRUCache<string, Pick<VersionedRoomChange, 'state' | 'revision'>>({
     maxSize: cacheSize,
     sizeCalculation: ({ state }) => 1 + state.facts.length + state.operations.length + state.calls.length,
   })
 
-  const applyEvents = (stream: string, events: readonly RecordedEvent[], previous?: RoomState): FoldedRoom => {
+  const applyEvents = (stream: string, events: readonly RecordedEvent[], previous?: RoomState): VersionedRoomChange => {
     const state = evolveRoom(previous ?? initialRoom, readRoomEvents(events, isRoomNotFound))
     const recordedAt = events.map(recordedAtOf).reduce(maxTimestamp)
     const { revision, position } = events.at(-1)!
@@ -75,8 +75,8 @@ export const createRoomStateBuilder = (
   /**
    * Folds a stream from its first event, which is not revision 0 if the stream was truncated. Returns undefined if no event is included.
    */
-  const foldWhile = async (stream: string, shouldInclude: (event: RecordedEvent) => boolean): Promise<FoldedRoom | undefined> => {
-    let folded: FoldedRoom | undefined
+  const foldWhile = async (stream: string, shouldInclude: (event: RecordedEvent) => boolean): Promise<VersionedRoomChange | undefined> => {
+    let folded: VersionedRoomChange | undefined
     let events: RecordedEvent[] = []
     const foldEvents = (): void => {
       const next = applyEvents(stream, events, folded?.state)
@@ -99,7 +99,7 @@ export const createRoomStateBuilder = (
   }
   const loadFullStateBefore = async (stream: string, end: number): Promise<RoomState | undefined> =>
     (await foldWhile(stream, ({ revision }) => revision < end))?.state
-  const foldStream = async (stream: string, events: readonly RecordedEvent[]): Promise<FoldedRoom> => {
+  const foldStream = async (stream: string, events: readonly RecordedEvent[]): Promise<VersionedRoomChange> => {
     const { revision } = events[0]!
     try {
       return applyEvents(stream, events, await loadStateBefore(stream, revision))
@@ -112,19 +112,20 @@ export const createRoomStateBuilder = (
   }
 
   return {
-    fold: async (batch: readonly RecordedEvent[]): Promise<readonly FoldedRoom[]> => {
-      const folded: FoldedRoom[] = []
+    fold: async (batch: readonly RecordedEvent[]): Promise<readonly VersionedRoomChange[]> => {
+      const folded: VersionedRoomChange[] = []
       for (const [stream, events] of Map.groupBy(batch, (event) => event.stream)) {
         folded.push(await foldStream(stream, events))
       }
       return folded
     },
     /** Folds a room up to and including a log position. Returns undefined if the store no longer has any of those events. */
-    foldUpTo: (stream: string, end: bigint): Promise<FoldedRoom | undefined> => foldWhile(stream, ({ position }) => position <= end),
+    foldUpTo: (stream: string, end: bigint): Promise<VersionedRoomChange | undefined> =>
+      foldWhile(stream, ({ position }) => position <= end),
     evict: (stream: string): void => void cachedRooms.delete(stream),
     compact: (state: RoomState): RoomState => compactRoom(state, compactionLimits),
     /** Caches the states of rooms. Call this after their rows are committed. */
-    cache: (folded: readonly Pick<FoldedRoom, 'stream' | 'state' | 'revision'>[]): void => {
+    cache: (folded: readonly Pick<VersionedRoomChange, 'stream' | 'state' | 'revision'>[]): void => {
       for (const { stream, state, revision } of folded) {
         cachedRooms.set(stream, { state, revision })
       }

@@ -1,4 +1,4 @@
-import type { DerivedFileSchema } from '#index/derived'
+import type { ReadModelSchema } from '#index/derived'
 
 /**
  * The columns that rooms are filtered by. They are stored apart from the JSON views and repeated in the indexes, because a search with
@@ -102,7 +102,7 @@ export const perRoomTables = [
 ]
 
 /** Increment `formatVersion` whenever the tables above or their contents change. */
-export const roomIndexSchema: DerivedFileSchema = { formatVersion: 19, tables }
+export const roomIndexSchema: ReadModelSchema = { formatVersion: 19, tables }
 
 /** Selects the newest `recorded_at`. The indexer gives every later event at least this time. */
 export const newestRecordedAtSql = 'SELECT max(recorded_at) AS recorded_at FROM room_views'

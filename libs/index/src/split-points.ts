@@ -56,7 +56,7 @@ export const createSplitPointWriter = (db: DatabaseSync): TableWriter => {
   }
 }
 
-export const uncertainLivesSql = `
+export const uncertainBroadcastsSql = `
   SELECT DISTINCT json_extract(view, '$.life') AS life FROM ownerships WHERE room_id = ? AND ${isUncertainOwnershipSql} ORDER BY life`
 
 export const createSplitPointReader = (db: DatabaseSync) => {
@@ -70,7 +70,7 @@ export const createSplitPointReader = (db: DatabaseSync) => {
   }
   const atOrBefore = prepareLookups('<=', 'DESC')
   const after = prepareLookups('>', 'ASC')
-  const selectUncertainLives = db.prepare(uncertainLivesSql)
+  const selectUncertainLives = db.prepare(uncertainBroadcastsSql)
   const selectFactRevision = db.prepare(`SELECT json_extract(view, '$.revision') AS revision FROM room_views WHERE room_id = ?`)
   /** Returns the first split point with a valid checksum. Skipping a corrupt one is safe, because that only makes the segment longer. */
   const findFirstValid = (roomId: string, rows: Iterable<Record<string, SQLOutputValue>>): SplitPoint | undefined => {

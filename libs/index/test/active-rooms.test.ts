@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { createDerivedFile } from '#index/derived'
+import { createReadModelFile } from '#index/derived'
 import { join } from 'node:path'
 import { activeRoomsSql, roomIdsSql } from '../src/queries.js'
 import { roomIndexSchema } from '../src/schema.js'
@@ -34,7 +34,7 @@ describe('active rooms', () => {
   })
 
   it('reads a page of room IDs by merging two indexes, without sorting', () => {
-    const plan = createDerivedFile(':memory:', roomIndexSchema)
+    const plan = createReadModelFile(':memory:', roomIndexSchema)
       .prepare(`EXPLAIN QUERY PLAN ${roomIdsSql}`)
       .all({ after: 'a', limit: 100 })
       .map(({ detail }) => String(detail))
@@ -44,7 +44,7 @@ describe('active rooms', () => {
   })
 
   it('does not scan destroyed rooms to read a page of active rooms', () => {
-    const plan = createDerivedFile(':memory:', roomIndexSchema).prepare(`EXPLAIN QUERY PLAN ${activeRoomsSql}`).all('a', 100)
+    const plan = createReadModelFile(':memory:', roomIndexSchema).prepare(`EXPLAIN QUERY PLAN ${activeRoomsSql}`).all('a', 100)
     expect(plan.map(({ detail }) => detail)).toEqual(['SEARCH rooms USING PRIMARY KEY (status=? AND room_id>?)'])
   })
 })

@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest'
-import { createDerivedFile } from '#index/derived'
+import { createReadModelFile } from '#index/derived'
 import type { OperationStatus } from '#room'
 import type { AnomalyFilter, OperationFilter, RoomFilter, RoomSort } from '../src/index.js'
 import { anomalyConditions, anomalyOrder } from '../src/anomalies.js'
 import { operationConditions, buildRoomsQuery } from '../src/filters.js'
 import { buildPageSql } from '../src/paging.js'
 import { roomsPossiblyOwnedSql } from '../src/queries.js'
-import { uncertainLivesSql } from '../src/split-points.js'
+import { uncertainBroadcastsSql } from '../src/split-points.js'
 import { roomIndexSchema } from '../src/schema.js'
 import { searchAccountsSql, searchRoomsSql } from '../src/search.js'
 
-const db = createDerivedFile(':memory:', roomIndexSchema)
+const db = createReadModelFile(':memory:', roomIndexSchema)
 const planOf = ({ sql, values }: ReturnType<typeof buildPageSql>): string =>
   db
     .prepare(`EXPLAIN QUERY PLAN ${sql}`)
@@ -131,7 +131,7 @@ describe('query plans', () => {
   })
 
   it("uses the partial index to find a room's broadcasts with uncertain ownership", () => {
-    const [search] = db.prepare(`EXPLAIN QUERY PLAN ${uncertainLivesSql}`).all('r1')
+    const [search] = db.prepare(`EXPLAIN QUERY PLAN ${uncertainBroadcastsSql}`).all('r1')
     expect(search!['detail']).toBe('SEARCH ownerships USING INDEX doubtful_ownerships (room_id=?)')
   })
 })

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest'
-import { createDerivedFile } from '#index/derived'
+import { createReadModelFile } from '#index/derived'
 import { foldRoom, type RecordedFact } from '#room'
 import { created, destroyed, updated } from '../../room/test/fixtures.js'
 import { createSplitPointReader, createSplitPointWriter } from '../src/split-points.js'
@@ -14,13 +14,13 @@ const facts: readonly RecordedFact[] = Array.from({ length: 100 }, (_, revision)
 const middle = { by: 'revision', first: 45, last: 45, before: '~' } as const
 
 describe("split points in a room's stream", () => {
-  let db: ReturnType<typeof createDerivedFile>
+  let db: ReturnType<typeof createReadModelFile>
   const segmentAround = (request: Parameters<ReturnType<typeof createSplitPointReader>['findSegment']>[1] = middle) => {
     const { from, to } = createSplitPointReader(db).findSegment('r', request)
     return [from?.revision, to?.revision]
   }
   beforeEach(() => {
-    db = createDerivedFile(':memory:', roomIndexSchema)
+    db = createReadModelFile(':memory:', roomIndexSchema)
     createSplitPointWriter(db)({ roomId: 'r', state: foldRoom(facts), previous: undefined, recordedAt: '' })
   })
 

@@ -13,7 +13,7 @@ import {
 } from '#store'
 import { createActionMetadata, type EnvelopeContext } from './envelope.js'
 import type { Refusal } from './refusal.js'
-import { accessStream, accessEventType } from './streams.js'
+import { accessLogStream, accessEventType } from './streams.js'
 
 /**
  * An API request that required an audit or admin scope.
@@ -93,11 +93,11 @@ async function* readAccesses(store: EventStore, filter: AccessFilter, before?: n
   const earliest = from === undefined ? -Infinity : Date.parse(from) - maxClockSkewMs
   const latest = to === undefined ? undefined : Date.parse(to) + maxClockSkewMs
   const end =
-    before ?? (latest === undefined ? undefined : await bisectStream(store, accessStream, (event) => recordedAtMsOf(event) < latest))
+    before ?? (latest === undefined ? undefined : await bisectStream(store, accessLogStream, (event) => recordedAtMsOf(event) < latest))
   if (end === 0) {
     return
   }
-  for await (const event of store.readStream(accessStream, { direction: 'backwards', ...(end !== undefined && { from: end - 1 }) })) {
+  for await (const event of store.readStream(accessLogStream, { direction: 'backwards', ...(end !== undefined && { from: end - 1 }) })) {
     if (recordedAtMsOf(event) < earliest) {
       return
     }
@@ -165,7 +165,7 @@ export const createAccessLog = (store: EventStore, { sdkAppId, now }: EnvelopeCo
       const metadata = { ...createActionMetadata(access.requestedBy.id, now), sdkAppId }
       // The event ID is random, because a repeated request is a separate access.
       const data = status === undefined ? access : { ...access, status }
-      await append(accessStream, [{ id: randomUUID(), type: accessEventType, data, metadata }])
+      await append(accessLogStream, [{ id: randomUUID(), type: accessEventType, data, metadata }])
     },
 
     /** Lists entries, newest first. With a selective filter, a page can be short or empty and still have a `nextCursor`. */

@@ -21,9 +21,15 @@ export { createCallbackImporter, type CallbackImporter, type ImportResult } from
 export { createQuarantine, type Quarantine, type QuarantinedCallback, type ReplayResult } from './callbacks/quarantine.js'
 export { createCallbackReceiver, type CallbackReceiver } from './callbacks/receive-callbacks.js'
 export { encodeRoomPosition, encodePosition } from './envelope.js'
-export { createErasures, type ErasureCounts, type ErasureRequest, type Erasures, type RecordedErasure } from './erasure/erasures.js'
-export { createRetention, type Retention, type RetentionStatus } from './erasure/retention.js'
-export { driftDecisions, type DriftDecision, type DriftHold, type DriftState } from './drift/drift-hold.js'
+export {
+  createAccountErasureService,
+  type ErasureCounts,
+  type ErasureRequest,
+  type AccountErasureService,
+  type RecordedErasure,
+} from './erasure/erasures.js'
+export { createRetentionService, type RetentionService, type RetentionStatus } from './erasure/retention.js'
+export { massDeletionDecisions, type MassDeletionDecision, type MassDeletionHold, type DriftScanState } from './drift/drift-hold.js'
 export type { DriftCheckResult } from './drift/drift-scan.js'
 export { createOperationRunner, type OperationRunner } from './operations/run-operation.js'
 export { createRequestLookup } from './reading/request-lookup.js'
@@ -35,8 +41,8 @@ export type { Page } from '#index'
 export { readHistoryPage } from './reading/room-history.js'
 export { openRoomReader } from './reading/room-reader.js'
 export { isRefusal, type Refusal } from './refusal.js'
-export { createRoomLedger, type OnConfirmed, type RoomLedger } from './room-ledger.js'
+export { createRoomLedger, type OperationConfirmedListener, type RoomLedger } from './room-ledger.js'
 export { createReconciler, type Reconciler } from './reconciliation/reconciler.js'
-export { reconcileRoom, type RoomCheckDeps } from './reconciliation/reconcile-room.js'
-export { callbackStreams, emittedPrefixes, erasuresStream, evidenceStreams } from './streams.js'
+export { reconcileRoom, type RoomReconciliationDeps } from './reconciliation/reconcile-room.js'
+export { callbackStreams, projectionStreamPrefixes, erasuresStream, merkleTreeStreams } from './streams.js'
 export { toUtcTimestamp } from './to-utc.js'

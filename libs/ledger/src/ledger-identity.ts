@@ -1,5 +1,5 @@
 import { createNonRoomEvent, ledgerStream, type EventLog, type EventStore } from '#store'
-import { evidenceStreams } from './streams.js'
+import { merkleTreeStreams } from './streams.js'
 
 interface LedgerIdentity {
   readonly sdkAppId: number
@@ -15,7 +15,7 @@ export const readLedgerIdentity = async (store: EventLog): Promise<LedgerIdentit
   for await (const { data } of store.readStream(ledgerStream, { limit: 1 })) {
     return { sdkAppId: Number(data['sdkAppId']), isSandbox: data['isSandbox'] === true }
   }
-  for await (const { metadata } of store.readAll({ prefixes: evidenceStreams, limit: 1 })) {
+  for await (const { metadata } of store.readAll({ prefixes: merkleTreeStreams, limit: 1 })) {
     return typeof metadata['sdkAppId'] === 'number' ? { sdkAppId: metadata['sdkAppId'], isSandbox: undefined } : undefined
   }
   return undefined

@@ -16,7 +16,7 @@ import {
   type Operation,
   type RoomState,
 } from '#room'
-import { UnchangedCheckCache } from './drift/unchanged-checks.js'
+import { UnchangedRoomCache } from './drift/unchanged-checks.js'
 import { encodeRoomPosition, toEventToAppend, type EnvelopeContext } from './envelope.js'
 import type { Refusal } from './refusal.js'
 
@@ -27,7 +27,7 @@ import type { Refusal } from './refusal.js'
 const maxCachedItems = 100_000
 
 /** Called when a new room event confirms an operation. */
-export type OnConfirmed = (operation: Operation, confirmation: NonNullable<Operation['confirmation']>) => void
+export type OperationConfirmedListener = (operation: Operation, confirmation: NonNullable<Operation['confirmation']>) => void
 
 export interface RoomLedgerOptions extends Pick<AggregateStoreOptions<RoomState>, 'cacheEpoch' | 'onTruncated'> {
   /** Returns the persisted compacted state of a room, if there is one. */
@@ -39,7 +39,7 @@ export interface RoomLedgerOptions extends Pick<AggregateStoreOptions<RoomState>
 /** The events to append to a room's stream, either alone or with a result for the caller of `record`. */
 export type RoomDecision<Result> = readonly DecidedEvent[] | { readonly events: readonly DecidedEvent[]; readonly result: Result }
 
-export interface RecordOutcome<Result> {
+export interface RoomAppendResult<Result> {
   /** The result from the last call to `decide`, which may run again after a conflict. */
   readonly result: Result
   /** The room after the append. It may be compacted. */
@@ -54,7 +54,7 @@ export interface RecordOutcome<Result> {
 export const createRoomLedger = (
   store: EventStore,
   stamp: EnvelopeContext,
-  onConfirmed: OnConfirmed = () => undefined,
+  onConfirmed: OperationConfirmedListener = () => undefined,
   options: RoomLedgerOptions = {},
 ) => {
   const rooms = createRoomAggregates(store, options)
@@ -80,7 +80,7 @@ export const createRoomLedger = (
     /** Returns the current room, which may be compacted. Domain functions throw if they need the omitted history. */
     loadCurrent: loadCurrent,
 
-    unchangedChecks: new UnchangedCheckCache(),
+    unchangedChecks: new UnchangedRoomCache(),
 
     /** Reads the events from revision `from` up to, but not including, `to`, and folds them as if the stream had no other events. */
     loadSegment: async (roomId: string, from = 0, to = Number.MAX_SAFE_INTEGER) => {
@@ -126,7 +126,7 @@ export const createRoomLedger = (
       roomId: string,
       decide: (state: RoomState) => RoomDecision<Result>,
       commandOptions?: CommandOptions,
-    ): Promise<RecordOutcome<Result>> => {
+    ): Promise<RoomAppendResult<Result>> => {
       const stream = toRoomStreamName(roomId)
       const { result, state, appended, revision, position } = await rooms.handle(
         stream,

@@ -3,28 +3,28 @@ import { roomStreamPrefix } from '#room'
 /** Unrecognized callbacks, stored in full, with one stream per command. */
 export const quarantinePrefix = 'callbackQuarantine-'
 /** Callbacks that do not change a room's state, but are stored because `LIVE_CALLBACK_KEEP` lists their command. */
-export const keptCallbackPrefix = 'callbackKept-'
+export const allowlistedCallbackStreamPrefix = 'callbackKept-'
 /** The access log: audit reads and administrator actions. */
-export const accessStream = 'auditAccess'
+export const accessLogStream = 'auditAccess'
 export const accessEventType = 'AuditAccessed'
 
 /** The record of erasures: what was erased, when, why, and by whom. It never contains the account. */
 export const erasuresStream = 'erasures'
 /** The redacted events of rooms whose data was removed by the retention policy. */
-export const emptiedRoomPrefix = 'emptied-'
+export const expiredRoomStreamPrefix = 'emptied-'
 
 /** The streams that contain callbacks. */
-export const callbackStreams = [roomStreamPrefix, quarantinePrefix, keptCallbackPrefix] as const
+export const callbackStreams = [roomStreamPrefix, quarantinePrefix, allowlistedCallbackStreamPrefix] as const
 
 /** The streams that the Merkle tree covers. A name that ends in `-` is a prefix. */
-export const evidenceStreams = [
+export const merkleTreeStreams = [
   roomStreamPrefix,
   quarantinePrefix,
-  keptCallbackPrefix,
-  accessStream,
+  allowlistedCallbackStreamPrefix,
+  accessLogStream,
   erasuresStream,
-  emptiedRoomPrefix,
+  expiredRoomStreamPrefix,
 ] as const
 
 /** The streams that the projections emit when they run on EventStoreDB. They are derived from room events. */
-export const emittedPrefixes = ['roomHistory-', 'ownerTrail-'] as const
+export const projectionStreamPrefixes = ['roomHistory-', 'ownerTrail-'] as const

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { createTestLogger, type LogEntry } from '../../../test/support/test-logger.js'
 import { createMemoryStore } from '../../store/test/memory-store.js'
-import { createErasures } from '../src/erasure/erasures.js'
+import { createAccountErasureService } from '../src/erasure/erasures.js'
 import { createReconciler, type ReconcilerDeps } from '../src/reconciliation/reconciler.js'
 
 const now = (): string => new Date().toISOString()
@@ -43,7 +43,7 @@ it('does not log the account name when an erasure fails', async () => {
   }
   const stopping = new AbortController()
   onTestFinished(() => stopping.abort())
-  const erasures = createErasures({
+  const erasures = createAccountErasureService({
     store: { ...createMemoryStore(), readAll: failInStore, readStream: failInStore },
     stamp: { sdkAppId: 1, now },
     derivedFiles: [],

@@ -6,7 +6,7 @@ import { decideObservation, type RecordedFact } from '#room'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createRoomLedger } from '../src/room-ledger.js'
 import { createMassDeletionGuard } from '../src/drift/mass-deletion-guard.js'
-import { createDriftHold } from '../src/drift/drift-hold.js'
+import { createMassDeletionHold } from '../src/drift/drift-hold.js'
 import { createDriftScan, type DriftScanDeps } from '../src/drift/drift-scan.js'
 
 type RoomInfoResult = Awaited<ReturnType<LiveEngine['getRoomInfo']>>
@@ -30,7 +30,7 @@ export const setUpDriftScan = async (roomIds: readonly string[], overrides: Part
   const checked: string[] = []
   const errors: unknown[] = []
   const found: (readonly [string, readonly RecordedFact[]])[] = []
-  const hold = createDriftHold(store, now)
+  const hold = createMassDeletionHold(store, now)
   const held: number[] = []
   const drift = createDriftScan({
     deletionGuard: createMassDeletionGuard(hold, ({ missing }) => void held.push(missing)),

@@ -6,7 +6,7 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import { createClock, type EventStore, type JsonObject } from '#store'
 import { openSqliteEventStore } from '#store/sqlite'
 import { toMerkleLeaf } from '#audit'
-import { createErasures } from '../src/index.js'
+import { createAccountErasureService } from '../src/index.js'
 import { createRoomLedger } from '../src/room-ledger.js'
 import { silentLogger } from '../../../test/support/test-logger.js'
 
@@ -43,8 +43,8 @@ const fill = async (store: EventStore): Promise<void> => {
   }
 }
 
-const erasuresOf = (store: EventStore, derived: Parameters<typeof createErasures>[0]['derivedFiles'] = []) =>
-  createErasures({
+const erasuresOf = (store: EventStore, derived: Parameters<typeof createAccountErasureService>[0]['derivedFiles'] = []) =>
+  createAccountErasureService({
     store,
     stamp,
     derivedFiles: derived,

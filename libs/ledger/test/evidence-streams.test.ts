@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest'
-import { isStreamCovered } from '#audit'
-import { evidenceStreams } from '../src/index.js'
+import { isAuditedStream } from '#audit'
+import { merkleTreeStreams } from '../src/index.js'
 
 describe('Merkle tree coverage', () => {
   it.each(['room-r1', 'room-', 'callbackQuarantine-Live.X', 'callbackKept-Live.Y', 'auditAccess', 'erasures'])(
     'includes the stream %s, even when filtering by prefix',
     (stream) => {
-      expect(isStreamCovered(evidenceStreams, stream)).toBe(true)
-      expect(evidenceStreams.some((name) => stream.startsWith(name))).toBe(true)
+      expect(isAuditedStream(merkleTreeStreams, stream)).toBe(true)
+      expect(merkleTreeStreams.some((name) => stream.startsWith(name))).toBe(true)
     },
   )
 
@@ -22,6 +22,6 @@ describe('Merkle tree coverage', () => {
     'consumer-a',
     '$ce-room',
   ])('excludes the stream %s', (stream) => {
-    expect(isStreamCovered(evidenceStreams, stream)).toBe(false)
+    expect(isAuditedStream(merkleTreeStreams, stream)).toBe(false)
   })
 })

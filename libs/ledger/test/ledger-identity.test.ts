@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { expect, it } from 'vitest'
 import { createMemoryStore } from '../../store/test/memory-store.js'
-import { initializeLedger, evidenceStreams, readLedgerIdentity } from '../src/index.js'
+import { initializeLedger, merkleTreeStreams, readLedgerIdentity } from '../src/index.js'
 
 const now = () => '2026-03-26T17:29:16.000Z'
 const sandbox = { sdkAppId: 1, isSandbox: true }
@@ -16,7 +16,7 @@ it("records a new ledger's identity once, outside the Merkle tree", async () => 
   const [event, ...others] = await Array.fromAsync(store.readAll())
   expect(others).toEqual([])
   expect(event).toMatchObject({ stream: 'ledger', type: 'LedgerBegun', data: sandbox })
-  expect(evidenceStreams.some((name) => event!.stream.startsWith(name))).toBe(false)
+  expect(merkleTreeStreams.some((name) => event!.stream.startsWith(name))).toBe(false)
 })
 
 it('returns the same identity to instances that initialize a ledger concurrently', async () => {

@@ -3,9 +3,9 @@ import { describe, expect, it } from 'vitest'
 import { KeyedMutex } from '#async'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createNonRoomEvent, StoreUnavailable, type EventStore } from '#store'
-import type { CallAdmission, LiveEngine } from '#live-engine'
+import type { CallPermitResult, LiveEngine } from '#live-engine'
 import { decideRequest, type Operation } from '#room'
-import { claimStreamOf, deriveOperationId } from '../src/operations/idempotency.js'
+import { getIdempotencyStreamName, deriveOperationId } from '../src/operations/idempotency.js'
 import { createCommandQueue } from '../src/operations/run-operation.js'
 import { createOperationRunner, type OperationRequest } from '../src/operations/run-operation.js'
 import { createRoomLedger } from '../src/room-ledger.js'
@@ -46,7 +46,7 @@ const setUp = () => {
   const now = () => new Date().toISOString()
   const calls: string[] = []
   const unrecorded: { operationId: string; error: Error }[] = []
-  let admission: CallAdmission = { permit: { take: async () => 'go', release: () => undefined } }
+  let admission: CallPermitResult = { permit: { take: async () => 'go', release: () => undefined } }
   const live = { admit: async () => admission } as unknown as LiveEngine
   const callVendor: OperationRequest['callVendor'] = async () => {
     calls.push('destroy-room')
@@ -168,7 +168,11 @@ describe('an Idempotency-Key stored by release 9db1f1e', () => {
     const now = new Date().toISOString()
     const { requestedBy } = requestFor(header)
     const sha256 = hash('sha256', JSON.stringify(['destroy-room', 'fading', [], null]))
-    await store.append(claimStreamOf(operationId), [createNonRoomEvent('IdempotencyKeyClaimed', { operationId, sha256 }, now)], 'noStream')
+    await store.append(
+      getIdempotencyStreamName(operationId),
+      [createNonRoomEvent('IdempotencyKeyClaimed', { operationId, sha256 }, now)],
+      'noStream',
+    )
     await createRoomLedger(store, { sdkAppId: 1, now: () => now }).record('fading', (state) => {
       const decision = decideRequest(state, { ...destroy, requestedBy, operationId, requestId: randomUUID() })
       return decision.ok ? decision.events : []

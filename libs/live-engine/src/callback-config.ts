@@ -1,4 +1,4 @@
-import { callbackCommands, toCanonicalCommand, nonBlockingSwitch } from './wire/commands.js'
+import { callbackCommands, toCanonicalCommand, nonBlockingHooksFlag } from './wire/commands.js'
 
 /** An application's callback configuration at the vendor. */
 export interface CallbackConfig {
@@ -27,11 +27,11 @@ export const buildCallbackUrl = (publicUrl: string, pathSecret: string | undefin
   `${publicUrl}${callbackPath}${pathSecret === undefined ? '' : `/${pathSecret}`}`
 
 /**
- * Lists the canonical names of the callback types that must be enabled at the vendor. `nonBlockingSwitch` is always excluded, because it
+ * Lists the canonical names of the callback types that must be enabled at the vendor. `nonBlockingHooksFlag` is always excluded, because it
  * changes the vendor's behavior and must not be enabled through `callbackKeep`.
  */
 export const listRequiredCommands = ({ callbackKeep }: Pick<CallbackRequirements, 'callbackKeep'>): readonly string[] => {
-  const keptCommands = callbackKeep.filter((command) => command !== nonBlockingSwitch).map(toCanonicalCommand)
+  const keptCommands = callbackKeep.filter((command) => command !== nonBlockingHooksFlag).map(toCanonicalCommand)
   return [...new Set([...Object.values(callbackCommands), ...keptCommands])]
 }
 

@@ -47,10 +47,10 @@ const settableFields = [
   'notice',
 ] as const satisfies readonly (keyof RoomInfo)[]
 
-export type SettableInfo = Pick<RoomInfo, (typeof settableFields)[number]>
+export type UpdatableRoomInfo = Pick<RoomInfo, (typeof settableFields)[number]>
 
 /** The attributes that can be set when a room is created. */
-export interface NewRoomInfo extends Omit<SettableInfo, 'notice'> {
+export interface NewRoomInfo extends Omit<UpdatableRoomInfo, 'notice'> {
   /** The number of seats for the `AudioSalon` and `Karaoke` templates. A video template may override it. */
   readonly maxSeatCount?: number
   /** Defaults to true, which makes the room eligible for the vendor's automatic recording. */
@@ -100,12 +100,12 @@ export const readVendorRoom = (reader: FieldReader, requestedRoomId?: string): V
 }
 
 /** Converts attributes to the vendor's field names, and drops any that the vendor does not document as settable. */
-export const toVendorInfo = (info: SettableInfo): VendorRoomInfo =>
+export const toVendorRoomUpdate = (info: UpdatableRoomInfo): VendorRoomInfo =>
   omitUndefined(settableFields.map((name) => [infoFields[name][0], info[name]]))
 
 /** Converts the attributes of a new room to the vendor's field names. */
 export const toVendorNewRoomInfo = (info: NewRoomInfo): VendorNewRoomInfo => {
-  const { Notice: _notice, ...sharedFields } = toVendorInfo(info)
+  const { Notice: _notice, ...sharedFields } = toVendorRoomUpdate(info)
   const createOptions = omitUndefined([
     ['MaxSeatCount', info.maxSeatCount],
     // The REST API defaults to false, but the vendor's own clients send true, and our rooms should behave like theirs.

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { signCallback, verifyCallbackSign } from '#live-engine'
+import { signCallback, verifyCallbackSignature } from '#live-engine'
 
 const token = 'xxxxyyyy'
 const requestTime = '1669872112'
@@ -10,31 +10,31 @@ const now = Number(requestTime) * 1000
 describe('callback signatures', () => {
   it("matches the vendor's test vector", () => {
     expect(signCallback(token, 1669872112)).toBe(sign)
-    expect(verifyCallbackSign({ sign, requestTime }, [token], now)).toBe('ok')
+    expect(verifyCallbackSignature({ sign, requestTime }, [token], now)).toBe('ok')
   })
 
   it('accepts a clock difference of at most one minute in either direction', () => {
-    expect(verifyCallbackSign({ sign, requestTime }, [token], now + 60_000)).toBe('ok')
-    expect(verifyCallbackSign({ sign, requestTime }, [token], now - 60_000)).toBe('ok')
-    expect(verifyCallbackSign({ sign, requestTime }, [token], now + 60_001)).toBe('stale')
-    expect(verifyCallbackSign({ sign, requestTime }, [token], now - 60_001)).toBe('stale')
-    expect(verifyCallbackSign({ sign, requestTime }, [token], now + 5000, 4)).toBe('stale')
+    expect(verifyCallbackSignature({ sign, requestTime }, [token], now + 60_000)).toBe('ok')
+    expect(verifyCallbackSignature({ sign, requestTime }, [token], now - 60_000)).toBe('ok')
+    expect(verifyCallbackSignature({ sign, requestTime }, [token], now + 60_001)).toBe('stale')
+    expect(verifyCallbackSignature({ sign, requestTime }, [token], now - 60_001)).toBe('stale')
+    expect(verifyCallbackSignature({ sign, requestTime }, [token], now + 5000, 4)).toBe('stale')
   })
 
   it('accepts only signatures made with a configured token', () => {
-    expect(verifyCallbackSign({ sign, requestTime }, ['old', token], now)).toBe('ok')
-    expect(verifyCallbackSign({ sign, requestTime }, ['old', 'new'], now)).toBe('wrong')
-    expect(verifyCallbackSign({ sign, requestTime }, [], now)).toBe('wrong')
+    expect(verifyCallbackSignature({ sign, requestTime }, ['old', token], now)).toBe('ok')
+    expect(verifyCallbackSignature({ sign, requestTime }, ['old', 'new'], now)).toBe('wrong')
+    expect(verifyCallbackSignature({ sign, requestTime }, [], now)).toBe('wrong')
   })
 
   it('rejects a missing or malformed Sign or RequestTime', () => {
-    expect(verifyCallbackSign({ requestTime }, [token], now)).toBe('missing')
-    expect(verifyCallbackSign({ sign, requestTime: undefined }, [token], now)).toBe('missing')
-    expect(verifyCallbackSign({ sign: '', requestTime: '' }, [token], now)).toBe('missing')
-    expect(verifyCallbackSign({ sign: sign.slice(1), requestTime }, [token], now)).toBe('wrong')
-    expect(verifyCallbackSign({ sign: sign.toUpperCase(), requestTime }, [token], now)).toBe('wrong')
+    expect(verifyCallbackSignature({ requestTime }, [token], now)).toBe('missing')
+    expect(verifyCallbackSignature({ sign, requestTime: undefined }, [token], now)).toBe('missing')
+    expect(verifyCallbackSignature({ sign: '', requestTime: '' }, [token], now)).toBe('missing')
+    expect(verifyCallbackSignature({ sign: sign.slice(1), requestTime }, [token], now)).toBe('wrong')
+    expect(verifyCallbackSignature({ sign: sign.toUpperCase(), requestTime }, [token], now)).toBe('wrong')
     for (const time of ['soon', '1669872112.0', '-1669872112', '16698721120000000', ' 1669872112']) {
-      expect(verifyCallbackSign({ sign, requestTime: time }, [token], now)).toBe('wrong')
+      expect(verifyCallbackSignature({ sign, requestTime: time }, [token], now)).toBe('wrong')
     }
   })
 
@@ -43,8 +43,8 @@ describe('callback signatures', () => {
     fc.assert(
       fc.property(fc.string({ minLength: 1 }), fc.string({ minLength: 1 }), time, (one, other, at) => {
         const query = { sign: signCallback(one, at), requestTime: String(at) }
-        expect(verifyCallbackSign(query, [other], at * 1000)).toBe(one === other ? 'ok' : 'wrong')
-        expect(verifyCallbackSign(query, [other, one], at * 1000)).toBe('ok')
+        expect(verifyCallbackSignature(query, [other], at * 1000)).toBe(one === other ? 'ok' : 'wrong')
+        expect(verifyCallbackSignature(query, [other, one], at * 1000)).toBe('ok')
       }),
       { numRuns: 1000 },
     )

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { createRateLimiter, type PermitOutcome } from '../src/client/rate-limiter.js'
+import { createRateLimiter, type PermitWaitResult } from '../src/client/rate-limiter.js'
 
 const maxWaitMs = 2000
 const never = new AbortController().signal
@@ -13,7 +13,7 @@ const simulate = async (perSecond: number, callers: readonly { readonly at: numb
   const limiter = createRateLimiter(perSecond, maxWaitMs, never)
   const startedAt = performance.now()
   const admitted: { readonly at: number; readonly background: boolean; readonly waited: number }[] = []
-  const outcomes: Promise<PermitOutcome | 'refused'>[] = []
+  const outcomes: Promise<PermitWaitResult | 'refused'>[] = []
   for (const { at, background } of callers.toSorted((a, b) => a.at - b.at)) {
     await vi.advanceTimersByTimeAsync(at - (performance.now() - startedAt))
     const arrivedAt = performance.now() - startedAt

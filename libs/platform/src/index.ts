@@ -20,7 +20,7 @@ export { createConnectionManager, type ConnectionManager } from './http/connecti
 export { MaxBytes, NoControlCharacters, Optional } from './http/constraints.js'
 export { matchesIfNoneMatch, parseEntityTags } from './http/entity-tags.js'
 export { fastifyOptions } from './http/fastify-options.js'
-export { useAbsoluteLocations } from './http/locations.js'
+export { useAbsoluteLocationHeaders } from './http/locations.js'
 export { serveOpenApi } from './http/open-api.js'
 export { parsePreferHeader } from './http/prefer.js'
 export { getBasePath, toRedactedPath } from './http/paths.js'

@@ -5,16 +5,16 @@
 import type { RecordedFact, RoomInfo } from './events.js'
 import { isSameValue } from './evidence.js'
 import { FullHistoryRequired, type Life, type RoomState, type TimeBounds } from './room-state.js'
-import { findLastRecordedFact, foldLife, foldOperations } from './room.js'
+import { findLastRecordedFact, buildRoomLifeState, foldOperations } from './room.js'
 import {
   getChangeLowerBound,
   getReportedInfo,
-  isReconciledDestroy,
+  isDestroyEventFromReconciliation,
   maxVendorClockLeadMs,
-  placeFacts,
+  buildRoomTimeline,
   summarizeFact,
   type FactSummary,
-  type PlacedFact,
+  type RoomTimelineEntry,
 } from './timeline.js'
 
 /** The two time filters of a historical query. Both are inclusive, use RFC 3339 UTC with milliseconds, and default to now. */
@@ -29,10 +29,10 @@ export interface AsOf {
 }
 
 /** True if an event with this recording time passes the `knownAt` filter. */
-export const wasRecordedAsOf = (recordedAt: string, { knownAt }: AsOf): boolean => knownAt === undefined || recordedAt <= knownAt
+export const matchesKnownAtFilter = (recordedAt: string, { knownAt }: AsOf): boolean => knownAt === undefined || recordedAt <= knownAt
 
 /** True if an event with this event time passes the `at` filter. */
-export const hadOccurredAsOf = (time: string, { at }: AsOf): boolean => at === undefined || time <= at
+export const matchesOccurredAtFilter = (time: string, { at }: AsOf): boolean => at === undefined || time <= at
 
 /**
  * A field whose value at the requested time is unknown. The candidate values are in chronological order.
@@ -63,20 +63,20 @@ export const getRoomStateAsOf = (state: RoomState, asOf: AsOf): RoomStateAsOf =>
   if (state.snapshot) {
     throw new FullHistoryRequired()
   }
-  const recorded = state.facts.filter(({ metadata }) => wasRecordedAsOf(metadata.recordedAt, asOf))
-  const known = placeFacts(recorded, summarizeFact)
-  const occurred = known.filter((placed) => hadOccurredAsOf(placed.at, asOf))
+  const recorded = state.facts.filter(({ metadata }) => matchesKnownAtFilter(metadata.recordedAt, asOf))
+  const known = buildRoomTimeline(recorded, summarizeFact)
+  const occurred = known.filter((placed) => matchesOccurredAtFilter(placed.at, asOf))
   const occurredFacts = new Set(occurred.map(({ fact }) => fact))
   const facts = state.facts.filter((fact) => occurredFacts.has(fact))
   const calls = state.calls.filter(
-    ({ metadata }) => wasRecordedAsOf(metadata.recordedAt, asOf) && hadOccurredAsOf(metadata.occurredAt, asOf),
+    ({ metadata }) => matchesKnownAtFilter(metadata.recordedAt, asOf) && matchesOccurredAtFilter(metadata.occurredAt, asOf),
   )
-  const life = foldLife(occurred)
+  const life = buildRoomLifeState(occurred)
   const earlierState = { ...state, facts, life, operations: foldOperations(facts, calls), calls, ...findLastRecordedFact(facts) }
   if (!life || at === undefined) {
     return { state: earlierState, uncertain: [] }
   }
-  const lives = groupIntoLives(known)
+  const lives = groupByRoomLife(known)
   const currentLife = lives.find((span) => span.life === life.life)!
   const uncertain = findUncertainFields(lives, life, at)
   const isOwnerKnown = !uncertain.some(({ field }) => field === 'owner')
@@ -85,10 +85,10 @@ export const getRoomStateAsOf = (state: RoomState, asOf: AsOf): RoomStateAsOf =>
 }
 
 /** The events of one room life (creation to destruction), with what is known about its start and end. */
-export interface LifeSpan<T> {
+export interface RoomLifeSpan<T> {
   readonly life: number
   /** The events that took effect, in the order they occurred. */
-  readonly placed: readonly PlacedFact<T>[]
+  readonly placed: readonly RoomTimelineEntry<T>[]
   /** The earliest time at which the room can have been created, or `null` if there is no known lower bound. */
   readonly earliestStart: string | null
   readonly end: SpanEnd
@@ -98,8 +98,8 @@ export interface LifeSpan<T> {
 type SpanEnd = { readonly until: string } | { readonly untilWithin: TimeBounds } | undefined
 
 /** Groups ordered events by room life (creation to destruction), and determines when each life began and ended. */
-export const groupIntoLives = <T>(placed: readonly PlacedFact<T>[]): readonly LifeSpan<T>[] => {
-  const lives: LifeSpan<T>[] = []
+export const groupByRoomLife = <T>(placed: readonly RoomTimelineEntry<T>[]): readonly RoomLifeSpan<T>[] => {
+  const lives: RoomLifeSpan<T>[] = []
   let lastAbsentAt: string | null = null
   for (const [life, facts] of Map.groupBy(placed, (placedFact) => placedFact.life)) {
     if (life === 0) {
@@ -120,12 +120,12 @@ export const groupIntoLives = <T>(placed: readonly PlacedFact<T>[]): readonly Li
 
 const endBetween = (after: string, by: string): SpanEnd => (after < by ? { untilWithin: { after, by } } : { until: by })
 
-const getLifeEnd = <T>(effective: readonly PlacedFact<T>[]): SpanEnd => {
+const getLifeEnd = <T>(effective: readonly RoomTimelineEntry<T>[]): SpanEnd => {
   const { summary, at } = effective.at(-1)!
   if (summary.type !== 'RoomDestroyed') {
     return undefined
   }
-  if (!isReconciledDestroy(summary)) {
+  if (!isDestroyEventFromReconciliation(summary)) {
     return { until: at }
   }
   const previous = effective.at(-2)
@@ -154,16 +154,17 @@ export interface ValueSpan<V, T> extends TimeInterval {
    */
   readonly link: 'first' | 'continuous' | 'gap' | 'inferred'
   /** The event that reports the value. */
-  readonly reportedBy: PlacedFact<T>
+  readonly reportedBy: RoomTimelineEntry<T>
 }
 
 /** Returns the known owners of a room during one broadcast, each with the interval in which they owned it. */
-export const getOwnerSpans = <T>(life: LifeSpan<T>): readonly ValueSpan<string, T>[] => buildValueSpans(life, ({ summary }) => summary.to)
+export const getOwnerSpans = <T>(life: RoomLifeSpan<T>): readonly ValueSpan<string, T>[] =>
+  buildValueSpans(life, ({ summary }) => summary.to)
 
 /** @param getValue returns the value that an event reports for the field, if any */
 const buildValueSpans = <V, T>(
-  { placed, earliestStart, end }: LifeSpan<T>,
-  getValue: (placed: PlacedFact<T>) => V | undefined,
+  { placed, earliestStart, end }: RoomLifeSpan<T>,
+  getValue: (placed: RoomTimelineEntry<T>) => V | undefined,
 ): readonly ValueSpan<V, T>[] => {
   const spans: ValueSpan<V, T>[] = []
   /** The last time at which the field was known to still have the latest span's value. */
@@ -244,7 +245,7 @@ const getLink = ({ type }: FactSummary, isFirst: boolean, isChangeMissing: boole
 }
 
 /** True if an unreported change occurred between a span and the previous span of the same broadcast. */
-export const followsGap = ({ link, from }: Pick<ValueSpan<unknown, unknown>, 'link' | 'from'>, previous: unknown): boolean =>
+export const isAfterUnreportedChange = ({ link, from }: Pick<ValueSpan<unknown, unknown>, 'link' | 'from'>, previous: unknown): boolean =>
   previous !== undefined && (link === 'inferred' || (link === 'gap' && from === null))
 
 /** True if an event gives the exact time of a change. Reconciliation and `RoomDestroyed` events give only an upper bound. */
@@ -263,7 +264,7 @@ const isReconciledChangeFrom = ({ type, source, from }: FactSummary, value: unkn
  * when the vendor's clock is ahead of ours.
  */
 const explainsCheck = <V, T>(
-  { at }: PlacedFact<T>,
+  { at }: RoomTimelineEntry<T>,
   reportedFrom: V,
   { reportedBy: check }: ValueSpan<V, T>,
   spanBeforeCheck: ValueSpan<V, T> | undefined,
@@ -283,10 +284,10 @@ const setSpanEnd = (span: { until: string | null; untilWithin?: TimeBounds }, en
 export const isWithinBounds = (at: string, { after, by }: TimeBounds): boolean => (after === null || after < at) && at < by
 
 /** Returns the owner at the given time during a broadcast, or `null` if the owner is unknown. */
-const findOwnerInLife = <T>(life: LifeSpan<T>, at: string): string | null =>
+const findOwnerInLife = <T>(life: RoomLifeSpan<T>, at: string): string | null =>
   getOwnerSpans(life).findLast(({ since, sinceWithin }) => (since ?? sinceWithin!.by) <= at)?.value ?? null
 
-type Lives = readonly LifeSpan<RecordedFact>[]
+type Lives = readonly RoomLifeSpan<RecordedFact>[]
 
 /**
  * Finds the fields of a room whose value is unknown at a given time.
@@ -317,7 +318,7 @@ const findUncertainPeriods = <V, T>(field: string, spans: readonly ValueSpan<V, 
   })
 
 /** Returns the periods in which the room's status is uncertain, because it was re-created or destroyed at an unknown time. */
-const findUncertainStatus = (span: LifeSpan<RecordedFact>): readonly UncertainField[] => {
+const findUncertainStatus = (span: RoomLifeSpan<RecordedFact>): readonly UncertainField[] => {
   const { end, earliestStart, placed } = span
   const atStart = isReusedWithoutCreate(span)
     ? [{ field: 'status', candidates: ['destroyed', 'active'], after: earliestStart, by: placed[0]!.at }]
@@ -326,7 +327,7 @@ const findUncertainStatus = (span: LifeSpan<RecordedFact>): readonly UncertainFi
 }
 
 /** True if the room ID was reused without a `RoomCreated` event. Only reconciliation or a second destroy callback revealed the reuse. */
-const isReusedWithoutCreate = ({ life, placed }: LifeSpan<unknown>): boolean => life > 1 && placed[0]!.summary.type !== 'RoomCreated'
+const isReusedWithoutCreate = ({ life, placed }: RoomLifeSpan<unknown>): boolean => life > 1 && placed[0]!.summary.type !== 'RoomCreated'
 
 /**
  * Handles a room that was re-created without a `RoomCreated` event. Until the new room's first event, either the old or the new owner may
@@ -350,7 +351,7 @@ const findUncertainOwnerBetweenLives = (lives: Lives, { life, owner }: Life): re
  * Returns the attributes reported by reconciliation or by a `RoomDestroyed` event. Only these attributes can reveal a change that had no
  * callback.
  */
-const getObservedFields = ({ placed }: LifeSpan<RecordedFact>): readonly (keyof RoomInfo)[] => {
+const getObservedFields = ({ placed }: RoomLifeSpan<RecordedFact>): readonly (keyof RoomInfo)[] => {
   const observations = placed.filter(({ summary }) => !reportsChange(summary))
   return [...new Set(observations.flatMap(({ fact }) => Object.keys(getReportedInfo(fact)) as (keyof RoomInfo)[]))]
 }

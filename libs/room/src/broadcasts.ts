@@ -1,9 +1,9 @@
 /** Builds a room's broadcasts. Each runs from creation to destruction, and has a duration, owners, and the vendor's statistics. */
-import { getOwnerSpans, groupIntoLives, type LifeSpan, type ValueSpan } from './as-of.js'
+import { getOwnerSpans, groupByRoomLife, type RoomLifeSpan, type ValueSpan } from './as-of.js'
 import type { RecordedFact, Statistics } from './events.js'
 import type { OwnerTime, RoomSnapshot, RoomState, TimeBounds } from './room-state.js'
-import { foldLife, getLifeStatistics } from './room.js'
-import { maxTimestamp, placeFacts, summarizeFact, type PlacedFact } from './timeline.js'
+import { buildRoomLifeState, getLifeStatistics } from './room.js'
+import { maxTimestamp, buildRoomTimeline, summarizeFact, type RoomTimelineEntry } from './timeline.js'
 
 export interface Broadcast {
   readonly roomId: string
@@ -41,13 +41,13 @@ export const buildBroadcasts = (
   roomId: string,
   { facts, operations, snapshot }: Pick<RoomState, 'facts' | 'operations' | 'snapshot'>,
 ): readonly StoredBroadcast[] => {
-  const placed = placeFacts(facts, summarizeFact, snapshot?.from)
+  const placed = buildRoomTimeline(facts, summarizeFact, snapshot?.from)
   const factsByLife = Map.groupBy(placed, ({ life }) => life)
   const relevantFacts = findRelevantFacts(placed)
   // A late event may renumber all later broadcasts, so a broadcast's `recordedAt` also covers the events of all earlier broadcasts.
   let recordedAt = snapshot ? getSnapshotRecordedAt(snapshot, facts) : ''
   // Skip the broadcast that precedes the snapshot's broadcast. Compaction retains only its final events, so it cannot be rebuilt.
-  const spans = groupIntoLives(placed).filter(({ life }) => life >= (snapshot?.life?.life ?? 0))
+  const spans = groupByRoomLife(placed).filter(({ life }) => life >= (snapshot?.life?.life ?? 0))
   return spans.map((span, index) => {
     const lifeFacts = factsByLife.get(span.life)!
     const nextLifeStart = spans[index + 1]?.placed[0]
@@ -57,7 +57,7 @@ export const buildBroadcasts = (
       }
     }
     const lifeSnapshot = snapshot?.life?.life === span.life ? snapshot : undefined
-    const life = foldLife(lifeFacts, lifeSnapshot)!
+    const life = buildRoomLifeState(lifeFacts, lifeSnapshot)!
     const { info, destroyCause } = life
     const start = getStart(span)
     const end = getEnd(span)
@@ -89,7 +89,7 @@ const broadcastFactTypes = new Set<RecordedFact['type']>(['RoomCreated', 'RoomUp
 export const affectsBroadcasts = ({ type }: RecordedFact): boolean => broadcastFactTypes.has(type)
 
 /** Returns the events that may have changed a broadcast. An event qualifies if it starts a broadcast, has a relevant type, or was late. */
-const findRelevantFacts = (placed: readonly PlacedFact<RecordedFact>[]): ReadonlySet<RecordedFact> => {
+const findRelevantFacts = (placed: readonly RoomTimelineEntry<RecordedFact>[]): ReadonlySet<RecordedFact> => {
   const relevant = new Set<RecordedFact>()
   let lowestLaterRevision = Infinity
   for (const { fact, beginsLife } of placed.toReversed()) {
@@ -104,12 +104,12 @@ const findRelevantFacts = (placed: readonly PlacedFact<RecordedFact>[]): Readonl
 type BroadcastStart = Pick<Broadcast, 'startedAt' | 'startedWithin'>
 type BroadcastEnd = Pick<Broadcast, 'endedAt' | 'endedWithin'>
 
-const getStart = ({ placed, earliestStart }: LifeSpan<RecordedFact>): BroadcastStart => {
+const getStart = ({ placed, earliestStart }: RoomLifeSpan<RecordedFact>): BroadcastStart => {
   const { summary, at } = placed[0]!
   return summary.type === 'RoomCreated' ? { startedAt: at } : { startedAt: null, startedWithin: { after: earliestStart, by: at } }
 }
 
-const getEnd = ({ end }: LifeSpan<RecordedFact>): BroadcastEnd =>
+const getEnd = ({ end }: RoomLifeSpan<RecordedFact>): BroadcastEnd =>
   end && 'untilWithin' in end ? { endedAt: null, endedWithin: end.untilWithin } : { endedAt: end?.until ?? null }
 
 /**
@@ -122,14 +122,14 @@ const getSnapshotRecordedAt = ({ until, last, toldAt }: RoomSnapshot, facts: rea
     : toldAt
 
 /** Returns the latest recording time of the events that affect broadcasts, or `previous` if that is later. */
-export const getBroadcastsRecordedAt = (placed: readonly PlacedFact<RecordedFact>[], previous = ''): string => {
+export const getBroadcastsRecordedAt = (placed: readonly RoomTimelineEntry<RecordedFact>[], previous = ''): string => {
   // A reconciliation check of a room that never existed does not belong to any broadcast.
   const relevantFacts = findRelevantFacts(placed.filter(({ life }) => life > 0))
   return [...relevantFacts].reduce((latest, { metadata }) => maxTimestamp(latest, metadata.recordedAt), previous)
 }
 
 /** Returns all owners of a broadcast except the last one, whose period may still change. */
-export const getFormerOwners = (span: LifeSpan<RecordedFact>, snapshot: RoomSnapshot | undefined): readonly OwnerTime[] =>
+export const getFormerOwners = (span: RoomLifeSpan<RecordedFact>, snapshot: RoomSnapshot | undefined): readonly OwnerTime[] =>
   buildOwnerTimes(span, snapshot, false)
 
 /**
@@ -138,7 +138,7 @@ export const getFormerOwners = (span: LifeSpan<RecordedFact>, snapshot: RoomSnap
  * @param snapshot the room's snapshot, only if it was taken during this broadcast
  */
 const buildOwnerTimes = (
-  span: LifeSpan<RecordedFact>,
+  span: RoomLifeSpan<RecordedFact>,
   snapshot: RoomSnapshot | undefined,
   includeLastOwner = true,
 ): readonly OwnerTime[] => {

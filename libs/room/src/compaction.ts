@@ -1,7 +1,7 @@
 /** Limits the memory that a long-lived room uses by replacing its older events with a snapshot. */
 import { collectRoomActors } from './anomalies/operators-new-to-room.js'
 import { toAnomalySearchInput } from './anomalies/search-input.js'
-import { getOwnerSpans, groupIntoLives } from './as-of.js'
+import { getOwnerSpans, groupByRoomLife } from './as-of.js'
 import { getBroadcastsRecordedAt, getFormerOwners } from './broadcasts.js'
 import { clockToleranceMs } from './decide.js'
 import type { RecordedFact } from './events.js'
@@ -9,9 +9,16 @@ import { computeFactFlags } from './flags.js'
 import { needsReconciliation } from './observation.js'
 import { isAnomalousOperation, isOperationOpen, type Operation } from './operations.js'
 import type { RoomState } from './room-state.js'
-import { findLastRecordedFact, foldLife, isBackfilled } from './room.js'
-import { initialLifecycle, maxVendorClockLeadMs, placeFacts, summarizeFact, type LifecycleState, type PlacedFact } from './timeline.js'
-import { isOwnerRequested } from './unreported-changes.js'
+import { findLastRecordedFact, buildRoomLifeState, isBackfilled } from './room.js'
+import {
+  initialLifecycle,
+  maxVendorClockLeadMs,
+  buildRoomTimeline,
+  summarizeFact,
+  type LifecycleState,
+  type RoomTimelineEntry,
+} from './timeline.js'
+import { wasOwnerChangeRequested } from './unreported-changes.js'
 
 /** Limits on the number of events that a room keeps in memory. */
 export interface CompactionLimits {
@@ -45,7 +52,7 @@ export const compactRoom = (state: RoomState, { min, max } = defaultLimits): Roo
   if (oldState.facts.some((fact) => mayStillBeExplained(fact, until))) {
     return state
   }
-  const oldFacts = placeFacts(oldState.facts, summarizeFact, snapshot?.from)
+  const oldFacts = buildRoomTimeline(oldState.facts, summarizeFact, snapshot?.from)
   if (mayJoinLostLife(oldFacts)) {
     return state
   }
@@ -58,9 +65,10 @@ export const compactRoom = (state: RoomState, { min, max } = defaultLimits): Roo
 
   const retainedOperations = findOperationsToRetain(state, facts.slice(end))
   const removedOperations = operations.slice(0, operations.length - retainedOperations.length)
-  const hasAnomaly = removedOperations.some(isAnomalousOperation) || foundOwners.some((change) => !isOwnerRequested(operations, change))
-  const life = foldLife(oldFacts, snapshot)
-  const lifeSpan = groupIntoLives(oldFacts).at(-1)
+  const hasAnomaly =
+    removedOperations.some(isAnomalousOperation) || foundOwners.some((change) => !wasOwnerChangeRequested(operations, change))
+  const life = buildRoomLifeState(oldFacts, snapshot)
+  const lifeSpan = groupByRoomLife(oldFacts).at(-1)
   const sameLifeSnapshot = life?.life === snapshot?.life?.life ? snapshot : undefined
   const retainedFacts = new Set(retained.map(({ fact }) => fact))
   const compacted: RoomState = {
@@ -107,7 +115,7 @@ const mayStillBeExplained = ({ metadata }: RecordedFact, until: string): boolean
  * Returns the old events that are still needed to interpret newer ones. They show how the latest broadcast began and ended, who its most
  * recent owners were, and how the previous broadcast ended.
  */
-const findFactsToRetain = (oldFacts: readonly PlacedFact<RecordedFact>[]): readonly PlacedFact<RecordedFact>[] => {
+const findFactsToRetain = (oldFacts: readonly RoomTimelineEntry<RecordedFact>[]): readonly RoomTimelineEntry<RecordedFact>[] => {
   const life = oldFacts.at(-1)?.life ?? 0
   if (life === 0) {
     return []
@@ -115,7 +123,7 @@ const findFactsToRetain = (oldFacts: readonly PlacedFact<RecordedFact>[]): reado
   const lifeFacts = oldFacts.filter((placed) => placed.life === life)
   const effective = lifeFacts.filter(({ summary, afterDestroy }) => !afterDestroy && summary.exists !== false)
   const ownerReports = effective.filter(({ summary }) => summary.to !== undefined)
-  const lastOwners = groupIntoLives(lifeFacts).flatMap(getOwnerSpans).slice(-4)
+  const lastOwners = groupByRoomLife(lifeFacts).flatMap(getOwnerSpans).slice(-4)
   const checks = lifeFacts.filter(({ fact }) => fact.type === 'RoomObserved').toSorted((a, b) => a.fact.revision - b.fact.revision)
   const retained = new Set([
     ...findEndFacts(oldFacts.filter((placed) => placed.life === life - 1)),
@@ -131,7 +139,7 @@ const findFactsToRetain = (oldFacts: readonly PlacedFact<RecordedFact>[]): reado
 }
 
 /** Returns the event that ended a broadcast, and the last event that reported the room as gone. */
-const findEndFacts = (lifeFacts: readonly PlacedFact<RecordedFact>[]) => {
+const findEndFacts = (lifeFacts: readonly RoomTimelineEntry<RecordedFact>[]) => {
   const end = lifeFacts.find(({ summary, afterDestroy }) => summary.type === 'RoomDestroyed' && !afterDestroy)
   return end ? [end, lifeFacts.findLast(({ summary }) => summary.type === 'RoomDestroyed' || summary.exists === false)] : []
 }
@@ -140,7 +148,7 @@ const findEndFacts = (lifeFacts: readonly PlacedFact<RecordedFact>[]) => {
  * True if the last events are changes to a destroyed room. A later destroy callback may show that the room had been re-created, in which
  * case these changes belong to the new room.
  */
-const mayJoinLostLife = (oldFacts: readonly PlacedFact<RecordedFact>[]): boolean => {
+const mayJoinLostLife = (oldFacts: readonly RoomTimelineEntry<RecordedFact>[]): boolean => {
   const last = oldFacts.findLast(({ summary }) => summary.exists !== false)
   return last !== undefined && last.afterDestroy && last.summary.type !== 'RoomDestroyed'
 }
@@ -149,9 +157,9 @@ const mayJoinLostLife = (oldFacts: readonly PlacedFact<RecordedFact>[]): boolean
  * True if the last owner changes occurred in the same millisecond. Their order is not final yet, because it depends on the next event that
  * reports an owner.
  */
-const endsInTie = (oldFacts: readonly PlacedFact<RecordedFact>[]): boolean => {
+const endsInTie = (oldFacts: readonly RoomTimelineEntry<RecordedFact>[]): boolean => {
   const last = oldFacts.findLast(({ summary: { type, to } }) => to !== undefined || type === 'RoomCreated' || type === 'RoomDestroyed')
-  const isTied = ({ summary }: PlacedFact<RecordedFact>): boolean =>
+  const isTied = ({ summary }: RoomTimelineEntry<RecordedFact>): boolean =>
     summary.type === 'OwnerChanged' && summary.occurredAt === last?.summary.occurredAt
   return oldFacts.filter(isTied).length > 1
 }
@@ -160,10 +168,10 @@ const endsInTie = (oldFacts: readonly PlacedFact<RecordedFact>[]): boolean => {
  * True if removing the other events leaves the order, broadcast number, and time of the retained events unchanged. Neighboring events can
  * affect the position of simultaneous owner changes and of a `RoomCreated` event with one-second precision.
  */
-const isPlacementStable = (retained: readonly PlacedFact<RecordedFact>[], from: LifecycleState): boolean => {
+const isPlacementStable = (retained: readonly RoomTimelineEntry<RecordedFact>[], from: LifecycleState): boolean => {
   const ownerChangeTimes = retained.filter(({ summary }) => summary.type === 'OwnerChanged').map(({ summary }) => summary.occurredAt)
   const facts = retained.map(({ fact }) => fact)
-  const placedAlone = placeFacts(facts, summarizeFact, from)
+  const placedAlone = buildRoomTimeline(facts, summarizeFact, from)
   return (
     new Set(ownerChangeTimes).size === ownerChangeTimes.length &&
     placedAlone.every(
@@ -172,7 +180,7 @@ const isPlacementStable = (retained: readonly PlacedFact<RecordedFact>[], from: 
   )
 }
 
-const getLifecycleBefore = ({ life, beginsLife, afterDestroy }: PlacedFact<RecordedFact>): LifecycleState => ({
+const getLifecycleBefore = ({ life, beginsLife, afterDestroy }: RoomTimelineEntry<RecordedFact>): LifecycleState => ({
   life: beginsLife ? life - 1 : life,
   isOpen: !beginsLife && !afterDestroy,
 })

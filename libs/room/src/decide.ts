@@ -10,11 +10,11 @@ import {
   type Request,
   type RoomEventMetadata,
 } from './events.js'
-import { getBindingParameters, getMatchingFields, getSharedFields } from './evidence.js'
+import { getParametersThatMustMatch, getMatchingFields, getSharedFields } from './evidence.js'
 import { evolveOperations, isOperationOpen, requestTypes, type Operation } from './operations.js'
 import { FullHistoryRequired, type RoomState } from './room-state.js'
-import { getFactContentKey, tryPlaceNewestFact } from './room.js'
-import { compareFacts, getFactSortKey, placeFacts, summarizeFact, type FactSortKey, type PlacedFact } from './timeline.js'
+import { getFactContentKey, tryAppendToTimeline } from './room.js'
+import { compareFacts, getFactSortKey, buildRoomTimeline, summarizeFact, type FactSortKey, type RoomTimelineEntry } from './timeline.js'
 
 /** The metadata fields that are filled in when an event is appended. */
 type AppendTimeField = 'schema' | 'occurredAt' | 'recordedAt' | 'salt' | 'sdkAppId' | 'life'
@@ -119,12 +119,12 @@ export const assignLifeNumbers = (state: RoomState, events: readonly DecidedEven
   return events.map(({ id }) => lifeByFactId.get(id))
 }
 
-const placeNewFacts = (state: RoomState, facts: readonly RecordedFact[]): readonly PlacedFact<RecordedFact>[] => {
+const placeNewFacts = (state: RoomState, facts: readonly RecordedFact[]): readonly RoomTimelineEntry<RecordedFact>[] => {
   if (facts.length === 0) {
     return []
   }
-  const newest = facts.length === 1 ? tryPlaceNewestFact(state, facts[0]!) : undefined
-  return newest ? [newest] : placeFacts([...state.facts, ...facts], summarizeFact, state.snapshot?.from)
+  const newest = facts.length === 1 ? tryAppendToTimeline(state, facts[0]!) : undefined
+  return newest ? [newest] : buildRoomTimeline([...state.facts, ...facts], summarizeFact, state.snapshot?.from)
 }
 
 /** Converts a pending event to the stored form. The revision and recording time are placeholders, and no decision depends on them. */
@@ -193,7 +193,7 @@ const findMatchingOperations = (
 }
 
 const fulfills = (fact: Fact, { kind, parameters, seen }: Operation): boolean => {
-  const { owner, newOwner, ...requested } = getBindingParameters(parameters)
+  const { owner, newOwner, ...requested } = getParametersThatMustMatch(parameters)
   switch (fact.type) {
     case 'RoomCreated':
       return kind === 'create-room' && (owner ?? fact.data.owner) === fact.data.owner && isConsistent(requested, fact.data.info)

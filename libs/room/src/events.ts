@@ -268,9 +268,9 @@ export type RoomEvent = (Fact | Request | Outcome | Notice) & {
   readonly id: string
   readonly revision: number
   readonly metadata: RoomEventMetadata
-  /** Set by `toFoldedFact` if the event was deduplicated by its callback's raw bytes rather than by the parsed content. */
+  /** Set by `toInMemoryFact` if the event was deduplicated by its callback's raw bytes rather than by the parsed content. */
   readonly knownByBytes?: boolean
-  /** Set by `toFoldedFact` if the callback was imported or replayed from quarantine. `receivedAt` is the original receipt time, if known. */
+  /** Set by `toInMemoryFact` if the callback was imported or replayed from quarantine. `receivedAt` is the original receipt time, if known. */
   readonly backfilled?: { readonly receivedAt?: string }
   /** Set by `readRoomEvents` on a rejection in which the vendor says that the room does not exist. */
   readonly deniesRoom?: boolean

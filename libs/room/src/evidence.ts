@@ -25,7 +25,7 @@ export const getRequestedFields = ({ kind, parameters }: RequestedChange): reado
  * Returns the parameters that the vendor's room must match. The vendor documents `maxSeatCount` only for audio templates, so a different
  * seat count in a video room does not mean that creating the room failed.
  */
-export const getBindingParameters = (parameters: OperationParameters): OperationParameters => {
+export const getParametersThatMustMatch = (parameters: OperationParameters): OperationParameters => {
   const { maxSeatCount: _, ...withoutSeatCount } = parameters
   return parameters.seatTemplate?.startsWith('Video') ? withoutSeatCount : parameters
 }
@@ -206,7 +206,7 @@ const getMismatchedFields = (operation: PendingOperation, { exists, owner, info 
   const reported: Record<string, unknown> = { ...info, owner, newOwner: owner }
   const isMismatch = (field: string): boolean =>
     !exists || (reported[field] !== undefined && !isSameValue(reported[field], getRequestedValue(operation, field)))
-  const bindingFields = getRequestedFields({ kind, parameters: getBindingParameters(operation.parameters) })
+  const bindingFields = getRequestedFields({ kind, parameters: getParametersThatMustMatch(operation.parameters) })
   return bindingFields.filter((field) => !seen.includes(field) && isMismatch(field))
 }
 

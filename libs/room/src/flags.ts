@@ -1,10 +1,10 @@
 /** Computes the warning flags that are shown in room lists. The room index stores them. */
-import { followsGap, getOwnerSpans, groupIntoLives } from './as-of.js'
+import { isAfterUnreportedChange, getOwnerSpans, groupByRoomLife } from './as-of.js'
 import { needsReconciliation } from './observation.js'
 import { isAnomalousOperation } from './operations.js'
 import type { RoomState } from './room-state.js'
-import { placeFacts, summarizeFact } from './timeline.js'
-import { findReconciledOwnerChanges, isOwnerRequested } from './unreported-changes.js'
+import { buildRoomTimeline, summarizeFact } from './timeline.js'
+import { findReconciledOwnerChanges, wasOwnerChangeRequested } from './unreported-changes.js'
 
 export type RoomFlag = 'gap' | 'late' | 'uncertain' | 'anomaly'
 
@@ -13,7 +13,7 @@ export type RoomFlag = 'gap' | 'late' | 'uncertain' | 'anomaly'
  * operations explains it. The running time is proportional to the number of events in the state.
  */
 export const computeFactFlags = ({ facts, snapshot }: Pick<RoomState, 'facts' | 'snapshot'>) => {
-  const placed = placeFacts(facts, summarizeFact, snapshot?.from)
+  const placed = buildRoomTimeline(facts, summarizeFact, snapshot?.from)
   const isAfterSnapshot = (at: string): boolean => !snapshot || at > snapshot.until
   const recentFacts = placed.filter(({ at }) => isAfterSnapshot(at))
   const lowestRevisionByLife = new Map<number, number>()
@@ -26,8 +26,10 @@ export const computeFactFlags = ({ facts, snapshot }: Pick<RoomState, 'facts' | 
   return {
     gap:
       snapshot?.flags.gap === true ||
-      groupIntoLives(placed).some((life) =>
-        getOwnerSpans(life).some((owner, index, owners) => isAfterSnapshot(owner.reportedBy.at) && followsGap(owner, owners[index - 1])),
+      groupByRoomLife(placed).some((life) =>
+        getOwnerSpans(life).some(
+          (owner, index, owners) => isAfterSnapshot(owner.reportedBy.at) && isAfterUnreportedChange(owner, owners[index - 1]),
+        ),
       ),
     late:
       snapshot?.flags.late === true ||
@@ -51,7 +53,7 @@ export const computeRoomFlags = (state: RoomState): readonly RoomFlag[] => {
     gap,
     late,
     uncertain: operations.some(({ status }) => status === 'unresolved') || needsReconciliation(state),
-    anomaly: anomaly || operations.some(isAnomalousOperation) || foundOwners.some((change) => !isOwnerRequested(operations, change)),
+    anomaly: anomaly || operations.some(isAnomalousOperation) || foundOwners.some((change) => !wasOwnerChangeRequested(operations, change)),
   }
   return (Object.keys(flags) as RoomFlag[]).filter((flag) => flags[flag])
 }

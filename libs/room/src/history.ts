@@ -1,12 +1,19 @@
 /** Builds a room's change history from the entries of the `room-history` projection. */
-import { wasRecordedAsOf, type AsOf } from './as-of.js'
-import { placeFacts, withPlausibleTime, type EmittedEntry, type FactSummary, type LifecycleState, type PlacedFact } from './timeline.js'
+import { matchesKnownAtFilter, type AsOf } from './as-of.js'
+import {
+  buildRoomTimeline,
+  withPlausibleTime,
+  type RoomProjectionEntry,
+  type FactSummary,
+  type LifecycleState,
+  type RoomTimelineEntry,
+} from './timeline.js'
 
 export type HistoryValue = string | number | boolean | null | readonly (string | number)[]
 export type FieldValue = readonly [field: string, value: HistoryValue]
 
 /** An entry of the `room-history` projection. It contains only the values from one event and does not depend on other events. */
-export interface HistoryFact extends EmittedEntry {
+export interface HistoryFact extends RoomProjectionEntry {
   /**
    * The reported values. A field is `owner`, an attribute such as `roomName`, `metadata.{key}` (`null` if the key was deleted), or
    * `admin.{account}` (whether the account is an administrator).
@@ -53,8 +60,8 @@ export interface HistoryEntry extends Omit<HistoryFact, 'from' | 'to' | 'exists'
  * @param initial the lifecycle state before the first event, if the input starts in the middle of the stream
  */
 export const readHistory = (facts: Iterable<HistoryFact>, asOf: AsOf = {}, initial?: LifecycleState): readonly HistoryEntry[] => {
-  const known = [...facts].filter(({ recordedAt }) => wasRecordedAsOf(recordedAt, asOf)).map(withPlausibleTime)
-  const placed = placeFacts(known, summarizeHistoryFact, initial)
+  const known = [...facts].filter(({ recordedAt }) => matchesKnownAtFilter(recordedAt, asOf)).map(withPlausibleTime)
+  const placed = buildRoomTimeline(known, summarizeHistoryFact, initial)
   const lateness = computeLateness(placed)
   const valuesByLife = new Map<number, Map<string, HistoryValue>>()
   return placed
@@ -90,7 +97,7 @@ interface Lateness {
 }
 
 /** Determines which events arrived out of order by scanning from the newest event to the oldest. */
-const computeLateness = (placed: readonly PlacedFact<HistoryFact>[]): readonly Lateness[] => {
+const computeLateness = (placed: readonly RoomTimelineEntry<HistoryFact>[]): readonly Lateness[] => {
   const lowestRevisionByKey = new Map<string, number>()
   const trackAndCheckLate = (key: string, revision: number): boolean => {
     const lowest = lowestRevisionByKey.get(key) ?? Infinity

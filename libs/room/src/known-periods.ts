@@ -26,7 +26,7 @@ export const getEarliestBroadcastEnd = (broadcast: StoredBroadcast): number | nu
  * Returns the broadcast with `secondsAtLeast`, which is how long the room is known to have been open.
  * @param now Unix milliseconds; a live broadcast counts up to this time
  */
-export const withSecondsAtLeast = (broadcast: StoredBroadcast, now: number): Broadcast => {
+export const withMinimumDuration = (broadcast: StoredBroadcast, now: number): Broadcast => {
   const openMs = (getEarliestBroadcastEnd(broadcast) ?? now) - getLatestBroadcastStart(broadcast)
   return { ...broadcast, secondsAtLeast: Math.max(0, openMs) / 1000 }
 }

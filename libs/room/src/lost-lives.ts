@@ -17,7 +17,7 @@ const isMuchLater = (time: string, earlier: string): boolean => Date.parse(time)
  * proof, because a late receipt time may just be a delayed callback about the first destruction.
  * @param endedAt when the room was previously destroyed; undefined if compaction has removed that event
  */
-export const provesAnotherLife = ({ type, source, timeSource, occurredAt }: LifeEvidence, endedAt: string | undefined): boolean => {
+export const provesRoomWasRecreated = ({ type, source, timeSource, occurredAt }: LifeEvidence, endedAt: string | undefined): boolean => {
   const isTimedDestroy = type === 'RoomDestroyed' && source === 'callback' && timeSource === 'eventTime'
   return isTimedDestroy && (endedAt === undefined || isMuchLater(occurredAt, endedAt))
 }
@@ -29,13 +29,13 @@ type SortedFacts = readonly { readonly summary: LifeEvidence }[]
  * @param start the index of the first event after the room was previously destroyed
  * @returns the event's index, or undefined if there is no such callback before the room is next created or found by reconciliation
  */
-export const findLostLifeStart = (sorted: SortedFacts, start: number, endedAt: string | undefined): number | undefined => {
+export const findUnreportedRecreationIndex = (sorted: SortedFacts, start: number, endedAt: string | undefined): number | undefined => {
   for (let index = start; index < sorted.length; index += 1) {
     const { summary } = sorted[index]!
     if (summary.type === 'RoomCreated' || (summary.type === 'RoomObserved' && summary.exists !== false)) {
       return undefined
     }
-    if (provesAnotherLife(summary, endedAt)) {
+    if (provesRoomWasRecreated(summary, endedAt)) {
       return findFirstFact(sorted, start, index)
     }
   }

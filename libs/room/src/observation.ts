@@ -12,10 +12,10 @@ import {
 import type { Operation } from './operations.js'
 import { FullHistoryRequired, type Life, type RoomState } from './room-state.js'
 import { findLastRecordedFact } from './room.js'
-import { getReportedInfo, getReportedOwners, maxTimestamp, maxVendorClockLeadMs, placeFacts, summarizeFact } from './timeline.js'
+import { getReportedInfo, getReportedOwners, maxTimestamp, maxVendorClockLeadMs, buildRoomTimeline, summarizeFact } from './timeline.js'
 
 /** A reconciliation check that found an active room unchanged, and therefore stored no events. */
-export interface UnchangedCheck {
+export interface UnchangedRoomObservation {
   readonly observedAt: string
   /** The names of the fields in the vendor's response, including `owner`. */
   readonly fields: readonly string[]
@@ -30,7 +30,7 @@ export interface Observation extends ObservedRoom {
   /** The operation that this reconciliation check is meant to resolve, if any. */
   readonly operationId?: string
   /** The most recent reconciliation check that found no change. Any change found now must have happened after that check. */
-  readonly previousCheck?: UnchangedCheck | undefined
+  readonly previousCheck?: UnchangedRoomObservation | undefined
   /** Derives an event ID from a name that is unique within this observation. */
   readonly eventId: (name: string) => string
 }
@@ -148,14 +148,14 @@ const computeOccurredAfter = (
   { facts, life }: RoomState,
   fact: Fact,
   time: string,
-  check: UnchangedCheck | undefined,
+  check: UnchangedRoomObservation | undefined,
 ): string | undefined => {
   const earlierFacts = facts.filter(({ metadata }) => metadata.occurredAt <= time)
   const earlierCheck = check && check.observedAt < time && life?.status === 'active' ? check : undefined
   if (fact.type === 'RoomObserved') {
     return earlierFacts.at(-1)?.metadata.occurredAt
   }
-  const lifeFacts = placeFacts(earlierFacts, summarizeFact).filter((placed) => placed.life === life?.life && !placed.afterDestroy)
+  const lifeFacts = buildRoomTimeline(earlierFacts, summarizeFact).filter((placed) => placed.life === life?.life && !placed.afterDestroy)
   if (fact.type !== 'OwnerChanged' && fact.type !== 'RoomUpdated') {
     const lastSeen = lifeFacts.findLast(({ summary }) => summary.exists !== false)
     return lastSeen && maxTimestamp(lastSeen.at, earlierCheck?.observedAt ?? '')
@@ -212,7 +212,7 @@ const contradicts = ({ exists, owner, info = {} }: ObservedRoom, fact: Fact): bo
  * True if an earlier reconciliation check overrides a newly recorded event, although the event may actually be newer. Their timestamps
  * come from different clocks, so only another check can determine the room's state.
  */
-export const needsAnotherCheck = ({ life, facts }: Pick<RoomState, 'life' | 'facts'>, factId: string): boolean => {
+export const needsRepeatReconciliation = ({ life, facts }: Pick<RoomState, 'life' | 'facts'>, factId: string): boolean => {
   const fact = facts.find(({ id }) => id === factId)
   if (!life || !fact || !contradicts({ ...life, exists: life.status === 'active' }, fact)) {
     return false

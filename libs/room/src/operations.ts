@@ -83,14 +83,14 @@ const requestAndOutcomeTypes = new Set<string>([...kindByRequestType.keys(), ...
 export const isRequestOrOutcome = ({ type }: { readonly type: string }): boolean => requestAndOutcomeTypes.has(type)
 
 /** The rejection cause for a request that the vendor accepted but did not carry out. */
-export const acceptedButNotDone = 'accepted-but-not-done'
+export const acceptedButNotDoneCause = 'accepted-but-not-done'
 
 /** True if the operation is still pending, meaning that it has not been confirmed or rejected yet. */
 export const isOperationOpen = ({ status }: Pick<Operation, 'status'>): boolean => status !== 'confirmed' && status !== 'rejected'
 
 /** True if the vendor accepted the operation but did not carry it out, or if only a reconciliation check confirmed it. */
 export const isAnomalousOperation = ({ cause, confirmation }: Operation): boolean =>
-  cause === acceptedButNotDone || confirmation?.source === 'reconciliation'
+  cause === acceptedButNotDoneCause || confirmation?.source === 'reconciliation'
 
 /** Applies one event to a room's operations. Events must be applied in recording order. */
 export const evolveOperations = (operations: readonly Operation[], event: RoomEvent): readonly Operation[] => {
@@ -193,7 +193,7 @@ const evolveOperation = (previous: Operation, event: RoomEvent, operations: read
     case 'RequestRejected': {
       const { vendor, cause = null } = event.data
       // If the ledger itself rejects the operation, keep the vendor's earlier response and statistics.
-      const isRejectedByLedger = cause === acceptedButNotDone || Object.keys(vendor).length === 0
+      const isRejectedByLedger = cause === acceptedButNotDoneCause || Object.keys(vendor).length === 0
       const response = isRejectedByLedger ? (operation.vendor ?? vendor) : vendor
       // An explicit rejection overrides an inferred confirmation, because someone else must have made the matching change.
       return { ...responded, status: 'rejected', confirmation: null, vendor: response, cause }
@@ -224,9 +224,9 @@ const applyAttributedFact = (operation: Operation, event: RecordedFact, operatio
   const { source, occurredAt, recordedAt, attribution = 'unique' } = event.metadata
   const isCheck = event.type === 'RoomObserved'
   // Earlier releases attributed a reconciliation check to the operation even if it showed a failure. Those events are still stored.
-  if (isCheck && isContradicted(operation, event.data, operations)) {
+  if (isCheck && isOperationContradicted(operation, event.data, operations)) {
     return operation.status === 'accepted'
-      ? { ...operation, status: 'rejected', answeredAt: recordedAt, confirmation: null, cause: acceptedButNotDone }
+      ? { ...operation, status: 'rejected', answeredAt: recordedAt, confirmation: null, cause: acceptedButNotDoneCause }
       : operation
   }
   const seen = [...new Set([...operation.seen, ...getFieldsConfirmedBy(operation, event)])]
@@ -259,7 +259,7 @@ const applyAttributedFact = (operation: Operation, event: RecordedFact, operatio
  * success response alone is not enough to confirm an operation.
  * @param operations all operations of the room, in request order
  */
-export const isContradicted = (operation: Operation, observed: ObservedRoom, operations: readonly Operation[]): boolean => {
+export const isOperationContradicted = (operation: Operation, observed: ObservedRoom, operations: readonly Operation[]): boolean => {
   const contradictedFields = getContradictedFields(operation, observed)
   if (contradictedFields.length === 0) {
     return false

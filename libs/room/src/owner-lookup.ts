@@ -1,9 +1,9 @@
 /** Determines who owned a room at a given time. */
-import { groupIntoLives, isWithinBounds, wasRecordedAsOf, type AsOf, type TimeInterval } from './as-of.js'
+import { groupByRoomLife, isWithinBounds, matchesKnownAtFilter, type AsOf, type TimeInterval } from './as-of.js'
 import type { RecordedFact } from './events.js'
 import { readOwnerTrail, toOwnerTrailEntry, wasOwnerAt, type OwnerTrailItem } from './owner-trail.js'
 import type { TimeBounds } from './room-state.js'
-import { isReconciledDestroy, placeFacts, summarizeFact, type PlacedFact } from './timeline.js'
+import { isDestroyEventFromReconciliation, buildRoomTimeline, summarizeFact, type RoomTimelineEntry } from './timeline.js'
 
 /** What is known about a room's owner at a given time. `evidence` lists the IDs of the events that support the result. */
 export type OwnerLookupResult = { readonly evidence: readonly string[] } & (
@@ -30,7 +30,7 @@ export type OwnerLookupResult = { readonly evidence: readonly string[] } & (
  * @param facts the vendor-reported events of one room, without duplicates
  */
 export const findOwnerAt = (facts: readonly RecordedFact[], { at, knownAt }: AsOf & { readonly at: string }): OwnerLookupResult => {
-  const known = facts.filter(({ metadata }) => wasRecordedAsOf(metadata.recordedAt, { knownAt }))
+  const known = facts.filter(({ metadata }) => matchesKnownAtFilter(metadata.recordedAt, { knownAt }))
   const { items } = readOwnerTrail(known.map(toOwnerTrailEntry))
   const owner = items.findLast((item) => wasOwnerAt(item, at) === 'yes')
   if (owner) {
@@ -40,7 +40,7 @@ export const findOwnerAt = (facts: readonly RecordedFact[], { at, knownAt }: AsO
   if (possibleOwners.length > 0) {
     return describePossibleOwners(possibleOwners, items, at)
   }
-  return explainMissingOwner(placeFacts(known, summarizeFact), items, at)
+  return explainMissingOwner(buildRoomTimeline(known, summarizeFact), items, at)
 }
 
 /** Builds the result for a time at which an unreported change may or may not have happened yet. */
@@ -66,7 +66,7 @@ const describePossibleOwners = (
   return { is: 'uncertain', candidates, firstHeard: isFirstOwner && isStartUncertain, ...narrowest, evidence }
 }
 
-type PlacedRecordedFact = PlacedFact<RecordedFact>
+type PlacedRecordedFact = RoomTimelineEntry<RecordedFact>
 
 /** Builds the result for a time that no ownership period covers. */
 const explainMissingOwner = (
@@ -74,7 +74,7 @@ const explainMissingOwner = (
   trail: readonly OwnerTrailItem[],
   at: string,
 ): OwnerLookupResult => {
-  const lives = groupIntoLives(placedFacts)
+  const lives = groupByRoomLife(placedFacts)
   const currentLife = lives.findLast(({ placed }) => placed[0]!.at <= at)
   if (!currentLife) {
     const firstFact = lives[0]?.placed[0]
@@ -104,7 +104,8 @@ const explainMissingOwner = (
 const findActivityAfterDestroy = (at: string, placed: readonly PlacedRecordedFact[], endedLife: number): readonly PlacedRecordedFact[] => {
   const lifeFacts = placed.filter(({ life }) => life === endedLife)
   const laterFacts = lifeFacts.slice(lifeFacts.findIndex(({ summary }) => summary.type === 'RoomDestroyed') + 1)
-  const suggestsRoomExisted = ({ summary }: PlacedRecordedFact): boolean => !isReconciledDestroy(summary) && summary.exists !== false
+  const suggestsRoomExisted = ({ summary }: PlacedRecordedFact): boolean =>
+    !isDestroyEventFromReconciliation(summary) && summary.exists !== false
   const before = laterFacts.findLast((fact) => fact.at <= at)
   const nextWithoutCreate = placed.find(
     ({ life, beginsLife, summary }) => life === endedLife + 1 && beginsLife && summary.type !== 'RoomCreated',

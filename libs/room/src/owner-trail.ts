@@ -1,21 +1,28 @@
 /** Builds the owner trail, which is the chronological list of a room's owners, from the entries of the `owner-trail` projection. */
 import {
-  followsGap,
+  isAfterUnreportedChange,
   getOwnerSpans,
-  groupIntoLives,
-  hadOccurredAsOf,
+  groupByRoomLife,
+  matchesOccurredAtFilter,
   isWithinBounds,
-  wasRecordedAsOf,
+  matchesKnownAtFilter,
   type AsOf,
   type TimeInterval,
   type ValueSpan,
 } from './as-of.js'
 import type { Actor, RecordedFact, Requester } from './events.js'
 import type { RoomState, TimeBounds } from './room-state.js'
-import { placeFacts, summarizeFact, withPlausibleTime, type EmittedEntry, type LifecycleState, type PlacedFact } from './timeline.js'
+import {
+  buildRoomTimeline,
+  summarizeFact,
+  withPlausibleTime,
+  type RoomProjectionEntry,
+  type LifecycleState,
+  type RoomTimelineEntry,
+} from './timeline.js'
 
 /** An event in the form that the `owner-trail` projection emits. */
-export interface OwnerTrailEntry extends EmittedEntry {
+export interface OwnerTrailEntry extends RoomProjectionEntry {
   readonly cause?: string | null
 }
 
@@ -31,7 +38,7 @@ export const toOwnerTrailEntry = (fact: RecordedFact): OwnerTrailEntry => {
  * A period in which an account owned the room. `since` is `null` if the exact start is unknown. `until` is `null` if the period is ongoing
  * or its exact end is unknown.
  */
-export interface OwnerTrailItem extends TimeInterval, Omit<EmittedEntry, 'type' | 'occurredAt' | 'exists' | 'from' | 'to'> {
+export interface OwnerTrailItem extends TimeInterval, Omit<RoomProjectionEntry, 'type' | 'occurredAt' | 'exists' | 'from' | 'to'> {
   readonly life: number
   readonly from: string | null
   readonly to: string
@@ -77,11 +84,11 @@ export interface OwnerTrail {
  * @param initial the lifecycle state before the first entry
  */
 export const readOwnerTrail = (entries: Iterable<OwnerTrailEntry>, asOf: AsOf = {}, initial?: LifecycleState): OwnerTrail => {
-  const known = [...entries].filter(({ recordedAt }) => wasRecordedAsOf(recordedAt, asOf)).map(withPlausibleTime)
-  const allItems = groupIntoLives(placeFacts(known, (entry) => entry, initial)).flatMap((life) => {
+  const known = [...entries].filter(({ recordedAt }) => matchesKnownAtFilter(recordedAt, asOf)).map(withPlausibleTime)
+  const allItems = groupByRoomLife(buildRoomTimeline(known, (entry) => entry, initial)).flatMap((life) => {
     const spans = getOwnerSpans(life)
     // An event that occurred after `at` cannot make an earlier event late.
-    const occurred = life.placed.filter(({ at }) => hadOccurredAsOf(at, asOf))
+    const occurred = life.placed.filter(({ at }) => matchesOccurredAtFilter(at, asOf))
     const lateChanges = findLateChanges(occurred, new Set(spans.map(({ reportedBy }) => reportedBy)))
     return spans.map((span) => toTrailItem(life.life, span, lateChanges.has(span.reportedBy)))
   })
@@ -118,10 +125,10 @@ export const getRoomOwnerships = (
  * @param spanStarts the events that start an owner's period. They count as changes regardless of their type.
  */
 const findLateChanges = <T extends OwnerTrailEntry>(
-  placed: readonly PlacedFact<T>[],
-  spanStarts: ReadonlySet<PlacedFact<T>>,
-): ReadonlySet<PlacedFact<T>> => {
-  const late = new Set<PlacedFact<T>>()
+  placed: readonly RoomTimelineEntry<T>[],
+  spanStarts: ReadonlySet<RoomTimelineEntry<T>>,
+): ReadonlySet<RoomTimelineEntry<T>> => {
+  const late = new Set<RoomTimelineEntry<T>>()
   let lowestLaterRevision = Infinity
   for (const placedFact of placed.toReversed()) {
     const { type, revision } = placedFact.fact
@@ -170,7 +177,9 @@ const toTrailItem = (life: number, span: ValueSpan<string, OwnerTrailEntry>, isL
 const findGaps = (items: readonly OwnerTrailItem[]): readonly OwnerGap[] =>
   items.flatMap((item, index) => {
     const previous = items[index - 1]?.life === item.life ? items[index - 1] : undefined
-    return previous && followsGap(item, previous) ? [{ life: item.life, expected: previous.to, found: item.to, eventId: item.eventId }] : []
+    return previous && isAfterUnreportedChange(item, previous)
+      ? [{ life: item.life, expected: previous.to, found: item.to, eventId: item.eventId }]
+      : []
   })
 
 type Verdict = 'yes' | 'no' | 'maybe'

@@ -1,6 +1,6 @@
 /** Folds the events of a room's stream into its state. */
 import { isFact, type RecordedFact, type RoomEvent, type Statistics } from './events.js'
-import { provesAnotherLife } from './lost-lives.js'
+import { provesRoomWasRecreated } from './lost-lives.js'
 import {
   buildOperations,
   evolveOperations,
@@ -17,13 +17,13 @@ import {
   getChangeLowerBound,
   getFactSortKey,
   getReportedInfo,
-  isReconciledDestroy,
-  isSecondPrecisionCreate,
-  placeFacts,
-  placeNextFact,
+  isDestroyEventFromReconciliation,
+  isSecondPrecisionCreateEvent,
+  buildRoomTimeline,
+  createNextTimelineEntry,
   summarizeFact,
   withPlausibleTime,
-  type PlacedFact,
+  type RoomTimelineEntry,
 } from './timeline.js'
 
 /**
@@ -34,7 +34,7 @@ import {
  * @throws FullHistoryRequired if the state is compacted and the events concern the removed history
  */
 export const evolveRoom = (state: RoomState, events: readonly RoomEvent[]): RoomState => {
-  const facts = events.filter(isFact).map(toFoldedFact)
+  const facts = events.filter(isFact).map(toInMemoryFact)
   // Most batches contain only vendor-reported events, so the three scans below can be skipped.
   const eventsToScan = facts.length === events.length ? [] : events
   const calls = eventsToScan.filter(isRequestOrOutcome)
@@ -97,7 +97,7 @@ export const foldOperations = (facts: readonly RecordedFact[], calls: readonly R
  * Converts an event to its in-memory form, with a plausible time and only the metadata that the domain reads. The rest, especially the
  * callback body, would take most of the memory. Every result has the same object shape, which speeds up property access.
  */
-export const toFoldedFact = ({ id, type, data, revision, metadata }: RecordedFact): RecordedFact => {
+export const toInMemoryFact = ({ id, type, data, revision, metadata }: RecordedFact): RecordedFact => {
   const { source, actor, operationId, attribution, occurredAfter, erasure, callback } = metadata
   const { occurredAt, recordedAt, timeSource, claimedAt } = withPlausibleTime(metadata)
   const { receivedAt, receivedFrom } = callback ?? {}
@@ -120,7 +120,7 @@ const addFacts = ({ facts: knownFacts, life, snapshot }: RoomState, newFacts: re
   }
   const facts = [...knownFacts]
   for (const [index, fact] of newFacts.entries()) {
-    const placed = tryPlaceNewestFact({ facts, life }, fact)
+    const placed = tryAppendToTimeline({ facts, life }, fact)
     if (!placed) {
       return foldFacts([...facts, ...newFacts.slice(index)], snapshot)
     }
@@ -133,7 +133,7 @@ const addFacts = ({ facts: knownFacts, life, snapshot }: RoomState, newFacts: re
 /** Sorts events and folds them into the room's current state. The input may be in any order and may contain duplicates. */
 export const foldFacts = (facts: readonly RecordedFact[], snapshot?: RoomSnapshot): FoldedFacts => {
   const sorted = sortAndDeduplicate(facts)
-  return { facts: sorted, life: foldLife(placeFacts(sorted, summarizeFact, snapshot?.from), snapshot) }
+  return { facts: sorted, life: buildRoomLifeState(buildRoomTimeline(sorted, summarizeFact, snapshot?.from), snapshot) }
 }
 
 /**
@@ -162,17 +162,17 @@ export const getFactContentKey = ({
   JSON.stringify([type, metadata.occurredAt, data, metadata.actor])
 
 /**
- * The fast path of `placeFacts`, for an event that is newer than all the others.
+ * The fast path of `buildRoomTimeline`, for an event that is newer than all the others.
  * @returns the event with its position in the timeline, or undefined if the whole timeline must be rebuilt
  */
-export const tryPlaceNewestFact = ({ facts, life }: FoldedFacts, fact: RecordedFact): PlacedFact<RecordedFact> | undefined => {
+export const tryAppendToTimeline = ({ facts, life }: FoldedFacts, fact: RecordedFact): RoomTimelineEntry<RecordedFact> | undefined => {
   const summary = summarizeFact(fact)
   const { type, occurredAt } = summary
   const newest = facts.at(-1)
-  if (newest && (newest.metadata.occurredAt >= occurredAt || isSecondPrecisionCreate(summary))) {
+  if (newest && (newest.metadata.occurredAt >= occurredAt || isSecondPrecisionCreateEvent(summary))) {
     return undefined
   }
-  if (life?.destroyedAt && provesAnotherLife(summary, life.destroyedAt)) {
+  if (life?.destroyedAt && provesRoomWasRecreated(summary, life.destroyedAt)) {
     // The room must have been re-created, so the events since it was last destroyed have to be reassigned to the new broadcast.
     return undefined
   }
@@ -180,19 +180,19 @@ export const tryPlaceNewestFact = ({ facts, life }: FoldedFacts, fact: RecordedF
     // A `RoomCreated` event with one-second precision may have to move after this event if both are in the same second. Only the last few
     // events need to be searched.
     const second = occurredAt.slice(0, 19)
-    const last = facts.findLast((known) => known.metadata.occurredAt < second || isSecondPrecisionCreate(summarizeFact(known)))
+    const last = facts.findLast((known) => known.metadata.occurredAt < second || isSecondPrecisionCreateEvent(summarizeFact(known)))
     if (last && last.metadata.occurredAt >= second) {
       return undefined
     }
   }
-  return placeNextFact({ life: life?.life ?? 0, isOpen: life?.status === 'active' }, fact, summary)
+  return createNextTimelineEntry({ life: life?.life ?? 0, isOpen: life?.status === 'active' }, fact, summary)
 }
 
 /** Folds events that are already in chronological order into the state of the room's most recent broadcast. */
-export const foldLife = (placed: readonly PlacedFact<RecordedFact>[], snapshot?: RoomSnapshot): Life | undefined =>
+export const buildRoomLifeState = (placed: readonly RoomTimelineEntry<RecordedFact>[], snapshot?: RoomSnapshot): Life | undefined =>
   placed.filter(({ at }) => !snapshot || at > snapshot.until).reduce<Life | undefined>(evolveLife, snapshot?.life)
 
-const evolveLife = (current: Life | undefined, placed: PlacedFact<RecordedFact>): Life | undefined => {
+const evolveLife = (current: Life | undefined, placed: RoomTimelineEntry<RecordedFact>): Life | undefined => {
   const { fact, beginsLife, afterDestroy } = placed
   if (beginsLife) {
     return applyFact(createLife(placed), placed)
@@ -208,7 +208,7 @@ const evolveLife = (current: Life | undefined, placed: PlacedFact<RecordedFact>)
   return afterDestroy || (reportsEnd && fact.type === 'RoomObserved') ? current : applyFact(current, placed)
 }
 
-const createLife = ({ fact, at, life }: PlacedFact<RecordedFact>): Life => ({
+const createLife = ({ fact, at, life }: RoomTimelineEntry<RecordedFact>): Life => ({
   life,
   status: 'active',
   origin: fact.type === 'RoomCreated' ? 'created' : 'observed',
@@ -225,7 +225,7 @@ const createLife = ({ fact, at, life }: PlacedFact<RecordedFact>): Life => ({
 })
 
 /** Events are applied in chronological order, so each reported value replaces the previous value. */
-const applyFact = (previous: Life, { fact, summary, at }: PlacedFact<RecordedFact>): Life => {
+const applyFact = (previous: Life, { fact, summary, at }: RoomTimelineEntry<RecordedFact>): Life => {
   const life = { ...previous, updatedAt: at, owner: summary.to ?? previous.owner, info: { ...previous.info, ...getReportedInfo(fact) } }
   switch (fact.type) {
     case 'RoomMetadataSet':
@@ -243,7 +243,9 @@ const applyFact = (previous: Life, { fact, summary, at }: PlacedFact<RecordedFac
         ...life,
         status: 'destroyed',
         destroyedAt: at,
-        ...(isReconciledDestroy(summary) && { destroyedWithin: { after: getChangeLowerBound(summary, previous.updatedAt), by: at } }),
+        ...(isDestroyEventFromReconciliation(summary) && {
+          destroyedWithin: { after: getChangeLowerBound(summary, previous.updatedAt), by: at },
+        }),
         destroyCause: fact.data.cause,
         destroyedBy: [fact.id],
         statistics: fact.data.statistics ?? null,

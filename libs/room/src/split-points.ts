@@ -1,6 +1,6 @@
 import type { RecordedFact } from './events.js'
 import type { RoomState } from './room-state.js'
-import { placeFacts, summarizeFact, type LifecycleState, type PlacedFact } from './timeline.js'
+import { buildRoomTimeline, summarizeFact, type LifecycleState, type RoomTimelineEntry } from './timeline.js'
 
 /**
  * A position in a room's stream after the room was destroyed and before it was created again. Events on one side do not affect the other
@@ -19,7 +19,7 @@ export const getLifecycleAtSplit = ({ life }: Pick<SplitPoint, 'life'>): Lifecyc
 
 /** Returns the split points among the events in a room's state, in stream order. */
 export const findSplitPoints = ({ facts, snapshot }: Pick<RoomState, 'facts' | 'snapshot'>): readonly SplitPoint[] => {
-  const placed = placeFacts(facts, summarizeFact, snapshot?.from)
+  const placed = buildRoomTimeline(facts, summarizeFact, snapshot?.from)
   /** For each index, the lowest revision among the event at that index and all newer events. */
   const lowestRevisionFrom = placed.map(({ fact }) => fact.revision)
   for (let index = placed.length - 2; index >= 0; index -= 1) {
@@ -27,7 +27,7 @@ export const findSplitPoints = ({ facts, snapshot }: Pick<RoomState, 'facts' | '
   }
   const splitPoints: SplitPoint[] = []
   let highestRevision = snapshot?.last.factRevision ?? -1
-  let lastEffective: PlacedFact<RecordedFact> | undefined
+  let lastEffective: RoomTimelineEntry<RecordedFact> | undefined
   for (const [index, next] of placed.entries()) {
     const { fact, summary, at, life, beginsLife, afterDestroy } = next
     const isUnmovedCreate = beginsLife && summary.type === 'RoomCreated' && at === summary.occurredAt

@@ -3,7 +3,7 @@
  * of events, never on the order in which they arrived.
  */
 import type { Fact, RecordedFact, RoomEvent, RoomEventMetadata, RoomInfo } from './events.js'
-import { findLostLifeStart } from './lost-lives.js'
+import { findUnreportedRecreationIndex } from './lost-lives.js'
 
 /** The fields that determine an event's position in the timeline. Projection entries include them, and `summarizeFact` extracts them. */
 export interface FactSummary extends Pick<RoomEventMetadata, 'occurredAt' | 'occurredAfter' | 'timeSource' | 'source'> {
@@ -18,13 +18,13 @@ export interface FactSummary extends Pick<RoomEventMetadata, 'occurredAt' | 'occ
 }
 
 /** The fields that the `room-history` and `owner-trail` projections both emit for every event. */
-export interface EmittedEntry
+export interface RoomProjectionEntry
   extends FactSummary, Pick<RoomEventMetadata, 'claimedAt' | 'recordedAt' | 'actor' | 'operationId' | 'attribution'> {
   readonly revision: number
 }
 
 /** An event with its position in the room's timeline. */
-export interface PlacedFact<T> {
+export interface RoomTimelineEntry<T> {
   readonly fact: T
   readonly summary: FactSummary
   /**
@@ -125,21 +125,21 @@ export const initialLifecycle: LifecycleState = { life: 0, isOpen: false }
 
 /**
  * Assigns an event to a broadcast, based only on earlier events. Detecting a lost create callback also requires later events; see
- * `placeFacts`.
+ * `buildRoomTimeline`.
  */
-export const placeNextFact = <T>(
+export const createNextTimelineEntry = <T>(
   { life, isOpen }: LifecycleState,
   fact: T,
   summary: FactSummary,
   at = summary.occurredAt,
-): PlacedFact<T> => {
+): RoomTimelineEntry<T> => {
   const { type, exists } = summary
   const foundNoRoom = type === 'RoomObserved' && exists === false
   const beginsLife = type === 'RoomCreated' || (!foundNoRoom && (life === 0 || (type === 'RoomObserved' && !isOpen)))
   return { fact, summary, at, life: beginsLife ? life + 1 : life, beginsLife, afterDestroy: !beginsLife && !isOpen && !foundNoRoom }
 }
 
-type Entry<T> = Pick<PlacedFact<T>, 'fact' | 'summary'>
+type Entry<T> = Pick<RoomTimelineEntry<T>, 'fact' | 'summary'>
 
 /**
  * Sorts events chronologically and assigns each one to a room life (creation to destruction). Three cases need more than a sort:
@@ -152,17 +152,21 @@ type Entry<T> = Pick<PlacedFact<T>, 'fact' | 'summary'>
  *
  * @param initial the lifecycle state before the first event
  */
-export const placeFacts = <T>(facts: Iterable<T>, summarize: (fact: T) => FactSummary, initial = initialLifecycle): PlacedFact<T>[] => {
+export const buildRoomTimeline = <T>(
+  facts: Iterable<T>,
+  summarize: (fact: T) => FactSummary,
+  initial = initialLifecycle,
+): RoomTimelineEntry<T>[] => {
   const sorted = [...facts].map((fact) => ({ fact, summary: summarize(fact) })).toSorted((a, b) => compareFacts(a.summary, b.summary))
-  const placed: PlacedFact<T>[] = []
+  const placed: RoomTimelineEntry<T>[] = []
   const deferredCreates: Entry<T>[] = []
   let lifecycle = initial
   let owner: string | undefined
-  let lostLifeStart = initial.life > 0 && !initial.isOpen ? findLostLifeStart(sorted, 0, undefined) : undefined
+  let lostLifeStart = initial.life > 0 && !initial.isOpen ? findUnreportedRecreationIndex(sorted, 0, undefined) : undefined
   const place = ({ fact, summary }: Entry<T>, at: string, beginsLostLife = false): void => {
     const next = beginsLostLife
       ? { fact, summary, at, life: lifecycle.life + 1, beginsLife: true, afterDestroy: false }
-      : placeNextFact(lifecycle, fact, summary, at)
+      : createNextTimelineEntry(lifecycle, fact, summary, at)
     placed.push(next)
     const isOpen = (next.beginsLife || lifecycle.isOpen) && summary.type !== 'RoomDestroyed'
     const previousOwner = next.beginsLife ? undefined : owner
@@ -175,7 +179,7 @@ export const placeFacts = <T>(facts: Iterable<T>, summarize: (fact: T) => FactSu
     reorderTiedOwnerChanges(sorted, index, owner, lifecycle)
     const next = sorted[index]!
     const { type, occurredAt } = next.summary
-    if (isSecondPrecisionCreate(next.summary) && mustDefer(index, next)) {
+    if (isSecondPrecisionCreateEvent(next.summary) && mustDefer(index, next)) {
       deferredCreates.push(next)
       continue
     }
@@ -188,18 +192,19 @@ export const placeFacts = <T>(facts: Iterable<T>, summarize: (fact: T) => FactSu
     }
     const hasEndedLife = !lifecycle.isOpen && !placed.at(-1)!.afterDestroy
     if (hasEndedLife) {
-      lostLifeStart = findLostLifeStart(sorted, index + 1, occurredAt)
+      lostLifeStart = findUnreportedRecreationIndex(sorted, index + 1, occurredAt)
     }
   }
   return placed
 }
 
 /** True for a `RoomCreated` event whose time was rounded down to a whole second. A millisecond timestamp ends in `.000` only by chance. */
-export const isSecondPrecisionCreate = ({ type, timeSource, occurredAt }: FactSummary): boolean =>
+export const isSecondPrecisionCreateEvent = ({ type, timeSource, occurredAt }: FactSummary): boolean =>
   type === 'RoomCreated' && timeSource === 'createTime' && occurredAt.endsWith('.000Z')
 
 /** True for a `RoomDestroyed` event that came from a reconciliation check rather than a callback. */
-export const isReconciledDestroy = ({ type, source }: FactSummary): boolean => type === 'RoomDestroyed' && source === 'reconciliation'
+export const isDestroyEventFromReconciliation = ({ type, source }: FactSummary): boolean =>
+  type === 'RoomDestroyed' && source === 'reconciliation'
 
 /**
  * Returns the last time at which the old value was known to be current before a change. For a change found by reconciliation, this may be
@@ -221,7 +226,7 @@ const isDestroyedWithinSecond = <T>(sorted: readonly Entry<T>[], index: number, 
       return true
     }
     // The room was created again, so any later `RoomDestroyed` event belongs to the new room.
-    if (summary.type === 'RoomCreated' && !isSecondPrecisionCreate(summary)) {
+    if (summary.type === 'RoomCreated' && !isSecondPrecisionCreateEvent(summary)) {
       return false
     }
   }
@@ -257,7 +262,7 @@ const reorderTiedOwnerChanges = <T>(
 const findExpectedFinalOwners = <T>(sorted: readonly Entry<T>[], start: number, isOpen: boolean): readonly (string | undefined)[] => {
   // Skip a `RoomCreated` event that will be moved after `RoomDestroyed`, because it belongs to the next broadcast.
   const isDeferred = (index: number, { summary }: Entry<T>): boolean =>
-    isOpen && isSecondPrecisionCreate(summary) && isDestroyedWithinSecond(sorted, index, summary)
+    isOpen && isSecondPrecisionCreateEvent(summary) && isDestroyedWithinSecond(sorted, index, summary)
   const nextIndex = sorted.findIndex(
     (entry, index) =>
       index >= start &&

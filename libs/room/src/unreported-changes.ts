@@ -1,11 +1,11 @@
 /** Finds changes that were discovered by reconciliation and never reported by a callback. */
-import { getOwnerSpans, groupIntoLives } from './as-of.js'
+import { getOwnerSpans, groupByRoomLife } from './as-of.js'
 import { clockToleranceMs } from './decide.js'
 import type { RecordedFact, RoomInfo } from './events.js'
 import { getMatchingFields } from './evidence.js'
 import type { Operation } from './operations.js'
 import type { RoomState, TimeBounds } from './room-state.js'
-import { maxTimestamp, maxVendorClockLeadMs, placeFacts, summarizeFact, type PlacedFact } from './timeline.js'
+import { maxTimestamp, maxVendorClockLeadMs, buildRoomTimeline, summarizeFact, type RoomTimelineEntry } from './timeline.js'
 
 /** An owner change that a reconciliation check discovered. The last known owner was `expected`, but the check returned `found`. */
 export interface ReconciledOwnerChange {
@@ -23,11 +23,11 @@ export interface ReconciledOwnerChange {
 }
 
 /** Returns the owner changes that only reconciliation discovered. A change is no longer included once a late callback reports it. */
-export const findReconciledOwnerChanges = (placed: readonly PlacedFact<RecordedFact>[]): readonly ReconciledOwnerChange[] => {
+export const findReconciledOwnerChanges = (placed: readonly RoomTimelineEntry<RecordedFact>[]): readonly ReconciledOwnerChange[] => {
   if (!placed.some(({ fact }) => fact.type === 'RoomObserved' || isFromReconciliation(fact))) {
     return []
   }
-  return groupIntoLives(placed).flatMap((life) =>
+  return groupByRoomLife(placed).flatMap((life) =>
     getOwnerSpans(life).flatMap(({ value, link, sinceWithin, reportedBy: { fact, at } }, index, spans) => {
       const previous = spans[index - 1]
       // A change that a callback reported has an exact time, and therefore no `sinceWithin`.
@@ -47,7 +47,10 @@ export const findReconciledOwnerChanges = (placed: readonly PlacedFact<RecordedF
  * True if one of our operations explains an owner change that reconciliation found. The operation must have requested that owner, and must
  * not have been rejected or already confirmed.
  */
-export const isOwnerRequested = (operations: readonly Operation[], { found, occurredAt, recordedAt }: ReconciledOwnerChange): boolean => {
+export const wasOwnerChangeRequested = (
+  operations: readonly Operation[],
+  { found, occurredAt, recordedAt }: ReconciledOwnerChange,
+): boolean => {
   const latestRequestTime = new Date(Date.parse(occurredAt) + clockToleranceMs).toISOString()
   return operations.some(({ kind, status, parameters, requestedAt, confirmation }) => {
     // A create command that does not specify an owner matches any owner.
@@ -75,11 +78,11 @@ export const findUnreportedChanges = ({
   if (!facts.some(isFromReconciliation)) {
     return []
   }
-  const placed = placeFacts(facts, summarizeFact, snapshot?.from)
+  const placed = buildRoomTimeline(facts, summarizeFact, snapshot?.from)
   const ownerChanges = findReconciledOwnerChanges(placed).map((change) => ({
     eventId: change.eventIds[1],
     recordedAt: change.recordedAt,
-    isUnexplainedOwner: !isOwnerRequested(operations, change),
+    isUnexplainedOwner: !wasOwnerChangeRequested(operations, change),
   }))
   const callbacks = placed.filter(({ fact: { metadata } }) => metadata.source === 'callback')
   const otherChanges = placed.filter((finding) => {
@@ -123,7 +126,7 @@ const isCreatedByUs = (operations: readonly Operation[], { metadata: { operation
  * True if a callback reports the same change that reconciliation found. The callback's event time must fall after the old value was last
  * seen and before the reconciliation check, allowing for clock skew.
  */
-const reportsSameChange = (report: PlacedFact<RecordedFact>, finding: PlacedFact<RecordedFact>): boolean => {
+const reportsSameChange = (report: RoomTimelineEntry<RecordedFact>, finding: RoomTimelineEntry<RecordedFact>): boolean => {
   const { fact: callback, at } = report
   const { fact: found, at: foundAt } = finding
   if (callback.type !== found.type || Date.parse(at) - Date.parse(foundAt) > maxVendorClockLeadMs) {

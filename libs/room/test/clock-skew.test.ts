@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { decideObservation, foldRoom, needsAnotherCheck } from '../src/index.js'
+import { decideObservation, foldRoom, needsRepeatReconciliation } from '../src/index.js'
 import { accepted, at, created, destroyed, fact, buildObservation, observed, ownerChanged, requested, updated } from './fixtures.js'
 
 /** Builds a fact that occurred at `ms` by the vendor's clock and was recorded at `recordedMs` by ours. */
@@ -23,13 +23,13 @@ describe("reconciliation checks when the vendor's clock is behind", () => {
     ['an owner change long before the check', ownerChanged('anna', 'ben'), 4000, false],
     ['an owner change after the check', ownerChanged('anna', 'ben'), 10_500, false],
   ])('decides whether another check is needed when a later callback reports %s', (_, event, ms, expected) => {
-    expect(needsAnotherCheck(foldRoom([...room(), receivedFact(event, ms, 10_600, 'told')]), 'told')).toBe(expected)
+    expect(needsRepeatReconciliation(foldRoom([...room(), receivedFact(event, ms, 10_600, 'told')]), 'told')).toBe(expected)
   })
 
   it('does not check again if the callback was recorded before the check', () => {
     const [begun, seen] = [receivedFact(created('anna'), 0, 10), receivedFact(ownerChanged('anna', 'ben'), 9500, 9600, 'told')]
-    expect(needsAnotherCheck(foldRoom([begun, seen, receivedFact(observed(true, 'carla'), 10_000, 10_050)]), 'told')).toBe(false)
-    expect(needsAnotherCheck(foldRoom([begun]), 'unheard of')).toBe(false)
+    expect(needsRepeatReconciliation(foldRoom([begun, seen, receivedFact(observed(true, 'carla'), 10_000, 10_050)]), 'told')).toBe(false)
+    expect(needsRepeatReconciliation(foldRoom([begun]), 'unheard of')).toBe(false)
   })
 
   it.each([

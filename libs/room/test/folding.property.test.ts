@@ -5,7 +5,7 @@ import {
   evolveRoom,
   foldFacts,
   foldRoom,
-  toFoldedFact,
+  toInMemoryFact,
   initialRoom,
   type IncomingFact,
   type RecordedFact,
@@ -61,7 +61,7 @@ describe('folding events into room state', () => {
       fc.property(arbitraryShuffledFacts, fc.array(fc.integer({ min: 1, max: 4 })), ({ again }, sizes) => {
         const atOnce = foldRoom(again)
         // `foldFacts` skips the fast path for facts that are newer than all the others.
-        expect({ facts: atOnce.facts, life: atOnce.life }).toEqual(foldFacts(again.map(toFoldedFact)))
+        expect({ facts: atOnce.facts, life: atOnce.life }).toEqual(foldFacts(again.map(toInMemoryFact)))
         expect(again.reduce((state, fact) => evolveRoom(state, [fact]), initialRoom)).toEqual(atOnce)
         let state = initialRoom
         for (let start = 0, i = 0; start < again.length; i += 1) {

@@ -4,7 +4,7 @@ import {
   evolveRoom,
   initialRoom,
   assignLifeNumbers,
-  placeFacts,
+  buildRoomTimeline,
   type DecidedEvent,
   type RecordedFact,
   type RoomState,
@@ -41,7 +41,7 @@ describe('assignLifeNumbers', () => {
         for (const batch of batches) {
           const stamped = assignLifeNumbers(state, batch.map(decided))
           known.push(...batch)
-          const placed = placeFacts(known, summarizeFact)
+          const placed = buildRoomTimeline(known, summarizeFact)
           const expected = batch.map((one) => placed.find(({ fact }) => fact === one)!.life)
           expect(stamped).toEqual(expected)
           state = evolveRoom(state, batch)

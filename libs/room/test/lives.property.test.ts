@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { foldRoom, getReportedOwners, placeFacts, readOwnerTrail, type RecordedFact } from '../src/index.js'
+import { foldRoom, getReportedOwners, buildRoomTimeline, readOwnerTrail, type RecordedFact } from '../src/index.js'
 import { arbitraryFacts } from './arbitraries.js'
 import { at, created, destroyed, fact, metadataSet, summarizeFact, observed, ownerChanged, trailEntry, updated } from './fixtures.js'
 import { casesOf } from '../../../test/support/random-cases.js'
@@ -25,7 +25,7 @@ describe('room lives (creation to destruction)', () => {
   it('numbers broadcasts consecutively, starts each one once, and never interleaves them', () => {
     fc.assert(
       fc.property(arbitraryFacts(), (all) => {
-        const placed = placeFacts(all, summarizeFact)
+        const placed = buildRoomTimeline(all, summarizeFact)
         expect(placed).toHaveLength(all.length)
         const lives = placed.map(({ life }) => life)
         expect(lives).toEqual(lives.toSorted((a, b) => a - b))
@@ -106,7 +106,7 @@ describe('room lives (creation to destruction)', () => {
       fc.property(arbitraryFacts(), (all) => {
         const { life } = foldRoom(all)
         fc.pre(life !== undefined)
-        const lifeFacts = placeFacts(all, summarizeFact).filter((placed) => placed.life === life!.life && !placed.afterDestroy)
+        const lifeFacts = buildRoomTimeline(all, summarizeFact).filter((placed) => placed.life === life!.life && !placed.afterDestroy)
         for (const field of ['roomName', 'category', 'activityStatus', 'isPublicVisible'] as const) {
           const values = lifeFacts.flatMap(({ fact: { data } }) => {
             const info = 'info' in data ? data.info : 'lastInfo' in data ? data.lastInfo : undefined

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { getRoomStateAsOf, decideObservation, foldRoom, isContradicted, isFact, type Fact } from '../src/index.js'
+import { getRoomStateAsOf, decideObservation, foldRoom, isOperationContradicted, isFact, type Fact } from '../src/index.js'
 import {
   observedMissing,
   destroyedWithLastInfo,
@@ -81,7 +81,7 @@ describe('resolving any operation after any sequence of events', () => {
       fc.property(kinds, checkResult, (kind, checkFact) => {
         const state = foldRoom(acceptedOperationEvents(kind))
         const observation = { ...toObservation(checkFact), operationId: 'op' }
-        fc.pre(!isContradicted(getOperation(state, 'op'), observation, state.operations))
+        fc.pre(!isOperationContradicted(getOperation(state, 'op'), observation, state.operations))
         const after = append(state, decideObservation(state, observation), 61_000)
         expect(getOperation(after, 'op').status).toBe('confirmed')
         expect(after.facts.every(isFact)).toBe(true)

@@ -1,4 +1,12 @@
-import { foldRoom, isContradicted, type Fact, type Observation, type Operation, type Request, type RoomEvent } from '../src/index.js'
+import {
+  foldRoom,
+  isOperationContradicted,
+  type Fact,
+  type Observation,
+  type Operation,
+  type Request,
+  type RoomEvent,
+} from '../src/index.js'
 import { accepted, created, fact, buildObservation, observed, getOperation, recorded, requested } from './fixtures.js'
 
 export type RequestType = Request['type']
@@ -25,7 +33,7 @@ export const recordedCheck = (seen: Fact): RoomEvent =>
 export const foldOperation = (events: readonly RoomEvent[]): Operation => getOperation(foldRoom(events), 'op')
 export const contradicts = (events: readonly RoomEvent[], seen: Fact): boolean => {
   const { operations } = foldRoom(events)
-  return isContradicted(foldOperation(events), toObservation(seen), operations)
+  return isOperationContradicted(foldOperation(events), toObservation(seen), operations)
 }
 export const toObservation = (seen: Fact): Observation => buildObservation(seen.type === 'RoomObserved' ? seen.data : {}, 60_000)
 

@@ -28,4 +28,4 @@ export {
   maskEventIdsInCursor,
   type CursorCipher,
 } from './cursor-codec.js'
-export { markPersonalData } from './personal-data.js'
+export { markErrorAsSensitive } from './personal-data.js'

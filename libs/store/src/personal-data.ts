@@ -3,7 +3,7 @@
  * error's type, code, and stack frames.
  * @returns The same error. A thrown value that is not an error is wrapped in one.
  */
-export const markPersonalData = (thrown: unknown): Error => {
+export const markErrorAsSensitive = (thrown: unknown): Error => {
   const error = thrown instanceof Error ? thrown : new Error(String(thrown))
   return Object.defineProperty(error, 'mayContainPersonalData', { value: true })
 }

@@ -13,11 +13,11 @@ import {
   getKnownOwnerPeriods,
   foldRoom,
   isFact,
-  groupIntoLives,
+  groupByRoomLife,
   findLongestOwner,
   summarizeFact,
   wasOwnerAt,
-  placeFacts,
+  buildRoomTimeline,
   readOwnerTrail,
   toOwnerTrailEntry,
   type TimeInterval,
@@ -105,7 +105,7 @@ const inOrder = (lines: readonly string[]) => ({ seed, lines: lines.toSorted() }
 const factsOf = ({ events: all }: (typeof ledgers)[number]) => foldRoom(all).facts
 const trails = ledgers.map((ledger) => ({ ...ledger, items: readOwnerTrail(factsOf(ledger).map(toOwnerTrailEntry)).items }))
 const lives = ledgers.flatMap((ledger) =>
-  groupIntoLives(placeFacts(factsOf(ledger), summarizeFact)).map(({ life, placed, earliestStart: floor, end }) => {
+  groupByRoomLife(buildRoomTimeline(factsOf(ledger), summarizeFact)).map(({ life, placed, earliestStart: floor, end }) => {
     const [first] = placed
     const began =
       first!.summary.type === 'RoomCreated' ? { since: first!.at } : { since: null, sinceWithin: { after: floor, by: first!.at } }
@@ -270,7 +270,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
 describe('the warehouse views', () => {
   it('are tested against ledgers with lost room creation callbacks', () => {
     const lostCreates = ledgers.flatMap((ledger) =>
-      placeFacts(factsOf(ledger), summarizeFact).filter(
+      buildRoomTimeline(factsOf(ledger), summarizeFact).filter(
         ({ beginsLife: begins, life, summary: moment }) => begins && life > 1 && !['RoomCreated', 'RoomObserved'].includes(moment.type),
       ),
     )

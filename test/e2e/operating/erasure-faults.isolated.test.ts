@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { toMerkleLeaf } from '#audit'
-import { createErasures, createRetention, createRoomLedger, emittedPrefixes } from '#ledger'
+import { createAccountErasureService, createRetentionService, createRoomLedger, projectionStreamPrefixes } from '#ledger'
 import { createNonRoomEvent, StoreUnavailable, type EventStore, type JsonObject, type RecordedEvent, type RewriteSummary } from '#store'
 import { openEventStoreDb } from '#store/eventstoredb'
 import { openSqliteEventStore } from '#store/sqlite'
@@ -62,7 +62,7 @@ const openFixture = async () => {
     await store.syncRewrites?.()
     const all = await Array.fromAsync(store.readAll({ after }))
     // A server keeps the output of its projections until it is migrated. The service does not read it for rewritten rooms.
-    return all.filter(({ stream }) => !emittedPrefixes.some((prefix) => stream.startsWith(prefix)))
+    return all.filter(({ stream }) => !projectionStreamPrefixes.some((prefix) => stream.startsWith(prefix)))
   }
 
   /** Replaces the derived files and the caches, and records what it was told to erase. */
@@ -119,10 +119,16 @@ describe('an erasure interrupted by a store failure', () => {
     await append(`webhook-${unique}`, 'Progress', { attempts: [{ eventId: createdId }] })
     return { sharedId, traces: [account, createdId, requestHash] }
   }
-  const erasuresOn = (store: EventStore, { parts }: Fixture, more: Partial<Parameters<typeof createErasures>[0]> = {}) =>
-    createErasures({ ...parts, store, loadCursorEncoder: async () => (event) => `${event.revision}`, retryPolicy: quickRetries, ...more })
+  const erasuresOn = (store: EventStore, { parts }: Fixture, more: Partial<Parameters<typeof createAccountErasureService>[0]> = {}) =>
+    createAccountErasureService({
+      ...parts,
+      store,
+      loadCursorEncoder: async () => (event) => `${event.revision}`,
+      retryPolicy: quickRetries,
+      ...more,
+    })
   const requestOf = ({ account, unique }: Fixture) => ({ account, reason: `Request ${unique}`, by: { ...by, onBehalfOf: account } })
-  const listOwn = async (erasures: ReturnType<typeof createErasures>, fixture: Fixture) =>
+  const listOwn = async (erasures: ReturnType<typeof createAccountErasureService>, fixture: Fixture) =>
     (await erasures.list()).filter(({ reason }) => reason === requestOf(fixture).reason)
   const ignoreFault = (error: unknown): undefined => void expect(error).toBeInstanceOf(StoreUnavailable)
 
@@ -255,7 +261,7 @@ describe('retention', () => {
       return { items, nextCursor: from + limit < roomIds.length ? String(from + limit) : null }
     }
     const directory = { waitFor: async () => true, listRooms } as never
-    const retention = createRetention({ ...parts, store, roomIndex: directory, days: 30, retryPolicy: quickRetries })
+    const retention = createRetentionService({ ...parts, store, roomIndex: directory, days: 30, retryPolicy: quickRetries })
     retention.start()
     onTestFinished(retention.stop)
     return retention
@@ -308,7 +314,7 @@ describe('retention', () => {
     await crashed.stop()
     await fixture.append('erasing', 'ErasureBegun', { erasureId: randomUUID() })
 
-    await createRetention({ ...parts, store, roomIndex: {} as never, days: 0 }).resume()
+    await createRetentionService({ ...parts, store, roomIndex: {} as never, days: 0 }).resume()
     expectRecorded(await fixture.events(), 2)
   })
 })

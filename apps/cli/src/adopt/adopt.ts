@@ -1,10 +1,10 @@
 import { forEachConcurrent } from '#async'
-import { createProgressReporter, type AdvanceProgress } from '../progress.js'
+import { createProgressReporter, type ProgressCallback } from '../progress.js'
 import { retryRequest } from '../retry.js'
 import { printError, toSingleLine, print, UserError, formatCount } from '../run-command.js'
 import { connectToService, type ServiceOptions } from '../service-client.js'
 import { readEnv } from '../settings.js'
-import { createLocalAdopter, createRemoteAdopter, type Adopter, type AdoptionResult, type RoomListResult } from './adopters.js'
+import { createLocalAdopter, createRemoteAdopter, type RoomAdopter, type AdoptionResult, type RoomListResult } from './adopters.js'
 import { readRoomIds } from './read-room-ids.js'
 
 /**
@@ -58,7 +58,7 @@ const getRetryDelay = (result: AdoptionResult | RoomListResult): number | undefi
   'reason' in result && result.outcome === 'transient' ? (result.retryAfterMs ?? 0) : undefined
 
 /** Adds the vendor's rooms to the ledger concurrently. If the run stops early, `untried` counts the rooms that were not attempted. */
-export const adoptAllRooms = async (adopter: Adopter, roomIds: readonly string[], advance: AdvanceProgress) => {
+export const adoptAllRooms = async (adopter: RoomAdopter, roomIds: readonly string[], advance: ProgressCallback) => {
   const counts = { adopted: 0, known: 0, untried: 0 }
   const absent: string[] = []
   const failed: { roomId: string; reason: string }[] = []
@@ -91,7 +91,7 @@ export const adoptAllRooms = async (adopter: Adopter, roomIds: readonly string[]
  * missed.
  * @throws UserError if a page cannot be read
  */
-export const listPublicRooms = async (adopter: Adopter, advance: AdvanceProgress): Promise<readonly string[]> => {
+export const listPublicRooms = async (adopter: RoomAdopter, advance: ProgressCallback): Promise<readonly string[]> => {
   const ids = new Set<string>()
   const visitedCursors = new Set<string>()
   let cursor = ''

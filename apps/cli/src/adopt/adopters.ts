@@ -18,7 +18,7 @@ export type AdoptionResult = { readonly outcome: 'adopted' | 'known' | 'absent' 
 
 export type RoomListResult = { readonly roomIds: readonly string[]; readonly next: string } | AdoptionFailure
 
-export interface Adopter {
+export interface RoomAdopter {
   adopt(roomId: string): Promise<AdoptionResult>
   /**
    * Lists one page of the vendor's public rooms.
@@ -32,7 +32,7 @@ export interface Adopter {
  * Creates an adopter that adds the vendor's existing rooms by opening the configured ledger directly, in this process.
  * @throws UserError, SettingsError
  */
-export const createLocalAdopter = async (env: Environment): Promise<Adopter> => {
+export const createLocalAdopter = async (env: Environment): Promise<RoomAdopter> => {
   if (!env['LIVE_BASE_URL']) {
     throw new UserError(
       'LIVE_BASE_URL is not set. To adopt rooms from the sandbox of `npm start`, go through the running service by adding:\n' +
@@ -87,7 +87,7 @@ const fromVendorFailure = (failure: VendorFailure): AdoptionFailure => {
 const timeoutMs = 120_000
 
 /** Creates an adopter that adds the vendor's existing rooms through the API of a running service. */
-export const createRemoteAdopter = ({ call }: ServiceClient): Adopter => ({
+export const createRemoteAdopter = ({ call }: ServiceClient): RoomAdopter => ({
   adopt: async (roomId) => {
     const request = { method: 'POST', signal: AbortSignal.timeout(timeoutMs) }
     const response = await call(`/v1/rooms/${encodeURIComponent(roomId)}/reconcile`, request)

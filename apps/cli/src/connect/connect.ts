@@ -5,11 +5,11 @@ import {
   createLiveEngine,
   findCallbackConfigProblems,
   findMissingCommands,
-  nonBlockingSwitch,
+  nonBlockingHooksFlag,
   type VendorFailure,
 } from '#live-engine'
 import { readSettings, SettingsError, type Settings } from '#platform/settings'
-import { checkBeforeHooks, checkHookTakeover } from '../doctor/check-before-hooks.js'
+import { checkBeforeHooks, checkBeforeHookTakeover } from '../doctor/check-before-hooks.js'
 import { redactCallbackUrl } from '../doctor/check-connection.js'
 import { explainVendorFailure } from '../doctor/check-vendor.js'
 import { formatFinding } from '../doctor/finding.js'
@@ -56,7 +56,7 @@ export const connectVendor = async ({ url, dryRun = false, yes = false, nonBlock
       url: buildCallbackUrl(publicUrl, live.callbackPathSecret),
       // Leave the currently enabled callback types on, because extra callbacks are harmless.
       commands: [
-        ...new Set([...config.commands, ...findMissingCommands(config.commands, live), ...(nonBlocking ? [nonBlockingSwitch] : [])]),
+        ...new Set([...config.commands, ...findMissingCommands(config.commands, live), ...(nonBlocking ? [nonBlockingHooksFlag] : [])]),
       ],
       token: live.callbackTokens[0] ?? config.token,
     }
@@ -65,7 +65,7 @@ export const connectVendor = async ({ url, dryRun = false, yes = false, nonBlock
     if (replacesOtherBackend) {
       print(`\n${describeTakeover(config.url!, live.callbackForwardUrls)}\n`)
     }
-    const takeoverWarnings = replacesOtherBackend ? checkHookTakeover(config.commands, live.callbackForwardUrls) : []
+    const takeoverWarnings = replacesOtherBackend ? checkBeforeHookTakeover(config.commands, live.callbackForwardUrls) : []
     for (const finding of [...takeoverWarnings, ...checkBeforeHooks(desired.commands, live.callbackForwardUrls)]) {
       print(`\n${formatFinding(finding)}`)
     }

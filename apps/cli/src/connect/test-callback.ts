@@ -1,6 +1,6 @@
 import { addCallbackQuery, buildCallbackUrl, testCallbackCommand } from '#live-engine'
 import type { Settings } from '#platform/settings'
-import { fixFinding, noteFinding, okFinding, type DoctorFinding } from '../doctor/finding.js'
+import { createErrorFinding, createNoteFinding, createOkFinding, type DoctorFinding } from '../doctor/finding.js'
 import { getErrorCode } from '../run-command.js'
 import { sendJsonRequest } from '../service-client.js'
 
@@ -23,7 +23,7 @@ export const sendTestCallback = async (publicUrl: string, live: Settings['live']
   const { sdkAppId, callbackTokens, callbackPathSecret } = live
   const signing = { token: callbackTokens[0], requestTime: Math.floor(Date.now() / 1000) }
   const failure = (message: string): DoctorFinding =>
-    fixFinding('test', `the test callback to ${publicUrl} failed: ${message}. See ${helpPage}`)
+    createErrorFinding('test', `the test callback to ${publicUrl} failed: ${message}. See ${helpPage}`)
   try {
     const url = addCallbackQuery(buildCallbackUrl(publicUrl, callbackPathSecret), {
       sdkAppId,
@@ -39,10 +39,10 @@ export const sendTestCallback = async (publicUrl: string, live: Settings['live']
     })
     const { ReceivedFrom: clientIp, type = '', detail = '' } = (await response.json().catch(() => ({}))) as TestResponseBody
     if (response.ok && clientIp !== undefined) {
-      return okFinding('test', `the test callback to ${publicUrl} arrived; the service saw the client IP ${clientIp}`)
+      return createOkFinding('test', `the test callback to ${publicUrl} arrived; the service saw the client IP ${clientIp}`)
     }
     if (/from this address/.test(detail)) {
-      return noteFinding(
+      return createNoteFinding(
         'test',
         `${publicUrl} is reachable, but rejects callbacks from this machine. LIVE_CALLBACK_ALLOWED_IPS must list the vendor's IP addresses: check GET /v1/callbacks for rejected callbacks`,
       )

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type DoctorFinding, noteFinding, okFinding } from '../doctor/finding.js'
+import { type DoctorFinding, createNoteFinding, createOkFinding } from '../doctor/finding.js'
 import { printError } from '../run-command.js'
 
 const pollIntervalMs = 1_000
@@ -12,7 +12,7 @@ export const waitForVendorCallback = async (publicUrl: string, timeoutMs: number
   const startedAt = performance.now()
   let initialState = await fetchCallbackState(publicUrl)
   if (acceptEarlier && initialState?.lastReceivedAt) {
-    return okFinding('vendor', `its most recent callback arrived at ${initialState.lastReceivedAt}`)
+    return createOkFinding('vendor', `its most recent callback arrived at ${initialState.lastReceivedAt}`)
   }
   printError(
     'Waiting for the first callback. Change a room to trigger one, or press Ctrl-C to stop waiting (the configuration stays in place).',
@@ -20,10 +20,10 @@ export const waitForVendorCallback = async (publicUrl: string, timeoutMs: number
   for (let state = initialState; ; state = await fetchCallbackState(publicUrl)) {
     initialState ??= state
     if (initialState && state?.lastReceivedAt && isNew(state.lastReceivedAt, initialState)) {
-      return okFinding('vendor', `its first callback arrived at ${state.lastReceivedAt}`)
+      return createOkFinding('vendor', `its first callback arrived at ${state.lastReceivedAt}`)
     }
     if (performance.now() - startedAt >= timeoutMs) {
-      return noteFinding('vendor', 'no callback has arrived yet: check GET /v1/callbacks later for received and rejected callbacks')
+      return createNoteFinding('vendor', 'no callback has arrived yet: check GET /v1/callbacks later for received and rejected callbacks')
     }
     await sleep(pollIntervalMs)
   }

@@ -2,7 +2,7 @@ import { callbackPath, createLiveEngine, findCallbackConfigProblems, findMissing
 import { getLocalUrl, type Settings } from '#platform/settings'
 import { sendTestCallback } from '../connect/test-callback.js'
 import { checkBeforeHooks } from './check-before-hooks.js'
-import { fixFinding, noteFinding, okFinding, skipFinding, type DoctorFinding } from './finding.js'
+import { createErrorFinding, createNoteFinding, createOkFinding, createSkippedFinding, type DoctorFinding } from './finding.js'
 
 /**
  * Checks that the vendor is configured to send callbacks to this ledger, and optionally sends a test callback.
@@ -18,7 +18,7 @@ export async function* checkConnection(
   if (config) {
     yield* checkCallbackConfig(config, live, publicUrl, testTarget !== undefined)
   } else {
-    yield skipFinding('connection', 'not checked: cannot read the callback configuration from the vendor')
+    yield createSkippedFinding('connection', 'not checked: cannot read the callback configuration from the vendor')
   }
   if (testTarget === undefined) {
     return
@@ -56,12 +56,12 @@ const checkCallbackConfig = (
   const isSentHere = !problems.includes('off') && !problems.includes('other-address')
   const hookFindings = isSentHere ? checkBeforeHooks(commands, live.callbackForwardUrls) : []
   if (problems.length === 0) {
-    return [okFinding('connection', `the vendor sends all required callbacks to ${redactCallbackUrl(url)}`), ...hookFindings]
+    return [createOkFinding('connection', `the vendor sends all required callbacks to ${redactCallbackUrl(url)}`), ...hookFindings]
   }
   const remedy = `room-ledger connect --url ${publicUrl ?? 'https://YOUR-HOST'}`
   // It is normal for callbacks to be disabled before the service's first start, so report a note instead of an error.
   const problemFindings = problems.map((problem) => {
-    const createFinding = problem === 'off' && !expectsCallbacks ? noteFinding : fixFinding
+    const createFinding = problem === 'off' && !expectsCallbacks ? createNoteFinding : createErrorFinding
     return createFinding('connection', `${messages[problem]}. Run: ${remedy}`)
   })
   return [...problemFindings, ...hookFindings]

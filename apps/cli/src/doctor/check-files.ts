@@ -2,14 +2,14 @@ import { existsSync, statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { openApiKeys, findExposedFiles, checkDataDirectory, type Settings } from '#platform/settings'
 import { readKeyFile } from '#audit'
-import { fixFinding, noteFinding, okFinding, skipFinding, type DoctorFinding } from './finding.js'
+import { createErrorFinding, createNoteFinding, createOkFinding, createSkippedFinding, type DoctorFinding } from './finding.js'
 
 export const checkDataDir = ({ dataDir }: Pick<Settings, 'dataDir'>): DoctorFinding => {
   const problem = checkDataDirectory(dataDir)
   if (problem !== undefined) {
-    return fixFinding('data dir', `DATA_DIR: ${problem}`)
+    return createErrorFinding('data dir', `DATA_DIR: ${problem}`)
   }
-  return okFinding('data dir', existsSync(dataDir) ? `${dataDir} is writable` : `${dataDir} will be created on the first start`)
+  return createOkFinding('data dir', existsSync(dataDir) ? `${dataDir} is writable` : `${dataDir} will be created on the first start`)
 }
 
 /**
@@ -20,7 +20,7 @@ export const checkFilePermissions = (settings: Pick<Settings, 'dataDir' | 'event
   findExposedFiles(settings)
     .filter(({ path }) => path !== resolve(settings.audit.signingKeyFile))
     .map(({ path, mode, wanted }) =>
-      noteFinding('files', `${path} is accessible to other users (mode ${mode.toString(8)}): chmod ${wanted.toString(8)} ${path}`),
+      createNoteFinding('files', `${path} is accessible to other users (mode ${mode.toString(8)}): chmod ${wanted.toString(8)} ${path}`),
     )
 
 /** @param isCreatedOnStart true if the service generates the file when it starts */
@@ -29,16 +29,16 @@ export const checkApiKeys = (
   isCreatedOnStart: boolean,
 ): DoctorFinding => {
   if (apiKeysFile === undefined) {
-    return skipFinding('API keys', 'API_KEYS_FILE is not set, so the service accepts only tokens from OIDC_ISSUER')
+    return createSkippedFinding('API keys', 'API_KEYS_FILE is not set, so the service accepts only tokens from OIDC_ISSUER')
   }
   if (isCreatedOnStart && !existsSync(apiKeysFile)) {
-    return okFinding('API keys', 'a trial key will be created on startup')
+    return createOkFinding('API keys', 'a trial key will be created on startup')
   }
   try {
     openApiKeys(apiKeysFile, { isSandbox: sandbox })
-    return okFinding('API keys', `${apiKeysFile} is valid`)
+    return createOkFinding('API keys', `${apiKeysFile} is valid`)
   } catch (error) {
-    return fixFinding('API keys', `API_KEYS_FILE: ${(error as Error).message}. See docs/reference/settings.md`)
+    return createErrorFinding('API keys', `API_KEYS_FILE: ${(error as Error).message}. See docs/reference/settings.md`)
   }
 }
 
@@ -47,19 +47,19 @@ const keygenCommand = (file: string): string => `openssl genpkey -algorithm ed25
 /** Checks the key that signs checkpoints. It must be private, because anyone who can read it can sign as the ledger. */
 export const checkAuditKey = ({ audit, eventStore, sandbox }: Pick<Settings, 'audit' | 'eventStore' | 'sandbox'>): DoctorFinding => {
   const file = audit.signingKeyFile
-  const failure = (message: string): DoctorFinding => fixFinding('audit key', `AUDIT_SIGNING_KEY_FILE: ${message}`)
+  const failure = (message: string): DoctorFinding => createErrorFinding('audit key', `AUDIT_SIGNING_KEY_FILE: ${message}`)
   const mode = process.platform === 'win32' ? 0 : (statSync(file, { throwIfNoEntry: false })?.mode ?? 0) & 0o777
   if (mode & 0o077) {
     return failure(`${file} is accessible to other users (mode ${mode.toString(8)}): chmod 600 ${file}`)
   }
   const keyFile = readKeyFile(file)
   if (keyFile.ok) {
-    return okFinding('audit key', `${file} is an Ed25519 key that only its owner can read`)
+    return createOkFinding('audit key', `${file} is an Ed25519 key that only its owner can read`)
   }
   if (keyFile.problem === 'unreadable') {
     return failure(`${file} ${keyFile.why}: restore the ledger's key, or create a new one: ${keygenCommand('ANOTHER_FILE')}`)
   }
   return eventStore.kind === 'sqlite' || sandbox
-    ? okFinding('audit key', `${file} will be created on the first start`)
+    ? createOkFinding('audit key', `${file} will be created on the first start`)
     : failure(`${file} does not exist. Create one key and give it to every instance: ${keygenCommand(file)}`)
 }

@@ -10,7 +10,7 @@ import {
 } from '#audit'
 import type { EventStore } from '#store'
 import { checkDirectoryWritable, type Settings } from '#platform/settings'
-import { fixFinding, okFinding, type DoctorFinding } from './finding.js'
+import { createErrorFinding, createOkFinding, type DoctorFinding } from './finding.js'
 
 type SigningSettings = Pick<Settings, 'audit' | 'ledgerOrigin'>
 
@@ -28,19 +28,19 @@ export const checkSigning = async (settings: SigningSettings, store: EventStore)
 
 const checkCurrentKey = ({ audit: { signingKeyFile: file }, ledgerOrigin }: SigningSettings, currentKey: NoteVerifier): DoctorFinding => {
   if (currentKey.name !== ledgerOrigin) {
-    return fixFinding(
+    return createErrorFinding(
       'signing',
       `LEDGER_ORIGIN is ${ledgerOrigin}, but this ledger's checkpoints use ${currentKey.name}: set LEDGER_ORIGIN to that value`,
     )
   }
-  const failure = (message: string): DoctorFinding => fixFinding('signing', `AUDIT_SIGNING_KEY_FILE: ${file} ${message}`)
+  const failure = (message: string): DoctorFinding => createErrorFinding('signing', `AUDIT_SIGNING_KEY_FILE: ${file} ${message}`)
   const keyFile = readKeyFile(file)
   if (!keyFile.ok) {
     return failure(`${keyFile.why}, and this ledger is signed with ${currentKey.keyId}: restore that key`)
   }
   const { keyId, vkey } = createNoteVerifier(ledgerOrigin, createPublicKey(keyFile.privateKey))
   if (vkey === currentKey.vkey) {
-    return okFinding('signing', `${file} is the key that signs this ledger (${keyId})`)
+    return createOkFinding('signing', `${file} is the key that signs this ledger (${keyId})`)
   }
   return failure(
     `contains key ${keyId}, but this ledger is signed with ${currentKey.keyId}: restore that key, or put its rotation statement next to the new key. See docs/how-to/rotate-the-audit-key.md`,
@@ -54,7 +54,7 @@ const checkSink = async (
   keys: readonly NoteVerifier[],
   signedSize: number | undefined,
 ): Promise<DoctorFinding> => {
-  const failure = (message: string): DoctorFinding => fixFinding('sink', `AUDIT_CHECKPOINT_SINK: ${message}`)
+  const failure = (message: string): DoctorFinding => createErrorFinding('sink', `AUDIT_CHECKPOINT_SINK: ${message}`)
   const directoryProblem = /^https:/i.test(location) ? undefined : checkDirectoryWritable(location)
   if (directoryProblem !== undefined) {
     return failure(directoryProblem)
@@ -63,7 +63,7 @@ const checkSink = async (
   try {
     const note = await sink.latest(signedSize !== undefined)
     if (note === undefined) {
-      return okFinding('sink', `${sink.name} has no checkpoint yet`)
+      return createOkFinding('sink', `${sink.name} has no checkpoint yet`)
     }
     const opened = verifyCheckpoint(note, keys)
     if (!opened.ok || opened.checkpoint.origin !== origin) {
@@ -71,7 +71,7 @@ const checkSink = async (
     }
     const { size } = opened.checkpoint
     if (size <= (signedSize ?? -1)) {
-      return okFinding('sink', `${sink.name} has a checkpoint of ${size} events, and the store has one of ${signedSize}`)
+      return createOkFinding('sink', `${sink.name} has a checkpoint of ${size} events, and the store has one of ${signedSize}`)
     }
     return failure(
       `${sink.name} has a checkpoint of ${size} events, which is ahead of the store, so the store is a restored backup. The service will not sign checkpoints until the missing events are restored`,

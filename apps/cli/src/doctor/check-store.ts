@@ -2,11 +2,11 @@ import { existsSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { UnusableStoreFile, type StoreFileErrorReason } from '#store/sqlite'
 import { readLedgerIdentity } from '#ledger'
-import { getLocalUrl, validateLedgerApp, checkFileAccess, checkDirectoryWritable, type Settings } from '#platform/settings'
+import { getLocalUrl, findVendorAppMismatch, checkFileAccess, checkDirectoryWritable, type Settings } from '#platform/settings'
 import type { Projections, ProjectionStatus } from '#store/projections'
 import { findOtherLedger, openStore } from '#ledger/open'
 import { checkSigning } from './check-signing.js'
-import { fixFinding, okFinding, skipFinding, type DoctorFinding } from './finding.js'
+import { createErrorFinding, createOkFinding, createSkippedFinding, type DoctorFinding } from './finding.js'
 
 type StoreCheckSettings = Pick<Settings, 'dataDir' | 'eventStore' | 'host' | 'port' | 'audit' | 'ledgerOrigin' | 'live' | 'sandbox'>
 
@@ -17,16 +17,16 @@ export const checkEventStore = async (settings: StoreCheckSettings): Promise<rea
   if (path !== undefined) {
     const accessProblem = checkDirectoryWritable(dirname(path)) ?? checkFileAccess(path)
     if (accessProblem !== undefined) {
-      return [fixFinding('store', `EVENT_STORE_URL: ${accessProblem}`)]
+      return [createErrorFinding('store', `EVENT_STORE_URL: ${accessProblem}`)]
     }
     // Do not open a missing database file, because that would create it. The exception is a leftover `-head` file, which shows that the
     // database was lost. In that case, opening the store reports the loss.
     if (!existsSync(path) && !existsSync(`${path}-head`)) {
       const otherLedger = await findOtherLedger(settings)
       if (otherLedger) {
-        return [fixFinding('store', `${otherLedger.variable} ${otherLedger.message}`)]
+        return [createErrorFinding('store', `${otherLedger.variable} ${otherLedger.message}`)]
       }
-      return [okFinding('store', `${path} does not exist yet; the service creates it when it first starts`)]
+      return [createOkFinding('store', `${path} does not exist yet; the service creates it when it first starts`)]
     }
   }
   try {
@@ -34,13 +34,13 @@ export const checkEventStore = async (settings: StoreCheckSettings): Promise<rea
     try {
       const head = await store.head()
       const identity = await readLedgerIdentity(store)
-      const problem = identity && validateLedgerApp(identity, settings)
+      const problem = identity && findVendorAppMismatch(identity, settings)
       return [
-        okFinding(
+        createOkFinding(
           'store',
           `${path ?? 'EventStoreDB'} is accessible and writable; ${head < 0n ? 'it is empty' : `its last position is ${head}`}`,
         ),
-        ...(problem ? [fixFinding('store', `${problem.variable} ${problem.message}`)] : []),
+        ...(problem ? [createErrorFinding('store', `${problem.variable} ${problem.message}`)] : []),
         ...(path === undefined ? await checkProjections(projections()) : []),
         ...(await checkSigning(settings, store)),
       ]
@@ -54,8 +54,8 @@ export const checkEventStore = async (settings: StoreCheckSettings): Promise<rea
     }
     const remedy = reason && remedies[reason]
     return [
-      fixFinding('store', `EVENT_STORE_URL: ${(error as Error).message}${remedy === undefined ? '' : `: ${remedy}`}`),
-      ...(path === undefined ? [skipFinding('projections', 'not checked until the store can be opened')] : []),
+      createErrorFinding('store', `EVENT_STORE_URL: ${(error as Error).message}${remedy === undefined ? '' : `: ${remedy}`}`),
+      ...(path === undefined ? [createSkippedFinding('projections', 'not checked until the store can be opened')] : []),
     ]
   }
 }
@@ -72,8 +72,8 @@ const checkLockHolder = async (path: string, { host, port }: StoreCheckSettings)
   const url = getLocalUrl(host, port)
   const response = await fetch(`${url}/health/live`, { signal: AbortSignal.timeout(5_000) }).catch(() => undefined)
   return response?.ok
-    ? okFinding('store', `${path} is in use by the service at ${url}; see ${url}/health/ready for its status`)
-    : fixFinding(
+    ? createOkFinding('store', `${path} is in use by the service at ${url}; see ${url}/health/ready for its status`)
+    : createErrorFinding(
         'store',
         `EVENT_STORE_URL: ${path} is in use by another process, and no service responds at ${url}: find and stop that process`,
       )
@@ -85,17 +85,17 @@ const checkProjections = async (projections: Projections): Promise<readonly Doct
   } catch (error) {
     const { name, message } = error as Error
     // This error's message already names the setting.
-    return [fixFinding('projections', name === 'ProjectionRequestRejected' ? message : `EVENT_STORE_URL: ${message}`)]
+    return [createErrorFinding('projections', name === 'ProjectionRequestRejected' ? message : `EVENT_STORE_URL: ${message}`)]
   }
 }
 
 const toProjectionFinding = ({ name, status, stateReason }: ProjectionStatus): DoctorFinding => {
   if (status === 'Running') {
-    return okFinding('projections', `${name} is running`)
+    return createOkFinding('projections', `${name} is running`)
   }
   if (/not deployed/.test(stateReason ?? '')) {
-    return okFinding('projections', `${name} will be deployed when the service first starts`)
+    return createOkFinding('projections', `${name} will be deployed when the service first starts`)
   }
   const remedy = `fix the cause, then run room-ledger projections rebuild ${name}`
-  return fixFinding('projections', `${name} is ${status.toLowerCase()} (${stateReason ?? 'no reason given'}): ${remedy}`)
+  return createErrorFinding('projections', `${name} is ${status.toLowerCase()} (${stateReason ?? 'no reason given'}): ${remedy}`)
 }

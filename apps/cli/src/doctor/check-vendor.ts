@@ -1,6 +1,6 @@
 import { classifyErrorCode, createLiveEngine, problemForVendorCode, remedyForVendorCode, type VendorFailure } from '#live-engine'
 import type { Settings } from '#platform/settings'
-import { fixFinding, okFinding, skipFinding, type DoctorFinding } from './finding.js'
+import { createErrorFinding, createOkFinding, createSkippedFinding, type DoctorFinding } from './finding.js'
 
 /** The room ID for the test request. The room is not expected to exist, but reading it is harmless if it does. */
 const probeRoomId = 'room-ledger-doctor'
@@ -11,8 +11,8 @@ export const checkVendor = async ({ live: settings }: Pick<Settings, 'live'>): P
   const response = await live.getRoomInfo({ roomId: probeRoomId }).finally(live.close)
   const problem = response.outcome === 'ok' ? undefined : explainVendorFailure(response, settings)
   return problem === undefined
-    ? okFinding('vendor', `${settings.baseUrl} is reachable and accepts the credentials`)
-    : fixFinding('vendor', problem)
+    ? createOkFinding('vendor', `${settings.baseUrl} is reachable and accepts the credentials`)
+    : createErrorFinding('vendor', problem)
 }
 
 /** Describes a failed vendor call and how to fix it. Returns undefined for an ordinary rejection, such as "room not found". */
@@ -70,7 +70,7 @@ export const checkClock = async ({ live }: Pick<Settings, 'live'>): Promise<Doct
   const response = await fetch(live.baseUrl, options).catch(() => undefined)
   const serverTime = Date.parse(response?.headers.get('date') ?? '')
   if (Number.isNaN(serverTime)) {
-    return skipFinding('clock', 'not checked: the vendor sent no response with a Date header')
+    return createSkippedFinding('clock', 'not checked: the vendor sent no response with a Date header')
   }
   return compareClocks(serverTime, sentAt, Date.now())
 }
@@ -87,11 +87,11 @@ export const compareClocks = (serverTime: number, sentAt: number, receivedAt: nu
   const behind = Math.max(0, serverTime - receivedAt)
   const skewMs = Math.max(ahead, behind)
   if (skewMs <= maxSkewMs) {
-    return okFinding('clock', "agrees with the vendor's clock to within a few seconds")
+    return createOkFinding('clock', "agrees with the vendor's clock to within a few seconds")
   }
   const seconds = Math.round(skewMs / 1_000)
   const message = `is ${seconds} s ${ahead > 0 ? 'ahead of' : 'behind'} the vendor's clock: synchronize it with NTP`
-  return fixFinding(
+  return createErrorFinding(
     'clock',
     `${message}. Clock skew causes rejected signatures and callbacks, and keeps callbacks from being matched to their commands`,
   )

@@ -6,11 +6,18 @@ import { checkConnection } from './check-connection.js'
 import { checkApiKeys, checkAuditKey, checkDataDir, checkFilePermissions } from './check-files.js'
 import { checkEventStore } from './check-store.js'
 import { checkClock, checkVendor } from './check-vendor.js'
-import { type DoctorFinding, fixFinding, formatFinding, noteFinding, okFinding, skipFinding } from './finding.js'
+import {
+  type DoctorFinding,
+  createErrorFinding,
+  formatFinding,
+  createNoteFinding,
+  createOkFinding,
+  createSkippedFinding,
+} from './finding.js'
 
 /** Lists recommendations for production. They are notes rather than errors, because each may be a deliberate choice. */
 export const checkProductionReadiness = (settings: Settings): readonly DoctorFinding[] =>
-  buildProductionChecklist(settings).flatMap(({ detail }) => (detail === undefined ? [] : [noteFinding('production', detail)]))
+  buildProductionChecklist(settings).flatMap(({ detail }) => (detail === undefined ? [] : [createNoteFinding('production', detail)]))
 
 /**
  * Runs `room-ledger doctor`, which prints one line per finding. Returns exit code 0 if there is nothing to fix, and 1 otherwise.
@@ -32,11 +39,11 @@ export const runDoctor = async ({ callback }: { readonly callback?: string | tru
   } catch (error) {
     if (error instanceof SettingsError) {
       for (const { variable, message } of error.problems) {
-        report(fixFinding('settings', `${variable} ${message}`))
+        report(createErrorFinding('settings', `${variable} ${message}`))
       }
-      report(skipFinding('the rest', 'not checked until the settings are valid'))
+      report(createSkippedFinding('the rest', 'not checked until the settings are valid'))
     } else {
-      report(fixFinding('doctor', `cannot continue: ${(error as Error).message}`))
+      report(createErrorFinding('doctor', `cannot continue: ${(error as Error).message}`))
     }
   }
   print(problemCount === 0 ? '\nNothing to fix.\n' : `\n${formatCount(problemCount, 'problem')} to fix. See docs/reference/settings.md\n`)
@@ -49,19 +56,19 @@ async function* runChecks(testTarget: string | true | undefined): AsyncGenerator
   const inSandbox = !isVendorConfigured(env)
   const settings = loadServeSettings(env)
   const sandboxNote = '; LIVE_BASE_URL is not set, so the service will start a vendor sandbox'
-  yield okFinding('settings', `valid${inSandbox ? sandboxNote : ''}`)
+  yield createOkFinding('settings', `valid${inSandbox ? sandboxNote : ''}`)
   yield checkDataDir(settings)
   yield* checkFilePermissions(settings)
   yield checkApiKeys(settings, inSandbox && !env['API_KEYS_FILE'])
   yield checkAuditKey(settings)
   if (settings.audit.checkpointSink === undefined) {
-    yield skipFinding('sink', 'AUDIT_CHECKPOINT_SINK is not set, so checkpoints are stored only in the event store')
+    yield createSkippedFinding('sink', 'AUDIT_CHECKPOINT_SINK is not set, so checkpoints are stored only in the event store')
   }
   yield* await checkEventStore(settings)
   if (inSandbox) {
-    yield skipFinding('vendor', 'not checked: the service uses its sandbox')
+    yield createSkippedFinding('vendor', 'not checked: the service uses its sandbox')
     if (testTarget !== undefined) {
-      yield skipFinding(
+      yield createSkippedFinding(
         'test',
         'requires a real vendor: the sandbox gets a new callback token on each start, and only the service knows it',
       )
@@ -79,10 +86,10 @@ async function* runChecks(testTarget: string | true | undefined): AsyncGenerator
 
 const checkCallbackAuthentication = ({ live: { callbackTokens, callbackPathSecret } }: Settings): DoctorFinding => {
   if (callbackTokens.length > 0) {
-    return okFinding('callbacks', `signatures are required (${formatCount(callbackTokens.length, 'token')} accepted)`)
+    return createOkFinding('callbacks', `signatures are required (${formatCount(callbackTokens.length, 'token')} accepted)`)
   }
   const risk = callbackPathSecret === undefined ? 'anyone who finds the URL can forge them' : 'only the path secret protects them'
-  return okFinding(
+  return createOkFinding(
     'callbacks',
     `LIVE_CALLBACK_UNSIGNED allows unsigned callbacks, and ${risk}. Set LIVE_CALLBACK_TOKEN to require signatures`,
   )

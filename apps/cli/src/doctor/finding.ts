@@ -8,10 +8,10 @@ export interface DoctorFinding {
   readonly message: string
 }
 
-export const okFinding = (topic: string, message: string): DoctorFinding => ({ verdict: 'ok', topic, message })
-export const fixFinding = (topic: string, message: string): DoctorFinding => ({ verdict: 'fix', topic, message })
-export const noteFinding = (topic: string, message: string): DoctorFinding => ({ verdict: 'note', topic, message })
-export const skipFinding = (topic: string, message: string): DoctorFinding => ({ verdict: 'skip', topic, message })
+export const createOkFinding = (topic: string, message: string): DoctorFinding => ({ verdict: 'ok', topic, message })
+export const createErrorFinding = (topic: string, message: string): DoctorFinding => ({ verdict: 'fix', topic, message })
+export const createNoteFinding = (topic: string, message: string): DoctorFinding => ({ verdict: 'note', topic, message })
+export const createSkippedFinding = (topic: string, message: string): DoctorFinding => ({ verdict: 'skip', topic, message })
 
 export const formatFinding = ({ verdict, topic, message }: DoctorFinding): string =>
   `${verdict.padEnd(4)}  ${topic.padEnd(12)}  ${toSingleLine(message)}\n`

@@ -2,10 +2,10 @@ import { existsSync } from 'node:fs'
 import { rename, rm, type FileHandle } from 'node:fs/promises'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ExportFilter } from '#audit/export'
-import { createProgressReporter, type AdvanceProgress } from '../progress.js'
+import { createProgressReporter, type ProgressCallback } from '../progress.js'
 import { print, UserError, withResumeHint, getErrorCode } from '../run-command.js'
 import { createServiceClient, type OptionValue, type ServiceClient } from '../service-client.js'
-import { createPartFile, openPartFile, readPartFile, type PartialExport } from './part-file.js'
+import { createPartialFile, openPartialFile, readPartialFile, type PartialExport } from './part-file.js'
 
 interface ExportOptions {
   readonly url: string
@@ -91,7 +91,7 @@ const retryDelayMs = 1_000
  * @returns the number of events, or the number of lines for CSV
  * @throws UserError if running the same command again cannot succeed
  */
-const fetchExport = async (options: ExportOptions, partPath: string, advance: AdvanceProgress): Promise<number> => {
+const fetchExport = async (options: ExportOptions, partPath: string, advance: ProgressCallback): Promise<number> => {
   const { url, format, bom, maxSize } = options
   const service = createServiceClient(['--url', url], getKeyOption(options), 'audit:read')
   const maxBytes = maxSize === undefined ? Infinity : parseSize(maxSize)
@@ -119,7 +119,7 @@ const fetchExport = async (options: ExportOptions, partPath: string, advance: Ad
             `The export is larger than --max-size allows (${maxBytes} bytes). Raise the limit to continue, or remove ${partPath}.`,
           )
         }
-        target ??= await createPartFile(partPath)
+        target ??= await createPartialFile(partPath)
         await target.writeFile(chunk)
         const linesInChunk = chunk.toString('latin1').split('\n').length - 1
         lines += linesInChunk
@@ -137,8 +137,8 @@ const fetchExport = async (options: ExportOptions, partPath: string, advance: Ad
   let savedBytes = 0
   for (let attempt = 1; attempt <= maxAttempts; attempt += 1) {
     // A CSV export always starts over, because its rows do not record a position to resume from.
-    await using file = format === 'ndjson' ? await openPartFile(partPath) : undefined
-    const partial = file && (await readPartFile(file, partPath, filter))
+    await using file = format === 'ndjson' ? await openPartialFile(partPath) : undefined
+    const partial = file && (await readPartialFile(file, partPath, filter))
     if (partial && partial.after === undefined) {
       return partial.events
     }

@@ -16,7 +16,7 @@ const { O_NOFOLLOW = 0, O_NONBLOCK = 0 } = constants
  * @returns undefined if there is no such file
  * @throws UserError unless it is a regular file that the user owns. Another user could have planted a file or a link there.
  */
-export const openPartFile = async (path: string): Promise<FileHandle | undefined> => {
+export const openPartialFile = async (path: string): Promise<FileHandle | undefined> => {
   const file = await open(path, O_RDWR | O_APPEND | O_NOFOLLOW | O_NONBLOCK).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') {
       return undefined
@@ -43,7 +43,7 @@ export const openPartFile = async (path: string): Promise<FileHandle | undefined
  * Creates the partial file.
  * @throws UserError if the path exists. An existing file or link is neither followed nor replaced.
  */
-export const createPartFile = (path: string): Promise<FileHandle> =>
+export const createPartialFile = (path: string): Promise<FileHandle> =>
   open(path, O_RDWR | O_APPEND | O_CREAT | O_EXCL | O_NOFOLLOW, mode).catch((error: NodeJS.ErrnoException) => {
     throw error.code === 'EEXIST' ? unsafeFileError(path, 'was just created by another process') : error
   })
@@ -67,7 +67,7 @@ export interface PartialExport {
  * @returns the progress so far, or undefined if the file has too little content to resume from
  * @throws UserError if the file belongs to a different export
  */
-export const readPartFile = async (file: FileHandle, path: string, filter: object): Promise<PartialExport | undefined> => {
+export const readPartialFile = async (file: FileHandle, path: string, filter: object): Promise<PartialExport | undefined> => {
   let header: Partial<ExportHeader> | undefined
   let lastLine: Buffer | undefined
   let [lines, bytes] = [0, 0]

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import type { RecordedEvent } from '#store'
 import { toCanonicalJson } from '#audit'
-import type { AdvanceProgress } from '../progress.js'
+import type { ProgressCallback } from '../progress.js'
 
 /**
  * Serializes an event for hashing. The position is omitted because each store assigns its own. Canonical JSON is used because stores
@@ -11,7 +11,7 @@ const toCanonicalText = ({ stream, revision, id, type, data, metadata }: Recorde
   toCanonicalJson([stream, revision, id, type, data, metadata])
 
 /** Returns the number of events in a log and their SHA-256 in log order. The result does not depend on the type of store. */
-export const digestLog = async (events: AsyncIterable<RecordedEvent>, advance: AdvanceProgress) => {
+export const digestLog = async (events: AsyncIterable<RecordedEvent>, advance: ProgressCallback) => {
   const hash = createHash('sha256')
   let count = 0
   for await (const event of events) {
@@ -33,7 +33,7 @@ export const digestLog = async (events: AsyncIterable<RecordedEvent>, advance: A
 export const compareLogs = async (
   source: AsyncIterable<RecordedEvent>,
   target: AsyncIterable<RecordedEvent>,
-  advance: AdvanceProgress = () => undefined,
+  advance: ProgressCallback = () => undefined,
 ) => {
   const targetEvents = target[Symbol.asyncIterator]()
   let common = 0

@@ -1,7 +1,7 @@
-import { emittedPrefixes, evidenceStreams } from '#ledger'
+import { projectionStreamPrefixes, merkleTreeStreams } from '#ledger'
 import type { EventStore, RecordedEvent } from '#store'
 import { groupIntoBatches } from '../batches.js'
-import type { AdvanceProgress, RunWithProgress } from '../progress.js'
+import type { ProgressCallback, RunWithProgress } from '../progress.js'
 import { UserError } from '../run-command.js'
 import { compareLogs, digestLog } from './compare-logs.js'
 
@@ -16,9 +16,9 @@ export const migrateLog = async (source: EventStore, target: EventStore, runWith
   const sourceLog = (after = -1n) => filterByPrefix(source.readAll({ after }), (prefix) => !derivedPrefixes.has(prefix))
   const { count, prefixes } = await runWithProgress('Counting', undefined, (advance) => scanSource(sourceLog(), target.engine, advance))
   // If the source has events but no ledger streams, it can be copied into a store that already contains a ledger.
-  const isLedger = prefixes.size === 0 || evidenceStreams.some((prefix) => prefixes.has(prefix))
+  const isLedger = prefixes.size === 0 || merkleTreeStreams.some((prefix) => prefixes.has(prefix))
   // The audit proofs cover the ledger's streams, so the target must not have extra events in those streams.
-  const comparedPrefixes = new Set([...prefixes, ...(isLedger ? evidenceStreams : [])])
+  const comparedPrefixes = new Set([...prefixes, ...(isLedger ? merkleTreeStreams : [])])
   const targetLog = () => filterByPrefix(target.readAll({ prefixes: [...comparedPrefixes] }), (prefix) => comparedPrefixes.has(prefix))
 
   const { common, position, difference, isPrefix } = await runWithProgress('Comparing the target', undefined, (advance) =>
@@ -51,7 +51,7 @@ const concurrentWriteMessage = 'A second comparison found no difference, so one 
  * Counts the source's events and checks, before anything is written, that the target's engine can store each one unchanged.
  * @throws UserError
  */
-const scanSource = async (source: AsyncIterable<RecordedEvent>, engine: string, advance: AdvanceProgress) => {
+const scanSource = async (source: AsyncIterable<RecordedEvent>, engine: string, advance: ProgressCallback) => {
   const prefixes = new Set<string>()
   let count = 0
   for await (const event of source) {
@@ -82,7 +82,7 @@ const checkEventStoreDbSupport = ({ stream, revision, id, type }: RecordedEvent)
  * The streams that EventStoreDB's projections emit. They are not copied, because the target computes its own, and a projection faults
  * if anything else writes to its streams.
  */
-const derivedPrefixes: ReadonlySet<string> = new Set(emittedPrefixes)
+const derivedPrefixes: ReadonlySet<string> = new Set(projectionStreamPrefixes)
 
 /** Returns a stream's category prefix, such as `room-` for `room-demo`. A name without a dash is its own prefix. */
 const getStreamPrefix = (stream: string): string => stream.slice(0, stream.indexOf('-') + 1 || undefined)

@@ -14,13 +14,13 @@ const sandboxEntry = fileURLToPath(new URL('../../../sandbox/src/main.js', impor
  * Validates the settings and the files that they refer to.
  * @throws SettingsError
  */
-export type CheckSettings = (env: Environment, createdLater: readonly string[]) => Promise<unknown>
+export type SettingsValidator = (env: Environment, createdLater: readonly string[]) => Promise<unknown>
 
 /**
  * Starts the vendor sandbox and returns settings that point to it. The user's own settings are preserved.
  * @throws SettingsError before anything is started or written
  */
-export const enterSandboxMode = async (env: Environment, check: CheckSettings) => {
+export const enterSandboxMode = async (env: Environment, check: SettingsValidator) => {
   const dataDir = env['DATA_DIR'] || 'data'
   const host = env['HOST'] || '127.0.0.1'
   const settings = withSandboxDefaults(env)

@@ -3,7 +3,7 @@ import { makeOutputNonBlocking, isVendorConfigured, SettingsError, type Environm
 import { readEnv } from '../settings.js'
 import { seedDemo } from './demo.js'
 import { exitWhenNpmExits } from './exit-with-npm.js'
-import { enterSandboxMode, type CheckSettings } from './sandbox-mode.js'
+import { enterSandboxMode, type SettingsValidator } from './sandbox-mode.js'
 import { reportFailure, print } from '../run-command.js'
 
 /**
@@ -12,7 +12,7 @@ import { reportFailure, print } from '../run-command.js'
  */
 const serviceEntry = new URL('../../../service/src/startup/run.js', import.meta.url).href
 interface ServiceProgram {
-  loadAndVerifySettings: CheckSettings
+  loadAndVerifySettings: SettingsValidator
   run(env: Environment): Promise<{ url: string }>
 }
 

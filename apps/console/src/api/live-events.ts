@@ -105,7 +105,7 @@ const roomQueryPaths = ['/v1/rooms/{roomId}', '/v1/rooms/{roomId}/operations', '
  *
  * The page's other queries have the room's log position in their keys, so they refetch when the position changes.
  */
-export const matchRoomQueries = (roomId: string) => (query: Query) => {
+export const createRoomQueryPredicate = (roomId: string) => (query: Query) => {
   const [, path = '', init] = query.queryKey as readonly [string, string?, { readonly params?: { readonly path?: { roomId?: string } } }?]
   return roomQueryPaths.includes(path) && (init?.params?.path?.roomId ?? roomId) === roomId
 }
@@ -137,7 +137,7 @@ export const createBatcher = <Item>(delayMs: number, processBatch: (items: reado
 export const useLiveRoom = (roomId: string): void => {
   const queryClient = useQueryClient()
   const refresh = useMemo(
-    () => createBatcher<unknown>(200, () => queryClient.invalidateQueries({ predicate: matchRoomQueries(roomId) })),
+    () => createBatcher<unknown>(200, () => queryClient.invalidateQueries({ predicate: createRoomQueryPredicate(roomId) })),
     [queryClient, roomId],
   )
   useLiveEvents({ onEvent: refresh, onOpen: () => refresh(undefined), filter: `roomId=${encodeURIComponent(roomId)}` })

@@ -1,7 +1,7 @@
 import { useQueryClient } from '@tanstack/react-query'
 import { useEffect, useState, type ReactNode } from 'react'
 import { api, toProblem, type Schemas } from '../api/client.js'
-import { matchRoomQueries } from '../api/live-events.js'
+import { createRoomQueryPredicate } from '../api/live-events.js'
 import { useHasScope } from '../api/session.js'
 import { Button, TextLines } from '../components/page.js'
 import { Badge, fieldLabel, RoomLink, type StatusTone } from '../components/inline.js'
@@ -28,7 +28,7 @@ interface RoomProgressProps {
 }
 
 /** Shows the progress of a room's commands. The room itself does not change until the vendor confirms a command. */
-export const RoomProgress = ({ roomId, pending, children }: RoomProgressProps) => {
+export const RoomOperationsProgress = ({ roomId, pending, children }: RoomProgressProps) => {
   const ids = new Set([...useStartedOperations(roomId), ...pending].map(({ operationId }) => operationId))
   return (
     <div role="status" className="stack">
@@ -60,7 +60,7 @@ export const OperationProgress = ({
   const hasEnded = data !== undefined && !isOpen(data.status)
   useEffect(() => {
     if (hasEnded) {
-      void queryClient.invalidateQueries({ predicate: matchRoomQueries(roomId) })
+      void queryClient.invalidateQueries({ predicate: createRoomQueryPredicate(roomId) })
     }
   }, [hasEnded, queryClient, roomId])
   if (!data) {

@@ -6,7 +6,7 @@ import { Time, useTexts } from '../preferences/preferences.js'
 import type { HistoryEntry } from './shared.js'
 
 /** Shows the stored event behind a history entry. Users without the `audit:read` scope see only the entry itself. */
-export const EntryEvidence = ({ entry }: { readonly entry: HistoryEntry }) => {
+export const HistoryEntryDetails = ({ entry }: { readonly entry: HistoryEntry }) => {
   const texts = useTexts()
   const canAudit = useHasScope()('audit:read')
   return (

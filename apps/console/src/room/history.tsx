@@ -8,7 +8,7 @@ import { Badge, fieldLabel, isEmptyValue, FieldValue } from '../components/inlin
 import { Table, toSearchText, type TableColumn } from '../components/table.js'
 import { Time, useTexts } from '../preferences/preferences.js'
 import { TimeOrRange, wasRecordedLate, useAsOf, ActorLabel, type HistoryEntry, type RoomSectionProps } from './shared.js'
-import { EntryEvidence } from './evidence.js'
+import { HistoryEntryDetails } from './evidence.js'
 
 /** Lists a room's events, newest first by default, with old and new values. Each command is grouped with its outcome. */
 export const RoomHistory = ({ roomId, position }: RoomSectionProps) => {
@@ -118,7 +118,7 @@ const Details = ({ entries }: { readonly entries: readonly HistoryEntry[] }) => 
   return (
     <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
       <summary>{useTexts().history.eventCount(entries.length)}</summary>
-      {isOpen && entries.map((entry) => <EntryEvidence key={entry.eventId} entry={entry} />)}
+      {isOpen && entries.map((entry) => <HistoryEntryDetails key={entry.eventId} entry={entry} />)}
     </details>
   )
 }

@@ -1,6 +1,6 @@
 import { useParams } from '@tanstack/react-router'
 import { useState } from 'react'
-import { RoomProgress } from '../commands/progress.js'
+import { RoomOperationsProgress } from '../commands/progress.js'
 import { api, toProblem } from '../api/client.js'
 import { useLiveRoom } from '../api/live-events.js'
 import { RoomOperations } from '../operations/operations.js'
@@ -39,9 +39,9 @@ export const RoomPage = () => {
         )
       }
     >
-      <RoomProgress roomId={roomId} pending={data?.pendingOperations ?? []}>
+      <RoomOperationsProgress roomId={roomId} pending={data?.pendingOperations ?? []}>
         {reconcileMessage && <p>{reconcileMessage}</p>}
-      </RoomProgress>
+      </RoomOperationsProgress>
       {!data && room.isPending && <LoadingIndicator />}
       {!data && isNotFound && <Notice title={texts.notFound}>{texts.notFoundDetail}</Notice>}
       {!data && !isNotFound && <ErrorNotice error={room.error} />}

@@ -1,6 +1,6 @@
 import { callbackCommands, vendorLimits } from '#live-engine/wire'
 import { invalidParameterError, VendorApiError } from '../vendor-api-error.js'
-import { withRoom, assertOperator, readAccount, sendCallback } from '../rooms/context.js'
+import { withRoom, assertOwnerOrAppAdmin, readAccount, sendCallback } from '../rooms/context.js'
 
 /** `get_admin_list`: returns the room's admins, not including the owner. */
 export const getAdmins = withRoom((_context, _actor, room) => ({ Admin_Account: room.admins }))
@@ -14,7 +14,7 @@ export const modifyAdmins = withRoom((context, actor, room, { OpType: change, Ad
     throw invalidParameterError('Admin_Account must be an array of accounts')
   }
   const accounts = new Set(rawAccounts.map((value) => readAccount(context, value, 'Admin_Account')))
-  assertOperator(context, actor, room)
+  assertOwnerOrAppAdmin(context, actor, room)
   const changed = [...accounts].filter((account) => room.admins.includes(account) === (change === 'delete'))
   if (changed.length === 0) {
     return

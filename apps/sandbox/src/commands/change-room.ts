@@ -3,7 +3,7 @@ import { callbackCommands } from '#live-engine/wire'
 import { invalidParameterError } from '../vendor-api-error.js'
 import { readRoomInfoFields, updatableFields } from '../rooms/info-rules.js'
 import { toVendorRoomInfo, getRoomStatistics, type SandboxActor, type SandboxRoom } from '../rooms/room.js'
-import { withRoom, assertOperator, readAccount, sendCallback, type CommandHandler, type SandboxContext } from '../rooms/context.js'
+import { withRoom, assertOwnerOrAppAdmin, readAccount, sendCallback, type CommandHandler, type SandboxContext } from '../rooms/context.js'
 import { isJsonObject } from '../read-json.js'
 
 /**
@@ -26,7 +26,7 @@ const updateCallbackFields = `RoomId RoomName MaxMemberCount IsMessageDisabled C
 
 const updateInfo = withRoom((context, actor, room, roomInfo) => {
   const updatedInfo = { ...room.info, ...readRoomInfoFields(roomInfo, updatableFields) }
-  assertOperator(context, actor, room)
+  assertOwnerOrAppAdmin(context, actor, room)
   if (isDeepStrictEqual(updatedInfo, room.info)) {
     return
   }
@@ -37,7 +37,7 @@ const updateInfo = withRoom((context, actor, room, roomInfo) => {
 /** `change_room_owner` (vendor docs: tc 1071/76884). Assigning the current owner changes nothing and sends no callback. */
 export const changeOwner = withRoom((context, actor, room, body) => {
   const newOwner = readAccount(context, body['NewOwner_Account'], 'NewOwner_Account')
-  assertOperator(context, actor, room)
+  assertOwnerOrAppAdmin(context, actor, room)
   if (newOwner === room.owner) {
     return
   }
@@ -50,7 +50,7 @@ export const changeOwner = withRoom((context, actor, room, body) => {
 
 /** `destroy_room`: returns the room's totals, as newer API versions do (vendor docs: cn 647/110040). A second call fails with 100004. */
 export const destroyRoom = withRoom((context, actor, room) => {
-  assertOperator(context, actor, room)
+  assertOwnerOrAppAdmin(context, actor, room)
   return endRoom(context, actor, room, 'DestroyByUser')
 })
 

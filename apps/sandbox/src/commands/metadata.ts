@@ -1,6 +1,6 @@
 import { byteLength, callbackCommands, vendorLimits } from '#live-engine/wire'
 import { invalidParameterError, VendorApiError } from '../vendor-api-error.js'
-import { withRoom, assertOperator, sendCallback } from '../rooms/context.js'
+import { withRoom, assertOwnerOrAppAdmin, sendCallback } from '../rooms/context.js'
 import { isJsonObject, isStringArray } from '../read-json.js'
 
 /** `set_room_metadata`: atomically replaces existing keys and adds new ones. */
@@ -18,7 +18,7 @@ export const setMetadata = withRoom((context, actor, room, { Metadata: rawEntrie
   if (totalBytes > vendorLimits.metadataTotalBytes) {
     throw new VendorApiError(100502, `all values together are longer than ${vendorLimits.metadataTotalBytes} bytes`)
   }
-  assertOperator(context, actor, room)
+  assertOwnerOrAppAdmin(context, actor, room)
   if ([...after].every(([key, value]) => before.get(key) === value)) {
     return
   }
@@ -43,7 +43,7 @@ export const deleteMetadata = withRoom((context, actor, room, { Keys: keys }) =>
   if (deletedKeys.length === 0) {
     throw new VendorApiError(100503, 'none of the keys exists')
   }
-  assertOperator(context, actor, room)
+  assertOwnerOrAppAdmin(context, actor, room)
   room.metadata = room.metadata.filter(({ Key }) => !keys.includes(Key))
   sendCallback(context, actor, room, callbackCommands.metadataDeleted, { RoomId: room.roomId, Keys: deletedKeys })
 })

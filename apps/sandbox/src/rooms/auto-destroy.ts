@@ -50,7 +50,7 @@ function getDestroyTime(room: SandboxRoom, timers: AutoDestroyTimers): number {
 }
 
 /** Destroys rooms when their timers expire. All three timers produce the same callback: DestroyBySystem by @TIM#SYSTEM. */
-export function createAutoDestroy(context: SandboxContext, timers: AutoDestroyTimers, onDestroyed: () => void) {
+export function createAutoDestroyScheduler(context: SandboxContext, timers: AutoDestroyTimers, onDestroyed: () => void) {
   let sweepTimer: NodeJS.Timeout | undefined
   let nextSweepAt = Infinity
 

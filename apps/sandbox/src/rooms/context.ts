@@ -54,7 +54,7 @@ export function sendCallback(
 }
 
 /** Fails with 100006 unless the operator is the room's owner or an App admin. Every REST caller is an App admin. */
-export function assertOperator(context: SandboxContext, actor: SandboxActor, room: SandboxRoom): void {
+export function assertOwnerOrAppAdmin(context: SandboxContext, actor: SandboxActor, room: SandboxRoom): void {
   if (actor.account === room.owner || context.settings.adminAccounts.includes(actor.account)) {
     return
   }

@@ -2,7 +2,7 @@ import { Controller, Get, Inject, Query } from '@nestjs/common'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import { RequireScopes, type ApiKeys } from '#platform'
 import type { Projections } from '#store/projections'
-import { paginate, ShortListDto } from '../common/dto/short-list.js'
+import { paginate, InMemoryPageDto } from '../common/dto/short-list.js'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import { calculateLag } from '../common/lag.js'
 import { API_KEYS, PROJECTIONS } from '../infrastructure/tokens.js'
@@ -34,13 +34,13 @@ export class AdminController {
     description:
       'Lists the keys in `API_KEYS_FILE`, without any part of their secrets. `lastUsedAt` covers only this instance since it started, so null does not mean that a key is unused.',
   })
-  listKeys(@Query() options: ShortListDto) {
+  listKeys(@Query() options: InMemoryPageDto) {
     return unwrapOrThrow(paginate(this.apiKeys?.list() ?? [], options))
   }
 
   @Get('projections')
   @ApiOperation({ summary: 'List the projections with their state and lag' })
-  async listProjections(@Query() options: ShortListDto) {
+  async listProjections(@Query() options: InMemoryPageDto) {
     const items = (await this.projections.status()).map((projection) => ({
       ...projection,
       position: String(projection.position),

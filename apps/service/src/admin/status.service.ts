@@ -2,7 +2,7 @@ import { statSync } from 'node:fs'
 import { Inject, Injectable } from '@nestjs/common'
 import type { AuditLog, CheckpointSigner } from '#audit'
 import type { RoomIndex } from '#index'
-import type { Retention, Reconciler } from '#ledger'
+import type { RetentionService, Reconciler } from '#ledger'
 import type { LiveEngine } from '#live-engine'
 import { withTimeout, buildProductionChecklist, type ChecklistItem, type HealthCheck, type Settings } from '#platform'
 import type { EventStore } from '#store'
@@ -10,7 +10,7 @@ import type { Projections } from '#store/projections'
 import { CHECKPOINT_SIGNER } from '../audit/tokens.js'
 import { CallbackMonitor } from '../callbacks/callback-monitor.js'
 import { MissingCallbacksService } from '../callbacks/missing-callbacks.service.js'
-import { lagBehindLog, calculateLag } from '../common/lag.js'
+import { calculateReadModelLag, calculateLag } from '../common/lag.js'
 import { version } from '../common/package-files.js'
 import { singleFlight } from '../common/single-flight.js'
 import { DeliveryStatusService } from '../deliveries/delivery-status.service.js'
@@ -43,7 +43,7 @@ export class StatusService {
     @Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngine,
     @Inject(CHECKPOINT_SIGNER) private readonly checkpointSigner: CheckpointSigner,
     @Inject(RECONCILER) private readonly reconciler: Reconciler,
-    @Inject(RETENTION) private readonly retention: Retention,
+    @Inject(RETENTION) private readonly retention: RetentionService,
     private readonly storeHealth: StoreHealthCheck,
     private readonly vendorHealth: VendorHealthCheck,
     private readonly consumers: ConsumerService,
@@ -161,7 +161,7 @@ const isHealthy = async (healthCheck: HealthCheck): Promise<boolean> => {
 }
 
 const describeProgress = ({ position, caughtUp }: ReturnType<RoomIndex['status']>, head: bigint) => ({
-  lag: lagBehindLog(position, head),
+  lag: calculateReadModelLag(position, head),
   rebuilding: !caughtUp,
 })
 

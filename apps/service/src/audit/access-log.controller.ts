@@ -6,8 +6,8 @@ import { type AuthenticatedRequest, RequireScopes } from '#platform'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import { attachmentHeaders, DownloadSender } from '../common/streaming/download-sender.js'
 import { ListAccessesDto } from './dto/list-accesses.dto.js'
-import { ExportAccessesQuery } from './queries/export-accesses.handler.js'
-import { ListAccessesQuery } from './queries/list-accesses.handler.js'
+import { ExportAccessLogQuery } from './queries/export-accesses.handler.js'
+import { ListAccessLogQuery } from './queries/list-accesses.handler.js'
 
 @ApiTags('audit')
 @RequireScopes('audit:read')
@@ -27,11 +27,11 @@ export class AccessLogController {
   async listAccesses(@Query() query: ListAccessesDto, @Req() request: AuthenticatedRequest, @Res() reply: FastifyReply): Promise<void> {
     const { format, limit, cursor, ...filter } = query
     if (format === 'csv') {
-      const lines = unwrapOrThrow(await this.queryBus.execute(new ExportAccessesQuery(filter, limit, cursor)))
+      const lines = unwrapOrThrow(await this.queryBus.execute(new ExportAccessLogQuery(filter, limit, cursor)))
       await this.downloadSender.send(request, reply, lines, attachmentHeaders('room-ledger-access-log.csv'))
       return
     }
-    const page = unwrapOrThrow(await this.queryBus.execute(new ListAccessesQuery(filter, limit, cursor)))
+    const page = unwrapOrThrow(await this.queryBus.execute(new ListAccessLogQuery(filter, limit, cursor)))
     void reply.send(page)
   }
 }

@@ -11,7 +11,7 @@ import {
   type Scope,
 } from '#platform'
 import { ErasedNamesService } from '../erasure/erased-names.service.js'
-import { describeAccess, maskErasedNames, nameParameters } from './describe-access.js'
+import { describeAccess, maskErasedNames, roomAndAccountParameters } from './describe-access.js'
 import { ACCESS_LOG } from './tokens.js'
 
 /** These status routes are not logged. They expose no room or account, and the console polls them often enough to flood the log. */
@@ -89,6 +89,6 @@ const isRead = ({ method }: AuthenticatedRequest): boolean => method === 'GET' |
 const isAutomaticRead = (request: AuthenticatedRequest): boolean => {
   // An authenticated request without an Authorization header must have used the console's session cookie.
   const isFromConsole = request.headers.authorization === undefined
-  const isFiltered = nameParameters.some((name) => name in (request.query as object))
+  const isFiltered = roomAndAccountParameters.some((name) => name in (request.query as object))
   return isRead(request) && isFromConsole && consolePageRoutes.includes(request.routeOptions.url!) && !isFiltered
 }

@@ -16,7 +16,7 @@ const columns: Readonly<Record<string, (access: AccessLogEntry) => unknown>> = {
 }
 
 /** Yields a header and then one CSV row (RFC 4180) per access log entry, up to `limit` rows. */
-export async function* writeAccessesCsv(accesses: AsyncIterable<AccessLogEntry>, limit = Infinity): AsyncGenerator<string> {
+export async function* accessLogToCsv(accesses: AsyncIterable<AccessLogEntry>, limit = Infinity): AsyncGenerator<string> {
   yield formatCsvRow(Object.keys(columns))
   let rowCount = 0
   for await (const access of accesses) {

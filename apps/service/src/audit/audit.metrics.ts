@@ -2,7 +2,7 @@ import { Inject, Injectable, type OnModuleInit } from '@nestjs/common'
 import type { AuditLog, CheckpointSigner } from '#audit'
 import { registerGauge } from '#platform'
 import type { EventStore } from '#store'
-import { lagBehindLog } from '../common/lag.js'
+import { calculateReadModelLag } from '../common/lag.js'
 import { Clock } from '../infrastructure/clock.js'
 import { AUDIT_LOG, EVENT_STORE } from '../infrastructure/tokens.js'
 import { CHECKPOINT_SIGNER } from './tokens.js'
@@ -24,7 +24,7 @@ export class AuditMetrics implements OnModuleInit {
     registerGauge(
       'room_ledger_audit_lag',
       `How far the Merkle tree is behind the head of the log, in ${lagUnit}; 0 if it has caught up. Absent while the store is unavailable`,
-      async () => lagBehindLog(this.auditLog.status().position, await this.store.head()),
+      async () => calculateReadModelLag(this.auditLog.status().position, await this.store.head()),
     )
     registerGauge(
       'room_ledger_audit_checkpoint_age_seconds',

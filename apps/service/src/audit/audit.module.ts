@@ -16,13 +16,13 @@ import { OwnerController } from './owner.controller.js'
 import { ProofsController } from './proofs.controller.js'
 import { PublicKeysController } from './public-keys.controller.js'
 import { CountOpenAnomaliesHandler } from './queries/count-open-anomalies.handler.js'
-import { ExportAccessesHandler } from './queries/export-accesses.handler.js'
+import { ExportAccessLogHandler } from './queries/export-accesses.handler.js'
 import { ExportEventsHandler } from './queries/export-events.handler.js'
 import { FindOwnerHandler } from './queries/find-owner.handler.js'
 import { GetLatestCheckpointHandler } from './queries/get-latest-checkpoint.handler.js'
 import { GetOwnerReportHandler } from './queries/get-owner-report.handler.js'
 import { GetRecordedEventHandler } from './queries/get-recorded-event.handler.js'
-import { ListAccessesHandler } from './queries/list-accesses.handler.js'
+import { ListAccessLogHandler } from './queries/list-accesses.handler.js'
 import { ListAnomaliesHandler } from './queries/list-anomalies.handler.js'
 import { ListCheckpointsHandler } from './queries/list-checkpoints.handler.js'
 import { ListPublicKeysHandler } from './queries/list-public-keys.handler.js'
@@ -58,13 +58,13 @@ import { VerifierController } from './verifier.controller.js'
     ReviewAnomaliesHandler,
 
     CountOpenAnomaliesHandler,
-    ExportAccessesHandler,
+    ExportAccessLogHandler,
     ExportEventsHandler,
     FindOwnerHandler,
     GetLatestCheckpointHandler,
     GetOwnerReportHandler,
     GetRecordedEventHandler,
-    ListAccessesHandler,
+    ListAccessLogHandler,
     ListAnomaliesHandler,
     ListCheckpointsHandler,
     ListPublicKeysHandler,

@@ -1,7 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common'
 import { type AuditLog, type CheckpointSigner, CheckpointRefused, type CheckpointStream, type SignedCheckpoint } from '#audit'
 import { isRefusal } from '#ledger'
-import type { ApiRefusal } from '../common/errors/refusals.js'
+import type { ApiErrorResult } from '../common/errors/refusals.js'
 import { AUDIT_LOG } from '../infrastructure/tokens.js'
 import { CHECKPOINT_SIGNER, CHECKPOINT_STREAM } from './tokens.js'
 
@@ -18,7 +18,7 @@ export class CheckpointsService {
   ) {}
 
   /** Signs a checkpoint of the whole log, or returns the reason why it could not be signed. */
-  async signNow(): Promise<SignedCheckpoint | ApiRefusal> {
+  async signNow(): Promise<SignedCheckpoint | ApiErrorResult> {
     try {
       return await this.signer.checkpointNow()
     } catch (error) {
@@ -30,7 +30,7 @@ export class CheckpointsService {
   }
 
   /** Returns the latest checkpoint, signing one if none exists. Returns an error result if the log contradicts an earlier checkpoint. */
-  async findLatest(): Promise<SignedCheckpoint | ApiRefusal> {
+  async findLatest(): Promise<SignedCheckpoint | ApiErrorResult> {
     const { refused } = this.signer.status()
     if (refused?.kind === 'inconsistent') {
       return { refused: 'no-checkpoint', ...refused }
@@ -39,7 +39,7 @@ export class CheckpointsService {
   }
 
   /** Returns the size of the latest checkpoint if it includes the leaf. Otherwise, signs a new checkpoint and returns its size. */
-  async findSizeIncluding(leafIndex: number): Promise<number | ApiRefusal> {
+  async findSizeIncluding(leafIndex: number): Promise<number | ApiErrorResult> {
     const latest = await this.checkpointStream.last()
     if (latest && latest.size > leafIndex) {
       return latest.size
@@ -49,7 +49,7 @@ export class CheckpointsService {
   }
 
   /** Returns the checkpoint of exactly this size, after verifying that the Merkle tree still matches it. */
-  async findBySize(size: number): Promise<SignedCheckpoint | ApiRefusal> {
+  async findBySize(size: number): Promise<SignedCheckpoint | ApiErrorResult> {
     const checkpoint = await this.checkpointStream.ofSize(size)
     if (!checkpoint) {
       return {

@@ -13,7 +13,7 @@ export interface AccessDescription {
 }
 
 /** The query parameters that name a room or an account. */
-export const nameParameters: readonly string[] = ['account', 'roomId']
+export const roomAndAccountParameters: readonly string[] = ['account', 'roomId']
 
 /** Length limits in characters. Valid requests stay far below them, and longer values are truncated. */
 const maxLength = { path: 1_000, name: 100, value: 500 }
@@ -60,7 +60,7 @@ export const maskErasedNames = (access: AccessDescription, mayBeErased: (name: s
   })
   const parameters = Object.entries(access.query).map(([name, value]): [string, string] => [
     name,
-    nameParameters.includes(name) && mayBeErased(value) ? erasedPlaceholder : value,
+    roomAndAccountParameters.includes(name) && mayBeErased(value) ? erasedPlaceholder : value,
   ])
   return { ...access, path: pathSegments.join('/'), query: Object.fromEntries(parameters) }
 }

@@ -2,7 +2,7 @@ import { Inject, Injectable } from '@nestjs/common'
 import { type AuditLog, type CheckpointStream, findEventById } from '#audit'
 import { isRefusal } from '#ledger'
 import type { EventStore, RecordedEvent } from '#store'
-import type { ApiRefusal } from '../common/errors/refusals.js'
+import type { ApiErrorResult } from '../common/errors/refusals.js'
 import { AUDIT_LOG, EVENT_STORE } from '../infrastructure/tokens.js'
 import { CHECKPOINT_STREAM } from './tokens.js'
 
@@ -18,7 +18,7 @@ export class EventLookupService {
     @Inject(CHECKPOINT_STREAM) private readonly checkpointStream: CheckpointStream,
   ) {}
 
-  async findLeafIndex(eventId: string): Promise<number | ApiRefusal> {
+  async findLeafIndex(eventId: string): Promise<number | ApiErrorResult> {
     const index = this.auditLog.indexOf(eventId)
     if (index !== undefined) {
       return index
@@ -27,7 +27,7 @@ export class EventLookupService {
     return this.auditLog.indexOf(eventId) ?? (isCaughtUp ? { refused: 'not-under-tree', eventId } : { refused: 'tree-behind' })
   }
 
-  async findEvent(eventId: string): Promise<RecordedEvent | ApiRefusal> {
+  async findEvent(eventId: string): Promise<RecordedEvent | ApiErrorResult> {
     const index = await this.findLeafIndex(eventId)
     if (isRefusal(index)) {
       return index

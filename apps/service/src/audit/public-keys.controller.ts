@@ -4,7 +4,7 @@ import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyReply } from 'fastify'
 import type { Page } from '#ledger'
 import { RequireScopes } from '#platform'
-import { ShortListDto } from '../common/dto/short-list.js'
+import { InMemoryPageDto } from '../common/dto/short-list.js'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import type { SigningKey } from '../infrastructure/signing-key.js'
 import { SIGNING_KEY } from '../infrastructure/tokens.js'
@@ -37,7 +37,7 @@ export class PublicKeysController {
     summary: 'List all keys that have signed checkpoints, oldest first',
     description: '`statement` is a note in which the previous key vouches for this key. It is null for the first key.',
   })
-  async listPublicKeys(@Query() query: ShortListDto): Promise<Page<PublicKeysItem>> {
+  async listPublicKeys(@Query() query: InMemoryPageDto): Promise<Page<PublicKeysItem>> {
     return unwrapOrThrow(await this.queryBus.execute(new ListPublicKeysQuery(query)))
   }
 }

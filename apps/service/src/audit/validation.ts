@@ -1,10 +1,10 @@
 // Validation that the DTO decorators cannot express. Each function returns an error result, or undefined if the input is valid.
-import type { ApiRefusal } from '../common/errors/refusals.js'
+import type { ApiErrorResult } from '../common/errors/refusals.js'
 import { validateRoomId } from '../common/path-parameter.js'
 
-export const invalidField = (field: string, message: string): ApiRefusal => ({ refused: 'bad-field', field, message })
+export const invalidField = (field: string, message: string): ApiErrorResult => ({ refused: 'bad-field', field, message })
 
-export const checkRoomId = (roomId: string): ApiRefusal | undefined => {
+export const checkRoomId = (roomId: string): ApiErrorResult | undefined => {
   const message = validateRoomId(roomId)
   return message === undefined ? undefined : invalidField('roomId', message)
 }
@@ -15,7 +15,7 @@ export const checkTimeRange = ({
 }: {
   readonly from?: string | undefined
   readonly to?: string | undefined
-}): ApiRefusal | undefined =>
+}): ApiErrorResult | undefined =>
   from !== undefined && to !== undefined && from >= to ? invalidField('to', 'must be later than from') : undefined
 
 interface TreeSizeLimits {
@@ -25,7 +25,7 @@ interface TreeSizeLimits {
   readonly reasonForMin: string
 }
 
-export const checkTreeSize = (field: string, size: number, { min, max, reasonForMin }: TreeSizeLimits): ApiRefusal | undefined => {
+export const checkTreeSize = (field: string, size: number, { min, max, reasonForMin }: TreeSizeLimits): ApiErrorResult | undefined => {
   if (size >= min && size <= max) {
     return undefined
   }

@@ -1,7 +1,7 @@
 import { Controller, Get, Header, Res } from '@nestjs/common'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyReply } from 'fastify'
-import { readVerifyPage, readVerifyProgram } from '#audit/export'
+import { readVerifierPage, readVerifierScript } from '#audit/export'
 import { Public } from '#platform'
 
 /** Serves the tools that verify an export offline. */
@@ -9,8 +9,8 @@ import { Public } from '#platform'
 @Public()
 @Controller()
 export class VerifierController {
-  private readonly program = readVerifyProgram()
-  private readonly page = readVerifyPage()
+  private readonly program = readVerifierScript()
+  private readonly page = readVerifierPage()
 
   @Get('verify.mjs')
   @Header('Content-Type', 'text/javascript; charset=utf-8')

@@ -1,7 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common'
 import { findCallbackConfigProblems, type LiveEngine } from '#live-engine'
 import type { HealthCheck, HealthResult, Settings } from '#platform'
-import { memoizeFor } from '../common/single-flight.js'
+import { memoizeWithTtl } from '../common/single-flight.js'
 import { LIVE_ENGINE, SETTINGS } from '../infrastructure/tokens.js'
 import { CallbackMonitor } from './callback-monitor.js'
 import { MissingCallbacksService } from './missing-callbacks.service.js'
@@ -13,7 +13,7 @@ const vendorConfigTtlMs = 10_000
 export class CallbacksHealthCheck implements HealthCheck {
   readonly name = 'callbacks'
   readonly informational = true
-  private readonly readVendorConfig = memoizeFor(vendorConfigTtlMs, () => this.liveEngine.getCallbackConfig())
+  private readonly readVendorConfig = memoizeWithTtl(vendorConfigTtlMs, () => this.liveEngine.getCallbackConfig())
 
   constructor(
     @Inject(SETTINGS) private readonly settings: Settings,

@@ -1,6 +1,6 @@
 import { hash, timingSafeEqual } from 'node:crypto'
 import type { FastifyRequest } from 'fastify'
-import { createCallbackVerifier, type SenderRefusal, type VerifiedSender } from '#live-engine'
+import { createCallbackVerifier, type CallbackVerificationFailure, type VerifiedSender } from '#live-engine'
 import { isIpInRanges, Problem, type ProblemOptions, type Settings } from '#platform'
 
 /**
@@ -29,7 +29,7 @@ export const createSenderVerifier = (settings: Settings['live']): SenderVerifier
   }
 }
 
-const problemsByRefusal: Readonly<Record<Exclude<SenderRefusal['refused'], 'doubled'>, ProblemOptions>> = {
+const problemsByRefusal: Readonly<Record<Exclude<CallbackVerificationFailure['refused'], 'doubled'>, ProblemOptions>> = {
   'other-application': { type: 'forbidden', detail: 'SdkAppid is missing or does not match the application of this ledger.' },
   'sign-missing': { type: 'unauthorized', detail: 'Sign and RequestTime are required, because callback authentication is enabled.' },
   'sign-stale': { type: 'unauthorized', detail: 'RequestTime differs from the server time by more than 60 seconds. Check both clocks.' },
@@ -40,7 +40,7 @@ const problemsByRefusal: Readonly<Record<Exclude<SenderRefusal['refused'], 'doub
   'sign-wrong': { type: 'unauthorized', detail: 'Sign does not match any callback token.' },
 }
 
-const problemFor = (refusal: SenderRefusal): Problem => {
+const problemFor = (refusal: CallbackVerificationFailure): Problem => {
   if (refusal.refused !== 'doubled') {
     return new Problem(problemsByRefusal[refusal.refused])
   }

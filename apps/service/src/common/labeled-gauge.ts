@@ -4,7 +4,7 @@ import { registerLabeledGauge } from '#platform'
  * Declares a gauge with one label.
  * @param read Returns pairs of label value and gauge value. A pair whose gauge value is undefined is omitted.
  */
-export const labeledGauge = (
+export const registerSingleLabelGauge = (
   name: string,
   help: string,
   label: string,

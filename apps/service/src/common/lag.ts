@@ -11,4 +11,4 @@ export const calculateLag = ({ position, head, caughtUp }: Pick<ProjectionStatus
  * Returns how far a read model is behind the head of the log. The `caughtUp` flag is ignored, because it stays true once the
  * initial catch-up is done.
  */
-export const lagBehindLog = (position: bigint, head: bigint): number => calculateLag({ position, head, caughtUp: false })
+export const calculateReadModelLag = (position: bigint, head: bigint): number => calculateLag({ position, head, caughtUp: false })

@@ -22,7 +22,7 @@ export const singleFlight = <Value>(load: () => Promise<Value>): (() => Promise<
 }
 
 /** Wraps `load` so that its result, or its failure, is reused for `ttlMs` after the call began. */
-export const memoizeFor = <Value>(ttlMs: number, load: () => Promise<Value>): (() => Promise<Value>) => {
+export const memoizeWithTtl = <Value>(ttlMs: number, load: () => Promise<Value>): (() => Promise<Value>) => {
   let result: Promise<Value> | undefined
   let loadedAt = -Infinity
   return () => {

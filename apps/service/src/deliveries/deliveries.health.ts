@@ -20,7 +20,7 @@ export class WebhooksHealthCheck implements HealthCheck {
 }
 
 @Injectable()
-export class ForwardsHealthCheck implements HealthCheck {
+export class ForwardingHealthCheck implements HealthCheck {
   readonly name = 'forwards'
   readonly informational = true
 

@@ -1,7 +1,7 @@
 import { Inject, Injectable, type OnModuleInit } from '@nestjs/common'
 import type { CallbackForwarder } from '#feed/deliveries'
 import { registerCounter } from '#platform'
-import { labeledGauge } from '../common/labeled-gauge.js'
+import { registerSingleLabelGauge } from '../common/labeled-gauge.js'
 import { DeliveryStatusService } from './delivery-status.service.js'
 import { FORWARDING } from './tokens.js'
 import { countByState } from './webhook-status.js'
@@ -32,13 +32,13 @@ export class DeliveriesMetrics implements OnModuleInit {
   ) {}
 
   onModuleInit(): void {
-    labeledGauge(
+    registerSingleLabelGauge(
       'room_ledger_webhooks',
       'Webhooks by state: active, failing (a delivery is being retried), paused, or failed (given up after three days)',
       'state',
       async () => Object.entries(countByState(await this.status.webhookStatuses())),
     )
-    labeledGauge(
+    registerSingleLabelGauge(
       'room_ledger_webhook_lag',
       'Undelivered events of a webhook, counted up to 10,000. Absent while the store is unavailable',
       'webhook',
@@ -47,7 +47,7 @@ export class DeliveriesMetrics implements OnModuleInit {
         return webhooks.map(({ name, lag }) => [name, lag])
       },
     )
-    labeledGauge(
+    registerSingleLabelGauge(
       'room_ledger_webhook_waiting_seconds',
       'How long the oldest undelivered event of a webhook has waited, or 0 if there is none. Absent for a paused webhook',
       'webhook',
@@ -56,7 +56,7 @@ export class DeliveriesMetrics implements OnModuleInit {
         return webhooks.map(({ name, state, since }) => [name, state === 'paused' ? undefined : secondsSince(since)])
       },
     )
-    labeledGauge(
+    registerSingleLabelGauge(
       'room_ledger_forward_waiting_seconds',
       'How long the oldest recorded callback has waited for a backend to accept it, or 0 if there is none. Absent while the store is unavailable',
       'target',

@@ -10,7 +10,7 @@ import { SetWebhookHandler } from './commands/set-webhook.handler.js'
 import { SkipCallbackHandler } from './commands/skip-callback.handler.js'
 import { SkipEventHandler } from './commands/skip-event.handler.js'
 import { TestWebhookHandler } from './commands/test-webhook.handler.js'
-import { ForwardsHealthCheck, WebhooksHealthCheck } from './deliveries.health.js'
+import { ForwardingHealthCheck, WebhooksHealthCheck } from './deliveries.health.js'
 import { DeliveriesMetrics } from './deliveries.metrics.js'
 import { deliveriesProviders } from './deliveries.providers.js'
 import { DeliveriesService } from './deliveries.service.js'
@@ -48,7 +48,7 @@ const queryHandlers = [GetWebhookHandler, ListForwardsHandler, ListWebhookAttemp
     DeliveriesService,
     DeliveryStatusService,
     WebhooksHealthCheck,
-    ForwardsHealthCheck,
+    ForwardingHealthCheck,
     DeliveriesMetrics,
     ...commandHandlers,
     ...queryHandlers,
@@ -60,7 +60,7 @@ const queryHandlers = [GetWebhookHandler, ListForwardsHandler, ListWebhookAttemp
     DeliveriesService,
     DeliveryStatusService,
     WebhooksHealthCheck,
-    ForwardsHealthCheck,
+    ForwardingHealthCheck,
   ],
 })
 export class DeliveriesModule {}

@@ -2,7 +2,7 @@ import { Inject, Injectable } from '@nestjs/common'
 import type { CallbackForwarder } from '#feed/deliveries'
 import { FORWARDING } from './tokens.js'
 import { WebhookRegistry } from './webhook-registry.service.js'
-import { countByState, findFailing, toWebhookStatus, type WebhookStatus } from './webhook-status.js'
+import { countByState, findFailingWebhooks, toWebhookStatus, type WebhookStatus } from './webhook-status.js'
 
 /** A backend counts as behind once a callback has waited longer than this. */
 const maxForwardDelaySeconds = 60
@@ -23,7 +23,7 @@ export class DeliveryStatusService {
   /** Returns the `deliveries` field of `GET /v1/status`. */
   async webhookSummary() {
     const webhooks = await this.webhookStatuses()
-    return { ...countByState(webhooks), notTaken: findFailing(webhooks) }
+    return { ...countByState(webhooks), notTaken: findFailingWebhooks(webhooks) }
   }
 
   /** Returns the `forwards` field of `GET /v1/status`. */

@@ -5,7 +5,7 @@ import type { DeliveryAttempt } from '#feed/deliveries'
 import type { Page } from '#ledger'
 import { CurrentRequester, RequireAnyScope, type Requester } from '#platform'
 import { defaultPageSize } from '../common/dto/read.dto.js'
-import { ShortListDto } from '../common/dto/short-list.js'
+import { InMemoryPageDto } from '../common/dto/short-list.js'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import { EventCursorDto } from '../feed/dto/event-cursor.dto.js'
 import { SeekDto } from '../feed/dto/seek.dto.js'
@@ -42,7 +42,7 @@ export class OutgoingWebhooksController {
     summary: "List this credential's webhooks, sorted by name",
     description: 'With the `admin` scope, all webhooks are listed.',
   })
-  async listWebhooks(@Query() params: ShortListDto, @CurrentRequester() requester: Requester): Promise<Page<PresentedWebhook>> {
+  async listWebhooks(@Query() params: InMemoryPageDto, @CurrentRequester() requester: Requester): Promise<Page<PresentedWebhook>> {
     return unwrapOrThrow(await this.queryBus.execute(new ListWebhooksQuery(params, requester)))
   }
 

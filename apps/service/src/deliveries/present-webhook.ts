@@ -1,4 +1,4 @@
-import { listFailingLanes, getWebhookSettings, getDeliveryState, type DeliveryAttempt } from '#feed/deliveries'
+import { listFailingDeliveryLanes, getWebhookSettings, getDeliveryState, type DeliveryAttempt } from '#feed/deliveries'
 import { parseRoomStreamName, type Requester } from '#room'
 import type { ConsumerWithLag } from '../feed/subscriber-registry.js'
 import { calculateBacklog } from './webhook-status.js'
@@ -29,7 +29,7 @@ export const presentWebhook = (webhook: ConsumerWithLag, recentAttempts: readonl
     lag: backlog.lag ?? null,
     oldestWaiting: backlog.since ?? null,
     /** Rooms with an event that the receiver has not accepted yet, longest wait first. They do not delay other rooms. */
-    waitingRooms: listFailingLanes(deliveryState).map((room) => ({
+    waitingRooms: listFailingDeliveryLanes(deliveryState).map((room) => ({
       roomId: parseRoomStreamName(room.lane),
       /** The room's events have been delivered up to this cursor. */
       position: room.after,

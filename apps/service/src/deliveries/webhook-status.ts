@@ -1,4 +1,4 @@
-import { listFailingLanes, getWebhookSettings, getDeliveryState } from '#feed/deliveries'
+import { listFailingDeliveryLanes, getWebhookSettings, getDeliveryState } from '#feed/deliveries'
 import type { ConsumerWithLag } from '../feed/subscriber-registry.js'
 
 export interface WebhookBacklog {
@@ -24,7 +24,7 @@ export const calculateBacklog = ({ progress, waiting }: ConsumerWithLag): Webhoo
 
 export const toWebhookStatus = (webhook: ConsumerWithLag): WebhookStatus => {
   const { state } = getWebhookSettings(webhook.registration)
-  const isFailing = state === 'active' && listFailingLanes(getDeliveryState(webhook)).length > 0
+  const isFailing = state === 'active' && listFailingDeliveryLanes(getDeliveryState(webhook)).length > 0
   return { name: webhook.registration.name, state: isFailing ? 'failing' : state, ...calculateBacklog(webhook) }
 }
 
@@ -34,7 +34,7 @@ export const countByState = (webhooks: readonly WebhookStatus[]) => {
 }
 
 /** Returns the failing and failed webhooks, starting with the one that has waited longest. */
-export const findFailing = (webhooks: readonly WebhookStatus[]) =>
+export const findFailingWebhooks = (webhooks: readonly WebhookStatus[]) =>
   webhooks
     .flatMap(({ name, state, since }) => (state === 'failing' || state === 'failed' ? [{ name, state, since: since ?? null }] : []))
     .toSorted((a, b) => ((a.since ?? '') < (b.since ?? '') ? -1 : 1))

@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common'
 import type { RoomIndex } from '#index'
-import type { Erasures } from '#ledger'
+import type { AccountErasureService } from '#ledger'
 import { ROOM_INDEX } from '../infrastructure/tokens.js'
 import { ERASURES } from './tokens.js'
 
@@ -8,7 +8,7 @@ import { ERASURES } from './tokens.js'
 @Injectable()
 export class ErasedNamesService {
   constructor(
-    @Inject(ERASURES) private readonly erasures: Erasures,
+    @Inject(ERASURES) private readonly erasures: AccountErasureService,
     @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
   ) {}
 

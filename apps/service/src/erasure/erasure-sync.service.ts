@@ -5,7 +5,7 @@ import type { AuditLog } from '#audit'
 import type { RoomIndex } from '#index'
 import type { Projector } from '#index/derived'
 import { LOGGER, type Logger } from '#platform'
-import { markPersonalData, type EventStore } from '#store'
+import { markErrorAsSensitive, type EventStore } from '#store'
 import { CacheRegistry } from '../infrastructure/cache-registry.js'
 import { AUDIT_LOG, EVENT_STORE, ROOM_INDEX } from '../infrastructure/tokens.js'
 
@@ -57,7 +57,10 @@ export class ErasureSync {
       intervalMs: pollIntervalMs,
       run: (signal) => this.pollAndCompact(signal),
       onError: (err) =>
-        logger.error({ context: 'erasure', err: markPersonalData(err) }, 'Could not remove erased data from the derived files. Retrying.'),
+        logger.error(
+          { context: 'erasure', err: markErrorAsSensitive(err) },
+          'Could not remove erased data from the derived files. Retrying.',
+        ),
     })
   }
 

@@ -1,9 +1,9 @@
 import type { Provider } from '@nestjs/common'
 import type { Feed } from '#feed'
 import type { RoomIndex } from '#index'
-import { createErasures, createRetention } from '#ledger'
+import { createAccountErasureService, createRetentionService } from '#ledger'
 import { LOGGER, type Logger, type Settings } from '#platform'
-import { markPersonalData, type EventStore } from '#store'
+import { markErrorAsSensitive, type EventStore } from '#store'
 import { DeliveriesService } from '../deliveries/deliveries.service.js'
 import { FEED } from '../feed/tokens.js'
 import { CacheRegistry } from '../infrastructure/cache-registry.js'
@@ -28,7 +28,7 @@ export const erasureProviders: Provider[] = [
       shutdown: ShutdownSignal,
       logger: Logger,
     ) =>
-      createErasures({
+      createAccountErasureService({
         store,
         stamp: { sdkAppId: settings.live.sdkAppId, now: clock.now },
         loadCursorEncoder: feed.getCursorEncoder,
@@ -52,7 +52,7 @@ export const erasureProviders: Provider[] = [
       clock: Clock,
       logger: Logger,
     ) =>
-      createRetention({
+      createRetentionService({
         store,
         stamp: { sdkAppId: settings.live.sdkAppId, now: clock.now },
         days: settings.retentionDays,
@@ -72,6 +72,6 @@ const eraseFromSandbox = async (settings: Settings, account: string, logger: Log
   try {
     await fetch(`${settings.live.baseUrl}/_sandbox/accounts/${encodeURIComponent(account)}`, { method: 'DELETE' })
   } catch (err) {
-    logger.warn({ context: 'erasure', err: markPersonalData(err) }, 'Could not remove the erased account from the sandbox')
+    logger.warn({ context: 'erasure', err: markErrorAsSensitive(err) }, 'Could not remove the erased account from the sandbox')
   }
 }

@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common'
-import { listUnerasedCopies } from '#feed/deliveries'
-import type { Erasures, RecordedErasure, Retention } from '#ledger'
+import { listManualErasureSteps } from '#feed/deliveries'
+import type { AccountErasureService, RecordedErasure, RetentionService } from '#ledger'
 import { LOGGER, type Logger, type Settings } from '#platform'
 import { DeliveriesService } from '../deliveries/deliveries.service.js'
 import { WebhookRegistry } from '../deliveries/webhook-registry.service.js'
@@ -13,8 +13,8 @@ import { ERASURES, RETENTION } from './tokens.js'
 export class ErasureService {
   constructor(
     @Inject(SETTINGS) private readonly settings: Settings,
-    @Inject(ERASURES) private readonly erasures: Erasures,
-    @Inject(RETENTION) private readonly retention: Retention,
+    @Inject(ERASURES) private readonly erasures: AccountErasureService,
+    @Inject(RETENTION) private readonly retention: RetentionService,
     @Inject(LOGGER) private readonly logger: Logger,
     private readonly erasureSync: ErasureSync,
     private readonly deliveries: DeliveriesService,
@@ -38,7 +38,7 @@ export class ErasureService {
   /** Describes what an operator must still do after an erasure, one sentence per step. */
   remainingSteps(): Promise<readonly string[]> {
     const keepsOriginals = this.settings.eventStore.kind === 'eventstoredb'
-    return listUnerasedCopies({ consumers: this.consumers, webhooks: this.webhooks, keepsOriginals })
+    return listManualErasureSteps({ consumers: this.consumers, webhooks: this.webhooks, keepsOriginals })
   }
 
   /** Reloads the list of erasures. Deliveries are paused meanwhile, which makes them discard events that they read before the erasure. */

@@ -3,7 +3,7 @@ import { CommandBus } from '@nestjs/cqrs'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyReply } from 'fastify'
 import { CurrentRequester, RequireScopes, type Requester } from '#platform'
-import { paginate, ShortListDto } from '../common/dto/short-list.js'
+import { paginate, InMemoryPageDto } from '../common/dto/short-list.js'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import { EraseAccountCommand, type ErasureResult } from './commands/erase-account.handler.js'
 import { EraseAccountDto, EraseAccountOptionsDto } from './dto/erase-account.dto.js'
@@ -43,7 +43,7 @@ export class ErasuresController {
     summary: 'List erasures, newest first',
     description: 'Each item says when and why an account was erased, and who requested it. It never names the erased account.',
   })
-  async listErasures(@Query() options: ShortListDto) {
+  async listErasures(@Query() options: InMemoryPageDto) {
     const erasures = await this.erasureService.list()
     return unwrapOrThrow(paginate(erasures.toReversed(), options))
   }

@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common'
-import type { ConsumerStore, Feed, ConsumerMoveResult, FeedLocation } from '#feed'
-import type { ApiRefusal } from '../common/errors/refusals.js'
+import type { ConsumerStore, Feed, ConsumerProgressResult, FeedLocation } from '#feed'
+import type { ApiErrorResult } from '../common/errors/refusals.js'
 import { SubscriberRegistry } from './subscriber-registry.js'
 import { FEED, FEED_CONSUMERS } from './tokens.js'
 
@@ -14,22 +14,22 @@ export class ConsumerService extends SubscriberRegistry {
   }
 
   /** Marks all events up to and including `upTo` as processed. */
-  async acknowledge(name: string, upTo: FeedLocation): Promise<ConsumerPosition | ApiRefusal> {
+  async acknowledge(name: string, upTo: FeedLocation): Promise<ConsumerPosition | ApiErrorResult> {
     return toPosition(name, await this.consumers.acknowledge(name, upTo))
   }
 
   /** Moves the consumer forward or backward. */
-  async seek(name: string, to: FeedLocation): Promise<ConsumerPosition | ApiRefusal> {
+  async seek(name: string, to: FeedLocation): Promise<ConsumerPosition | ApiErrorResult> {
     return toPosition(name, await this.consumers.seek(name, to))
   }
 
   /** Records that the consumer is about to receive the events between two positions, which allows it to acknowledge them. */
-  async recordDelivery(name: string, from: FeedLocation, upTo: FeedLocation): Promise<ConsumerPosition | ApiRefusal> {
+  async recordDelivery(name: string, from: FeedLocation, upTo: FeedLocation): Promise<ConsumerPosition | ApiErrorResult> {
     return toPosition(name, await this.consumers.markDelivered(name, upTo, from))
   }
 }
 
-const toPosition = (name: string, result: ConsumerMoveResult): ConsumerPosition | ApiRefusal => {
+const toPosition = (name: string, result: ConsumerProgressResult): ConsumerPosition | ApiErrorResult => {
   if (result.ok) {
     return { name, position: result.acked, delivered: result.delivered }
   }

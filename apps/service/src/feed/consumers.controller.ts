@@ -4,7 +4,7 @@ import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyReply } from 'fastify'
 import type { Page } from '#ledger'
 import { CurrentRequester, RequireScopes, type Requester } from '#platform'
-import { ShortListDto } from '../common/dto/short-list.js'
+import { InMemoryPageDto } from '../common/dto/short-list.js'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import { AcknowledgeEventsCommand } from './commands/acknowledge-events.handler.js'
 import { DeleteConsumerCommand } from './commands/delete-consumer.handler.js'
@@ -39,7 +39,7 @@ export class ConsumersController {
     description:
       'With the `admin` scope, the consumers of all credentials are listed. `lag` is exact for consumers near the end of the feed. If `lagIsAtLeast` is set, it is a lower bound.',
   })
-  async listConsumers(@Query() params: ShortListDto, @CurrentRequester() requester: Requester): Promise<Page<PresentedConsumer>> {
+  async listConsumers(@Query() params: InMemoryPageDto, @CurrentRequester() requester: Requester): Promise<Page<PresentedConsumer>> {
     return unwrapOrThrow(await this.queryBus.execute(new ListConsumersQuery(params, requester)))
   }
 

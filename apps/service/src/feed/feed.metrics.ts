@@ -1,6 +1,6 @@
 import { Injectable, type OnModuleInit } from '@nestjs/common'
 import { registerGauge } from '#platform'
-import { labeledGauge } from '../common/labeled-gauge.js'
+import { registerSingleLabelGauge } from '../common/labeled-gauge.js'
 import { ConsumerService } from './consumer.service.js'
 import { EventStreamSender } from './event-stream-sender.js'
 
@@ -18,7 +18,7 @@ export class FeedMetrics implements OnModuleInit {
       'Open event streams whose client has not read everything that was sent',
       () => this.streams.backloggedCount,
     )
-    labeledGauge(
+    registerSingleLabelGauge(
       'room_ledger_consumer_lag',
       'Events that a named consumer has not acknowledged, counted up to 10,000. Absent while the store is unavailable',
       'consumer',

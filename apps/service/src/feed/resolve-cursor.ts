@@ -1,6 +1,6 @@
 import type { Feed, FeedLocation } from '#feed'
 import { toUtcTimestamp } from '#ledger'
-import type { ApiRefusal } from '../common/errors/refusals.js'
+import type { ApiErrorResult } from '../common/errors/refusals.js'
 
 /** The maximum cursor length in characters. Valid cursors are shorter, even with a room ID of 48 bytes. */
 export const maxCursorLength = 200
@@ -10,7 +10,7 @@ export const maxCursorLength = 200
  * was recorded at or after that time.
  * @param field The name of the request field, for error messages.
  */
-export const resolveCursor = async (feed: Feed, cursor: string, field: string): Promise<FeedLocation | ApiRefusal> => {
+export const resolveCursor = async (feed: Feed, cursor: string, field: string): Promise<FeedLocation | ApiErrorResult> => {
   const time = toUtcTimestamp(cursor)
   if (time !== null) {
     return feed.locateTime(time)

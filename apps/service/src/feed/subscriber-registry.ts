@@ -12,8 +12,8 @@ import type { Page } from '#ledger'
 import { hasScope, type Requester } from '#platform'
 import { decodeListCursor, encodeListCursor } from '#store'
 import { defaultPageSize } from '../common/dto/read.dto.js'
-import type { ShortListDto } from '../common/dto/short-list.js'
-import type { ApiRefusal } from '../common/errors/refusals.js'
+import type { InMemoryPageDto } from '../common/dto/short-list.js'
+import type { ApiErrorResult } from '../common/errors/refusals.js'
 import { singleFlight } from '../common/single-flight.js'
 
 /** Consumers pull events, and webhooks receive them by push. Both kinds are stored in the same format, in separate streams. */
@@ -64,9 +64,9 @@ export abstract class SubscriberRegistry {
 
   /** Returns one page of the subscribers that the requester can access, sorted by name. */
   async listAccessible(
-    { limit = defaultPageSize, cursor }: ShortListDto,
+    { limit = defaultPageSize, cursor }: InMemoryPageDto,
     requester: Requester,
-  ): Promise<Page<ConsumerRegistration> | ApiRefusal> {
+  ): Promise<Page<ConsumerRegistration> | ApiErrorResult> {
     const registrations = await this.list()
     const [afterName] = cursor === undefined ? [''] : (decodeListCursor(cursor, ['text']) ?? [])
     if (afterName === undefined) {
@@ -78,7 +78,7 @@ export abstract class SubscriberRegistry {
   }
 
   /** Returns the subscriber, or an error result if it does not exist or the requester cannot access it. */
-  async findAccessible(name: string, requester: Requester): Promise<ConsumerRecord | ApiRefusal> {
+  async findAccessible(name: string, requester: Requester): Promise<ConsumerRecord | ApiErrorResult> {
     const subscriber = await this.consumers.find(name)
     if (!subscriber) {
       return { refused: `unknown-${this.kind}`, name }
@@ -94,9 +94,9 @@ export abstract class SubscriberRegistry {
     settings: Omit<ConsumerRegistration, 'id' | 'createdAt' | 'createdBy'>,
     requester: Requester,
     hasConflict?: (existing: ConsumerRegistration) => boolean,
-  ): Promise<'new' | 'same' | ApiRefusal> {
+  ): Promise<'new' | 'same' | ApiErrorResult> {
     const { name } = settings
-    const conflict: ApiRefusal = { refused: `${this.kind}-exists`, name }
+    const conflict: ApiErrorResult = { refused: `${this.kind}-exists`, name }
     const outcome = await this.consumers.register({ ...settings, createdBy: { ...requester } })
     if (outcome === 'too-many' || outcome === 'too-many-of-one') {
       return { refused: 'too-many-consumers', ofOne: outcome === 'too-many-of-one' }

@@ -5,7 +5,7 @@ import { AuditHealthCheck } from '../audit/audit.health.js'
 import { AuditModule } from '../audit/audit.module.js'
 import { CallbacksHealthCheck } from '../callbacks/callbacks.health.js'
 import { CallbacksModule } from '../callbacks/callbacks.module.js'
-import { ForwardsHealthCheck, WebhooksHealthCheck } from '../deliveries/deliveries.health.js'
+import { ForwardingHealthCheck, WebhooksHealthCheck } from '../deliveries/deliveries.health.js'
 import { DeliveriesModule } from '../deliveries/deliveries.module.js'
 import { DriftHealthCheck } from '../reconciliation/drift.health.js'
 import { ReconciliationModule } from '../reconciliation/reconciliation.module.js'
@@ -28,10 +28,10 @@ const healthChecksProvider: Provider<HealthCheck[]> = {
     AuditHealthCheck,
     DriftHealthCheck,
     WebhooksHealthCheck,
-    ForwardsHealthCheck,
+    ForwardingHealthCheck,
     CallbacksHealthCheck,
   ],
-  useFactory: (...checks: HealthCheck[]) => checks.filter((check) => !(check instanceof ForwardsHealthCheck) || check.isEnabled),
+  useFactory: (...checks: HealthCheck[]) => checks.filter((check) => !(check instanceof ForwardingHealthCheck) || check.isEnabled),
 }
 
 /** Serves `/health/live`, `/health/ready`, and `/metrics`. Feature modules provide their own checks and declare their own metrics. */

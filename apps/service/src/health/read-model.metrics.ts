@@ -3,8 +3,8 @@ import type { RoomIndex } from '#index'
 import { registerGauge } from '#platform'
 import type { EventStore } from '#store'
 import type { Projections, ProjectionStatus } from '#store/projections'
-import { labeledGauge } from '../common/labeled-gauge.js'
-import { lagBehindLog, calculateLag } from '../common/lag.js'
+import { registerSingleLabelGauge } from '../common/labeled-gauge.js'
+import { calculateReadModelLag, calculateLag } from '../common/lag.js'
 import { singleFlight } from '../common/single-flight.js'
 import { EVENT_STORE, PROJECTIONS, ROOM_INDEX } from '../infrastructure/tokens.js'
 
@@ -36,13 +36,13 @@ export class ReadModelMetrics implements OnModuleInit {
       `How far the room index is behind the end of the log, in ${unit}. Absent while the store is unavailable`,
       async () => {
         const head = await this.store.head()
-        return lagBehindLog(this.roomIndex.status().position, head)
+        return calculateReadModelLag(this.roomIndex.status().position, head)
       },
     )
   }
 
   private projectionGauge(name: string, help: string, readValue: (projection: ProjectionStatus) => number): void {
-    labeledGauge(name, `${help}. Absent while the store is unavailable`, 'projection', async () =>
+    registerSingleLabelGauge(name, `${help}. Absent while the store is unavailable`, 'projection', async () =>
       (await this.loadStatuses()).map((projection) => [projection.name, readValue(projection)]),
     )
   }

@@ -1,7 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common'
 import type { HealthCheck, HealthResult } from '#platform'
 import type { EventStore } from '#store'
-import { memoizeFor } from '../common/single-flight.js'
+import { memoizeWithTtl } from '../common/single-flight.js'
 import { EVENT_STORE } from '../infrastructure/tokens.js'
 
 /** The result is cached, so that frequent health checks do not cause frequent writes. */
@@ -11,7 +11,7 @@ const writeCheckTtlMs = 1_000
 @Injectable()
 export class StoreHealthCheck implements HealthCheck {
   readonly name = 'store'
-  private readonly assertWritable = memoizeFor(writeCheckTtlMs, () => this.store.assertWritable())
+  private readonly assertWritable = memoizeWithTtl(writeCheckTtlMs, () => this.store.assertWritable())
 
   constructor(@Inject(EVENT_STORE) private readonly store: EventStore) {}
 

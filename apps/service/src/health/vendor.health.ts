@@ -1,7 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common'
 import type { LiveEngine } from '#live-engine'
 import type { HealthCheck, HealthResult } from '#platform'
-import { memoizeFor } from '../common/single-flight.js'
+import { memoizeWithTtl } from '../common/single-flight.js'
 import { LIVE_ENGINE } from '../infrastructure/tokens.js'
 
 /** The result is cached, so that frequent health checks do not cause frequent vendor calls. */
@@ -12,7 +12,7 @@ const probeTtlMs = 2_000
 export class VendorHealthCheck implements HealthCheck {
   readonly name = 'vendor'
   readonly informational = true
-  private readonly probe = memoizeFor(probeTtlMs, () => this.liveEngine.inBackground().getRoomInfo({ roomId: 'room-ledger-health' }))
+  private readonly probe = memoizeWithTtl(probeTtlMs, () => this.liveEngine.inBackground().getRoomInfo({ roomId: 'room-ledger-health' }))
 
   constructor(@Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngine) {}
 

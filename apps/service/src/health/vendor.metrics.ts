@@ -1,6 +1,6 @@
 import { Inject, Injectable, type OnModuleInit } from '@nestjs/common'
 import type { LiveEngine } from '#live-engine'
-import { labeledGauge } from '../common/labeled-gauge.js'
+import { registerSingleLabelGauge } from '../common/labeled-gauge.js'
 import { LIVE_ENGINE } from '../infrastructure/tokens.js'
 
 /** Gauges for the vendor client's rate limiter and circuit breaker. */
@@ -9,10 +9,10 @@ export class VendorMetrics implements OnModuleInit {
   constructor(@Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngine) {}
 
   onModuleInit(): void {
-    labeledGauge('room_ledger_vendor_queue', 'Vendor calls that are waiting for the rate limiter, by API', 'api', async () =>
+    registerSingleLabelGauge('room_ledger_vendor_queue', 'Vendor calls that are waiting for the rate limiter, by API', 'api', async () =>
       Object.entries(this.liveEngine.status().queues),
     )
-    labeledGauge(
+    registerSingleLabelGauge(
       'room_ledger_vendor_breaker',
       '1 for the current state of the circuit breaker: closed, open, or probing',
       'state',

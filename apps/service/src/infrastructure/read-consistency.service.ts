@@ -2,7 +2,7 @@ import { Inject, Injectable } from '@nestjs/common'
 import type { RoomIndex } from '#index'
 import { createPositionWaiter, maxCatchUpWaitMs, type PositionWaiter, type Refusal, type RoomLedger } from '#ledger'
 import type { EventStore } from '#store'
-import { lagBehindLog } from '../common/lag.js'
+import { calculateReadModelLag } from '../common/lag.js'
 import { EVENT_STORE, ROOM_INDEX, ROOM_LEDGER } from './tokens.js'
 
 export interface IndexLag {
@@ -48,7 +48,7 @@ export class ReadConsistencyService {
       return {}
     }
     const head = await this.store.head()
-    const indexLag = lagBehindLog(this.roomIndex.status().position, head)
+    const indexLag = calculateReadModelLag(this.roomIndex.status().position, head)
     return indexLag > 0 ? { indexLag } : {}
   }
 

@@ -1,6 +1,6 @@
 import type { AuditLog } from '#audit'
 import type { RoomIndex } from '#index'
-import { moveLegacyDerivedFiles, removeDerivedFile } from '#index/derived'
+import { moveLegacyReadModelFiles, removeReadModelFile } from '#index/derived'
 import { withStoreSettingHint, openLedger } from '#ledger/open'
 import type { Logger } from '#platform/logging'
 import type { Settings } from '#platform/settings'
@@ -32,8 +32,8 @@ export const openResources = async (settings: Settings, logger: Logger, whileWai
   try {
     const signingKey = await openSigningKey(settings, store, logger.child({ context: 'audit' }))
     // Earlier releases kept these files directly in DATA_DIR.
-    moveLegacyDerivedFiles(dataDir, ['directory', 'audit'])
-    removeDerivedFile(dataDir, 'projections')
+    moveLegacyReadModelFiles(dataDir, ['directory', 'audit'])
+    removeReadModelFile(dataDir, 'projections')
     const [readSide] = await Promise.all([
       startReadSide({ eventStore, dataDir }, store, logger.child({ context: 'read-side' })),
       whileWaiting(),

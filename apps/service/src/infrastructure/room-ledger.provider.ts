@@ -1,6 +1,6 @@
 import type { Provider } from '@nestjs/common'
 import type { RoomIndex } from '#index'
-import { createRoomLedger, type OnConfirmed, type RoomLedger } from '#ledger'
+import { createRoomLedger, type OperationConfirmedListener, type RoomLedger } from '#ledger'
 import { registerHistogram, LOGGER, type Logger, type Settings } from '#platform'
 import type { EventStore } from '#store'
 import { Clock } from './clock.js'
@@ -13,7 +13,7 @@ const confirmationTime = registerHistogram(
   [0.1, 0.3, 1, 3, 10, 30, 60, 300],
 )
 
-const measureConfirmation: OnConfirmed = ({ kind, requestedAt }, { source, recordedAt }) =>
+const measureConfirmation: OperationConfirmedListener = ({ kind, requestedAt }, { source, recordedAt }) =>
   confirmationTime.observe({ kind, source }, Math.max(0, Date.parse(recordedAt) - Date.parse(requestedAt)) / 1000)
 
 export const roomLedgerProvider: Provider<RoomLedger> = {

@@ -3,7 +3,7 @@ import { CommandBus, QueryBus } from '@nestjs/cqrs'
 import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import { CurrentRequester, RequireScopes, type Requester } from '#platform'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
-import { DecideDriftCommand } from './commands/decide-drift.handler.js'
+import { ResolveMassDeletionHoldCommand } from './commands/decide-drift.handler.js'
 import { DecideDriftDto } from './dto/decide-drift.dto.js'
 import { GetDriftQuery, type DriftReport } from './queries/get-drift.handler.js'
 
@@ -31,6 +31,6 @@ export class DriftController {
   @HttpCode(200)
   @ApiOperation({ summary: 'Decide whether the rooms that are missing at the vendor are gone' })
   async decideDrift(@Body() { decision, since }: DecideDriftDto, @CurrentRequester() requester: Requester): Promise<DriftReport> {
-    return unwrapOrThrow(await this.commandBus.execute(new DecideDriftCommand(decision, since, requester)))
+    return unwrapOrThrow(await this.commandBus.execute(new ResolveMassDeletionHoldCommand(decision, since, requester)))
   }
 }

@@ -1,5 +1,5 @@
 import { Module } from '@nestjs/common'
-import { DecideDriftHandler } from './commands/decide-drift.handler.js'
+import { ResolveMassDeletionHoldHandler } from './commands/decide-drift.handler.js'
 import { ReconcileRoomHandler } from './commands/reconcile-room.handler.js'
 import { DriftController } from './drift.controller.js'
 import { DriftHealthCheck } from './drift.health.js'
@@ -16,7 +16,7 @@ import { IMPORT_MARK, RECONCILER } from './tokens.js'
   providers: [
     ...reconciliationProviders,
     ReconcileRoomHandler,
-    DecideDriftHandler,
+    ResolveMassDeletionHoldHandler,
     GetDriftHandler,
     ListVendorRoomsHandler,
     DriftHealthCheck,

@@ -5,7 +5,7 @@ import type { OwnershipAsOf, Page } from '#ledger'
 import { RequireScopes } from '#platform'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import type { IndexLag } from '../infrastructure/read-consistency.service.js'
-import { PageAsOfDto } from './dto/page-as-of.dto.js'
+import { PointInTimePageDto } from './dto/page-as-of.dto.js'
 import { ListOwnershipsQuery } from './queries/list-ownerships.handler.js'
 
 @ApiTags('queries')
@@ -20,7 +20,7 @@ export class AccountsController {
     description:
       'Items are sorted by `since`, newest first. With `at`, only the rooms owned at that time are returned. With `at` or `knownAt`, items are sorted by room ID, and a page may be short or empty. Keep reading until `nextCursor` is null.',
   })
-  async listOwnerships(@Param('account') account: string, @Query() options: PageAsOfDto): Promise<Page<OwnershipAsOf> & IndexLag> {
+  async listOwnerships(@Param('account') account: string, @Query() options: PointInTimePageDto): Promise<Page<OwnershipAsOf> & IndexLag> {
     return unwrapOrThrow(await this.queryBus.execute(new ListOwnershipsQuery(account, options)))
   }
 }

@@ -21,7 +21,7 @@ const maxWaitSeconds = 30
  * Injects the `CommandContext` of the request.
  * @throws Problem 400 for an invalid `Idempotency-Key` or `If-Match`. An invalid `Prefer` is ignored, as RFC 7240 requires.
  */
-export const Context = createParamDecorator((_: unknown, context: ExecutionContext): CommandContext => {
+export const CurrentCommandContext = createParamDecorator((_: unknown, context: ExecutionContext): CommandContext => {
   const { headers, requester } = context.switchToHttp().getRequest<AuthenticatedRequest>()
   const idempotencyKey = headers['idempotency-key'] as string | undefined
   if (idempotencyKey !== undefined && !/^[\x21-\x7e]{1,255}$/.test(idempotencyKey)) {

@@ -4,9 +4,9 @@ import { ApiHeader, ApiOperation, ApiTags } from '@nestjs/swagger'
 import type { FastifyReply } from 'fastify'
 import { RequireScopes } from '#platform'
 import type { Operation } from '#room'
-import { unwrapOrThrow, type ApiRefusal } from '../common/errors/refusals.js'
+import { unwrapOrThrow, type ApiErrorResult } from '../common/errors/refusals.js'
 import { RoomIdParam } from '../common/path-parameter.js'
-import { appliedPreferences, Context, type CommandContext } from './command-context.js'
+import { appliedPreferences, CurrentCommandContext, type CommandContext } from './command-context.js'
 import { ChangeOwnerCommand } from './commands/change-owner.handler.js'
 import { CreateRoomCommand } from './commands/create-room.handler.js'
 import { DestroyRoomCommand } from './commands/destroy-room.handler.js'
@@ -44,7 +44,7 @@ export class RoomCommandsController {
   @ApiOperation({ summary: 'Create a room' })
   async createRoom(
     @Body() { roomId, reason, ...settings }: CreateRoomDto,
-    @Context() context: CommandContext,
+    @CurrentCommandContext() context: CommandContext,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<PresentedOperation> {
     const result = await this.commandBus.execute(new CreateRoomCommand(roomId, settings, reason, context))
@@ -56,7 +56,7 @@ export class RoomCommandsController {
   async updateRoom(
     @RoomIdParam() roomId: string,
     @Body() { reason, ...info }: UpdateRoomDto,
-    @Context() context: CommandContext,
+    @CurrentCommandContext() context: CommandContext,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<PresentedOperation> {
     const result = await this.commandBus.execute(new UpdateRoomCommand(roomId, info, reason, context))
@@ -68,7 +68,7 @@ export class RoomCommandsController {
   async changeOwner(
     @RoomIdParam() roomId: string,
     @Body() { newOwner, reason }: ChangeOwnerDto,
-    @Context() context: CommandContext,
+    @CurrentCommandContext() context: CommandContext,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<PresentedOperation> {
     const result = await this.commandBus.execute(new ChangeOwnerCommand(roomId, newOwner, reason, context))
@@ -80,7 +80,7 @@ export class RoomCommandsController {
   async destroyRoom(
     @RoomIdParam() roomId: string,
     @Query() { reason }: DestroyRoomDto,
-    @Context() context: CommandContext,
+    @CurrentCommandContext() context: CommandContext,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<PresentedOperation> {
     const result = await this.commandBus.execute(new DestroyRoomCommand(roomId, reason, context))
@@ -92,7 +92,7 @@ export class RoomCommandsController {
  * Sets the status and headers for an operation: 200 if it is confirmed, or 202 if it is still pending.
  * @throws Problem if the service or the vendor rejected the command.
  */
-const respondWithOperation = (reply: FastifyReply, result: Operation | ApiRefusal): PresentedOperation => {
+const respondWithOperation = (reply: FastifyReply, result: Operation | ApiErrorResult): PresentedOperation => {
   const operation: Operation = unwrapOrThrow(result)
   if (operation.status === 'rejected') {
     throw rejectedOperationProblem(operation)

@@ -11,7 +11,7 @@ import { GetRoomHistoryDto } from './dto/get-room-history.dto.js'
 import { GetRoomDto } from './dto/get-room.dto.js'
 import { ListOperationsDto } from './dto/list-operations.dto.js'
 import { ListRoomsDto } from './dto/list-rooms.dto.js'
-import { PageAsOfDto } from './dto/page-as-of.dto.js'
+import { PointInTimePageDto } from './dto/page-as-of.dto.js'
 import { listEtag, roomEtag } from '../common/etags.js'
 import { GetOwnerTrailQuery } from './queries/get-owner-trail.handler.js'
 import { GetRoomHistoryQuery, type HistoryPage } from './queries/get-room-history.handler.js'
@@ -66,7 +66,7 @@ export class RoomQueriesController {
 
   @Get(':roomId/owners')
   @ApiOperation({ summary: "Get a room's owner trail, in chronological order" })
-  async getRoomOwners(@RoomIdParam() roomId: string, @Query() options: PageAsOfDto): Promise<SerializedJson<OwnersPage>> {
+  async getRoomOwners(@RoomIdParam() roomId: string, @Query() options: PointInTimePageDto): Promise<SerializedJson<OwnersPage>> {
     return unwrapOrThrow(await this.queryBus.execute(new GetOwnerTrailQuery(roomId, options)))
   }
 

@@ -10,7 +10,7 @@ import {
   fastifyOptions,
   guardRoutes,
   isIpInRanges,
-  useAbsoluteLocations,
+  useAbsoluteLocationHeaders,
   NestLoggerAdapter,
   observeRequests,
   registerStrictJson,
@@ -56,7 +56,7 @@ export const createApp = async (options: InfrastructureOptions): Promise<App> =>
   const fastify = app.getHttpAdapter().getInstance()
   registerRequestChecks(fastify, createConsoleNotFoundHook(consoleDirectory, basePath))
   if (basePath !== '') {
-    useAbsoluteLocations(fastify, settings.publicUrl!)
+    useAbsoluteLocationHeaders(fastify, settings.publicUrl!)
   }
   installAuthentication(app, settings)
   registerStrictJson(fastify)

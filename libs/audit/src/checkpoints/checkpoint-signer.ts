@@ -9,7 +9,7 @@ import { formatCheckpoint } from '../notes/checkpoint.js'
 import { signNote } from '../notes/sign.js'
 import type { NoteVerifier } from '../notes/verifier.js'
 import type { CheckpointSink } from './sink.js'
-import { CheckpointRefused, createContinuityCheck, type CheckpointRefusalKind } from './continuity.js'
+import { CheckpointRefused, createContinuityCheck, type SigningRefusalReason } from './continuity.js'
 import { openCheckpointStream, type SignedCheckpoint } from './checkpoint-stream.js'
 import { createSinkPublisher } from './sink-publisher.js'
 
@@ -49,7 +49,7 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
    */
   let largest: SignedCheckpoint | undefined
   let sinkReachedAt: string | undefined
-  let refused: { readonly kind: CheckpointRefusalKind; readonly reason: string } | undefined
+  let refused: { readonly kind: SigningRefusalReason; readonly reason: string } | undefined
 
   const dueInMs = (): number => (last ? Date.parse(last.createdAt) + intervalMs - Date.parse(now()) : 0)
 

@@ -9,13 +9,13 @@ import type { Checkpoint } from '../notes/checkpoint.js'
  * - `key-replaced`: another signing key was adopted while this process was running.
  * - `behind`: the Merkle tree did not catch up with the log in time.
  */
-export type CheckpointRefusalKind = 'inconsistent' | 'sink-away' | 'key-replaced' | 'behind'
+export type SigningRefusalReason = 'inconsistent' | 'sink-away' | 'key-replaced' | 'behind'
 
 /** The message is shown to operators, so it must not contain secrets. */
 export class CheckpointRefused extends Error {
   override readonly name = 'CheckpointRefused'
   constructor(
-    readonly kind: CheckpointRefusalKind,
+    readonly kind: SigningRefusalReason,
     message: string,
   ) {
     super(message)

@@ -20,7 +20,7 @@ type EventContent = Pick<RecordedEvent, 'stream' | 'type' | 'data' | 'metadata'>
 export const hasExportFilter = (filter: ExportFilter): boolean => Object.values(filter).some((value) => value !== undefined)
 
 /** Returns true if `roomId` is the only filter. Such an export must contain the room's revisions without gaps. */
-export const selectsWholeRoom = ({ roomId, ...others }: ExportFilter): boolean => roomId !== undefined && !hasExportFilter(others)
+export const isRoomOnlyFilter = ({ roomId, ...others }: ExportFilter): boolean => roomId !== undefined && !hasExportFilter(others)
 
 /** Tests an event against the filter. An event without `occurredAt` never matches a filter that has a time range. */
 export const matchesExportFilter = (

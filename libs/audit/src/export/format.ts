@@ -69,15 +69,16 @@ export const formatSealBody = (
   events: number,
   linesHash: Uint8Array,
   hints: Uint8Array,
-): string => [origin, `export 1 of ${size} leaves`, `events ${events}`, `sha256 ${toBase64(linesHash)}`, formatLeavesLine(hints)].join('\n')
+): string =>
+  [origin, `export 1 of ${size} leaves`, `events ${events}`, `sha256 ${toBase64(linesHash)}`, formatLeafDigestLine(hints)].join('\n')
 
-export const formatLeavesLine = (hints: Uint8Array): string => `leaves ${toBase64(sha256(hints))}\n`
+export const formatLeafDigestLine = (hints: Uint8Array): string => `leaves ${toBase64(sha256(hints))}\n`
 
 /** The length in bytes of a hint, which is a truncated leaf hash. The last line of an export lists one hint per event. */
 const hintSize = 4
 
 /** Collects the truncated hash (hint) of each leaf. The list needs only four bytes of memory per event. */
-export const createLeafHintList = () => {
+export const createLeafHashPrefixList = () => {
   let buffer = new Uint8Array(1024 * hintSize)
   let length = 0
   return {

@@ -1,6 +1,6 @@
 export { hasExportFilter, type ExportFilter } from './filter.js'
 export { formatExportRow, type ExportFooter, type ExportHeader, type ExportRow } from './format.js'
 export * from './verify/index.js'
-export { readVerifyPage, readVerifyProgram } from './verify-program.js'
+export { readVerifierPage, readVerifierScript } from './verify-program.js'
 export { csvColumns, writeCsv } from './write/csv.js'
 export { ResumePointNotFound, writeNdjson } from './write/write-export.js'

@@ -1,4 +1,4 @@
-import { openProjector, openDerivedFileReader, type Projector, type ProjectorOptions } from '#index/derived'
+import { openProjector, openReadModelReader, type Projector, type ProjectorOptions } from '#index/derived'
 import { buildConsistencyProof, buildInclusionProof } from '../merkle/proofs.js'
 import { computeRoot, getStoredNodeIndex } from '../merkle/tree.js'
 import { auditTables, createStoredTreeWriter, createStoredTreeReader } from './stored-tree.js'
@@ -29,7 +29,7 @@ export const openAuditLogWriter = (options: AuditLogOptions): Promise<Projector>
  * @param writer The projector from `openAuditLogWriter`. Closing the reader also closes it.
  */
 export const openAuditLogReader = (writer: Projector, { streams, ...options }: AuditLogOptions) => {
-  const { read, status, ...controls } = openDerivedFileReader(writer, options, createStoredTreeReader)
+  const { read, status, ...controls } = openReadModelReader(writer, options, createStoredTreeReader)
   return {
     ...controls,
     streams,

@@ -1,6 +1,6 @@
 import type { EventStore, RecordedEvent } from '#store'
 import type { CheckpointStream } from '../checkpoints/checkpoint-stream.js'
-import { isStreamCovered } from '../leaf.js'
+import { isAuditedStream } from '../leaf.js'
 import type { AuditLog } from './audit-log.js'
 
 interface FindEventDeps {
@@ -28,7 +28,7 @@ export const findEventById = async ({ store, log, checkpoints }: FindEventDeps, 
       if (event.id === eventId) {
         return event
       }
-      if (isStreamCovered(log.streams, event.stream) && !isBeforeTarget(event)) {
+      if (isAuditedStream(log.streams, event.stream) && !isBeforeTarget(event)) {
         break
       }
     }

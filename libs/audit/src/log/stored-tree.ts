@@ -1,11 +1,11 @@
 import type { DatabaseSync } from 'node:sqlite'
 import type { RecordedEvent, RewriteSummary } from '#store'
-import { createLogCheckpointWriter, type DerivedFileSchema } from '#index/derived'
+import { createLogCheckpointWriter, type ReadModelSchema } from '#index/derived'
 import { inTransaction } from '#store/sqlite-file'
-import { isStreamCovered, toMerkleLeaf } from '../leaf.js'
+import { isAuditedStream, toMerkleLeaf } from '../leaf.js'
 import { createIncrementalTree, hashLeaf, hashSize, isNonNegativeInteger, countStoredNodes } from '../merkle/tree.js'
 
-export const auditTables: DerivedFileSchema = {
+export const auditTables: ReadModelSchema = {
   formatVersion: 1,
   tables: `
   CREATE TABLE tree (size INTEGER NOT NULL) STRICT;
@@ -93,7 +93,7 @@ export const createStoredTreeWriter = (db: DatabaseSync, streams: readonly strin
         const storedCount = countStoredNodes(tree.size())
         const nodes: Buffer[] = []
         for (const event of events) {
-          if (!isStreamCovered(streams, event.stream)) {
+          if (!isAuditedStream(streams, event.stream)) {
             continue
           }
           addLeafIndex.run(toEventKey(event.id), tree.size())

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import type { JsonObject, RecordedEvent } from '#store'
 import { toMerkleLeaf } from '#audit'
 import { describeVerdict, formatVerifierMessage, writeCsv, writeNdjson, type ExportFilter, type ExportRow } from '../../src/export/index.js'
-import { createErasedLineTable } from '../../src/export/verify/erasures.js'
+import { createErasedEventIndex } from '../../src/export/verify/erasures.js'
 import { ErasedAfterCheckpoint } from '../../src/export/write/select-leaves.js'
 import {
   redactEvent,
@@ -148,7 +148,7 @@ describe('an export of a ledger with erased events', () => {
   })
 
   it('matches thousands of erased events to their erasure records, and lists unmatched lines in order', () => {
-    const lines = createErasedLineTable()
+    const lines = createErasedEventIndex()
     const hashes = Array.from({ length: 5_000 }, (_, n) => hash('sha256', String(n), 'buffer'))
     for (const [n, hash] of hashes.entries()) {
       lines.add(hash, n + 2)

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { expect, onTestFinished } from 'vitest'
 import type { EventStore, EventToAppend } from '#store'
 import { openSqliteEventStore } from '#store/sqlite'
-import { adoptKey, hashLeaf, isStreamCovered, toMerkleLeaf, createNoteVerifier, type AuditLog } from '../../src/index.js'
+import { adoptKey, hashLeaf, isAuditedStream, toMerkleLeaf, createNoteVerifier, type AuditLog } from '../../src/index.js'
 import type { AuditLogOptions } from '../../src/log/audit-log.js'
 import { buildTree } from '../fixtures.js'
 import { openAuditLog } from './open-audit-log.js'
@@ -48,13 +48,13 @@ export const appendToStreams = async (store: EventStore, ...streams: string[]): 
 
 /** Computes the root from a plain read of the whole log, independently of the stored tree. */
 export const computeExpectedRoot = async (store: EventStore): Promise<{ size: number; root: Buffer }> => {
-  const events = (await Array.fromAsync(store.readAll())).filter(({ stream }) => isStreamCovered(streams, stream))
+  const events = (await Array.fromAsync(store.readAll())).filter(({ stream }) => isAuditedStream(streams, stream))
   return { size: events.length, root: buildTree(events.map((event) => Buffer.from(toMerkleLeaf(event).leaf))).tree.root() }
 }
 
 export const computeExpectedLeafHashes = async (store: EventStore): Promise<Buffer[]> =>
   (await Array.fromAsync(store.readAll()))
-    .filter(({ stream }) => isStreamCovered(streams, stream))
+    .filter(({ stream }) => isAuditedStream(streams, stream))
     .map((event) => hashLeaf(toMerkleLeaf(event).leaf))
 
 /** Starts an audit log for the store, and stops it when the test finishes. */

@@ -2,7 +2,7 @@ import { KeyedMutex } from '#async'
 import { createNonRoomEvent, ConcurrencyExhausted, AggregateStore, type EventStore, type Json, type JsonObject } from '#store'
 import { feedStart, type LocateCursorResult, type FeedLocation } from '../cursor.js'
 import {
-  checkRegistration,
+  checkConsumerRegistration,
   evolveConsumerRegistry,
   type ConsumerRegistration,
   type ConsumerRegistry,
@@ -40,7 +40,7 @@ interface Progress<Location = string> {
  * Why a consumer's cursor could not be moved. `unknown` means that no consumer has this name. Cursor errors refer to its stored cursors.
  */
 type MoveProblem = 'unknown' | 'backwards' | 'beyond-delivery' | Extract<LocateCursorResult, { ok: false }>['problem']
-export type ConsumerMoveResult = ({ readonly ok: true } & Progress) | { readonly ok: false; readonly problem: MoveProblem }
+export type ConsumerProgressResult = ({ readonly ok: true } & Progress) | { readonly ok: false; readonly problem: MoveProblem }
 /** The consumer's new progress, the reason why it cannot move, or undefined if nothing changes. */
 type MoveDecision = Progress | MoveProblem | undefined
 
@@ -96,7 +96,7 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
     return result.ok ? result.revision : undefined
   }
 
-  const move = (name: string, type: string, decide: (progress: Progress) => Promise<MoveDecision>): Promise<ConsumerMoveResult> =>
+  const move = (name: string, type: string, decide: (progress: Progress) => Promise<MoveDecision>): Promise<ConsumerProgressResult> =>
     mutex.runExclusive(name, async () => {
       for (let attempt = 0; attempt < maxAttempts; attempt += 1) {
         const consumer = await find(name)
@@ -123,7 +123,7 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
     name: string,
     type: string,
     decide: (progress: Progress<FeedLocation>) => MoveDecision,
-  ): Promise<ConsumerMoveResult> =>
+  ): Promise<ConsumerProgressResult> =>
     move(name, type, async ({ acked, delivered }) => {
       const from = await locate(acked)
       const to = delivered === acked ? from : await locate(delivered)
@@ -159,7 +159,7 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
       const { name, from, cursor, target, push, createdBy: by } = request
       const data = { name, from, cursor, ...(types && { types }), ...(target && { target, push }), by }
       const handled = await registry.handle(streams.registry, (state) => {
-        const result = checkRegistration(state, { ...request, types })
+        const result = checkConsumerRegistration(state, { ...request, types })
         return { events: result === 'new' ? [createEvent('ConsumerRegistered', data)] : [], result }
       })
       return handled.result
@@ -203,7 +203,7 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
      *   ignored, because the events in between still have to be delivered.
      * @throws StoreUnavailable
      */
-    markDelivered: (name: string, upTo: FeedLocation, from: FeedLocation = feedStart): Promise<ConsumerMoveResult> =>
+    markDelivered: (name: string, upTo: FeedLocation, from: FeedLocation = feedStart): Promise<ConsumerProgressResult> =>
       moveByPosition(name, 'ConsumerDelivered', ({ acked, delivered }) =>
         upTo.position > delivered.position && from.position <= delivered.position
           ? { acked: acked.cursor, delivered: upTo.cursor }
@@ -213,7 +213,7 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
      * Acknowledges every event up to a location.
      * @throws StoreUnavailable
      */
-    acknowledge: (name: string, upTo: FeedLocation): Promise<ConsumerMoveResult> =>
+    acknowledge: (name: string, upTo: FeedLocation): Promise<ConsumerProgressResult> =>
       moveByPosition(name, 'ConsumerAcknowledged', ({ acked, delivered }) => {
         if (upTo.position < acked.position) {
           return 'backwards'
@@ -228,7 +228,7 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
      * location are delivered again, and earlier deliveries can no longer be acknowledged.
      * @throws StoreUnavailable
      */
-    seek: (name: string, { cursor }: FeedLocation): Promise<ConsumerMoveResult> =>
+    seek: (name: string, { cursor }: FeedLocation): Promise<ConsumerProgressResult> =>
       move(name, 'ConsumerMoved', async ({ acked, delivered }) =>
         acked === cursor && delivered === cursor ? undefined : { acked: cursor, delivered: cursor },
       ),

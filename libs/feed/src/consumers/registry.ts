@@ -57,7 +57,7 @@ export const getConsumerOwner = ({ createdBy }: Pick<ConsumerRegistration, 'crea
 }
 
 /** Checks whether a consumer can be registered. If the name is taken, returns `same` for identical settings and `exists` otherwise. */
-export const checkRegistration = (
+export const checkConsumerRegistration = (
   registry: ConsumerRegistry,
   { name, from, cursor, types, target, createdBy }: RegistrationRequest,
 ): 'new' | 'same' | 'exists' | 'too-many' | 'too-many-of-one' => {

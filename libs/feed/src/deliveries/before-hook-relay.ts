@@ -1,6 +1,6 @@
 import { Agent, request } from 'undici'
 import type { ForwardedCallback } from './callback-source.js'
-import { getForwardTargetName, appendQuery } from './forward-target.js'
+import { getForwardTargetName, appendQueryString } from './forward-target.js'
 import type { ForwardResult } from './best-effort-forwarder.js'
 
 /** The vendor waits 2 s for our response. The timeout covers connecting, sending, and reading the whole response. */
@@ -83,7 +83,7 @@ export class BeforeHookRelay {
 }
 
 const post = async ({ url, agent }: Target, { query, headers, body }: ForwardedCallback, signal: AbortSignal): Promise<HookResponse> => {
-  const response = await request(appendQuery(url, query), { dispatcher: agent, method: 'POST', headers, body, signal })
+  const response = await request(appendQueryString(url, query), { dispatcher: agent, method: 'POST', headers, body, signal })
   const responseBody = await readBody(response.body)
   if (response.statusCode > 599) {
     throw new Error(`${response.statusCode} is not a valid HTTP status.`)

@@ -6,15 +6,15 @@ import {
   toCallbackCursor,
   readEventAtCursor,
   callbackStartCursor,
-  locateCallback,
+  resolveCallbackCursor,
   toDisplayCursor,
   type CallbackSourceDeps,
   type ForwardedCallback,
 } from './callback-source.js'
 import { createDeliveryClient } from './delivery-client.js'
 import { updateDeliveryState, runDeliveryLoop, getDeliveryState } from './delivery-loop.js'
-import { listFailingLanes } from './delivery-state.js'
-import { getForwardTargetName, appendQuery } from './forward-target.js'
+import { listFailingDeliveryLanes } from './delivery-state.js'
+import { getForwardTargetName, appendQueryString } from './forward-target.js'
 import { SharedPause } from './shared-pause.js'
 import { skipDelivery, type SkipFailureReason } from './skip.js'
 
@@ -41,7 +41,7 @@ export const createCallbackForwarder = ({ urls, consumers, instanceId, logger, o
     const name = getForwardTargetName(url)
     const client = createDeliveryClient(undefined)
     const send = ({ query, headers, body }: ForwardedCallback, timeoutMs?: number) =>
-      client.post(appendQuery(url, query), headers, body, { timeoutMs })
+      client.post(appendQueryString(url, query), headers, body, { timeoutMs })
     const bestEffort = createBestEffortForwarder(send, (result) => onAttempt?.(name, result), shutdown.signal)
     return { url, name, client, send, bestEffort }
   })
@@ -157,7 +157,7 @@ export const createCallbackForwarder = ({ urls, consumers, instanceId, logger, o
     list: () =>
       Array.fromAsync(readTargetStates(), async ({ name, url, state }) => {
         const waiting = []
-        for (const { lane, after, since, failures, retryAt, why } of listFailingLanes(state)) {
+        for (const { lane, after, since, failures, retryAt, why } of listFailingDeliveryLanes(state)) {
           waiting.push({ stream: lane, next: await findNextCallback(after, lane), since, failures, retryAt, answer: why })
         }
         const { attempts = [] } = state
@@ -197,7 +197,7 @@ export const createCallbackForwarder = ({ urls, consumers, instanceId, logger, o
       }
       return updateDeliveryState(consumers, name, (state) =>
         skipDelivery(state, event, {
-          locate: (to) => locateCallback(sourceDeps, to),
+          locate: (to) => resolveCallbackCursor(sourceDeps, to),
           after: (position) => store.readAll({ after: position, prefixes }),
           rest: () => store.readStream(event.stream, { from: event.revision + 1 }),
           now: new Date().toISOString(),

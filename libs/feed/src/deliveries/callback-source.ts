@@ -45,7 +45,7 @@ export const readEventAtCursor = async (store: EventStore, cursor: string): Prom
  * Resolves a callback cursor to a log position. If the event is no longer in its stream, this falls back to an earlier position based on
  * the cursor's time. Returns undefined if the event is missing and the cursor has no time.
  */
-export const locateCallback = async ({ store, since }: CallbackSourceDeps, cursor: string): Promise<bigint | undefined> => {
+export const resolveCallbackCursor = async ({ store, since }: CallbackSourceDeps, cursor: string): Promise<bigint | undefined> => {
   if (cursor === callbackStartCursor) {
     return -1n
   }
@@ -65,7 +65,7 @@ export const createCallbackSource = (deps: CallbackSourceDeps): DeliverySource<F
     if (cursor === lastRead.cursor) {
       return lastRead.position
     }
-    const position = await locateCallback(deps, cursor)
+    const position = await resolveCallbackCursor(deps, cursor)
     if (position === undefined) {
       throw new Error(`Callback ${cursor} is not in the ledger`)
     }

@@ -5,9 +5,12 @@ import { ConcurrencyExhausted, pauseFor, type JsonObject } from '#store'
 import { isSuccessResponse, type PostResult } from './delivery-client.js'
 import type { DeliveryItem, DeliveryOutcome } from './delivery-source.js'
 import { createDeliveryState, isTargetThrottled, type DeliveryState } from './delivery-state.js'
-import { hasMaxWaitingLanes, runPusher, type PusherOptions } from './pusher.js'
+import { hasTooManyWaitingLanes, runPusher, type PusherOptions } from './pusher.js'
 
-/** The stored record of one delivery attempt. */
+/**
+ * The stored record of one delivery attempt.
+ * @schemaName Attempt
+ */
 export interface DeliveryAttempt {
   /** When the attempt started, in RFC 3339 format. */
   readonly at: string
@@ -126,7 +129,7 @@ export const runDeliveryLoop = async <Payload>(signal: AbortSignal, options: Del
     if (Object.values(state.lanes).some(isRetryDue)) {
       return true
     }
-    if (hasMaxWaitingLanes(state)) {
+    if (hasTooManyWaitingLanes(state)) {
       return false
     }
     return (await source.read({ after: state.place, limit: 1, waitMs: 0, signal })).items.length > 0

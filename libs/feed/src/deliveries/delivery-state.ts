@@ -14,7 +14,7 @@ export interface FailureStreak {
  * A lane is the ordered delivery queue of one stream. A lane is waiting when it has fallen behind, usually after a failed delivery. The
  * main cursor moves on without it, and the skipped items form the lane's backlog, which is read again later.
  */
-export interface WaitingLane extends FailureStreak {
+export interface WaitingDeliveryLane extends FailureStreak {
   /** The cursor up to which this stream's items have been delivered. */
   readonly after: string
   /** The revision of the last item in the backlog, or -1 if the backlog is empty. */
@@ -27,7 +27,7 @@ export interface WaitingLane extends FailureStreak {
 export interface DeliveryState {
   /** The main cursor. Every item up to it has been delivered, except for the backlogs tracked in `lanes`. */
   readonly place: string
-  readonly lanes: Readonly<Record<string, WaitingLane>>
+  readonly lanes: Readonly<Record<string, WaitingDeliveryLane>>
   /** The ID of the instance that owns the deliveries. If it is null, any instance may take ownership. */
   readonly by: string | null
   /** No requests are sent until this RFC 3339 time, because the target responded with `Retry-After`. */
@@ -43,14 +43,14 @@ export const createDeliveryState = (place: string): DeliveryState => ({ place, l
  * their items will be read again from the main cursor. Retaining them could stall deliveries: their items may be far ahead, and reading
  * pauses while too many lanes are waiting.
  */
-export const getLanesWithBacklog = ({ lanes }: DeliveryState): DeliveryState['lanes'] =>
+export const getDeliveryLanesWithBacklog = ({ lanes }: DeliveryState): DeliveryState['lanes'] =>
   Object.fromEntries(Object.entries(lanes).filter(([, { waiting }]) => waiting > 0))
 
 /**
  * Creates the retry state for a stream that has fallen behind. Its first attempt is due immediately.
  * @param after The cursor up to which the stream's items have been delivered.
  */
-export const createWaitingLane = (after: string, now: string): WaitingLane => ({
+export const createWaitingDeliveryLane = (after: string, now: string): WaitingDeliveryLane => ({
   after,
   upTo: -1,
   waiting: 0,
@@ -83,7 +83,7 @@ export const expediteRetriesAfterOutage = (state: DeliveryState, downSince: numb
 })
 
 /** Lists the lanes (per-stream delivery queues) whose last delivery failed, starting with the oldest failure. */
-export const listFailingLanes = ({ lanes }: DeliveryState): readonly (WaitingLane & { readonly lane: string })[] =>
+export const listFailingDeliveryLanes = ({ lanes }: DeliveryState): readonly (WaitingDeliveryLane & { readonly lane: string })[] =>
   Object.entries(lanes)
     .filter(([, { failures }]) => failures > 0)
     .map(([lane, waitingLane]) => ({ ...waitingLane, lane }))

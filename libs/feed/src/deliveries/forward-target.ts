@@ -5,4 +5,4 @@ export const getForwardTargetName = (url: string): string =>
   `${new URL(url).host.replaceAll(/[^\w.-]/g, '-')}-${createHash('sha256').update(url).digest('hex').slice(0, 8)}`
 
 /** Appends the query string of the vendor's request to the URL of a forwarding target. */
-export const appendQuery = (url: string, query: string): string => url + (query && (url.includes('?') ? '&' : '?') + query)
+export const appendQueryString = (url: string, query: string): string => url + (query && (url.includes('?') ? '&' : '?') + query)

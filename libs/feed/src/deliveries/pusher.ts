@@ -37,7 +37,7 @@ const pageSize = 500
 const maxConcurrentLanes = 32
 /** When this many streams are behind, no new items are sent until some of them catch up. This bounds the size of the stored state. */
 const maxWaitingLanes = 100
-export const hasMaxWaitingLanes = ({ lanes }: DeliveryState): boolean => Object.keys(lanes).length >= maxWaitingLanes
+export const hasTooManyWaitingLanes = ({ lanes }: DeliveryState): boolean => Object.keys(lanes).length >= maxWaitingLanes
 /** How often to check whether a retry is due. */
 const tickIntervalMs = 250
 /** The longest interval between saves while deliveries are in flight. Other instances take over if the saves stop. */
@@ -159,7 +159,7 @@ export const runPusher = async <Payload>(
         continue
       }
       const waitingLane = state.lanes[lane]
-      const isReady = waitingLane ? waitingLane.waiting === 0 && waitingLane.retryAt <= now : !hasMaxWaitingLanes(state)
+      const isReady = waitingLane ? waitingLane.waiting === 0 && waitingLane.retryAt <= now : !hasTooManyWaitingLanes(state)
       const firstLane = selected[0]?.lane ?? lane
       const canJoinBatch = lane === firstLane || !(isolatedLanes.has(lane) || isolatedLanes.has(firstLane))
       if (isReady && canJoinBatch) {
@@ -216,7 +216,7 @@ export const runPusher = async <Payload>(
       }
       occupyLanes(new Set(items.map(({ lane }) => lane)), deliver(items))
     }
-    if (tracker.pending.size < pageSize && !hasMaxWaitingLanes(tracker.state())) {
+    if (tracker.pending.size < pageSize && !hasTooManyWaitingLanes(tracker.state())) {
       readCapacity.resolve()
     }
   }

@@ -1,5 +1,5 @@
 import type { RecordedEvent } from '#store'
-import { getLanesWithBacklog, createWaitingLane, type DeliveryState } from './delivery-state.js'
+import { getDeliveryLanesWithBacklog, createWaitingDeliveryLane, type DeliveryState } from './delivery-state.js'
 
 /** The event to skip, usually one that the target keeps rejecting. All earlier events in its stream are skipped too. */
 interface SkippedEvent extends Pick<RecordedEvent, 'stream' | 'revision' | 'position'> {
@@ -18,7 +18,7 @@ interface SkipOptions {
 }
 
 /** Limits how many other streams a skip may move past. Each of them needs its own stored cursor so that its events are still delivered. */
-export const maxStreamsPassedBySkip = 200
+export const maxStreamsDeferredPerSkip = 200
 
 /** `lost` means that the main cursor cannot be resolved. `too-far` means that the skip would move past too many other streams. */
 export type SkipFailureReason = 'lost' | 'too-far'
@@ -40,14 +40,14 @@ export const skipDelivery = async (
     return 'lost'
   }
   const isAhead = position > currentPosition
-  const lanes = new Map(Object.entries(getLanesWithBacklog(state)))
+  const lanes = new Map(Object.entries(getDeliveryLanesWithBacklog(state)))
   if (isAhead) {
-    const maxLanes = lanes.size + maxStreamsPassedBySkip + 1
+    const maxLanes = lanes.size + maxStreamsDeferredPerSkip + 1
     for await (const event of after(currentPosition)) {
       if (event.position > position) {
         break
       }
-      const lane = lanes.get(event.stream) ?? createWaitingLane(state.place, now)
+      const lane = lanes.get(event.stream) ?? createWaitingDeliveryLane(state.place, now)
       if (event.revision > lane.upTo) {
         lanes.set(event.stream, { ...lane, upTo: event.revision, waiting: lane.waiting + 1 })
       }
@@ -70,7 +70,7 @@ export const skipDelivery = async (
     }
   }
   if (remaining > 0) {
-    lanes.set(stream, { ...createWaitingLane(cursor, now), upTo: lane.upTo, waiting: remaining })
+    lanes.set(stream, { ...createWaitingDeliveryLane(cursor, now), upTo: lane.upTo, waiting: remaining })
   } else {
     lanes.delete(stream)
   }

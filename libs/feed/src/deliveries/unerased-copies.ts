@@ -13,7 +13,7 @@ interface UnerasedCopiesDeps {
  * Returns instructions that tell the operator how to delete the copies of an account's data that an erasure cannot remove.
  * @throws StoreUnavailable
  */
-export const listUnerasedCopies = async ({ consumers, webhooks, keepsOriginals }: UnerasedCopiesDeps): Promise<readonly string[]> => {
+export const listManualErasureSteps = async ({ consumers, webhooks, keepsOriginals }: UnerasedCopiesDeps): Promise<readonly string[]> => {
   const [allConsumers, allWebhooks] = await Promise.all([consumers.list(), webhooks.list()])
   const unnotifiedReaders = [
     ...allConsumers.filter(excludesErasures).map(({ name }) => `consumer ${name}`),

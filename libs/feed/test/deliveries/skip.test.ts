@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { maxStreamsPassedBySkip, skipDelivery } from '../../src/deliveries/skip.js'
+import { maxStreamsDeferredPerSkip, skipDelivery } from '../../src/deliveries/skip.js'
 import { createDeliveryState, type DeliveryState } from '../../src/deliveries/delivery-state.js'
 
 const now = '2026-03-26T17:29:16.000Z'
@@ -55,8 +55,10 @@ describe('skipping the delivery of an event', () => {
 
   it('fails if the cursor cannot be resolved or the skip would pass too many other rooms', async () => {
     expect(await log.skip(createDeliveryState('99'), 1)).toBe('lost')
-    const wide = createLog(Array.from({ length: maxStreamsPassedBySkip + 2 }, (_, n) => `room-${n}`))
-    expect(await wide.skip(createDeliveryState('start'), maxStreamsPassedBySkip + 1)).toBe('too-far')
-    expect(await wide.skip(createDeliveryState('start'), maxStreamsPassedBySkip)).toMatchObject({ place: String(maxStreamsPassedBySkip) })
+    const wide = createLog(Array.from({ length: maxStreamsDeferredPerSkip + 2 }, (_, n) => `room-${n}`))
+    expect(await wide.skip(createDeliveryState('start'), maxStreamsDeferredPerSkip + 1)).toBe('too-far')
+    expect(await wide.skip(createDeliveryState('start'), maxStreamsDeferredPerSkip)).toMatchObject({
+      place: String(maxStreamsDeferredPerSkip),
+    })
   })
 })

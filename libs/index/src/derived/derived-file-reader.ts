@@ -1,7 +1,7 @@
 import { DatabaseSync } from 'node:sqlite'
 import { StoreUnavailable } from '#store'
 import { isSqliteCorruptionError, acquireFileSwapLock } from '#store/sqlite-file'
-import type { DerivedFileOptions } from './derived-file.js'
+import type { ReadModelFileOptions } from './derived-file.js'
 import type { Projector } from './projector.js'
 
 /**
@@ -9,9 +9,9 @@ import type { Projector } from './projector.js'
  * @param projector writes the file. Stopping the reader also stops the projector.
  * @param createReader prepares the queries. It is called again whenever the file has been replaced.
  */
-export const openDerivedFileReader = <Reader>(
+export const openReadModelReader = <Reader>(
   projector: Projector,
-  { file, store, logger }: DerivedFileOptions,
+  { file, store, logger }: ReadModelFileOptions,
   createReader: (db: DatabaseSync) => Reader,
 ) => {
   let connection: { readonly db: DatabaseSync; readonly reader: Reader; readonly fileId: string } | undefined

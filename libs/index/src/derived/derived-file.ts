@@ -15,14 +15,14 @@ import {
 import { isBuiltFromStore, logCheckpointTable, readLogCheckpoint } from './log-checkpoint.js'
 
 /** The tables of a read-model database, not including the checkpoint table. */
-export interface DerivedFileSchema {
+export interface ReadModelSchema {
   /** Increment this whenever the tables or their contents change. A file with a different version is rebuilt. */
   readonly formatVersion: number
   /** The SQL that creates the tables. */
   readonly tables: string
 }
 
-export interface DerivedFileOptions {
+export interface ReadModelFileOptions {
   /** The path of the file. The file and its directory are created if missing. Only one process can have it open. */
   readonly file: string
   readonly store: EventLog
@@ -36,12 +36,12 @@ export interface DerivedFileOptions {
  * @throws StoreUnavailable
  * @throws Error if another process has the file open, or its directory is not writable
  */
-export const openDerivedFile = async (options: DerivedFileOptions, schema: DerivedFileSchema) => {
+export const openReadModelFile = async (options: ReadModelFileOptions, schema: ReadModelSchema) => {
   const { file } = options
   mkdirSync(dirname(file), { recursive: true })
   using cleanup = new DisposableStack()
   cleanup.use(lockDerivedFile(file))
-  let db = (await openIfUsable(options, schema)) ?? createDerivedFile(file, schema)
+  let db = (await openIfUsable(options, schema)) ?? createReadModelFile(file, schema)
   const resources = cleanup.move()
   return {
     get db() {
@@ -52,7 +52,7 @@ export const openDerivedFile = async (options: DerivedFileOptions, schema: Deriv
       if (db.isOpen) {
         db.close()
       }
-      db = createDerivedFile(file, schema)
+      db = createReadModelFile(file, schema)
     },
     /** @param isTrusted if false, the next start runs a full integrity check */
     close: (isTrusted: boolean): void => {
@@ -80,7 +80,7 @@ const lockDerivedFile = (file: string): Disposable => {
 }
 
 /** Returns undefined if the file is missing or must be rebuilt. */
-const openIfUsable = async ({ file, store, logger }: DerivedFileOptions, schema: DerivedFileSchema): Promise<DatabaseSync | undefined> => {
+const openIfUsable = async ({ file, store, logger }: ReadModelFileOptions, schema: ReadModelSchema): Promise<DatabaseSync | undefined> => {
   if (!existsSync(file)) {
     return undefined
   }
@@ -110,7 +110,7 @@ const openIfUsable = async ({ file, store, logger }: DerivedFileOptions, schema:
 }
 
 /** Returns the reason why the file must be rebuilt, or undefined if it is usable. */
-const findRebuildReason = async (db: DatabaseSync, file: string, { formatVersion, tables }: DerivedFileSchema, store: EventLog) => {
+const findRebuildReason = async (db: DatabaseSync, file: string, { formatVersion, tables }: ReadModelSchema, store: EventLog) => {
   const pragma = (name: string): unknown => Object.values(db.prepare(`PRAGMA ${name}`).get() ?? {})[0]
   // The caller must hold the lock, because the shutdown marker of an open file belongs to the process that opened it.
   const version = pragma('user_version')
@@ -137,7 +137,7 @@ const describeSchema = (db: DatabaseSync): string =>
   JSON.stringify(db.prepare('SELECT name, sql FROM sqlite_schema WHERE sql IS NOT NULL ORDER BY name').all())
 
 /** Creates a read-model database with empty tables, deleting any existing file at that path. */
-export const createDerivedFile = (file: string, { formatVersion, tables }: DerivedFileSchema): DatabaseSync => {
+export const createReadModelFile = (file: string, { formatVersion, tables }: ReadModelSchema): DatabaseSync => {
   using _ = acquireFileSwapLock()
   for (const suffix of ['', '-wal', '-shm', '-journal', '-seal']) {
     rmSync(file + suffix, { force: true })

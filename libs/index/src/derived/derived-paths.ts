@@ -2,20 +2,20 @@ import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 
 /** Returns the path of a read-model database. They all share one directory, which is safe to delete while the service is stopped. */
-export const derivedFilePath = (dataDir: string, name: string): string => join(dataDir, 'derived', `${name}.db`)
+export const getReadModelFilePath = (dataDir: string, name: string): string => join(dataDir, 'derived', `${name}.db`)
 
 /** Moves read-model databases into the `derived` directory. Earlier releases stored them directly in the data directory. */
-export const moveLegacyDerivedFiles = (dataDir: string, names: readonly string[]): void => {
+export const moveLegacyReadModelFiles = (dataDir: string, names: readonly string[]): void => {
   for (const name of names) {
     const legacyPath = join(dataDir, `${name}.db`)
     if (!existsSync(legacyPath)) {
       continue
     }
-    const shouldMove = !existsSync(derivedFilePath(dataDir, name))
+    const shouldMove = !existsSync(getReadModelFilePath(dataDir, name))
     mkdirSync(join(dataDir, 'derived'), { recursive: true })
     for (const suffix of ['-seal', '-wal', '-shm', '']) {
       if (shouldMove && existsSync(legacyPath + suffix)) {
-        renameSync(legacyPath + suffix, derivedFilePath(dataDir, name) + suffix)
+        renameSync(legacyPath + suffix, getReadModelFilePath(dataDir, name) + suffix)
       } else {
         rmSync(legacyPath + suffix, { force: true })
       }
@@ -24,8 +24,8 @@ export const moveLegacyDerivedFiles = (dataDir: string, names: readonly string[]
 }
 
 /** Deletes a read-model database and its companion files from both the current and the legacy location. */
-export const removeDerivedFile = (dataDir: string, name: string): void => {
-  for (const path of [join(dataDir, `${name}.db`), derivedFilePath(dataDir, name)]) {
+export const removeReadModelFile = (dataDir: string, name: string): void => {
+  for (const path of [join(dataDir, `${name}.db`), getReadModelFilePath(dataDir, name)]) {
     for (const suffix of ['-seal', '-wal', '-shm', '-lock', '']) {
       rmSync(path + suffix, { force: true })
     }

@@ -2,9 +2,9 @@ import { randomUUID } from 'node:crypto'
 import type { DatabaseSync } from 'node:sqlite'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Backoff, KeyedMutex } from '#async'
-import { markPersonalData, LogReplaced, pauseFor, type RecordedEvent, type RewriteSummary } from '#store'
+import { markErrorAsSensitive, LogReplaced, pauseFor, type RecordedEvent, type RewriteSummary } from '#store'
 import { isSqliteCorruptionError } from '#store/sqlite-file'
-import { openDerivedFile, type DerivedFileOptions, type DerivedFileSchema } from './derived-file.js'
+import { openReadModelFile, type ReadModelFileOptions, type ReadModelSchema } from './derived-file.js'
 import type { ProjectorStatus, Projector } from './projector.js'
 import { readLogCheckpoint } from './log-checkpoint.js'
 import { createPositionTracker } from './position-tracker.js'
@@ -19,7 +19,7 @@ const compactionCatchUpTimeoutMs = 10_000
 const walCheckpointPages = { following: 1_000, catchingUp: 15_000 }
 
 /** Applies events to the tables of a read-model database. */
-export interface DerivedFileWriter {
+export interface ReadModelWriter {
   /** Applies the events and saves the last one as the checkpoint, in one transaction. */
   writeBatch(events: readonly RecordedEvent[]): void | Promise<void>
   /** See `Projector.rewrite`. When this is called, every event up to the checkpoint has been applied. */
@@ -28,7 +28,7 @@ export interface DerivedFileWriter {
   remove?(streams: readonly string[]): void
 }
 
-export interface ProjectorOptions extends DerivedFileOptions {
+export interface ProjectorOptions extends ReadModelFileOptions {
   /** The maximum number of events per transaction. Default: 2,000. Larger batches use more memory and are barely faster. */
   readonly batchSize?: number
   /** Called after each status change. */
@@ -36,8 +36,8 @@ export interface ProjectorOptions extends DerivedFileOptions {
 }
 
 /**
- * Opens a projector. Once started, it keeps a read-model database (see `openDerivedFile`) up to date with the event log. Use
- * `openDerivedFileReader` to query the database.
+ * Opens a projector. Once started, it keeps a read-model database (see `openReadModelFile`) up to date with the event log. Use
+ * `openReadModelReader` to query the database.
  * @param prefixes selects the streams that the file is built from
  * @param createWriter is called again whenever the file has been replaced
  * @throws StoreUnavailable
@@ -45,12 +45,12 @@ export interface ProjectorOptions extends DerivedFileOptions {
  */
 export const openProjector = async (
   options: ProjectorOptions,
-  schema: DerivedFileSchema,
+  schema: ReadModelSchema,
   prefixes: readonly string[],
-  createWriter: (db: DatabaseSync) => DerivedFileWriter,
+  createWriter: (db: DatabaseSync) => ReadModelWriter,
 ): Promise<Projector> => {
   const { store, batchSize = 2_000, onStatusChange, logger } = options
-  const file = await openDerivedFile(options, schema)
+  const file = await openReadModelFile(options, schema)
   let writer = createWriter(file.db)
   let status: ProjectorStatus = { position: readLogCheckpoint(file.db)?.position ?? -1n, caughtUp: false, fileId: randomUUID() }
   const tracker = createPositionTracker(status.position, store.wakeFollowers)
@@ -222,7 +222,7 @@ export const openProjector = async (
         await rewrite(change).catch((error: unknown) => {
           replace()
           logger?.warn(
-            { file: options.file, err: markPersonalData(error) },
+            { file: options.file, err: markErrorAsSensitive(error) },
             `Could not apply rewritten events to ${options.file}. Rebuilding it from the event log`,
           )
         })

@@ -21,7 +21,7 @@ export type ProjectorThreadMessage =
  * @param logDestination is the destination for the thread's logger. It passes each line to the main thread's logger.
  * @param onStatusChange must be called after each change of a projector's status
  */
-export type OpenProjectors = (logDestination: DestinationStream, onStatusChange: (name: string) => void) => Promise<ProjectorHost>
+export type ProjectorHostFactory = (logDestination: DestinationStream, onStatusChange: (name: string) => void) => Promise<ProjectorHost>
 
 interface ProjectorHost {
   readonly projectors: Readonly<Record<string, Projector>>
@@ -35,7 +35,7 @@ const toCloneable = (error: unknown): Pick<Error, 'name' | 'message' | 'stack'> 
     : { name: '', message: errorMessageOf(error) }
 
 /** The worker side of `startProjectorThread`. Opens the projectors and handles the requests that arrive on the port. */
-export const serveProjectors = (port: MessagePort, open: OpenProjectors): void => {
+export const serveProjectors = (port: MessagePort, open: ProjectorHostFactory): void => {
   const send = (message: ProjectorThreadMessage): void => port.postMessage(message)
   const respond = (id: number, result: Promise<unknown>) =>
     result.then(

@@ -3,7 +3,7 @@ import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promi
 import type { Logger } from 'pino'
 import { createAppendOnce, pauseFor, StoreUnavailable, type AppendOnce, type EventStore, type EventToAppend } from '#store'
 import type { EnvelopeContext } from '../envelope.js'
-import { toRawCallbackEvent, rawCallbackStreamOf, type NonFactCallback, type BeforeHookResponse } from './raw-callback.js'
+import { toRawCallbackEvent, getRawCallbackStreamName, type PassthroughCallback, type BeforeHookResponse } from './raw-callback.js'
 
 const retryDelayMs = 1_000
 /** Limits memory use during a store outage. Measured in characters of JSON. */
@@ -43,7 +43,7 @@ export class BeforeHookRecorder {
   }
 
   /** Queues the hook as a new event, even if an identical hook is already stored. */
-  record(hook: NonFactCallback, { status, body }: BeforeHookResponse): void {
+  record(hook: PassthroughCallback, { status, body }: BeforeHookResponse): void {
     const response = { status, body: body.slice(0, maxResponseLength).toWellFormed() }
     const event = toRawCallbackEvent(this.stamp, { ...hook, occurrence: randomUUID(), response })
     const size = JSON.stringify(event).length
@@ -51,7 +51,7 @@ export class BeforeHookRecorder {
       this.droppedCount += 1
       return
     }
-    this.queue.add({ stream: rawCallbackStreamOf(hook), event, size, isRetry: false })
+    this.queue.add({ stream: getRawCallbackStreamName(hook), event, size, isRetry: false })
     this.queueSize += size
     this.draining ??= this.drain()
   }

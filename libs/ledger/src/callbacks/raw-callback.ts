@@ -1,7 +1,7 @@
 import type { EventToAppend, JsonObject } from '#store'
 import { cloudRecordingChangedCommand, type ParsedCallback } from '#live-engine'
 import { deriveId, createSalt, type EnvelopeContext } from '../envelope.js'
-import { keptCallbackPrefix, quarantinePrefix } from '../streams.js'
+import { allowlistedCallbackStreamPrefix, quarantinePrefix } from '../streams.js'
 
 /** The HTTP response that was sent to the vendor for a before-hook callback. */
 export type BeforeHookResponse = { readonly status: number; readonly body: string }
@@ -17,19 +17,19 @@ export interface BeforeHookDetails {
  * A callback that is stored as is instead of becoming a room event. Either `LIVE_CALLBACK_KEEP` lists its command, or the parser did not
  * recognize it.
  */
-export type NonFactCallback = Extract<ParsedCallback, { kind: 'kept' | 'unrecognised' }> & BeforeHookDetails
+export type PassthroughCallback = Extract<ParsedCallback, { kind: 'kept' | 'unrecognised' }> & BeforeHookDetails
 
-export const isNonFactCallback = (callback: ParsedCallback): callback is NonFactCallback =>
+export const isPassthroughCallback = (callback: ParsedCallback): callback is PassthroughCallback =>
   callback.kind === 'kept' || callback.kind === 'unrecognised'
 
 /** Returns the name of the stream that stores the callback. Each callback type (`command`) has its own stream. */
-export const rawCallbackStreamOf = ({ kind, command }: NonFactCallback): string =>
-  `${kind === 'kept' ? keptCallbackPrefix : quarantinePrefix}${command}`
+export const getRawCallbackStreamName = ({ kind, command }: PassthroughCallback): string =>
+  `${kind === 'kept' ? allowlistedCallbackStreamPrefix : quarantinePrefix}${command}`
 
 /** Builds the event that stores the callback. Duplicates get the same event ID, even if their JSON is formatted differently. */
 export const toRawCallbackEvent = (
   { sdkAppId, now }: EnvelopeContext,
-  { kind, callback, occurrence, response, ...data }: NonFactCallback,
+  { kind, callback, occurrence, response, ...data }: PassthroughCallback,
 ): EventToAppend => {
   const { command: commandInQuery, receivedAt, bodySha256, contentSha256 = bodySha256 } = callback
   const [category, type] = kind === 'kept' ? ['callbackKept', 'CallbackKept'] : ['callbackQuarantine', 'CallbackQuarantined']

@@ -1,19 +1,19 @@
 import { randomUUID } from 'node:crypto'
 import { createKeyedBatcher, forEachConcurrent } from '#async'
 import { createAppendOnce, chunkForAppend, StreamDeleted, type EventStore } from '#store'
-import type { CallbackFact, ParsedCallback, RawCallback } from '#live-engine'
+import type { CallbackRoomEvent, ParsedCallback, RawCallback } from '#live-engine'
 import {
   decideFacts,
   getRequestedFields,
   isBeforeHook,
   needsReconciliation,
   maxVendorClockLeadMs,
-  needsAnotherCheck,
+  needsRepeatReconciliation,
   toRoomStreamName,
   type RoomState,
 } from '#room'
 import type { RoomLedger } from '../room-ledger.js'
-import { isNonFactCallback, toRawCallbackEvent, rawCallbackStreamOf, type BeforeHookDetails } from './raw-callback.js'
+import { isPassthroughCallback, toRawCallbackEvent, getRawCallbackStreamName, type BeforeHookDetails } from './raw-callback.js'
 
 /**
  * The result of receiving a callback. `refused` means that the body was not JSON and nothing was stored. If a room event was stored,
@@ -56,7 +56,7 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
   const appendOnce = createAppendOnce(deps.store)
   const parse = (incoming: IncomingCallback): ParsedCallback & BeforeHookDetails => {
     const callback = deps.read(incoming, deps.now())
-    if (!isNonFactCallback(callback) || !isBeforeHook(incoming.command, callback.callback.body)) {
+    if (!isPassthroughCallback(callback) || !isBeforeHook(incoming.command, callback.callback.body)) {
       return callback
     }
     return { ...callback, occurrence: incoming.occurrence ?? randomUUID(), response: incoming.response }
@@ -73,7 +73,7 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
         return quarantine(facts, "the record of the room was deleted at the event store, which takes nothing under that room's id any more")
       })
     }
-    const events = callbacks.flatMap((callback) => (isNonFactCallback(callback) ? [toRawCallbackEvent(deps, callback)] : []))
+    const events = callbacks.flatMap((callback) => (isPassthroughCallback(callback) ? [toRawCallbackEvent(deps, callback)] : []))
     if (events.length > 0) {
       await appendOnce(streamOf(callbacks[0]!), events)
     }
@@ -81,10 +81,10 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
   }
 
   /** Quarantines the callbacks whose events cannot be appended to the room's stream. */
-  const quarantine = async (facts: readonly CallbackFact[], why: string): Promise<readonly CallbackReceipt[]> => {
+  const quarantine = async (facts: readonly CallbackRoomEvent[], why: string): Promise<readonly CallbackReceipt[]> => {
     for (const { callback } of facts) {
       const unrecognized = { kind: 'unrecognised', command: callback.command, why, callback } as const
-      await appendOnce(rawCallbackStreamOf(unrecognized), [toRawCallbackEvent(deps, unrecognized)])
+      await appendOnce(getRawCallbackStreamName(unrecognized), [toRawCallbackEvent(deps, unrecognized)])
     }
     return facts.map(() => ({ kind: 'quarantined', why }))
   }
@@ -127,10 +127,10 @@ export type CallbackReceiver = ReturnType<typeof createCallbackReceiver>
 /** Stores the events for one room's callbacks in order, in a single append. Returns one receipt per callback. */
 const recordFacts = async (
   { ledger, store, scheduleReconcile }: CallbackReceiverDeps,
-  facts: readonly CallbackFact[],
+  facts: readonly CallbackRoomEvent[],
 ): Promise<readonly CallbackReceipt[]> => {
   const { roomId } = facts[0]!.fact.data
-  let duplicates: ReadonlySet<CallbackFact> = new Set()
+  let duplicates: ReadonlySet<CallbackRoomEvent> = new Set()
   const {
     result: eventsByFact,
     state,
@@ -174,8 +174,8 @@ const maxReadBack = 2000
 const findRecentDuplicates = async (
   store: EventStore,
   stream: string,
-  facts: readonly CallbackFact[],
-): Promise<ReadonlySet<CallbackFact>> => {
+  facts: readonly CallbackRoomEvent[],
+): Promise<ReadonlySet<CallbackRoomEvent>> => {
   const { hasEvent } = store
   if (hasEvent) {
     return new Set(facts.filter(({ id }) => hasEvent(stream, id)))
@@ -195,7 +195,7 @@ const findRecentDuplicates = async (
 const needsCheck = (state: RoomState, appended: readonly string[]): boolean =>
   needsReconciliation(state) ||
   hasUnconfirmedCreateFields(state, appended) ||
-  (state.facts.some(({ type }) => type === 'RoomObserved') && appended.some((id) => needsAnotherCheck(state, id)))
+  (state.facts.some(({ type }) => type === 'RoomObserved') && appended.some((id) => needsRepeatReconciliation(state, id)))
 
 /**
  * Returns true if a callback has just confirmed a room's creation but omitted some of the requested fields. For example, the creation
@@ -214,12 +214,12 @@ const streamOf = (callback: ParsedCallback): string => {
   if (callback.kind === 'fact') {
     return toRoomStreamName(callback.fact.fact.data.roomId)
   }
-  return isNonFactCallback(callback) ? rawCallbackStreamOf(callback) : ''
+  return isPassthroughCallback(callback) ? getRawCallbackStreamName(callback) : ''
 }
 
 /** Returns the number of characters in the callback's stored body and request. */
 const sizeOf = (callback: ParsedCallback): number => {
-  if (callback.kind !== 'fact' && !isNonFactCallback(callback)) {
+  if (callback.kind !== 'fact' && !isPassthroughCallback(callback)) {
     return 0
   }
   const evidence = callback.kind === 'fact' ? callback.fact.callback : callback.callback

@@ -6,17 +6,17 @@ const driftStream = 'drift'
  * Limits the room IDs per mass-deletion hold, to keep the event below EventStoreDB's 1 MB limit. Any remaining rooms go into a new hold
  * after the current one is resolved.
  */
-export const maxRoomsPerHold = 5_000
+export const maxRoomsPerMassDeletion = 5_000
 /**
  * An administrator's approval of a mass deletion expires after this long. Rooms that have not been rechecked by then need a new approval.
  */
 const acceptanceTtlMs = 24 * 3_600_000
 
-export const driftDecisions = ['accept', 'discard'] as const
-export type DriftDecision = (typeof driftDecisions)[number]
+export const massDeletionDecisions = ['accept', 'discard'] as const
+export type MassDeletionDecision = (typeof massDeletionDecisions)[number]
 
 /** The drift scan's results at the time it was paused because too many rooms were missing. */
-export interface DriftFindings {
+export interface MissingRoomFindings {
   /** The number of rooms that the vendor reported as not found. */
   readonly missing: number
   /** The number of rooms that were checked in the preceding hour. */
@@ -31,20 +31,20 @@ export interface DriftFindings {
  * `held`: too many rooms are missing, so none are marked as destroyed until an administrator approves or discards the deletion.
  * `accepted`: the deletion was approved. Each room is checked again, and is marked as destroyed if it is still missing.
  */
-export interface DriftState {
+export interface DriftScanState {
   readonly state: 'running' | 'held' | 'accepted'
   /** The latest mass-deletion hold, or null if there has never been one. */
-  readonly hold: (DriftFindings & { readonly since: string }) | null
+  readonly hold: (MissingRoomFindings & { readonly since: string }) | null
   /** The administrator's decision on the latest mass-deletion hold, or null if there is no decision yet. */
-  readonly decision: { readonly decision: DriftDecision; readonly at: string; readonly by: JsonObject } | null
+  readonly decision: { readonly decision: MassDeletionDecision; readonly at: string; readonly by: JsonObject } | null
 }
 
-const initialState: DriftState = { state: 'running', hold: null, decision: null }
+const initialState: DriftScanState = { state: 'running', hold: null, decision: null }
 
-const evolve = (state: DriftState, { type, data, metadata }: RecordedEvent): DriftState => {
+const evolve = (state: DriftScanState, { type, data, metadata }: RecordedEvent): DriftScanState => {
   const at = String(metadata['recordedAt'])
   if (type === 'DriftHeld') {
-    return { state: 'held', hold: { since: at, ...(data as unknown as DriftFindings) }, decision: null }
+    return { state: 'held', hold: { since: at, ...(data as unknown as MissingRoomFindings) }, decision: null }
   }
   if (type === 'DriftResumed') {
     return { ...state, state: 'running' }
@@ -52,7 +52,7 @@ const evolve = (state: DriftState, { type, data, metadata }: RecordedEvent): Dri
   if (type !== 'DriftDecided') {
     return state
   }
-  const { decision, by } = data as { decision: DriftDecision; by: JsonObject }
+  const { decision, by } = data as { decision: MassDeletionDecision; by: JsonObject }
   return { ...state, state: decision === 'accept' ? 'accepted' : 'running', decision: { decision, at, by } }
 }
 
@@ -61,18 +61,18 @@ const evolve = (state: DriftState, { type, data, metadata }: RecordedEvent): Dri
  * event store, so it survives restarts and is shared by all instances.
  * @param now returns the current time in RFC 3339 format
  */
-export const createDriftHold = (store: EventStore, now: () => string) => {
-  const aggregate = new AggregateStore<DriftState>({
+export const createMassDeletionHold = (store: EventStore, now: () => string) => {
+  const aggregate = new AggregateStore<DriftScanState>({
     store,
     initialState: () => initialState,
     evolve: (state, events) => events.reduce(evolve, state),
   })
-  const applyExpiry = (state: DriftState): DriftState =>
+  const applyExpiry = (state: DriftScanState): DriftScanState =>
     state.state === 'accepted' && Date.parse(now()) - Date.parse(state.decision!.at) > acceptanceTtlMs
       ? { ...state, state: 'running' }
       : state
   /** Appends the event only if the current state is `from`. Returns true if it was appended. */
-  const transition = async (from: DriftState['state'], type: string, data: JsonObject, since?: string): Promise<boolean> => {
+  const transition = async (from: DriftScanState['state'], type: string, data: JsonObject, since?: string): Promise<boolean> => {
     const { result } = await aggregate.handle(driftStream, (state) => {
       const applies = applyExpiry(state).state === from && (since === undefined || since === state.hold?.since)
       return { events: applies ? [createNonRoomEvent(type, data, now())] : [], result: applies }
@@ -82,13 +82,13 @@ export const createDriftHold = (store: EventStore, now: () => string) => {
 
   return {
     /** @throws StoreUnavailable */
-    read: async (): Promise<DriftState> => applyExpiry((await aggregate.load(driftStream)).state),
+    read: async (): Promise<DriftScanState> => applyExpiry((await aggregate.load(driftStream)).state),
     /**
      * Starts a mass-deletion hold. Returns false if another instance has already started one.
      * @throws StoreUnavailable
      */
-    hold: ({ roomIds, looked }: Omit<DriftFindings, 'missing'>): Promise<boolean> => {
-      const includedIds = roomIds.slice(0, maxRoomsPerHold)
+    hold: ({ roomIds, looked }: Omit<MissingRoomFindings, 'missing'>): Promise<boolean> => {
+      const includedIds = roomIds.slice(0, maxRoomsPerMassDeletion)
       return transition('running', 'DriftHeld', { missing: includedIds.length, looked, roomIds: includedIds })
     },
     /**
@@ -97,7 +97,7 @@ export const createDriftHold = (store: EventStore, now: () => string) => {
      * @returns false if that hold is not waiting for a decision
      * @throws StoreUnavailable
      */
-    decide: (decision: DriftDecision, by: Requester, since?: string): Promise<boolean> =>
+    decide: (decision: MassDeletionDecision, by: Requester, since?: string): Promise<boolean> =>
       transition('held', 'DriftDecided', { decision, by: { ...by } }, since),
     /**
      * Changes the state from `accepted` back to `running`.
@@ -106,4 +106,4 @@ export const createDriftHold = (store: EventStore, now: () => string) => {
     resume: (): Promise<boolean> => transition('accepted', 'DriftResumed', {}),
   }
 }
-export type DriftHold = ReturnType<typeof createDriftHold>
+export type MassDeletionHold = ReturnType<typeof createMassDeletionHold>

@@ -2,7 +2,7 @@ import { backoffDelay, PeriodicTask } from '#async'
 import type { RoomIndex } from '#index'
 import { pauseFor } from '#store'
 import { decideObservation, type DecidedEvent, type Observation, getOpenOperations, type RecordedFact, type RoomState } from '#room'
-import { reconcileInBackground, type BackgroundCheckDeps } from '../reconciliation/reconcile-room.js'
+import { reconcileInBackground, type BackgroundReconciliationDeps } from '../reconciliation/reconcile-room.js'
 import type { MassDeletionGuard } from './mass-deletion-guard.js'
 
 /**
@@ -18,7 +18,8 @@ const decideDrift = (state: RoomState, observation: Observation): readonly Decid
 
 const isEmpty = (value: unknown): boolean => value === '' || value === 0 || (Array.isArray(value) && value.length === 0)
 
-export interface DriftScanDeps extends Omit<BackgroundCheckDeps, 'mayRecordAsGone'>, Pick<RoomIndex, 'activeRooms' | 'randomActiveRoom'> {
+export interface DriftScanDeps
+  extends Omit<BackgroundReconciliationDeps, 'mayRecordAsGone'>, Pick<RoomIndex, 'activeRooms' | 'randomActiveRoom'> {
   /** The number of rooms to check per second. It can be fractional. 0 disables the scan. */
   readonly rate: number
   /** Returns true while the operation reconciler is responsible for checking the room. */

@@ -1,4 +1,4 @@
-import { maxRoomsPerHold, type DriftHold, type DriftState, type DriftFindings } from './drift-hold.js'
+import { maxRoomsPerMassDeletion, type MassDeletionHold, type DriftScanState, type MissingRoomFindings } from './drift-hold.js'
 import { createMissingRoomTracker, missingRoomThreshold } from './missing-rooms.js'
 
 /** The cache lifetime for each status of the mass-deletion hold. The status is always reloaded before a room is marked as destroyed. */
@@ -13,7 +13,7 @@ const roundsToSurvey = 2
  * connected to the wrong application. The guard then pauses the drift scan until an administrator approves or discards the deletion.
  * @param onHeld is called when this instance detects a new mass-deletion hold
  */
-export const createMassDeletionGuard = (hold: DriftHold, onHeld: (findings: DriftFindings) => void) => {
+export const createMassDeletionGuard = (hold: MassDeletionHold, onHeld: (findings: MissingRoomFindings) => void) => {
   let tracker = createMissingRoomTracker()
   /** Missing rooms that are checked again before any other room. They are marked as destroyed if they are still missing. */
   let recheckQueue: string[] = []
@@ -22,13 +22,13 @@ export const createMassDeletionGuard = (hold: DriftHold, onHeld: (findings: Drif
    * destroyed.
    */
   let survey: { readonly since: number; roundsLeft: number } | undefined
-  let state: DriftState['state'] = 'running'
+  let state: DriftScanState['state'] = 'running'
   /** The rooms whose deletion an administrator has approved. */
   let acceptedRoomIds: ReadonlySet<string> = new Set()
   let lastVersion = ''
   let refreshedAt = -Infinity
 
-  const refresh = async (): Promise<DriftState['state']> => {
+  const refresh = async (): Promise<DriftScanState['state']> => {
     const { hold: latestHold, decision, ...current } = await hold.read()
     const version = [latestHold?.since, decision?.at, current.state].join()
     refreshedAt = performance.now()
@@ -47,7 +47,7 @@ export const createMassDeletionGuard = (hold: DriftHold, onHeld: (findings: Drif
   }
   const isSurveyComplete = (): boolean =>
     survey !== undefined &&
-    (survey.roundsLeft === 0 || performance.now() - survey.since > maxSurveyMs || tracker.unconfirmed.size >= maxRoomsPerHold)
+    (survey.roundsLeft === 0 || performance.now() - survey.since > maxSurveyMs || tracker.unconfirmed.size >= maxRoomsPerMassDeletion)
   const queueCredibleRooms = (): void => {
     if (!survey) {
       recheckQueue.push(...tracker.takeCredible())

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
-import type { Observation, UnchangedCheck } from '#room'
+import type { Observation, UnchangedRoomObservation } from '#room'
 
 /**
  * Each entry takes a few hundred bytes. Eviction is safe. If a change to that room is later found without a callback, its time is just
@@ -15,10 +15,10 @@ const toKey = (roomId: string): string => hash('sha256', roomId, 'base64')
  * Caches the last time that reconciliation found each room unchanged, because no event is written in that case. If a later reconciliation
  * check finds a change, the cached time is stored as the change's `occurredAfter`.
  */
-export class UnchangedCheckCache {
-  private readonly checks = new LRUCache<string, UnchangedCheck>({ maxSize: maxRooms, sizeCalculation: () => 1 })
+export class UnchangedRoomCache {
+  private readonly checks = new LRUCache<string, UnchangedRoomObservation>({ maxSize: maxRooms, sizeCalculation: () => 1 })
 
-  get(roomId: string): UnchangedCheck | undefined {
+  get(roomId: string): UnchangedRoomObservation | undefined {
     return this.checks.get(toKey(roomId))
   }
 

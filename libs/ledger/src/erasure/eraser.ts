@@ -2,10 +2,10 @@ import { randomBytes, randomUUID } from 'node:crypto'
 import { rewriteCursor, type Json, type JsonObject, type RecordedEvent, type EventReplacement } from '#store'
 import { tryParseJson } from '#formats'
 import type { CallbackEvidence } from '#room'
-import { isStreamCovered } from '#audit'
+import { isAuditedStream } from '#audit'
 import type { BeforeHookResponse } from '../callbacks/raw-callback.js'
-import { evidenceStreams } from '../streams.js'
-import { createErasureMark } from './erasure-recorder.js'
+import { merkleTreeStreams } from '../streams.js'
+import { createErasureMetadata } from './erasure-recorder.js'
 
 interface Erasure {
   readonly erasureId: string
@@ -110,7 +110,7 @@ export const createEraser = ({ erasureId, account, alias }: Erasure, ids = new M
   }
   /** A pre-filter that takes a tenth of the time of the full check. Most events do not contain the account in any form. */
   const mayNameAccount = ({ stream, type, data, metadata }: RecordedEvent): boolean => {
-    if (!needsNoEscaping || type === 'SubjectErased' || !isStreamCovered(evidenceStreams, stream)) {
+    if (!needsNoEscaping || type === 'SubjectErased' || !isAuditedStream(merkleTreeStreams, stream)) {
       return true
     }
     const text = JSON.stringify([stream, data, metadata])
@@ -142,7 +142,7 @@ export const createEraser = ({ erasureId, account, alias }: Erasure, ids = new M
     }
     const renamed = { ...before, ...redacted, id: ids.get(id) ?? id, stream: replaceInStreamName(stream) }
     // Streams outside the Merkle tree have no salt and no proofs, so the event can simply be replaced.
-    if (!isStreamCovered(evidenceStreams, stream)) {
+    if (!isAuditedStream(merkleTreeStreams, stream)) {
       return { before, after: renamed }
     }
     const callbackFields = callback !== undefined && {
@@ -153,7 +153,7 @@ export const createEraser = ({ erasureId, account, alias }: Erasure, ids = new M
     const after = {
       ...renamed,
       data: remainingResponse ? { ...remainingData, response: remainingResponse } : remainingData,
-      metadata: { ...redacted.metadata, ...callbackFields, erasure: createErasureMark(erasureId, before) },
+      metadata: { ...redacted.metadata, ...callbackFields, erasure: createErasureMetadata(erasureId, before) },
     }
     return { before, after }
   }

@@ -9,10 +9,10 @@ import { erasuresStream } from '../streams.js'
 const maxEventsPerRecord = 500
 
 /** Returns the ID of the erasure that redacted the event, or undefined if it was not redacted. */
-export const erasureIdOf = ({ metadata }: RecordedEvent): unknown => (metadata['erasure'] as JsonObject | undefined)?.['id']
+export const getErasureId = ({ metadata }: RecordedEvent): unknown => (metadata['erasure'] as JsonObject | undefined)?.['id']
 
 /** Builds `metadata.erasure` for a redacted event. It carries the original commitment, so the event's Merkle leaf does not change. */
-export const createErasureMark = (erasureId: string, before: RecordedEvent): JsonObject => {
+export const createErasureMetadata = (erasureId: string, before: RecordedEvent): JsonObject => {
   const { commitment } = JSON.parse(toMerkleLeaf(before).leaf) as { readonly commitment: string }
   // The erasure record contains a hash of the redacted event. If the event is erased again, this random nonce is replaced. The old hash
   // then cannot be used to guess the newly erased data.
@@ -22,7 +22,7 @@ export const createErasureMark = (erasureId: string, before: RecordedEvent): Jso
 const hashRedactedEvent = (event: RecordedEvent): string => hash('sha256', toMerkleLeaf(event).content, 'base64')
 
 /** Returns the hashes of the redacted events that a `SubjectErased` event lists. Returns an empty array for other events. */
-export const redactedHashesOf = ({ metadata }: RecordedEvent): readonly string[] =>
+export const getRedactedEventHashes = ({ metadata }: RecordedEvent): readonly string[] =>
   (metadata['remains'] as readonly string[] | undefined) ?? []
 
 /**
@@ -67,7 +67,7 @@ export const createErasureRecorder = (
       return
     }
     const records = await Array.fromAsync(store.readStream(recordStreamOf(stream)))
-    const recordedHashes = new Set(records.filter(({ data }) => data['erasureId'] === erasureId).flatMap(redactedHashesOf))
+    const recordedHashes = new Set(records.filter(({ data }) => data['erasureId'] === erasureId).flatMap(getRedactedEventHashes))
     const missing = recordedHashes.size === 0 ? events : events.filter((event) => !recordedHashes.has(hashRedactedEvent(event)))
     await appendAll(stream, missing, erasureId, by)
   }

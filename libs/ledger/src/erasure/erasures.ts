@@ -4,21 +4,21 @@ import type { Logger } from 'pino'
 import { Backoff, KeyedMutex, PeriodicTask, type BackoffPolicy } from '#async'
 import type { Projector } from '#index/derived'
 import { roomStreamPrefix, type Requester } from '#room'
-import { markPersonalData, createAppendOnce, StoreUnavailable, type EventStore, type RecordedEvent } from '#store'
+import { markErrorAsSensitive, createAppendOnce, StoreUnavailable, type EventStore, type RecordedEvent } from '#store'
 import { deriveId, createActionMetadata, type EnvelopeContext } from '../envelope.js'
 import { erasuresStream } from '../streams.js'
 import { createEraser } from './eraser.js'
 import { ErasureJournal, type ErasureRequest, type PendingErasure } from './erasure-journal.js'
 import {
   countAccountMentions,
-  findRoomsInUse,
+  findRoomsUsingAccount,
   mentionsAccount,
   scanForAccount,
   type AccountScan,
   type ErasureCounts,
 } from './find-account.js'
-import { createErasureRecorder, erasureIdOf } from './erasure-recorder.js'
-import { rewriteAccount, type ErasureChanges } from './rewrite-account.js'
+import { createErasureRecorder, getErasureId } from './erasure-recorder.js'
+import { replaceAccountInStreams, type ErasureChanges } from './rewrite-account.js'
 import { withRewriteLock } from './rewrite-mutex.js'
 
 export type { ErasureCounts, ErasureRequest }
@@ -27,7 +27,7 @@ export const defaultErasureRetryPolicy: BackoffPolicy = { initialMs: 1_000, maxM
 /** How long an erasure request is remembered if its client has not received a successful response, in milliseconds. */
 const unconfirmedTtlMs = 3_600_000
 
-export interface ErasuresDeps {
+export interface AccountErasureServiceDeps {
   readonly store: EventStore
   readonly stamp: EnvelopeContext
   /** The read-model databases. The account must be removed from them as well as from the log. */
@@ -70,7 +70,7 @@ type ErasureResult =
  * An erasure is written to the journal, applied to the events and read models, and removed from the journal. Compaction then removes the
  * old data from the disk. Every step is idempotent. After a failure, the remaining steps are retried in the background.
  */
-export const createErasures = (deps: ErasuresDeps) => {
+export const createAccountErasureService = (deps: AccountErasureServiceDeps) => {
   const { store, stamp, derivedFiles, loadCursorEncoder, onRewritten, onErased, shutdownSignal, logger } = deps
   const { withDeliveriesPaused = (task) => task(), retryPolicy = defaultErasureRetryPolicy, takeoverCheckMs = 30_000 } = deps
   const journal = new ErasureJournal(store, stamp.now)
@@ -158,7 +158,7 @@ export const createErasures = (deps: ErasuresDeps) => {
     let rooms = 0
     let events = 0
     for (const stream of streams) {
-      const erasedEvents = (await read(stream)).filter((event) => erasureIdOf(event) === erasureId)
+      const erasedEvents = (await read(stream)).filter((event) => getErasureId(event) === erasureId)
       await recorder.appendMissing(stream, erasedEvents, erasureId, by.id)
       rooms += Number(stream.startsWith(roomStreamPrefix) && erasedEvents.length > 0)
       events += erasedEvents.length
@@ -175,7 +175,7 @@ export const createErasures = (deps: ErasuresDeps) => {
     const { streams } = await scanForAccount(store, pending, earlierScan)
     isAnyRecorded = true
     // Clear the caches before writing the `SubjectErased` events, because clients reread the erased events as soon as they receive one.
-    const currentNames = await rewriteAccount(store, pending, { streams, cutoff, changes }).finally(onRewritten)
+    const currentNames = await replaceAccountInStreams(store, pending, { streams, cutoff, changes }).finally(onRewritten)
     await recordErasure(pending, currentNames)
     // If this erasure was started by another process, its earlier changes are unknown, so the read models must be rebuilt.
     const summary = { streams: [...changes.streams], ids: [...changes.ids] }
@@ -202,7 +202,7 @@ export const createErasures = (deps: ErasuresDeps) => {
   const beginErasure = async (request: ErasureRequest, erasureId: string): Promise<ErasureResult> => {
     const { account } = request
     const scan = await scanForAccount(store, { account, erasureId })
-    const roomIds = await findRoomsInUse(store, account, scan.streams)
+    const roomIds = await findRoomsUsingAccount(store, account, scan.streams)
     if (roomIds.length > 0) {
       return { refused: 'account-in-use', roomIds }
     }
@@ -271,7 +271,7 @@ export const createErasures = (deps: ErasuresDeps) => {
       return
     }
     const delayMs = backoff.next()
-    logger.error({ err: markPersonalData(failure) }, `Could not complete an erasure. Retrying in ${delayMs / 1000} s`)
+    logger.error({ err: markErrorAsSensitive(failure) }, `Could not complete an erasure. Retrying in ${delayMs / 1000} s`)
     retryTimer = setTimeout(() => {
       retryTimer = undefined
       if (!shutdownSignal?.aborted) {
@@ -295,7 +295,7 @@ export const createErasures = (deps: ErasuresDeps) => {
     onError: (error) => {
       // Ignore store outages. The health checks already report them, and the next poll tries again.
       if (!(error instanceof StoreUnavailable)) {
-        logger.error({ err: markPersonalData(error) }, 'Could not check for abandoned erasures')
+        logger.error({ err: markErrorAsSensitive(error) }, 'Could not check for abandoned erasures')
       }
     },
   })
@@ -330,7 +330,7 @@ export const createErasures = (deps: ErasuresDeps) => {
         return result
       } catch (error) {
         scheduleRetry(error)
-        throw markPersonalData(error)
+        throw markErrorAsSensitive(error)
       }
     },
     /** Finishes the erasures that a crash has interrupted. Call this once, before serving requests. @throws StoreUnavailable */
@@ -347,4 +347,4 @@ export const createErasures = (deps: ErasuresDeps) => {
     waitForCompaction: (): Promise<void> => compactionMutex.runExclusive('compact', async () => undefined),
   }
 }
-export type Erasures = ReturnType<typeof createErasures>
+export type AccountErasureService = ReturnType<typeof createAccountErasureService>

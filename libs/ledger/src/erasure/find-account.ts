@@ -2,10 +2,10 @@ import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import { isRoomNotFound } from '#live-engine'
 import { foldRoom, isOperationOpen, readRoomEvents, parseRoomStreamName, roomStreamPrefix } from '#room'
 import type { EventStore } from '#store'
-import { emittedPrefixes } from '../streams.js'
+import { projectionStreamPrefixes } from '../streams.js'
 import { createEraser } from './eraser.js'
 import { erasureJournalStream } from './erasure-journal.js'
-import { erasureIdOf } from './erasure-recorder.js'
+import { getErasureId } from './erasure-recorder.js'
 
 /** The scan yields to the event loop after this many events. */
 const batchSize = 200
@@ -26,7 +26,7 @@ export interface AccountScan {
  * Returns true for a stream that tracks the delivery progress of a feed consumer, webhook, or callback forwarder. These streams refer to
  * other events by ID.
  */
-export const isProgressStream = (stream: string): boolean => /^(feedConsumer|webhook|forward)-/.test(stream)
+export const isDeliveryProgressStream = (stream: string): boolean => /^(feedConsumer|webhook|forward)-/.test(stream)
 
 const createMatcher = (account: string) => createEraser({ erasureId: '', account, alias: '' })
 
@@ -49,8 +49,9 @@ export const scanForAccount = async (
   await store.syncRewrites?.()
   for await (const event of store.readAll({ after: earlierScan.position })) {
     const { stream } = event
-    const isSkipped = streams.has(stream) || stream === erasureJournalStream || emittedPrefixes.some((prefix) => stream.startsWith(prefix))
-    if (!isSkipped && (isProgressStream(stream) || erasureIdOf(event) === erasureId || matcher.namesAccount(event))) {
+    const isSkipped =
+      streams.has(stream) || stream === erasureJournalStream || projectionStreamPrefixes.some((prefix) => stream.startsWith(prefix))
+    if (!isSkipped && (isDeliveryProgressStream(stream) || getErasureId(event) === erasureId || matcher.namesAccount(event))) {
       streams.add(stream)
     }
     position = event.position
@@ -69,7 +70,7 @@ export const countAccountMentions = async (store: EventStore, account: string): 
   let rooms = 0
   let events = 0
   for (const stream of streams) {
-    if (!isProgressStream(stream)) {
+    if (!isDeliveryProgressStream(stream)) {
       rooms += Number(stream.startsWith(roomStreamPrefix))
       events += matcher.eraseIn(await Array.fromAsync(store.readStream(stream))).length
     }
@@ -78,7 +79,7 @@ export const countAccountMentions = async (store: EventStore, account: string): 
 }
 
 /** Finds the rooms where the next callback or reconciliation check would store the account name again. */
-export const findRoomsInUse = async (store: EventStore, account: string, streams: Iterable<string>): Promise<readonly string[]> => {
+export const findRoomsUsingAccount = async (store: EventStore, account: string, streams: Iterable<string>): Promise<readonly string[]> => {
   const matcher = createMatcher(account)
   const roomIds: string[] = []
   for (const stream of streams) {

@@ -5,15 +5,15 @@ import { createNonRoomEvent, pauseFor, type RecordedEvent, type EventReplacement
 import { isRoomNotFound } from '#live-engine'
 import { foldRoom, isOperationOpen, readRoomEvents, toRoomStreamName } from '#room'
 import { isRefusal } from '../refusal.js'
-import { emptiedRoomPrefix, erasuresStream } from '../streams.js'
+import { expiredRoomStreamPrefix, erasuresStream } from '../streams.js'
 import { erasureJournalStream } from './erasure-journal.js'
-import { defaultErasureRetryPolicy, type ErasuresDeps } from './erasures.js'
-import { createErasureRecorder, erasureIdOf, createErasureMark, redactedHashesOf } from './erasure-recorder.js'
+import { defaultErasureRetryPolicy, type AccountErasureServiceDeps } from './erasures.js'
+import { createErasureRecorder, getErasureId, createErasureMetadata, getRedactedEventHashes } from './erasure-recorder.js'
 import { withRewriteLock } from './rewrite-mutex.js'
 import { rewriteWithRetry } from './rewrite-with-retry.js'
 
 interface RetentionDeps extends Omit<
-  ErasuresDeps,
+  AccountErasureServiceDeps,
   'loadCursorEncoder' | 'withDeliveriesPaused' | 'onErased' | 'shutdownSignal' | 'takeoverCheckMs'
 > {
   /** A room's data is removed this many days after the room was last destroyed. 0 disables retention. */
@@ -42,11 +42,11 @@ const toEmptiedEvent = (erasureId: string, stream: string, event: RecordedEvent)
   id: randomUUID(),
   type: 'Emptied',
   data: {},
-  metadata: { schema: 1, recordedAt: event.metadata['recordedAt'] ?? null, erasure: createErasureMark(erasureId, event) },
+  metadata: { schema: 1, recordedAt: event.metadata['recordedAt'] ?? null, erasure: createErasureMetadata(erasureId, event) },
 })
 
 /** Removes the data of rooms that are older than the retention period. Their Merkle leaves remain, so every proof stays valid. */
-export const createRetention = (deps: RetentionDeps) => {
+export const createRetentionService = (deps: RetentionDeps) => {
   const { store, stamp, derivedFiles, onRewritten, logger, days, roomIndex, retryPolicy = defaultErasureRetryPolicy } = deps
   const recorder = createErasureRecorder(store, stamp)
   const getCutoff = (): string => new Date(Date.parse(stamp.now()) - days * dayMs).toISOString()
@@ -86,7 +86,7 @@ export const createRetention = (deps: RetentionDeps) => {
     const changes = await rewriteWithRetry(store, async () => {
       const batch: EventReplacement[] = []
       for (const roomId of roomIds) {
-        const stream = `${emptiedRoomPrefix}${randomUUID()}`
+        const stream = `${expiredRoomStreamPrefix}${randomUUID()}`
         for (const event of await readIfExpired(roomId, before)) {
           batch.push({ before: event, after: toEmptiedEvent(erasureId, stream, event) })
         }
@@ -101,7 +101,7 @@ export const createRetention = (deps: RetentionDeps) => {
       onRewritten()
       // Write the erasure record last. If it is missing after a crash, `finishInterrupted` knows that the steps above may be incomplete.
       const emptiedEvents = changes.map(({ after }) => after).toSorted((a, b) => Number(a.position - b.position))
-      await recorder.appendAll(emptiedRoomPrefix, emptiedEvents, erasureId, 'room-ledger')
+      await recorder.appendAll(expiredRoomStreamPrefix, emptiedEvents, erasureId, 'room-ledger')
       rooms += streams.length
     }
     unfinishedBatchId = undefined
@@ -117,11 +117,11 @@ export const createRetention = (deps: RetentionDeps) => {
     const add = (erasureId: unknown, count: number): void => {
       unrecordedCounts.set(String(erasureId), (unrecordedCounts.get(String(erasureId)) ?? 0) + count)
     }
-    for await (const event of store.readAll({ prefixes: [emptiedRoomPrefix] })) {
-      add(erasureIdOf(event), 1)
+    for await (const event of store.readAll({ prefixes: [expiredRoomStreamPrefix] })) {
+      add(getErasureId(event), 1)
     }
     for await (const event of store.readStream(erasuresStream)) {
-      add(event.data['erasureId'], -redactedHashesOf(event).length)
+      add(event.data['erasureId'], -getRedactedEventHashes(event).length)
     }
     return new Set([...unrecordedCounts].filter(([, count]) => count > 0).map(([erasureId]) => erasureId))
   }
@@ -135,8 +135,8 @@ export const createRetention = (deps: RetentionDeps) => {
     }
     for (const erasureId of batchIds) {
       const events: RecordedEvent[] = []
-      for await (const event of store.readAll({ prefixes: [emptiedRoomPrefix] })) {
-        if (erasureIdOf(event) === erasureId) {
+      for await (const event of store.readAll({ prefixes: [expiredRoomStreamPrefix] })) {
+        if (getErasureId(event) === erasureId) {
           events.push(event)
         }
       }
@@ -144,7 +144,7 @@ export const createRetention = (deps: RetentionDeps) => {
         needsCompaction = true
         await Promise.all(derivedFiles.map((file) => file.rebuild()))
         onRewritten()
-        await recorder.appendMissing(emptiedRoomPrefix, events, erasureId, 'room-ledger')
+        await recorder.appendMissing(expiredRoomStreamPrefix, events, erasureId, 'room-ledger')
         rooms += new Set(events.map(({ stream }) => stream)).size
       }
       if (erasureId === unfinishedBatchId) {
@@ -229,4 +229,4 @@ export const createRetention = (deps: RetentionDeps) => {
     },
   }
 }
-export type Retention = ReturnType<typeof createRetention>
+export type RetentionService = ReturnType<typeof createRetentionService>

@@ -1,12 +1,12 @@
 import { randomUUID } from 'node:crypto'
 import { parseRoomStreamName, roomStreamPrefix } from '#room'
 import type { EventStore, RecordedEvent, EventReplacement } from '#store'
-import { claimStreamOf, erasedClaimHash } from '../operations/idempotency.js'
+import { getIdempotencyStreamName, erasedRequestHash } from '../operations/idempotency.js'
 import { planLegacyCursorRewrites } from './legacy-cursors.js'
 import { createEraser } from './eraser.js'
 import type { PendingErasure } from './erasure-journal.js'
-import { findRoomsInUse, isProgressStream } from './find-account.js'
-import { erasureIdOf } from './erasure-recorder.js'
+import { findRoomsUsingAccount, isDeliveryProgressStream } from './find-account.js'
+import { getErasureId } from './erasure-recorder.js'
 import { rewriteWithRetry } from './rewrite-with-retry.js'
 
 /**
@@ -37,8 +37,8 @@ const redactClaims = async (store: EventStore, erasedEvents: readonly RecordedEv
   await rewriteWithRetry(store, async () => {
     const claims: EventReplacement[] = []
     for (const { data } of requests) {
-      for await (const before of store.readStream(claimStreamOf(String(data['operationId'])), { limit: 1 })) {
-        const claim = { ...before.data, sha256: erasedClaimHash, roomId: data['roomId']! }
+      for await (const before of store.readStream(getIdempotencyStreamName(String(data['operationId'])), { limit: 1 })) {
+        const claim = { ...before.data, sha256: erasedRequestHash, roomId: data['roomId']! }
         claims.push({ before, after: { ...before, id: randomUUID(), data: claim } })
       }
     }
@@ -51,7 +51,7 @@ const redactClaims = async (store: EventStore, erasedEvents: readonly RecordedEv
  * @returns the current names of these streams
  * @throws StoreUnavailable
  */
-export const rewriteAccount = async (
+export const replaceAccountInStreams = async (
   store: EventStore,
   pending: PendingErasure,
   { streams, cutoff, changes }: RewriteOptions,
@@ -59,7 +59,7 @@ export const rewriteAccount = async (
   const eraser = createEraser(pending, changes.ids)
   const read = (stream: string): Promise<RecordedEvent[]> => Array.fromAsync(store.readStream(stream))
   const isResumed = cutoff > pending.position
-  const roomsInUse = isResumed ? await findRoomsInUse(store, pending.account, streams) : []
+  const roomsInUse = isResumed ? await findRoomsUsingAccount(store, pending.account, streams) : []
 
   /**
    * Reads the events to erase. A resumed erasure also covers events that were written during the interruption, such as access log entries.
@@ -75,7 +75,7 @@ export const rewriteAccount = async (
 
   const currentNames = new Set<string>()
   // Rewrite the delivery progress streams last, because they need the new IDs of the events that they refer to.
-  for (const stream of [...streams].toSorted((a, b) => Number(isProgressStream(a)) - Number(isProgressStream(b)))) {
+  for (const stream of [...streams].toSorted((a, b) => Number(isDeliveryProgressStream(a)) - Number(isDeliveryProgressStream(b)))) {
     changes.streams.add(stream)
     const rewritten = await rewriteWithRetry(store, async () => eraser.eraseIn(await readErasable(stream)))
     const currentName = rewritten[0]?.after.stream ?? stream
@@ -84,7 +84,7 @@ export const rewriteAccount = async (
     if (currentName.startsWith(roomStreamPrefix)) {
       // Reread the stream, because an earlier attempt may have rewritten its events but failed before redacting their idempotency key
       // claims.
-      const erasedEvents = (await read(currentName)).filter((event) => erasureIdOf(event) === pending.erasureId)
+      const erasedEvents = (await read(currentName)).filter((event) => getErasureId(event) === pending.erasureId)
       await redactClaims(store, erasedEvents)
     }
   }

@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { isSqliteEventStore, openSqliteEventLog } from '#store/sqlite'
 import { readLedgerIdentity } from '#ledger'
-import { describeEventStore, validateLedgerApp, type SettingProblem, type Settings } from '#platform/settings'
+import { describeEventStore, findVendorAppMismatch, type SettingProblem, type Settings } from '#platform/settings'
 
 type LedgerSettings = Pick<Settings, 'dataDir' | 'eventStore' | 'live' | 'sandbox'>
 
@@ -20,7 +20,7 @@ export const findOtherLedger = async (settings: LedgerSettings): Promise<Setting
   for (const path of new Set([...storesInDataDir, resolve(legacyLedgerPath)])) {
     const identity = isSqliteEventStore(path) ? await readIdentityAt(path, settings) : undefined
     // A sandbox ledger outside `DATA_DIR` is left over from a trial and holds no real rooms.
-    if (!identity || validateLedgerApp(identity, settings) || (identity.isSandbox && !storesInDataDir.includes(path))) {
+    if (!identity || findVendorAppMismatch(identity, settings) || (identity.isSandbox && !storesInDataDir.includes(path))) {
       continue
     }
     const remedy =

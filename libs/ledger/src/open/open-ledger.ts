@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import type { Logger } from 'pino'
 import { loadCursorCipher, StoreUnavailable } from '#store'
 import { initializeLedger, readLedgerIdentity } from '#ledger'
-import { SettingsError, validateLedgerApp, type EventStoreSettings, type Settings } from '#platform/settings'
+import { SettingsError, findVendorAppMismatch, type EventStoreSettings, type Settings } from '#platform/settings'
 import { findOtherLedger } from './find-other-ledger.js'
 import { openStore, type OpenedStore, type OpenStoreOptions } from './open-store.js'
 
@@ -30,7 +30,7 @@ export const openLedger = async (settings: Settings, logger: Logger, onWaiting?:
       await assertNoOtherLedger(settings)
     }
     const identity = { sdkAppId: settings.live.sdkAppId, isSandbox: settings.sandbox }
-    const problem = validateLedgerApp(await initializeLedger(opened.store, identity, () => new Date().toISOString()), settings)
+    const problem = findVendorAppMismatch(await initializeLedger(opened.store, identity, () => new Date().toISOString()), settings)
     if (problem) {
       throw new SettingsError([problem])
     }

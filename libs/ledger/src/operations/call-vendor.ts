@@ -9,12 +9,12 @@ import {
   type VendorAnswer,
 } from '#room'
 import { deriveId } from '../envelope.js'
-import { observeRoom, type RoomCheckDeps } from '../reconciliation/reconcile-room.js'
+import { observeRoom, type RoomReconciliationDeps } from '../reconciliation/reconcile-room.js'
 
 /** Makes the vendor REST call for a command. `permit` is the rate limit slot that was reserved for the call. */
 export type VendorCall = (permit: CallPermit) => Promise<VendorCallResult>
 
-export interface VendorCallDeps extends RoomCheckDeps {
+export interface VendorCallDeps extends RoomReconciliationDeps {
   /** Requests a reconciliation check. Called when the ledger and the vendor appear to disagree about a room. */
   readonly scheduleReconcile: (roomId: string) => void
 }

@@ -10,20 +10,20 @@ export const deriveOperationId = (requestedBy: Requester, key: string): string =
 /**
  * An erasure replaces the request hash in an idempotency key claim with this value. Reusing the key then returns the redacted operation.
  */
-export const erasedClaimHash = 'erased'
+export const erasedRequestHash = 'erased'
 
 /** Returns the name of the stream that stores an operation's idempotency key claim. */
-export const claimStreamOf = (operationId: string): string => `idempotency-${operationId}`
+export const getIdempotencyStreamName = (operationId: string): string => `idempotency-${operationId}`
 
 /**
  * Finds an operation's idempotency key claim, if there is one. `roomId` is set only after an erasure, which may have changed the room's
  * ID.
  */
-export const findClaim = async (
+export const findIdempotencyKeyClaim = async (
   store: EventStore,
   operationId: string,
 ): Promise<Partial<Record<'roomId' | 'sha256', string>> | undefined> => {
-  for await (const { data } of store.readStream(claimStreamOf(operationId), { limit: 1 })) {
+  for await (const { data } of store.readStream(getIdempotencyStreamName(operationId), { limit: 1 })) {
     return data
   }
   return undefined
@@ -46,15 +46,15 @@ export const claimIdempotencyKey = async (
   // The event ID includes the request hash. An identical request therefore counts as a retry, while a different body or `On-Behalf-Of`
   // value causes a conflict.
   const claim = createNonRoomEvent('IdempotencyKeyClaimed', { operationId, sha256 }, now(), deriveId('claim', operationId, sha256))
-  if (recorded === undefined && (await store.append(claimStreamOf(operationId), [claim], 'noStream')).ok) {
+  if (recorded === undefined && (await store.append(getIdempotencyStreamName(operationId), [claim], 'noStream')).ok) {
     return true
   }
-  const claimedHash = (await findClaim(store, operationId))?.sha256
+  const claimedHash = (await findIdempotencyKeyClaim(store, operationId))?.sha256
   // Release 9db1f1e did not include `On-Behalf-Of` in the hash, so compare it with the stored operation instead.
   if (recorded !== undefined && claimedHash === hashOf(command)) {
     return isSamePerson(recorded.requestedBy.onBehalfOf, requestedBy.onBehalfOf)
   }
-  return claimedHash === sha256 || claimedHash === erasedClaimHash
+  return claimedHash === sha256 || claimedHash === erasedRequestHash
 }
 
 /** Release 9db1f1e recorded `On-Behalf-Of` without percent-decoding it, whereas the name in a new request is decoded. */

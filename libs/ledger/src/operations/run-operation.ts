@@ -5,7 +5,7 @@ import { type OperationCommand, decideRequest, isOperationOpen, type Operation, 
 import { type EventStore, StoreUnavailable } from '#store'
 import { deriveId } from '../envelope.js'
 import { isRefusal, type Refusal } from '../refusal.js'
-import { claimIdempotencyKey, findClaim, deriveOperationId } from './idempotency.js'
+import { claimIdempotencyKey, findIdempotencyKeyClaim, deriveOperationId } from './idempotency.js'
 import { callVendorAndRecordOutcome, type VendorCallDeps, type VendorCall } from './call-vendor.js'
 
 /** Limits each room's command queue, so that commands do not wait for minutes when the vendor API hangs. */
@@ -99,7 +99,7 @@ export const createOperationRunner = (deps: OperationRunnerDeps) => {
 
   const start = async (request: OperationRequest): Promise<Operation | Refusal> => {
     const command = toCommand(request)
-    const claim = request.idempotencyKey === undefined ? undefined : await findClaim(store, command.operationId)
+    const claim = request.idempotencyKey === undefined ? undefined : await findIdempotencyKeyClaim(store, command.operationId)
     // A retry returns the stored operation without calling the vendor, so it works even if the vendor is unreachable.
     const recorded = claim && (await ledger.findOperation(claim.roomId ?? command.roomId, command.operationId))
     if (recorded) {

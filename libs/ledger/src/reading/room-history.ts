@@ -1,6 +1,6 @@
 import type { PageRequest } from '#index'
 import { decodeListCursor, encodeListCursor, type JsonObject } from '#store'
-import { hadOccurredAsOf, wasRecordedAsOf, readHistory, type HistoryFact, type RoomEvent, type AsOf } from '#room'
+import { matchesOccurredAtFilter, matchesKnownAtFilter, readHistory, type HistoryFact, type RoomEvent, type AsOf } from '#room'
 import { encodeRoomPosition } from '../envelope.js'
 import { isRefusal, type Refusal } from '../refusal.js'
 import { createRequestLookup, type RequestAttribution } from './request-lookup.js'
@@ -64,7 +64,7 @@ const buildEntries = (
 type Entry = ReturnType<typeof readHistory>[number] | ReturnType<typeof toCallEntry>
 
 const isVisibleAsOf = ({ metadata }: RoomEvent, asOf: AsOf): boolean =>
-  wasRecordedAsOf(metadata.recordedAt, asOf) && hadOccurredAsOf(metadata.occurredAt, asOf)
+  matchesKnownAtFilter(metadata.recordedAt, asOf) && matchesOccurredAtFilter(metadata.occurredAt, asOf)
 
 /** Converts a request or an outcome to a history entry. */
 const toCallEntry = ({ id, type, revision, data, metadata: { occurredAt, timeSource, recordedAt, source, actor } }: RoomEvent) => ({

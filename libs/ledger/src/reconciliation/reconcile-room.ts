@@ -4,7 +4,7 @@ import { decideObservation, isBackfilled, type Observation, type RoomState } fro
 import { deriveId } from '../envelope.js'
 import type { RoomLedger } from '../room-ledger.js'
 
-export interface RoomCheckDeps {
+export interface RoomReconciliationDeps {
   readonly live: LiveEngine
   readonly ledger: RoomLedger
   readonly now: () => string
@@ -17,7 +17,7 @@ type UnansweredCheck = { readonly outcome: 'unanswered'; readonly failure: Vendo
 
 /** Reads a room's current state from the vendor, without recording anything. */
 export const observeRoom = async (
-  { live, ledger, now }: RoomCheckDeps,
+  { live, ledger, now }: RoomReconciliationDeps,
   roomId: string,
   operationId?: string,
 ): Promise<Observation | UnansweredCheck> => {
@@ -37,13 +37,13 @@ export const observeRoom = async (
 }
 
 /** Runs a reconciliation check: reads the room from the vendor and records any change that no callback reported. */
-export const reconcileRoom = (deps: RoomCheckDeps, roomId: string) =>
+export const reconcileRoom = (deps: RoomReconciliationDeps, roomId: string) =>
   deps.roomMutex.runExclusive(roomId, async () => {
     const observation = await observeRoom(deps, roomId)
     return 'failure' in observation ? observation : recordObservation(deps, observation)
   })
 
-export interface BackgroundCheckDeps extends RoomCheckDeps {
+export interface BackgroundReconciliationDeps extends RoomReconciliationDeps {
   /** Returns true while callbacks are being imported. Rooms with imported events are not reconciled until the import ends. */
   readonly isImporting: () => Promise<boolean>
   /** Called if the room is active in the ledger but missing at the vendor. Returns true if it may be marked as destroyed. */
@@ -57,7 +57,7 @@ export interface BackgroundCheckDeps extends RoomCheckDeps {
  * @returns the outcome `skipped` if the room is not eligible, or `missing` if the vendor did not find the room and it may not be marked as
  *   destroyed yet
  */
-export const reconcileInBackground = (deps: BackgroundCheckDeps, roomId: string) =>
+export const reconcileInBackground = (deps: BackgroundReconciliationDeps, roomId: string) =>
   deps.roomMutex.runExclusive(roomId, async () => {
     const { ledger, isImporting, shouldCheck = () => true, decide, mayRecordAsGone } = deps
     const room = await ledger.loadCurrent(roomId)
@@ -78,7 +78,7 @@ export const reconcileInBackground = (deps: BackgroundCheckDeps, roomId: string)
  * Stores the differences between the ledger and the room state that the vendor returned. In the result, `adopted` is true if the ledger
  * did not know the room before, and `found` lists the new events in order.
  */
-const recordObservation = async ({ ledger }: RoomCheckDeps, observation: Observation, decide = decideObservation) => {
+const recordObservation = async ({ ledger }: RoomReconciliationDeps, observation: Observation, decide = decideObservation) => {
   const { result, state, appended } = await ledger.record(observation.roomId, (current) => ({
     events: decide(current, observation),
     result: { wasKnown: current.life !== undefined },

@@ -2,9 +2,9 @@ import type { Logger } from 'pino'
 import type { RoomIndex } from '#index'
 import type { EventStore } from '#store'
 import { createMassDeletionGuard } from '../drift/mass-deletion-guard.js'
-import { createDriftHold } from '../drift/drift-hold.js'
+import { createMassDeletionHold } from '../drift/drift-hold.js'
 import { createDriftScan, type DriftCheckResult } from '../drift/drift-scan.js'
-import type { RoomCheckDeps } from './reconcile-room.js'
+import type { RoomReconciliationDeps } from './reconcile-room.js'
 import { createOperationReconciler } from './operation-reconciler.js'
 
 /** The vendor's own timeout is 3 s (trtc 63398). After that, it no longer carries out the call. */
@@ -14,7 +14,7 @@ const promptMs = 200
 /** The drift scan skips a room for at most this long after its latest event, to give further callbacks time to arrive. */
 const maxQuietMs = 3_000
 
-export interface ReconcilerDeps extends RoomCheckDeps {
+export interface ReconcilerDeps extends RoomReconciliationDeps {
   readonly store: EventStore
   readonly roomIndex: Pick<RoomIndex, 'openOperations' | 'roomsToReconcile' | 'activeRooms' | 'randomActiveRoom'>
   readonly isImporting: () => Promise<boolean>
@@ -35,7 +35,7 @@ export interface ReconcilerDeps extends RoomCheckDeps {
  */
 export const createReconciler = (deps: ReconcilerDeps) => {
   const { store, roomIndex, now, confirmationTimeoutMs, maxCallMs, reconcileRate, onCheck, logger } = deps
-  const driftHold = createDriftHold(store, now)
+  const driftHold = createMassDeletionHold(store, now)
   const deletionGuard = createMassDeletionGuard(driftHold, ({ missing, looked }) =>
     logger.error(
       { missing, checked: looked },

@@ -1,9 +1,9 @@
 import {
-  acceptedButNotDone,
+  acceptedButNotDoneCause,
   decideObservation,
   decideOutcome,
   isAsRequested,
-  isContradicted,
+  isOperationContradicted,
   isOperationOpen,
   type DecidedEvent,
   type Observation,
@@ -12,9 +12,9 @@ import {
   type VendorAnswer,
 } from '#room'
 import { deriveId } from '../envelope.js'
-import { observeRoom, type BackgroundCheckDeps } from './reconcile-room.js'
+import { observeRoom, type BackgroundReconciliationDeps } from './reconcile-room.js'
 
-export interface ResolveOperationDeps extends BackgroundCheckDeps {
+export interface ResolveOperationDeps extends BackgroundReconciliationDeps {
   /** How long the vendor may still execute a call that got no clear response, in milliseconds. */
   readonly graceMs: number
 }
@@ -85,7 +85,7 @@ const decideResolution = (
     }
     return Date.parse(observation.observedAt) < Date.parse(answeredAt ?? requestedAt) + graceMs ? [] : reject({}, 'not-as-requested')
   }
-  if (!isContradicted(operation, observation, state.operations)) {
+  if (!isOperationContradicted(operation, observation, state.operations)) {
     return decideObservation(state, observation)
   }
   // Events that were recorded during the vendor call may be newer than its response.
@@ -96,5 +96,5 @@ const decideResolution = (
     return 'contradicted'
   }
   const { statistics: _, ...vendor } = operation.vendor ?? {}
-  return reject(vendor, acceptedButNotDone)
+  return reject(vendor, acceptedButNotDoneCause)
 }

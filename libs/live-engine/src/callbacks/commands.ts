@@ -1,6 +1,6 @@
 import type { Fact } from '#room'
 import { readRoomInfo, readStatistics } from '../room-info.js'
-import { toStringOrDigits, type FieldReader } from '../translate/field-reader.js'
+import { coerceToString, type FieldReader } from '../translate/field-reader.js'
 import { callbackCommands, toCanonicalCommand, otherCallbackCommands } from '../wire/commands.js'
 import type { VendorObject } from '../wire/json.js'
 
@@ -64,7 +64,7 @@ const resolveCommand = (command: string, bodyCommand: string | undefined, body: 
 
 const isPresent = (value: unknown): boolean => value !== undefined && value !== null
 
-const isRoomCommand = (command: string): command is RoomCommand => Object.hasOwn(factReaders, command)
+const isRoomCommand = (command: string): command is RoomCommand => Object.hasOwn(roomEventParsers, command)
 
 const knownOtherCommands: ReadonlySet<string> = new Set(otherCallbackCommands)
 
@@ -84,7 +84,7 @@ type FactReader = (body: FieldReader, info: FieldReader, roomId: string) => Fact
  * Maps each callback type to the function that converts its body to a room event (vendor docs: trtc 64422, 67938, 72553, 64423, 68222,
  * 68223, 72554).
  */
-export const factReaders: Readonly<Record<RoomCommand, FactReader>> = {
+export const roomEventParsers: Readonly<Record<RoomCommand, FactReader>> = {
   [callbackCommands.created]: (body, info, roomId) => {
     if (!info.present) {
       return body.addProblem('RoomInfo is required')
@@ -147,7 +147,7 @@ const readLastInfo = (info: FieldReader) => {
 
 /** Metadata values are documented as strings. Booleans and numbers are unambiguous, so they are converted to strings. */
 const toMetadataValue = (value: unknown): string | undefined =>
-  typeof value === 'boolean' || typeof value === 'number' ? String(value) : toStringOrDigits(value)
+  typeof value === 'boolean' || typeof value === 'number' ? String(value) : coerceToString(value)
 
 /** Reads one metadata entry. An unreadable entry is ignored and does not invalidate the others. */
 const readEntry = (entry: FieldReader): readonly [readonly [string, string]] | undefined => {

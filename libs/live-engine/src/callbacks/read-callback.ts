@@ -6,17 +6,17 @@ import { readOccurrenceTime } from '../translate/time.js'
 import { callbackCommands, restPlatform, systemOperator } from '../wire/commands.js'
 import { decodeUtf8, parseVendorJson, type InvalidJson, type VendorJson, type VendorObject } from '../wire/json.js'
 import { vendorLimits } from '../wire/limits.js'
-import { classifyCallback, includesCommand, factReaders, toUnrecognizedCallback, type UnrecognizedCallback } from './commands.js'
+import { classifyCallback, includesCommand, roomEventParsers, toUnrecognizedCallback, type UnrecognizedCallback } from './commands.js'
 import type { VerifiedSender } from '../wire/callback-sign.js'
 
-export interface CallbackFact extends IncomingFact {
+export interface CallbackRoomEvent extends IncomingFact {
   /** The vendor's names of the fields that were ignored because their values had the wrong type. */
   readonly ignored: readonly string[]
   readonly callback: CallbackEvidence
 }
 
 export type ParsedCallback =
-  | { readonly kind: 'fact'; readonly fact: CallbackFact }
+  | { readonly kind: 'fact'; readonly fact: CallbackRoomEvent }
   /** A known callback type that does not report a room change. */
   | { readonly kind: 'ignored'; readonly command: string }
   /** A callback that does not report a room change, but whose type is configured to be stored. */
@@ -79,7 +79,7 @@ export const createCallbackReader = ({ sdkAppId, adminAccount, keep = [], isPlau
     const isCreate = command === callbackCommands.created
     const occurrence = readOccurrenceTime(body, info, { isCreate, now, receivedAt, isPlausible })
     const actor = readActor(body.account('Operator_Account'), raw.optPlatform, adminAccount)
-    const fact = factReaders[classified.command](body, info, roomId ?? '')
+    const fact = roomEventParsers[classified.command](body, info, roomId ?? '')
     if (roomId === undefined || fact === undefined || body.problems.size > 0) {
       return withEvidence(toUnrecognizedCallback(command, [...body.problems].join('; ')))
     }

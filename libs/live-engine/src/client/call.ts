@@ -7,7 +7,7 @@ import { signUserSig } from '../wire/user-sig.js'
 import { type RawVendorResult, isConfigurationFault, parseVendorResponse, type VendorResult } from './vendor-response.js'
 import { createCircuitBreaker } from './circuit-breaker.js'
 import { type ConfigurationFault, createConfigurationFaultTracker } from './configuration-faults.js'
-import { type CallAdmission, createRateLimiter, type CallPermit } from './rate-limiter.js'
+import { type CallPermitResult, createRateLimiter, type CallPermit } from './rate-limiter.js'
 import { createTransport, shutdownAbortReason } from './transport.js'
 
 const maxThrottledRetries = 3
@@ -148,7 +148,7 @@ export const createVendorCaller = (settings: LiveEngineSettings) => {
     return result
   }
   /** Reserves a slot in the rate limiter of this API. Unlike `admit`, this ignores the circuit breaker. */
-  const reserve = (command: string, background: boolean): CallAdmission => {
+  const reserve = (command: string, background: boolean): CallPermitResult => {
     const perSecond = command === restCommands.getRoomList ? Math.min(listCallsPerSecond, rateLimit) : rateLimit
     if (!limiters.has(command)) {
       limiters.set(command, createRateLimiter(perSecond, maxQueueMs, shutdownController.signal))
@@ -164,11 +164,11 @@ export const createVendorCaller = (settings: LiveEngineSettings) => {
     }
   }
   /** Reserves a rate limiter slot for one call. See `LiveEngine.admit`. */
-  const admit = async (command: string, background = false): Promise<CallAdmission> => {
+  const admit = async (command: string, background = false): Promise<CallPermitResult> => {
     if (breaker.claimProbe()) {
       await Promise.race([probe(), sleep(maxProbeMs, undefined, { ref: false })])
     }
-    const admission: CallAdmission =
+    const admission: CallPermitResult =
       breaker.state() === 'closed' ? reserve(command, background) : { refused: 'away', retryAfterMs: breaker.retryAfterMs() }
     if (admission.refused) {
       settings.onNotSent?.(command, admission.refused)

@@ -4,8 +4,8 @@ import {
   type NewRoomInfo,
   readVendorRoom,
   readStatistics,
-  type SettableInfo,
-  toVendorInfo,
+  type UpdatableRoomInfo,
+  toVendorRoomUpdate,
   toVendorNewRoomInfo,
   type VendorRoom,
 } from '../room-info.js'
@@ -73,8 +73,8 @@ const createCalls = ({ call, admit, ...callerMethods }: VendorCaller, background
       const identity = { RoomId: roomId, RoomType: 'Live', SeatTemplate: seatTemplate, Owner_Account: owner }
       return write(restCommands.createRoom, { RoomInfo: { ...toVendorNewRoomInfo(info), ...identity } }, permit)
     },
-    updateRoomInfo: ({ roomId, info }: { roomId: string; info: SettableInfo }, permit?: CallPermit) =>
-      write(restCommands.updateRoomInfo, { RoomInfo: { RoomId: roomId, ...toVendorInfo(info) } }, permit),
+    updateRoomInfo: ({ roomId, info }: { roomId: string; info: UpdatableRoomInfo }, permit?: CallPermit) =>
+      write(restCommands.updateRoomInfo, { RoomInfo: { RoomId: roomId, ...toVendorRoomUpdate(info) } }, permit),
     changeRoomOwner: ({ roomId, newOwner }: { roomId: string; newOwner: string }, permit?: CallPermit) =>
       write(restCommands.changeRoomOwner, { RoomId: roomId, NewOwner_Account: newOwner }, permit),
     destroyRoom: ({ roomId }: { roomId: string }, permit?: CallPermit) => write(restCommands.destroyRoom, { RoomId: roomId }, permit),

@@ -1,18 +1,18 @@
 import { TokenBucket } from 'limiter'
 
 /** The result of waiting in the queue. `late` means that the wait timed out. `cut` means that the client is shutting down. */
-export type PermitOutcome = 'go' | 'late' | 'cut'
+export type PermitWaitResult = 'go' | 'late' | 'cut'
 
 /** A reserved slot in the queue of one vendor API, valid for one call. */
 export interface CallPermit {
   /** Waits until the call may be sent. */
-  readonly take: () => Promise<PermitOutcome>
+  readonly take: () => Promise<PermitWaitResult>
   /** Releases the slot if no call was made. Does nothing after `take`. */
   readonly release: () => void
 }
 
 /** Either a permit or the reason for denying it. `busy` means that the queue is full. `away` means that the vendor is unreachable. */
-export type CallAdmission =
+export type CallPermitResult =
   | { readonly permit: CallPermit; readonly refused?: undefined }
   | { readonly permit?: undefined; readonly refused: 'busy' | 'away'; readonly retryAfterMs: number }
 
@@ -34,7 +34,7 @@ export const createRateLimiter = (perSecond: number, maxWaitMs: number, signal: 
   const bucket = new TokenBucket({ bucketSize: burst, tokensPerInterval: perSecond - burst + 1, interval: windowMs })
   bucket.content = burst
   const msPerCall = bucket.interval / bucket.tokensPerInterval
-  const createQueue = () => ({ waiting: new Set<(outcome: PermitOutcome) => void>(), reserved: 0 })
+  const createQueue = () => ({ waiting: new Set<(outcome: PermitWaitResult) => void>(), reserved: 0 })
   const [foreground, background] = [createQueue(), createQueue()]
   const getQueueSize = ({ waiting, reserved }: typeof foreground): number => waiting.size + reserved
   let timer: NodeJS.Timeout | undefined
@@ -62,13 +62,13 @@ export const createRateLimiter = (perSecond: number, maxWaitMs: number, signal: 
       waiting.clear()
     }
   })
-  const wait = ({ waiting }: typeof foreground, timeoutMs?: number): Promise<PermitOutcome> =>
+  const wait = ({ waiting }: typeof foreground, timeoutMs?: number): Promise<PermitWaitResult> =>
     new Promise((resolve) => {
       if (signal.aborted) {
         return resolve('cut')
       }
       const timeout = timeoutMs === undefined ? undefined : setTimeout(() => waiting.delete(settle) && resolve('late'), timeoutMs)
-      const settle = (outcome: PermitOutcome): void => {
+      const settle = (outcome: PermitWaitResult): void => {
         clearTimeout(timeout)
         resolve(outcome)
       }
@@ -80,7 +80,7 @@ export const createRateLimiter = (perSecond: number, maxWaitMs: number, signal: 
 
   return {
     /** @param inBackground if true, the call yields to all foreground calls and gives up after `maxWaitMs` */
-    reserve: (inBackground: boolean): CallAdmission => {
+    reserve: (inBackground: boolean): CallPermitResult => {
       bucket.drip()
       const queue = inBackground ? background : foreground
       const callsAhead = getQueueSize(foreground) + (inBackground ? getQueueSize(background) : 0)
@@ -95,7 +95,7 @@ export const createRateLimiter = (perSecond: number, maxWaitMs: number, signal: 
         }
         isReserved = false
       }
-      const take = (): Promise<PermitOutcome> => {
+      const take = (): Promise<PermitWaitResult> => {
         release()
         return wait(queue, inBackground ? maxWaitMs : undefined)
       }

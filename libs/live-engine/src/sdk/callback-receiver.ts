@@ -1,5 +1,5 @@
 import { parse } from 'node:querystring'
-import { createCallbackReader, createCallbackVerifier, type SenderRefusal } from '#live-engine'
+import { createCallbackReader, createCallbackVerifier, type CallbackVerificationFailure } from '#live-engine'
 import { isPlausibleTime, type Actor, type Fact, type TimeSource } from '#room'
 
 export interface CallbackReceiverOptions {
@@ -45,7 +45,7 @@ const refusals = {
   'sign-wrong': [401, 'Sign does not match the token.'],
   doubled: [400, 'A query parameter appears more than once.'],
   unreadable: [400, 'The body is not JSON.'],
-} as const satisfies Record<SenderRefusal['refused'] | 'unreadable', readonly [number, string]>
+} as const satisfies Record<CallbackVerificationFailure['refused'] | 'unreadable', readonly [number, string]>
 
 /** Thrown if a callback fails verification or its body cannot be parsed. */
 export class CallbackError extends Error {

@@ -1,4 +1,11 @@
-import { createLiveEngine, type NewRoomInfo, type SettableInfo, type VendorFailure, type VendorResult, type VendorRoom } from '#live-engine'
+import {
+  createLiveEngine,
+  type NewRoomInfo,
+  type UpdatableRoomInfo,
+  type VendorFailure,
+  type VendorResult,
+  type VendorRoom,
+} from '#live-engine'
 import type { Statistics } from '#room'
 
 export interface ClientOptions {
@@ -20,7 +27,7 @@ export interface Client {
   readonly createRoom: (
     room: { readonly roomId: string; readonly seatTemplate: string; readonly owner?: string } & NewRoomInfo,
   ) => Promise<void>
-  readonly updateRoomInfo: (room: { readonly roomId: string } & SettableInfo) => Promise<void>
+  readonly updateRoomInfo: (room: { readonly roomId: string } & UpdatableRoomInfo) => Promise<void>
   readonly changeRoomOwner: (change: { readonly roomId: string; readonly newOwner: string }) => Promise<void>
   /** @returns the broadcast's totals, if the vendor reports them */
   readonly destroyRoom: (room: { readonly roomId: string }) => Promise<Statistics | undefined>

@@ -27,7 +27,7 @@ export class FieldReader {
   }
   /** Reads a string, or an integer converted to a string. */
   textOrDigits(name: string): string | undefined {
-    return this.value(name, toStringOrDigits)
+    return this.value(name, coerceToString)
   }
   /** Reads an ID: a non-empty string, or an integer converted to a string. */
   account(name: string): string | undefined {
@@ -73,7 +73,7 @@ export class FieldReader {
     return this.requiredList(name, 'accounts', toAccount)
   }
   requiredStrings(name: string): readonly string[] | undefined {
-    return this.requiredList(name, 'texts', toStringOrDigits)
+    return this.requiredList(name, 'texts', coerceToString)
   }
   addProblem(why: string): undefined {
     this.problems.add(why)
@@ -136,8 +136,8 @@ const toBoolean = (value: unknown): boolean | undefined => {
 }
 
 /** Accepts a string, or converts an integer to one. The JSON parser has already converted integers beyond 2^53 to strings. */
-export const toStringOrDigits = (value: unknown): string | undefined => toText(Number.isSafeInteger(value) ? String(value) : value)
+export const coerceToString = (value: unknown): string | undefined => toText(Number.isSafeInteger(value) ? String(value) : value)
 
-const toAccount = (value: unknown): string | undefined => toStringOrDigits(value) || undefined
+const toAccount = (value: unknown): string | undefined => coerceToString(value) || undefined
 
 export const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null && !Array.isArray(value)

@@ -1,7 +1,7 @@
 import { hash, timingSafeEqual } from 'node:crypto'
 
 /** `stale` means that the signature is too old or that the sender's clock is too far ahead. */
-export type CallbackSignVerdict = 'ok' | 'missing' | 'stale' | 'wrong'
+export type CallbackSignatureVerdict = 'ok' | 'missing' | 'stale' | 'wrong'
 
 /**
  * Signs a callback the way the vendor does: the lowercase hex SHA-256 of the token followed by the time (vendor docs: trtc 64412). The
@@ -19,12 +19,12 @@ export const signCallback = (token: string, requestTime: number | string): strin
  * @param now Unix milliseconds
  * @param toleranceSeconds the allowed clock difference in either direction. The vendor recommends one minute.
  */
-export const verifyCallbackSign = (
+export const verifyCallbackSignature = (
   { sign, requestTime }: { readonly sign?: string | undefined; readonly requestTime?: string | undefined },
   tokens: readonly string[],
   now: number,
   toleranceSeconds = 60,
-): CallbackSignVerdict => {
+): CallbackSignatureVerdict => {
   if (!sign || !requestTime) {
     return 'missing'
   }
@@ -49,9 +49,9 @@ const isSameSignature = (expected: Buffer, actual: Buffer): boolean =>
  * - `sign-old`: the signature was first seen too long ago.
  * - `doubled`: a query parameter is repeated, so two parsers could read different values.
  */
-export type SenderRefusal =
+export type CallbackVerificationFailure =
   | { readonly refused: 'doubled'; readonly parameter: string }
-  | { readonly refused: 'other-application' | `sign-${Exclude<CallbackSignVerdict, 'ok'> | 'old'}` }
+  | { readonly refused: 'other-application' | `sign-${Exclude<CallbackSignatureVerdict, 'ok'> | 'old'}` }
 
 /** The sender's details from the query string of a verified callback. */
 export interface VerifiedSender {
@@ -75,7 +75,7 @@ export interface CallbackVerifierOptions {
  */
 export const createCallbackVerifier = ({ sdkAppId, callbackTokens }: CallbackVerifierOptions) => {
   const isWithinReplayWindow = createReplayWindow()
-  return (rawQuery: Readonly<Record<string, unknown>>, now: number): VerifiedSender | SenderRefusal => {
+  return (rawQuery: Readonly<Record<string, unknown>>, now: number): VerifiedSender | CallbackVerificationFailure => {
     const query = new Map<string, string>()
     for (const [parameter, value] of Object.entries(rawQuery)) {
       const name = parameter.toLowerCase()
@@ -89,7 +89,7 @@ export const createCallbackVerifier = ({ sdkAppId, callbackTokens }: CallbackVer
     }
     if (callbackTokens.length > 0) {
       const requestTime = query.get('requesttime')
-      const verdict = verifyCallbackSign({ sign: query.get('sign'), requestTime }, callbackTokens, now)
+      const verdict = verifyCallbackSignature({ sign: query.get('sign'), requestTime }, callbackTokens, now)
       if (verdict !== 'ok') {
         return { refused: `sign-${verdict}` }
       }

@@ -60,7 +60,7 @@ export const toCanonicalCommand = (command: string): string => commandAliases.ge
  * A flag that is enabled like a callback type. It makes the vendor allow an action even if its approval callback fails (vendor docs: trtc
  * 72210).
  */
-export const nonBlockingSwitch = 'Live.CallbackBeforeCallBackNotBlock'
+export const nonBlockingHooksFlag = 'Live.CallbackBeforeCallBackNotBlock'
 
 /**
  * The known callback types that do not report a room change (vendor docs: trtc 64413). The last one has two names (vendor docs: tc
@@ -74,7 +74,7 @@ export const otherCallbackCommands = [
   'Live.CallbackAfterStartBattle',
   'Live.CallbackAfterEndBattle',
   'Live.CallbackBeforeSendGift',
-  nonBlockingSwitch,
+  nonBlockingHooksFlag,
   'Mic.CallbackAfterSeatInfoChanged',
   'Group.CallbackBeforeSendMsg',
   'Group.CallbackAfterSendMsg',

@@ -1,4 +1,4 @@
-import { createCallbackReader, type CallbackFact, type ParsedCallback, type RawCallback } from '#live-engine'
+import { createCallbackReader, type CallbackRoomEvent, type ParsedCallback, type RawCallback } from '#live-engine'
 import { isPlausibleTime } from '#room'
 
 export const receivedAt = '2026-03-26T17:29:16.000Z'
@@ -26,7 +26,7 @@ export const translate = (body: string | object, overrides?: CallbackOverrides):
 export const translateToFact = (
   body: string | object,
   overrides?: CallbackOverrides,
-): CallbackFact & { readonly kind: 'fact'; readonly roomId: string } => {
+): CallbackRoomEvent & { readonly kind: 'fact'; readonly roomId: string } => {
   const read = parseCallback(body, overrides)
   if (read.kind !== 'fact') {
     throw new Error(JSON.stringify(read))

@@ -1,6 +1,6 @@
 import { hash, timingSafeEqual } from 'node:crypto'
 import { readFileSync, statSync } from 'node:fs'
-import { isWeakHash } from '../settings/published-secrets.js'
+import { isHashOfWeakSecret } from '../settings/published-secrets.js'
 import { scopes, type Credential, type Scope } from './credential.js'
 
 interface ApiKey {
@@ -85,7 +85,7 @@ const readKeysFile = (file: string, { isSandbox = false }: KeysFileOptions = {})
     if (earlierKeys.some((key) => key.credential.id === credential.id)) {
       throw new ApiKeysFileError(`${location}: the id ${JSON.stringify(credential.id)} is already used by another entry`)
     }
-    if (!isSandbox && isWeakHash(sha256.toString('hex'))) {
+    if (!isSandbox && isHashOfWeakSecret(sha256.toString('hex'))) {
       throw new ApiKeysFileError(
         `${location}: its secret is empty, a single character, or published in the documentation. Generate a new one with: openssl rand -base64 24`,
       )

@@ -1,5 +1,5 @@
 import { LRUCache } from 'lru-cache'
-import { toClientNetwork } from '../http/ip-addresses.js'
+import { toRateLimitKey } from '../http/ip-addresses.js'
 import { Problem } from '../problems/problem.js'
 
 const windowMs = 60_000
@@ -27,7 +27,7 @@ export const createFailedAuthLimiter = ({ onTooMany }: { readonly onTooMany?: (c
      * @returns `problem`, or a 429 with the seconds until the client's window ends.
      */
     recordFailure: (ip: string, problem: Problem): Problem => {
-      const client = toClientNetwork(ip)
+      const client = toRateLimitKey(ip)
       const now = performance.now()
       const lastWindow = windows.get(client)
       const window = lastWindow && lastWindow.endsAt > now ? lastWindow : { endsAt: now + windowMs, failures: 0 }

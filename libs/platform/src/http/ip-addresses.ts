@@ -8,7 +8,7 @@ export const isIpInRanges = (ranges: BlockList, address: string): boolean =>
  * Returns the key that identifies a client in rate limits: an IPv4 address, or the /64 network of an IPv6 address, such as
  * `2001:db8:0:1::/64`. An IPv4-mapped address such as `::ffff:192.0.2.1` counts as IPv4. Any other string is returned unchanged.
  */
-export const toClientNetwork = (address: string): string => {
+export const toRateLimitKey = (address: string): string => {
   const mappedIpv4 = /^::ffff:([\d.]+)$/i.exec(address)?.[1]
   if (mappedIpv4 !== undefined) {
     return mappedIpv4

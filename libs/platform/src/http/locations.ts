@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify'
 
 /** Turns every `Location` path into an absolute URL. Clients need this if a proxy serves the service under a base path. */
-export const useAbsoluteLocations = (fastify: FastifyInstance, publicUrl: string): void => {
+export const useAbsoluteLocationHeaders = (fastify: FastifyInstance, publicUrl: string): void => {
   fastify.addHook('onSend', (_request, reply, _payload, done) => {
     const location = reply.getHeader('location')
     if (typeof location === 'string' && location.startsWith('/')) {

@@ -1,7 +1,7 @@
 import { ConcurrencyLimiter } from '#async'
 import type { AuthenticatedRequest } from '../auth/decorators.js'
 import { Problem } from '../problems/problem.js'
-import { toClientNetwork } from './ip-addresses.js'
+import { toRateLimitKey } from './ip-addresses.js'
 
 /** The time budget for starting requests in one event loop iteration (a round). */
 const defaultRoundMs = 2
@@ -82,7 +82,7 @@ export const createRequestLimiter = ({ perClient = 2_000, all = 8_000 }: Request
   const waitForRound = createFairScheduler()
 
   return ({ identified, ip }: AuthenticatedRequest, { raw: response }: { readonly raw: NodeJS.EventEmitter }): Promise<void> => {
-    const client = identified ? `${identified.kind} ${identified.id}` : toClientNetwork(ip)
+    const client = identified ? `${identified.kind} ${identified.id}` : toRateLimitKey(ip)
     const limiter = identified ? authenticatedLimiter : anonymousLimiter
     const slot = limiter.tryAcquire({ key: client })
     if (!slot.acquired) {

@@ -1,6 +1,6 @@
 import { isLoopback } from './addresses.js'
 import { listVendorVariables } from './environment.js'
-import { findSecretWeakness, publishedSecrets } from './published-secrets.js'
+import { findSecretWeakness, exampleSecrets } from './published-secrets.js'
 import type { SettingsReader } from './settings-reader.js'
 
 /** The vendor's application IDs are unsigned 32-bit integers. */
@@ -53,7 +53,7 @@ export const readLiveSettings = (reader: SettingsReader, isSandbox: boolean) => 
     report('LIVE_CALLBACK_TOKEN', `must be at most ${maxTokenBytes} bytes, which is the vendor's limit`)
   }
   // The example key from the documentation is allowed for a loopback URL, because a manually started sandbox uses it.
-  if (vendorUrl && !isLoopback(vendorUrl) && publishedSecrets.has(secretKey)) {
+  if (vendorUrl && !isLoopback(vendorUrl) && exampleSecrets.has(secretKey)) {
     reportWeakSecrets('LIVE_SECRET_KEY', [secretKey])
   }
   if (callbackPathSecret !== undefined) {

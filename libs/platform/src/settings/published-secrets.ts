@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto'
 
 /** Secrets that appear in the documentation and examples. They are safe only for a sandbox. */
-export const publishedSecrets: ReadonlySet<string> = new Set([
+export const exampleSecrets: ReadonlySet<string> = new Set([
   '00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff',
   'trying-only-callback-token',
   'trying-only-never-in-production',
@@ -11,20 +11,20 @@ const printableCharacters = Array.from({ length: 95 }, (_, index) => String.from
 
 /** The hashes of the example secrets, single characters, and the empty string (the result of hashing an unset shell variable). */
 const weakHashes: ReadonlySet<string> = new Set(
-  ['', ...printableCharacters, ...publishedSecrets]
+  ['', ...printableCharacters, ...exampleSecrets]
     .flatMap((secret) => [secret, `${secret}\n`, `${secret}\r\n`])
     .map((secret) => hash('sha256', secret)),
 )
 
 /** Checks whether a hex SHA-256 hash belongs to an easily guessed secret. */
-export const isWeakHash = (sha256: string): boolean => weakHashes.has(sha256.toLowerCase())
+export const isHashOfWeakSecret = (sha256: string): boolean => weakHashes.has(sha256.toLowerCase())
 
 /** A shorter token or path secret could be found by brute force. */
 const minSecretBytes = 16
 
 /** Returns a message to print after the variable's name, or undefined if the secret is strong enough. */
 export const findSecretWeakness = (secret: string): string | undefined => {
-  if (publishedSecrets.has(secret)) {
+  if (exampleSecrets.has(secret)) {
     return 'is published in the documentation. Generate a new secret with: openssl rand -hex 32'
   }
   if (Buffer.byteLength(secret) < minSecretBytes) {

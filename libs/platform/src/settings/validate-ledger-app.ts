@@ -6,7 +6,7 @@ import type { SettingProblem } from './settings-error.js'
  * the ledger's rooms, so the drift scan would mark all of them as destroyed.
  * @returns the setting that does not match, or undefined if the settings match the ledger.
  */
-export const validateLedgerApp = (
+export const findVendorAppMismatch = (
   { sdkAppId, isSandbox }: { readonly sdkAppId: number; readonly isSandbox: boolean | undefined },
   { live, sandbox }: Pick<Settings, 'live' | 'sandbox'>,
 ): SettingProblem | undefined => {

@@ -1,9 +1,9 @@
 import type { RecordedFact } from '../events.js'
-import { acceptedButNotDone } from '../operations.js'
+import { acceptedButNotDoneCause } from '../operations.js'
 import { readOwnerTrail, toOwnerTrailEntry } from '../owner-trail.js'
-import { maxTimestamp, type PlacedFact } from '../timeline.js'
-import { findReconciledOwnerChanges, isOwnerRequested } from '../unreported-changes.js'
-import { findOperatorsNewToRoom } from './operators-new-to-room.js'
+import { maxTimestamp, type RoomTimelineEntry } from '../timeline.js'
+import { findReconciledOwnerChanges, wasOwnerChangeRequested } from '../unreported-changes.js'
+import { findFirstTimeOperators } from './operators-new-to-room.js'
 import { getAnomalyTimes, type AnomalySearchInput } from './search-input.js'
 
 export interface AnomalyOptions {
@@ -31,7 +31,7 @@ const findOwnerGaps = ({ facts, snapshot }: AnomalySearchInput) => {
 
 /** Finds owner changes that reconciliation discovered, excluding any that a callback reported or that this service requested. */
 const findUnreportedOwners = ({ placed, operations }: AnomalySearchInput) =>
-  findReconciledOwnerChanges(placed).filter((change) => !isOwnerRequested(operations, change))
+  findReconciledOwnerChanges(placed).filter((change) => !wasOwnerChangeRequested(operations, change))
 
 /**
  * Finds callbacks that arrived long after the event that they report. `delayMs` is the time from the event to its receipt. A backfilled
@@ -53,7 +53,7 @@ const findLateCallbacks = ({ placed }: AnomalySearchInput, { lateMs }: AnomalyOp
  * destruction. In each result, `life` is the number of the broadcast that had ended.
  */
 const findChangesAfterDestroy = ({ placed }: AnomalySearchInput) => {
-  let lastDestroy: PlacedFact<RecordedFact> | undefined
+  let lastDestroy: RoomTimelineEntry<RecordedFact> | undefined
   return placed.flatMap((next) => {
     const { fact, beginsLife, afterDestroy } = next
     const destroy = lastDestroy
@@ -102,7 +102,7 @@ const findConfirmedByReconciliation = ({ operations }: AnomalySearchInput) =>
  */
 const findAcceptedButNotDone = ({ placed, operations, calls }: AnomalySearchInput) =>
   operations.flatMap(({ operationId, kind: operation, requestedBy, requestEventId, cause }) => {
-    if (cause !== acceptedButNotDone) {
+    if (cause !== acceptedButNotDoneCause) {
       return []
     }
     const finalEvent =
@@ -136,7 +136,7 @@ export const anomalyFinders = {
   'late-callback': findLateCallbacks,
   'changed-after-destroy': findChangesAfterDestroy,
   'confirmed-by-reconciliation': findConfirmedByReconciliation,
-  'operator-new-to-room': findOperatorsNewToRoom,
+  'operator-new-to-room': findFirstTimeOperators,
   'accepted-but-not-done': findAcceptedButNotDone,
   'implausible-time': findImplausibleTimes,
   'events-missing': findMissingEvents,

@@ -2,7 +2,7 @@ import { clockToleranceMs } from '../decide.js'
 import type { RecordedFact, RoomEvent } from '../events.js'
 import { isAnomalousOperation, isRequest } from '../operations.js'
 import type { RoomState } from '../room-state.js'
-import { placeNextFact, summarizeFact } from '../timeline.js'
+import { createNextTimelineEntry, summarizeFact } from '../timeline.js'
 import type { AnomalyOptions } from './finders.js'
 import { getActorKey } from './operators-new-to-room.js'
 import { runAnomalyFinders, type Anomaly } from './room-anomalies.js'
@@ -52,7 +52,7 @@ export const findNewAnomalies = (
     }
     newest = fact
   }
-  const placed = newFacts.map((fact) => placeNextFact({ life: life.life, isOpen: true }, fact, summarizeFact(fact)))
+  const placed = newFacts.map((fact) => createNextTimelineEntry({ life: life.life, isOpen: true }, fact, summarizeFact(fact)))
   const input = { placed, facts: newFacts, operations: [], calls: [], firstRevision: 0 }
   return runAnomalyFinders(roomId, input, options, ['late-callback', 'implausible-time'])
 }

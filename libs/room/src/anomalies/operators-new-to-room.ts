@@ -12,7 +12,7 @@ import { getAnomalyTimes, type AnomalySearchInput } from './search-input.js'
  * - `onBehalfOf`: the person that the credential claimed to act for.
  * - `namedBefore`: whether an earlier event listed the account as an owner or administrator of the room.
  */
-export const findOperatorsNewToRoom = (input: AnomalySearchInput) => scanActors(input).operatorsNewToRoom
+export const findFirstTimeOperators = (input: AnomalySearchInput) => scanActors(input).operatorsNewToRoom
 
 /** Returns the accounts and credentials that have made changes to a room, and the accounts that the room's events mention. */
 export const collectRoomActors = (input: AnomalySearchInput): RoomActors => scanActors(input).actors

@@ -1,20 +1,20 @@
 import type { RecordedFact, RoomEvent } from '../events.js'
 import type { RoomState } from '../room-state.js'
-import { maxTimestamp, placeFacts, summarizeFact, type PlacedFact } from '../timeline.js'
+import { maxTimestamp, buildRoomTimeline, summarizeFact, type RoomTimelineEntry } from '../timeline.js'
 
 /** A room's state, prepared once for all anomaly finders. */
 export interface AnomalySearchInput extends Pick<RoomState, 'facts' | 'operations' | 'calls' | 'firstRevision' | 'snapshot'> {
   /** The vendor-reported events in the order they occurred, each with its broadcast number. */
-  readonly placed: readonly PlacedFact<RecordedFact>[]
+  readonly placed: readonly RoomTimelineEntry<RecordedFact>[]
 }
 
 export const toAnomalySearchInput = (state: RoomState): AnomalySearchInput => ({
   ...state,
-  placed: placeFacts(state.facts, summarizeFact, state.snapshot?.from).map(withEffectiveTime),
+  placed: buildRoomTimeline(state.facts, summarizeFact, state.snapshot?.from).map(withEffectiveTime),
 })
 
 /** Sets an event's `occurredAt` to the time at which the event takes effect. */
-const withEffectiveTime = (placed: PlacedFact<RecordedFact>): PlacedFact<RecordedFact> => {
+const withEffectiveTime = (placed: RoomTimelineEntry<RecordedFact>): RoomTimelineEntry<RecordedFact> => {
   const { fact, at } = placed
   return { ...placed, fact: { ...fact, metadata: { ...fact.metadata, occurredAt: at } } }
 }

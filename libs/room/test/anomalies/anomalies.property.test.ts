@@ -7,7 +7,7 @@ import {
   foldFacts,
   foldRoom,
   summarizeFact,
-  placeFacts,
+  buildRoomTimeline,
   type RecordedFact,
 } from '../../src/index.js'
 import { arbitraryFactsWithActors, findAnomaliesOfKind } from './fixtures.js'
@@ -52,7 +52,7 @@ describe('anomalies for any room', () => {
           expect(roomId).toBe('r')
           expect(eventIds.length).toBeGreaterThan(0)
           expect(eventIds.filter((id) => !ids.has(id))).toEqual([])
-          const odd = placeFacts(facts, summarizeFact).find(({ fact: { id } }) => id === eventIds.at(-1))!
+          const odd = buildRoomTimeline(facts, summarizeFact).find(({ fact: { id } }) => id === eventIds.at(-1))!
           expect([occurredAt, recordedAt]).toEqual([odd.at, odd.fact.metadata.recordedAt])
         }
       }),
@@ -63,7 +63,7 @@ describe('anomalies for any room', () => {
   it('reports every actor except the first as a new operator, exactly once', () => {
     fc.assert(
       fc.property(arbitraryFactsWithActors, (facts) => {
-        const acted = placeFacts(facts, summarizeFact)
+        const acted = buildRoomTimeline(facts, summarizeFact)
           .map(({ fact }) => fact.metadata.actor)
           .filter(({ kind }) => kind !== 'system')
           .map(({ kind, id }) => `${kind} ${id}`)
@@ -77,7 +77,7 @@ describe('anomalies for any room', () => {
   it('reports exactly the callbacks whose delay exceeds the threshold', () => {
     fc.assert(
       fc.property(arbitraryFactsWithActors, fc.constantFrom(0, 59_999, 60_000, 89_999, 90_000), (facts, bound) => {
-        const late = placeFacts(facts, summarizeFact).flatMap(({ fact: { id, metadata }, at }) =>
+        const late = buildRoomTimeline(facts, summarizeFact).flatMap(({ fact: { id, metadata }, at }) =>
           metadata.source === 'callback' && Date.parse(metadata.recordedAt) - Date.parse(at) > bound ? [{ id }] : [],
         )
         expect(new Set(findAnomaliesOfKind('late-callback', facts, bound).flatMap(({ eventIds }) => eventIds))).toEqual(
@@ -93,7 +93,9 @@ describe('anomalies for any room', () => {
       fc.property(arbitraryFactsWithActors, (facts) => {
         const changes = findAnomaliesOfKind('changed-after-destroy', facts)
         const odd = new Set(changes.map(({ eventIds }) => eventIds.at(-1)))
-        const told = placeFacts(facts, summarizeFact).filter(({ fact, afterDestroy }) => afterDestroy && fact.type !== 'RoomDestroyed')
+        const told = buildRoomTimeline(facts, summarizeFact).filter(
+          ({ fact, afterDestroy }) => afterDestroy && fact.type !== 'RoomDestroyed',
+        )
         for (const { fact } of told) {
           expect(odd).toContain(fact.id)
         }

@@ -7,7 +7,7 @@ import type { StreamsClient } from '@eventstore/db-client/generated/streams_grpc
 import type { BatchAppendReq as BatchRequest, BatchAppendResp as BatchResponse } from '@eventstore/db-client/generated/streams_pb.js'
 import { type EventToAppend, type ExpectedRevision, chunkForAppend } from '#store'
 import type { EsdbConnection } from './connection.js'
-import { CallStalled } from './iterate-call.js'
+import { CallStalledError } from './iterate-call.js'
 import { prepareStreamingCall } from './streaming-call.js'
 
 const { BatchAppendReq } = streams
@@ -96,7 +96,7 @@ export const createBatchAppender = (connection: EsdbConnection) => {
     const timer = setTimeout(() => {
       // This node may never respond again, so give up on the whole call.
       abandonServer(call, 'The request timed out')
-      response.reject(new CallStalled('The request timed out'))
+      response.reject(new CallStalledError('The request timed out'))
     }, responseTimeoutMs)
     pending.set(correlationId, response)
     for (const request of buildRequests(correlationId, stream, events, expected)) {
@@ -141,6 +141,6 @@ const handleResponses = (call: BatchCall): PendingAppends => {
   })
   call.on('error', (error) => rejectAll(convertToCommandError(error)))
   // The server may also end a call without an error.
-  call.on('end', () => rejectAll(new CallStalled('The call ended without a response')))
+  call.on('end', () => rejectAll(new CallStalledError('The call ended without a response')))
   return pending
 }

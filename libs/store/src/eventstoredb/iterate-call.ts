@@ -5,7 +5,7 @@ import { classifyClientError } from './client-errors.js'
 export type CancelableCall = Pick<StreamingRead<ResolvedEvent>, 'cancel'>
 
 /** The server sent neither a response nor an error in time. */
-export class CallStalled extends Error {
+export class CallStalledError extends Error {
   /** The gRPC status code DEADLINE_EXCEEDED. */
   readonly code = 4
 }
@@ -44,7 +44,7 @@ export async function* iterateCall<T>(startCall: () => CancelableCall, signal: A
     }
     idleTicks += 1
     if (idleTicks > ticksPerTimeout) {
-      stream.destroy(new CallStalled('The request timed out'))
+      stream.destroy(new CallStalledError('The request timed out'))
     }
   }
   const timer = idleTimeoutMs ? setInterval(onTick, idleTimeoutMs / ticksPerTimeout) : undefined

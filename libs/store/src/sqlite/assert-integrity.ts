@@ -2,7 +2,7 @@ import { statSync } from 'node:fs'
 import { DatabaseSync } from 'node:sqlite'
 import { setTimeout as delay } from 'node:timers/promises'
 import { consumeCleanShutdownMarker } from '#store/sqlite-file'
-import { getHeadFilePath, readHeadFile, type AcknowledgedHead } from './detect-loss.js'
+import { getLastPositionFilePath, readLastPositionFile, type LastAcknowledgedEvent } from './detect-loss.js'
 import { createDamagedFileError } from './errors.js'
 import { checkIntegrity, checkIntegrityInWorker, describeCorruption, type BackgroundIntegrityCheck } from './integrity.js'
 import { storeFormatVersion, matchesSchema } from './schema.js'
@@ -38,10 +38,10 @@ export const assertStoreIntegrity = async (
   format: number,
   limits = defaultLimits,
 ): Promise<PendingIntegrityCheck | undefined> => {
-  const head = readHeadFile(path)
+  const head = readLastPositionFile(path)
   if (head === 'damaged') {
     const problem = `the position of the last event in ${path} cannot be read from it. If you know that the database is complete, delete this head file`
-    throw createDamagedFileError(getHeadFilePath(path), problem)
+    throw createDamagedFileError(getLastPositionFilePath(path), problem)
   }
   throwIfCorrupt(path, checkSchemaAndHead(path, format, head))
 
@@ -75,7 +75,7 @@ const throwIfCorrupt = (path: string, corruption: string | undefined): void => {
 }
 
 /** Runs the checks that are fast for a file of any size. Returns a description of the corruption, if there is any. */
-const checkSchemaAndHead = (path: string, format: number, head: AcknowledgedHead | 'absent'): string | undefined => {
+const checkSchemaAndHead = (path: string, format: number, head: LastAcknowledgedEvent | 'absent'): string | undefined => {
   try {
     using db = new DatabaseSync(path, { readOnly: true })
     const sql = db.prepare("SELECT sql FROM sqlite_schema WHERE name = 'events'").get()?.['sql']
@@ -87,11 +87,11 @@ const checkSchemaAndHead = (path: string, format: number, head: AcknowledgedHead
     }
     const lastPosition = Number(db.prepare('SELECT max(position) AS last FROM events').get()?.['last'] ?? 0)
     if (lastPosition < head.position) {
-      return `it ends at position ${lastPosition}, but events up to ${head.position} were acknowledged (${getHeadFilePath(path)})`
+      return `it ends at position ${lastPosition}, but events up to ${head.position} were acknowledged (${getLastPositionFilePath(path)})`
     }
     const checksum = db.prepare('SELECT checksum FROM events WHERE position = ?').get(head.position)?.['checksum']
     if (checksum !== head.checksum) {
-      return `the event at position ${head.position} is not the one that was acknowledged (${getHeadFilePath(path)})`
+      return `the event at position ${head.position} is not the one that was acknowledged (${getLastPositionFilePath(path)})`
     }
     return undefined
   } catch (error) {

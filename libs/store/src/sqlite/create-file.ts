@@ -2,7 +2,7 @@ import { closeSync, fsyncSync, openSync, renameSync, rmSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { inTransaction } from '#store/sqlite-file'
-import { getHeadFilePath, readHeadFile } from './detect-loss.js'
+import { getLastPositionFilePath, readLastPositionFile } from './detect-loss.js'
 import { createDamagedFileError } from './errors.js'
 import { computeRowChecksum, type EventRow } from './integrity.js'
 import { addChecksumColumnSql, sqliteApplicationId, storeFormatVersion, eventsTableSql } from './schema.js'
@@ -13,11 +13,14 @@ import { addChecksumColumnSql, sqliteApplicationId, storeFormatVersion, eventsTa
  * @throws UnusableStoreFile with the reason `damaged`, if the head file shows that a store existed but its file is missing or empty
  */
 export const createStoreFile = (path: string): void => {
-  const head = readHeadFile(path)
+  const head = readLastPositionFile(path)
   if (head === 'damaged' || (head !== 'absent' && head.position > 0)) {
     const lostEvents = head === 'damaged' ? 'events' : `${head.position} events`
     const remedy = 'To start with an empty store, delete that head file too'
-    throw createDamagedFileError(path, `it is missing or empty, but ${getHeadFilePath(path)} shows that it had ${lostEvents}. ${remedy}`)
+    throw createDamagedFileError(
+      path,
+      `it is missing or empty, but ${getLastPositionFilePath(path)} shows that it had ${lostEvents}. ${remedy}`,
+    )
   }
   const temporaryPath = `${path}-new`
   for (const leftover of [temporaryPath, `${temporaryPath}-journal`]) {

@@ -9,22 +9,22 @@ import { StoreUnavailable } from '#store'
  * The newest acknowledged event, which is recorded in a separate head file. SQLite treats the first corrupt frame of a write-ahead log as
  * its end, so without this record, the loss of all later events would go unnoticed.
  */
-export interface AcknowledgedHead {
+export interface LastAcknowledgedEvent {
   /** The event's position, or 0 if the store is empty. */
   readonly position: number
   readonly checksum: number
 }
 
-export interface HeadFile {
-  readonly write: (head: AcknowledgedHead) => void
+export interface LastPositionFile {
+  readonly write: (head: LastAcknowledgedEvent) => void
   readonly close: () => void
 }
 
-export const getHeadFilePath = (path: string): string => `${path}-head`
+export const getLastPositionFilePath = (path: string): string => `${path}-head`
 
 const headFileBytes = 48
 
-const serializeHead = ({ position, checksum }: AcknowledgedHead): string => {
+const serializeHead = ({ position, checksum }: LastAcknowledgedEvent): string => {
   const fields = `${position} ${checksum}`
   return `${fields} ${crc32(fields)}`.padEnd(headFileBytes - 1).concat('\n')
 }
@@ -33,11 +33,11 @@ const serializeHead = ({ position, checksum }: AcknowledgedHead): string => {
  * Reads the newest acknowledged position from the `-head` file. Returns `absent` if the database was copied without that file, or was
  * written by a release that did not create it.
  */
-export const readHeadFile = (path: string): AcknowledgedHead | 'absent' | 'damaged' => {
-  if (!existsSync(getHeadFilePath(path))) {
+export const readLastPositionFile = (path: string): LastAcknowledgedEvent | 'absent' | 'damaged' => {
+  if (!existsSync(getLastPositionFilePath(path))) {
     return 'absent'
   }
-  const content = readFileSync(getHeadFilePath(path), 'latin1')
+  const content = readFileSync(getLastPositionFilePath(path), 'latin1')
   const [position, checksum] = content.split(' ').map(Number)
   const head = { position: position ?? Number.NaN, checksum: checksum ?? Number.NaN }
   return serializeHead(head) === content ? head : 'damaged'
@@ -48,8 +48,8 @@ export const readHeadFile = (path: string): AcknowledgedHead | 'absent' | 'damag
  * each commit, without an fsync. These writes survive a process crash. After a power failure, the file may point to an earlier event than
  * the last one in the store, which is harmless.
  */
-export const openHeadFile = (path: string, head: AcknowledgedHead): HeadFile => {
-  const descriptor = openSync(getHeadFilePath(path), constants.O_RDWR | constants.O_CREAT, 0o600)
+export const openLastPositionFile = (path: string, head: LastAcknowledgedEvent): LastPositionFile => {
+  const descriptor = openSync(getLastPositionFilePath(path), constants.O_RDWR | constants.O_CREAT, 0o600)
   try {
     writeSync(descriptor, serializeHead(head), 0, 'latin1')
     // A new file must be synced once. After that, its size never changes.

@@ -4,14 +4,14 @@ import { DatabaseSync } from 'node:sqlite'
 import { isSqliteBusyError, isSqliteError, lockSqliteFile, acquireFileSwapLock, writeCleanShutdownMarker } from '#store/sqlite-file'
 import { assertStoreIntegrity, type IntegrityCheckLimits } from './assert-integrity.js'
 import { createStoreFile, syncDirectory, upgradeStoreFile } from './create-file.js'
-import { openHeadFile, type AcknowledgedHead, type HeadFile } from './detect-loss.js'
+import { openLastPositionFile, type LastAcknowledgedEvent, type LastPositionFile } from './detect-loss.js'
 import { readStoreFormat } from './inspect-file.js'
 import { UnusableStoreFile } from './errors.js'
 import { storeFormatVersion } from './schema.js'
 
 export interface StoreFile {
   readonly db: DatabaseSync
-  readonly head: HeadFile
+  readonly head: LastPositionFile
   /** The real path of the file, with symbolic links resolved. */
   readonly path: string
   /**
@@ -87,7 +87,7 @@ const lockAndOpen = async (configuredPath: string, limits: IntegrityCheckLimits 
   if (format !== 'absent' && format < storeFormatVersion) {
     upgradeStoreFile(db)
   }
-  const head = cleanup.adopt(openHeadFile(path, queryHead(db)), (file) => file.close())
+  const head = cleanup.adopt(openLastPositionFile(path, queryHead(db)), (file) => file.close())
   const resources = cleanup.move()
   return {
     get db() {
@@ -179,7 +179,7 @@ const copyNewEvents = (db: DatabaseSync, copyPath: string): void => {
   }
 }
 
-const queryHead = (db: DatabaseSync): AcknowledgedHead => {
+const queryHead = (db: DatabaseSync): LastAcknowledgedEvent => {
   const { position = 0, checksum = 0 } = db.prepare('SELECT position, checksum FROM events ORDER BY position DESC LIMIT 1').get() ?? {}
   return { position: Number(position), checksum: Number(checksum) }
 }

@@ -114,7 +114,7 @@ type RowTuple = readonly [
 ]
 
 /** Thrown when a read finds corrupt data in the file, so that incorrect events are never returned. */
-export class StoreCorrupted extends StoreUnavailable {}
+export class StoreCorruptedError extends StoreUnavailable {}
 
 const readPage = (
   rows: Iterable<unknown>,
@@ -125,7 +125,7 @@ const readPage = (
   for (const [position, stream, revision, id, type, data, metadata, checksum] of rows as Iterable<RowTuple>) {
     const event = parseRow({ position, stream, revision, id, type, data, metadata }, checksum)
     if (!isContiguous(event, events.at(-1))) {
-      throw new StoreCorrupted(`SQLite store: events are missing before position ${event.position}`)
+      throw new StoreCorruptedError(`SQLite store: events are missing before position ${event.position}`)
     }
     events.push(event)
     characters += data.length + metadata.length
@@ -139,7 +139,7 @@ const readPage = (
 const parseRow = (row: EventRow, checksum: number): RecordedEvent => {
   const { id, type, stream, revision, position, data, metadata } = row
   if (computeRowChecksum(row) !== checksum) {
-    throw new StoreCorrupted(`SQLite store: the event at position ${position} is corrupt`)
+    throw new StoreCorruptedError(`SQLite store: the event at position ${position} is corrupt`)
   }
   return {
     id,
@@ -160,7 +160,7 @@ const parseRow = (row: EventRow, checksum: number): RecordedEvent => {
 export const guardLogReader = (
   getReader: () => SqliteLogReader,
   assertOpen: () => void,
-  onCorruption: (error: StoreCorrupted) => void = () => undefined,
+  onCorruption: (error: StoreCorruptedError) => void = () => undefined,
 ): SqliteLogReader => {
   const guard =
     <Args extends readonly unknown[], Result>(read: (reader: SqliteLogReader, ...args: Args) => Result) =>
@@ -169,7 +169,7 @@ export const guardLogReader = (
       try {
         return read(getReader(), ...args)
       } catch (error) {
-        if (error instanceof StoreCorrupted) {
+        if (error instanceof StoreCorruptedError) {
           onCorruption(error)
         }
         throw translateSqliteError(error)

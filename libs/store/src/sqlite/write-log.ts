@@ -9,7 +9,7 @@ import {
   type RecordedEvent,
 } from '#store'
 import { inTransaction } from '#store/sqlite-file'
-import type { AcknowledgedHead } from './detect-loss.js'
+import type { LastAcknowledgedEvent } from './detect-loss.js'
 import { translateSqliteError } from './errors.js'
 import { computeRowChecksum } from './integrity.js'
 import { storeFormatVersion } from './schema.js'
@@ -39,7 +39,7 @@ export interface CommitResult {
   /** One result per append, in the same order. */
   readonly results: readonly AppendResult[]
   /** The last event that was written, or undefined if nothing was written. */
-  readonly last: AcknowledgedHead | undefined
+  readonly last: LastAcknowledgedEvent | undefined
 }
 
 export interface SqliteLogWriter {
@@ -65,7 +65,7 @@ export const createSqliteLogWriter = (db: DatabaseSync): SqliteLogWriter => {
 
   const writeAll = (appends: readonly PreparedAppend[]): CommitResult => {
     let position = Number(selectLastPosition.get()!['position'])
-    let lastWritten: AcknowledgedHead | undefined
+    let lastWritten: LastAcknowledgedEvent | undefined
     const writeAppend = ({ stream, expected, rows }: PreparedAppend): AppendResult => {
       const lastInStream = selectLastInStream.get(stream)
       const head = Number(lastInStream?.['revision'] ?? -1)

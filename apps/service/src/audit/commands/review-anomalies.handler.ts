@@ -4,14 +4,14 @@ import type { RoomIndex } from '#index'
 import { isRefusal, type ReviewRecorder } from '#ledger'
 import type { Requester } from '#platform'
 import { type AnomalyKind, type Review, parseRoomStreamName, roomStreamPrefix, defaultLateCallbackMs } from '#room'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 import { EventLookupService } from '../event-lookup.service.js'
 import { REVIEW_RECORDER } from '../tokens.js'
 
 const indexCatchUpTimeoutMs = 5_000
 
-export class ReviewAnomaliesCommand extends Command<readonly Review[] | ApiRefusal> {
+export class ReviewAnomaliesCommand extends Command<readonly Review[] | ApiErrorResult> {
   constructor(
     /** Each anomaly is identified by the last of its `eventIds`. */
     readonly eventIds: readonly string[],
@@ -32,7 +32,7 @@ export class ReviewAnomaliesHandler implements ICommandHandler<ReviewAnomaliesCo
     @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
   ) {}
 
-  async execute({ eventIds, kinds, note, requester }: ReviewAnomaliesCommand): Promise<readonly Review[] | ApiRefusal> {
+  async execute({ eventIds, kinds, note, requester }: ReviewAnomaliesCommand): Promise<readonly Review[] | ApiErrorResult> {
     const events: { roomId: string; eventId: string }[] = []
     for (const eventId of new Set(eventIds)) {
       const event = await this.eventLookup.findEvent(eventId)

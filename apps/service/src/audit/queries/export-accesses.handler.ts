@@ -1,13 +1,13 @@
 import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
 import type { AccessFilter, AccessLog } from '#ledger'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
-import { writeAccessesCsv } from '../accesses-csv.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
+import { accessLogToCsv } from '../accesses-csv.js'
 import { ACCESS_LOG } from '../tokens.js'
 import { checkTimeRange, invalidField } from '../validation.js'
 
 /** Returns the access log as lines of CSV. */
-export class ExportAccessesQuery extends Query<AsyncGenerator<string> | ApiRefusal> {
+export class ExportAccessLogQuery extends Query<AsyncGenerator<string> | ApiErrorResult> {
   constructor(
     readonly filter: AccessFilter,
     /** If undefined, all matching accesses are exported. */
@@ -19,11 +19,11 @@ export class ExportAccessesQuery extends Query<AsyncGenerator<string> | ApiRefus
   }
 }
 
-@QueryHandler(ExportAccessesQuery)
-export class ExportAccessesHandler implements IQueryHandler<ExportAccessesQuery> {
+@QueryHandler(ExportAccessLogQuery)
+export class ExportAccessLogHandler implements IQueryHandler<ExportAccessLogQuery> {
   constructor(@Inject(ACCESS_LOG) private readonly accessLog: AccessLog) {}
 
-  async execute({ filter, limit, cursor }: ExportAccessesQuery): Promise<AsyncGenerator<string> | ApiRefusal> {
+  async execute({ filter, limit, cursor }: ExportAccessLogQuery): Promise<AsyncGenerator<string> | ApiErrorResult> {
     const refusal = checkTimeRange(filter)
     if (refusal) {
       return refusal
@@ -31,6 +31,6 @@ export class ExportAccessesHandler implements IQueryHandler<ExportAccessesQuery>
     if (cursor !== undefined) {
       return invalidField('cursor', 'can be used only with format=json')
     }
-    return writeAccessesCsv(this.accessLog.listAll(filter), limit)
+    return accessLogToCsv(this.accessLog.listAll(filter), limit)
   }
 }

@@ -5,7 +5,7 @@ import { ResumePointNotFound, writeCsv, writeNdjson } from '#audit/export'
 import { erasuresStream, isRefusal } from '#ledger'
 import { foldRoom, describeOwnerGaps, type OwnerNote, readOwnerTrail, toRoomStreamName, toRoomEvent, toOwnerTrailEntry } from '#room'
 import type { EventStore } from '#store'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import type { SigningKey } from '../../infrastructure/signing-key.js'
 import { AUDIT_LOG, EVENT_STORE, SIGNING_KEY } from '../../infrastructure/tokens.js'
 import { CheckpointsService } from '../checkpoints.service.js'
@@ -19,7 +19,7 @@ export interface StartedExport {
   readonly lines: AsyncGenerator<string>
 }
 
-export class ExportEventsQuery extends Query<StartedExport | ApiRefusal> {
+export class ExportEventsQuery extends Query<StartedExport | ApiErrorResult> {
   constructor(readonly options: ExportEventsDto) {
     super()
   }
@@ -36,7 +36,7 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
     private readonly checkpoints: CheckpointsService,
   ) {}
 
-  async execute({ options }: ExportEventsQuery): Promise<StartedExport | ApiRefusal> {
+  async execute({ options }: ExportEventsQuery): Promise<StartedExport | ApiErrorResult> {
     const { format = 'ndjson', size: requestedSize, bom, after, roomId, account, from, to, types } = options
     const refusal = checkOptions(options)
     if (refusal) {
@@ -96,7 +96,7 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
   }
 }
 
-const checkOptions = ({ format, bom, size, after, roomId, from, to }: ExportEventsDto): ApiRefusal | undefined => {
+const checkOptions = ({ format, bom, size, after, roomId, from, to }: ExportEventsDto): ApiErrorResult | undefined => {
   const invalidRoomId = roomId === undefined ? undefined : checkRoomId(roomId)
   if (invalidRoomId) {
     return invalidRoomId
@@ -114,7 +114,7 @@ const checkOptions = ({ format, bom, size, after, roomId, from, to }: ExportEven
 }
 
 /** Reads the first line before the response starts, so that errors such as a store outage can still be reported with a status code. */
-const prefetchFirstLine = async (lines: AsyncGenerator<string>): Promise<AsyncGenerator<string> | ApiRefusal> => {
+const prefetchFirstLine = async (lines: AsyncGenerator<string>): Promise<AsyncGenerator<string> | ApiErrorResult> => {
   try {
     return prepend(await lines.next(), lines)
   } catch (error) {

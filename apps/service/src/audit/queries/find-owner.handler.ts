@@ -2,7 +2,7 @@ import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
 import type { RoomLedger } from '#ledger'
 import { type TimeInterval, type OwnerLookupResult, findOwnerAt } from '#room'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { ROOM_LEDGER } from '../../infrastructure/tokens.js'
 import type { OwnerLookupDto } from '../dto/owner-lookup.dto.js'
 import { describeOwner, type Language } from '../owner-sentence.js'
@@ -28,7 +28,7 @@ export interface OwnerAtTime extends OwnerSummary, TimeInterval {
   readonly knownThen: OwnerSummary
 }
 
-export class FindOwnerQuery extends Query<OwnerAtTime | ApiRefusal> {
+export class FindOwnerQuery extends Query<OwnerAtTime | ApiErrorResult> {
   constructor(
     readonly lookup: OwnerLookupDto,
     readonly language: Language,
@@ -41,7 +41,7 @@ export class FindOwnerQuery extends Query<OwnerAtTime | ApiRefusal> {
 export class FindOwnerHandler implements IQueryHandler<FindOwnerQuery> {
   constructor(@Inject(ROOM_LEDGER) private readonly ledger: RoomLedger) {}
 
-  async execute({ lookup, language }: FindOwnerQuery): Promise<OwnerAtTime | ApiRefusal> {
+  async execute({ lookup, language }: FindOwnerQuery): Promise<OwnerAtTime | ApiErrorResult> {
     const { roomId, zone = 'UTC' } = lookup
     const refusal = checkRoomId(roomId)
     if (refusal) {

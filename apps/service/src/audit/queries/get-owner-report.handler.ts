@@ -3,19 +3,19 @@ import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
 import type { AuditLog } from '#audit'
 import { createRequestLookup, isRefusal, buildOwnerPage, type RoomLedger } from '#ledger'
 import type { Requester } from '#platform'
-import { getRoomStateAsOf, groupIntoLives, summarizeFact, placeFacts, type RoomState, toOwnerTrailEntry, findOwnerAt } from '#room'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import { getRoomStateAsOf, groupByRoomLife, summarizeFact, buildRoomTimeline, type RoomState, toOwnerTrailEntry, findOwnerAt } from '#room'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { AUDIT_LOG, ROOM_LEDGER } from '../../infrastructure/tokens.js'
 import { roomAsOf } from '../../common/room.presenter.js'
 import { CheckpointsService } from '../checkpoints.service.js'
 import type { OwnerLookupDto } from '../dto/owner-lookup.dto.js'
 import { describeOwner } from '../owner-sentence.js'
 import { renderOwnerReport, type ReportPage } from '../report/owner-report.js'
-import type { EndRow } from '../report/report-rows.js'
+import type { RoomDestroyedRow } from '../report/report-rows.js'
 import { createTimeFormatter } from '../time-formatter.js'
 import { checkRoomId } from '../validation.js'
 
-export class GetOwnerReportQuery extends Query<ReportPage | ApiRefusal> {
+export class GetOwnerReportQuery extends Query<ReportPage | ApiErrorResult> {
   constructor(
     readonly lookup: OwnerLookupDto,
     readonly requester: Requester,
@@ -32,7 +32,7 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
     private readonly checkpoints: CheckpointsService,
   ) {}
 
-  async execute({ lookup, requester }: GetOwnerReportQuery): Promise<ReportPage | ApiRefusal> {
+  async execute({ lookup, requester }: GetOwnerReportQuery): Promise<ReportPage | ApiErrorResult> {
     const { roomId, zone = 'UTC', ...asOf } = lookup
     const { at, knownAt } = asOf
     const refusal = checkRoomId(roomId)
@@ -73,10 +73,10 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
   }
 
   /** Returns one row for each time that the room was destroyed, as known at `knownAt`. */
-  private buildEndRows(currentState: RoomState, knownAt: string | undefined): readonly EndRow[] {
+  private buildEndRows(currentState: RoomState, knownAt: string | undefined): readonly RoomDestroyedRow[] {
     const { facts, life: latestLife } = getRoomStateAsOf(currentState, { knownAt }).state
     const findRequestOf = createRequestLookup(currentState)
-    return groupIntoLives(placeFacts(facts, summarizeFact)).flatMap(({ life, end, placed }): readonly EndRow[] => {
+    return groupByRoomLife(buildRoomTimeline(facts, summarizeFact)).flatMap(({ life, end, placed }): readonly RoomDestroyedRow[] => {
       if (!end) {
         return []
       }

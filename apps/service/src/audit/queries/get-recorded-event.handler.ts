@@ -2,7 +2,7 @@ import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
 import { isRefusal, encodePosition } from '#ledger'
 import type { CallbackEvidence } from '#room'
 import type { JsonObject } from '#store'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { EventLookupService } from '../event-lookup.service.js'
 
 /** @schemaName KeptEvent */
@@ -23,7 +23,7 @@ export interface StoredEvent {
   readonly callback: CallbackEvidence | null
 }
 
-export class GetRecordedEventQuery extends Query<StoredEvent | ApiRefusal> {
+export class GetRecordedEventQuery extends Query<StoredEvent | ApiErrorResult> {
   constructor(readonly eventId: string) {
     super()
   }
@@ -33,7 +33,7 @@ export class GetRecordedEventQuery extends Query<StoredEvent | ApiRefusal> {
 export class GetRecordedEventHandler implements IQueryHandler<GetRecordedEventQuery> {
   constructor(private readonly eventLookup: EventLookupService) {}
 
-  async execute({ eventId }: GetRecordedEventQuery): Promise<StoredEvent | ApiRefusal> {
+  async execute({ eventId }: GetRecordedEventQuery): Promise<StoredEvent | ApiErrorResult> {
     const event = await this.eventLookup.findEvent(eventId)
     if (isRefusal(event)) {
       return event

@@ -1,11 +1,11 @@
 import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
 import type { CheckpointStream, SignedCheckpoint } from '#audit'
-import { readVerifyProgram } from '#audit/export'
+import { readVerifierScript } from '#audit/export'
 import type { Page } from '#ledger'
 import { decryptCursor, encryptCursor } from '#store'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { CHECKPOINT_STREAM } from '../tokens.js'
 
 export interface ListedCheckpoint {
@@ -23,7 +23,7 @@ export interface CheckpointsPage extends Page<ListedCheckpoint> {
   readonly verifier: { readonly path: string; readonly sha256: string }
 }
 
-export class ListCheckpointsQuery extends Query<CheckpointsPage | ApiRefusal> {
+export class ListCheckpointsQuery extends Query<CheckpointsPage | ApiErrorResult> {
   constructor(
     readonly limit: number | undefined,
     readonly cursor: string | undefined,
@@ -34,11 +34,11 @@ export class ListCheckpointsQuery extends Query<CheckpointsPage | ApiRefusal> {
 
 @QueryHandler(ListCheckpointsQuery)
 export class ListCheckpointsHandler implements IQueryHandler<ListCheckpointsQuery> {
-  private readonly verifier = { path: '/verify.mjs', sha256: readVerifyProgram().sha256 }
+  private readonly verifier = { path: '/verify.mjs', sha256: readVerifierScript().sha256 }
 
   constructor(@Inject(CHECKPOINT_STREAM) private readonly checkpointStream: CheckpointStream) {}
 
-  async execute({ limit = defaultPageSize, cursor }: ListCheckpointsQuery): Promise<CheckpointsPage | ApiRefusal> {
+  async execute({ limit = defaultPageSize, cursor }: ListCheckpointsQuery): Promise<CheckpointsPage | ApiErrorResult> {
     const startRevision = cursor === undefined ? undefined : parseCursor(cursor)
     if (cursor !== undefined && startRevision === undefined) {
       return { refused: 'bad-cursor' }

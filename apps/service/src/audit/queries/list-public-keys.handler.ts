@@ -3,8 +3,8 @@ import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
 import { readAdoptedKeys } from '#audit'
 import type { Page } from '#ledger'
 import type { EventStore } from '#store'
-import { paginate, type ShortListDto } from '../../common/dto/short-list.js'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import { paginate, type InMemoryPageDto } from '../../common/dto/short-list.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { EVENT_STORE } from '../../infrastructure/tokens.js'
 import { toPem } from '../public-key-pem.js'
 
@@ -20,8 +20,8 @@ export interface PublicKeysItem {
   readonly statement: string | null
 }
 
-export class ListPublicKeysQuery extends Query<Page<PublicKeysItem> | ApiRefusal> {
-  constructor(readonly paging: ShortListDto) {
+export class ListPublicKeysQuery extends Query<Page<PublicKeysItem> | ApiErrorResult> {
+  constructor(readonly paging: InMemoryPageDto) {
     super()
   }
 }
@@ -30,7 +30,7 @@ export class ListPublicKeysQuery extends Query<Page<PublicKeysItem> | ApiRefusal
 export class ListPublicKeysHandler implements IQueryHandler<ListPublicKeysQuery> {
   constructor(@Inject(EVENT_STORE) private readonly store: EventStore) {}
 
-  async execute({ paging }: ListPublicKeysQuery): Promise<Page<PublicKeysItem> | ApiRefusal> {
+  async execute({ paging }: ListPublicKeysQuery): Promise<Page<PublicKeysItem> | ApiErrorResult> {
     const keys = await readAdoptedKeys(this.store)
     const items = keys.map(({ verifier, statement, adoptedAt }, index) => ({
       keyId: verifier.keyId,

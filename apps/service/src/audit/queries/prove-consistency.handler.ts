@@ -2,7 +2,7 @@ import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
 import type { AuditLog } from '#audit'
 import { isRefusal } from '#ledger'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { AUDIT_LOG } from '../../infrastructure/tokens.js'
 import { CheckpointsService } from '../checkpoints.service.js'
 import { checkTreeSize } from '../validation.js'
@@ -18,7 +18,7 @@ export interface ConsistencyProof {
   readonly proof: readonly string[]
 }
 
-export class ProveConsistencyQuery extends Query<ConsistencyProof | ApiRefusal> {
+export class ProveConsistencyQuery extends Query<ConsistencyProof | ApiErrorResult> {
   constructor(
     readonly fromSize: number | undefined,
     readonly toSize: number | undefined,
@@ -34,7 +34,7 @@ export class ProveConsistencyHandler implements IQueryHandler<ProveConsistencyQu
     private readonly checkpoints: CheckpointsService,
   ) {}
 
-  async execute({ fromSize: from, toSize }: ProveConsistencyQuery): Promise<ConsistencyProof | ApiRefusal> {
+  async execute({ fromSize: from, toSize }: ProveConsistencyQuery): Promise<ConsistencyProof | ApiErrorResult> {
     if (from === undefined) {
       return { refused: 'out-of-range', field: 'from', message: 'is required. Set it to the size of an earlier checkpoint' }
     }

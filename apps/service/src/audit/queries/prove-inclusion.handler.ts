@@ -2,7 +2,7 @@ import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
 import type { AuditLog, CheckpointStream } from '#audit'
 import { isRefusal } from '#ledger'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { AUDIT_LOG } from '../../infrastructure/tokens.js'
 import { CheckpointsService } from '../checkpoints.service.js'
 import { EventLookupService } from '../event-lookup.service.js'
@@ -22,7 +22,7 @@ export interface InclusionProof {
   readonly checkpoint: string | null
 }
 
-export class ProveInclusionQuery extends Query<InclusionProof | ApiRefusal> {
+export class ProveInclusionQuery extends Query<InclusionProof | ApiErrorResult> {
   constructor(
     readonly eventId: string,
     readonly size: number | undefined,
@@ -40,7 +40,7 @@ export class ProveInclusionHandler implements IQueryHandler<ProveInclusionQuery>
     private readonly eventLookup: EventLookupService,
   ) {}
 
-  async execute({ eventId, size: requestedSize }: ProveInclusionQuery): Promise<InclusionProof | ApiRefusal> {
+  async execute({ eventId, size: requestedSize }: ProveInclusionQuery): Promise<InclusionProof | ApiErrorResult> {
     const index = await this.eventLookup.findLeafIndex(eventId)
     if (isRefusal(index)) {
       return index

@@ -5,7 +5,7 @@ import { toCanonicalJson } from '#audit'
 import type { PresentedRoom } from '../../common/room.presenter.js'
 import { html, Html } from '../../common/html.js'
 import { createTimeFormatter } from '../time-formatter.js'
-import { renderEndRow, renderOwnerRow, type EndRow, type OwnerRow } from './report-rows.js'
+import { renderRoomDestroyedRow, renderOwnerRow, type RoomDestroyedRow, type OwnerRow } from './report-rows.js'
 import { buildStylesheet } from './report-style.js'
 
 interface OwnerReport extends Pick<OwnersPage, 'gaps' | 'notes'>, AsOf {
@@ -13,7 +13,7 @@ interface OwnerReport extends Pick<OwnersPage, 'gaps' | 'notes'>, AsOf {
   /** States who owned the room at `at`, in the same words as `GET /v1/audit/owner`. */
   readonly sentence: string
   readonly owners: readonly OwnerRow[]
-  readonly ends: readonly EndRow[]
+  readonly ends: readonly RoomDestroyedRow[]
   /** When the last event in the report was recorded. Passing this time as `knownAt` reproduces the report later. */
   readonly lastRecordedAt: string
   /** The time zone in which times are shown. */
@@ -108,7 +108,7 @@ ${notes.length > 0 && html`<ul>${notes.map((note) => html`<li><bdi>${formatTimes
 ${lives.map(
   ([life, rows]) => html`<tbody>
 ${lives.length > 1 && html`<tr><th colspan="4" scope="rowgroup">Life ${life}</th></tr>`}
-${rows.map((row) => ('end' in row ? renderEndRow(row, formatTimes) : renderOwnerRow(row, formatTimes)))}</tbody>
+${rows.map((row) => ('end' in row ? renderRoomDestroyedRow(row, formatTimes) : renderOwnerRow(row, formatTimes)))}</tbody>
 `,
 )}</table>
 <section><h2>Glossary</h2>${renderDefinitions(glossary)}</section>

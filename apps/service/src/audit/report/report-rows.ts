@@ -16,7 +16,7 @@ type Evidence = Pick<OwnersItem, 'eventId' | 'requestedBy' | 'reason'> &
 export type OwnerRow = OwnersItem & Evidence
 
 /** A report row for the destruction of the room. A room that was created again can have several. */
-export interface EndRow {
+export interface RoomDestroyedRow {
   readonly life: number
   readonly end: { readonly until: string } | { readonly untilWithin: TimeBounds }
   /** The event that reported the destruction. Undefined if the destruction was only inferred from the room being created again. */
@@ -39,7 +39,7 @@ ${(link === 'gap' || isInferred) && html`<mark>${link}</mark>`}</th>
 `
 }
 
-export const renderEndRow = ({ end, destroyed }: EndRow, formatTimes: TimeFormatter): Html => {
+export const renderRoomDestroyedRow = ({ end, destroyed }: RoomDestroyedRow, formatTimes: TimeFormatter): Html => {
   const occurredAt = 'until' in end ? end.until : null
   return html`<tr>
 <th scope="row">Room destroyed${destroyed && html` <small>cause: ${destroyed.cause ?? 'unknown'}</small>`}</th>

@@ -1,5 +1,5 @@
 import { OptionalString, OptionalTime } from '../../common/dto/query-fields.js'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 
 /** The filters shared by the broadcast list and summary endpoints. */
 export class BroadcastSelectionDto {
@@ -17,7 +17,7 @@ export class BroadcastSelectionDto {
 }
 
 /** Returns a validation error if the time range is empty or reversed. */
-export const validateTimeRange = ({ from, to }: BroadcastSelectionDto): ApiRefusal | undefined => {
+export const validateTimeRange = ({ from, to }: BroadcastSelectionDto): ApiErrorResult | undefined => {
   if (from !== undefined && to !== undefined && from >= to) {
     return { refused: 'bad-field', field: 'to', message: 'must be later than from' }
   }

@@ -3,7 +3,7 @@ import { Query, QueryBus, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { RoomIndex } from '#index'
 import { isRefusal } from '#ledger'
 import type { Broadcast } from '#room'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 import { broadcastsToCsv } from '../broadcasts-csv.js'
 import { ListBroadcastsQuery, type BroadcastListOptions } from './list-broadcasts.handler.js'
@@ -11,7 +11,7 @@ import { ListBroadcastsQuery, type BroadcastListOptions } from './list-broadcast
 const rowsPerRead = 2_000
 
 /** Returns the lines of a CSV file with all matching broadcasts, or with the first `limit` of them. */
-export class ExportBroadcastsQuery extends Query<AsyncGenerator<string> | ApiRefusal> {
+export class ExportBroadcastsQuery extends Query<AsyncGenerator<string> | ApiErrorResult> {
   constructor(
     readonly options: BroadcastListOptions,
     readonly withByteOrderMark: boolean,
@@ -27,7 +27,7 @@ export class ExportBroadcastsHandler implements IQueryHandler<ExportBroadcastsQu
     private readonly queryBus: QueryBus,
   ) {}
 
-  async execute({ options, withByteOrderMark }: ExportBroadcastsQuery): Promise<AsyncGenerator<string> | ApiRefusal> {
+  async execute({ options, withByteOrderMark }: ExportBroadcastsQuery): Promise<AsyncGenerator<string> | ApiErrorResult> {
     // Fetch one row first to validate the request and wait for the index. Errors cannot be reported once the download has begun.
     const firstRow = await this.queryBus.execute(new ListBroadcastsQuery({ ...options, limit: 1 }))
     if ('refused' in firstRow) {

@@ -4,7 +4,7 @@ import type { RoomIndex } from '#index'
 import { isRefusal, type Page } from '#ledger'
 import type { Broadcast } from '#room'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { ReadConsistencyService, type IndexLag, type RecordedUntil } from '../../infrastructure/read-consistency.service.js'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 import { validateTimeRange } from '../dto/broadcast-selection.dto.js'
@@ -14,7 +14,7 @@ export type BroadcastsPage = Page<Broadcast> & IndexLag & RecordedUntil
 
 export type BroadcastListOptions = Omit<ListBroadcastsDto, 'format' | 'bom'>
 
-export class ListBroadcastsQuery extends Query<BroadcastsPage | ApiRefusal> {
+export class ListBroadcastsQuery extends Query<BroadcastsPage | ApiErrorResult> {
   constructor(readonly options: BroadcastListOptions) {
     super()
   }
@@ -27,7 +27,7 @@ export class ListBroadcastsHandler implements IQueryHandler<ListBroadcastsQuery>
     private readonly readConsistency: ReadConsistencyService,
   ) {}
 
-  async execute({ options }: ListBroadcastsQuery): Promise<BroadcastsPage | ApiRefusal> {
+  async execute({ options }: ListBroadcastsQuery): Promise<BroadcastsPage | ApiErrorResult> {
     const { minPosition, limit = defaultPageSize, ...filter } = options
     const refusal = (await this.readConsistency.waitForIndex(minPosition)) ?? validateTimeRange(filter)
     if (refusal) {

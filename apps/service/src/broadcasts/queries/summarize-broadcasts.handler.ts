@@ -2,7 +2,7 @@ import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { BroadcastTotals, RoomIndex } from '#index'
 import type { Page } from '#ledger'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { ReadConsistencyService, type IndexLag } from '../../infrastructure/read-consistency.service.js'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 import { splitIntoDays } from '../days.js'
@@ -17,7 +17,7 @@ const maxDays = 1_100
 /** The shortest possible day. A daylight saving change can remove up to two hours. */
 const shortestDayMs = 22 * 3_600_000
 
-export class SummarizeBroadcastsQuery extends Query<BroadcastSummary | ApiRefusal> {
+export class SummarizeBroadcastsQuery extends Query<BroadcastSummary | ApiErrorResult> {
   constructor(readonly options: SummarizeBroadcastsDto) {
     super()
   }
@@ -30,7 +30,7 @@ export class SummarizeBroadcastsHandler implements IQueryHandler<SummarizeBroadc
     private readonly readConsistency: ReadConsistencyService,
   ) {}
 
-  async execute({ options }: SummarizeBroadcastsQuery): Promise<BroadcastSummary | ApiRefusal> {
+  async execute({ options }: SummarizeBroadcastsQuery): Promise<BroadcastSummary | ApiErrorResult> {
     const { by = 'owner', zone = 'UTC', limit = 500, cursor = 0, minPosition } = options
     const refusal = (await this.readConsistency.waitForIndex(minPosition)) ?? validateTimeRange(options)
     if (refusal) {

@@ -35,7 +35,7 @@ export const QueryBoolean = (description: string): PropertyDecorator =>
 export const OptionalTime = (description: string): PropertyDecorator =>
   OptionalField(
     { type: String, format: 'date-time', description },
-    // `toUtc` turns an invalid time into null, which this rule rejects.
+    // `toUtcTimestamp` turns an invalid time into null, which this rule rejects.
     IsString({ message: '$property must be a timestamp with a time zone, such as 2026-03-26T17:29:16Z' }),
     Transform(({ value }: { value: unknown }) => toUtcTimestamp(value)),
   )

@@ -1,8 +1,8 @@
-import { maxStreamsPassedBySkip, type SkipFailureReason } from '#feed/deliveries'
+import { maxStreamsDeferredPerSkip, type SkipFailureReason } from '#feed/deliveries'
 import { maxConsumers, maxConsumersPerOwner, type LocateCursorResult } from '#feed'
-import { isRefusal, type DriftState, type Refusal } from '#ledger'
+import { isRefusal, type DriftScanState, type Refusal } from '#ledger'
 import { Problem, type ProblemOptions, type ProblemType } from '#platform'
-import type { CheckpointRefusalKind } from '#audit'
+import type { SigningRefusalReason } from '#audit'
 import { toVendorFailureProblem } from './vendor-problem.js'
 
 /** The error codes that the service adds to those of the ledger library, mapped to their details. */
@@ -22,17 +22,17 @@ interface ServiceRefusals {
   'bad-address': { readonly message: string }
   'ack-backwards': object
   'ack-beyond-delivery': object
-  'no-checkpoint': { readonly kind: CheckpointRefusalKind; readonly reason: string }
+  'no-checkpoint': { readonly kind: SigningRefusalReason; readonly reason: string }
   'tree-behind': object
   'tree-altered': { readonly size: number }
   'not-under-tree': { readonly eventId: string }
   'out-of-range': { readonly field: string; readonly message: string }
   'bad-field': { readonly field: string; readonly message: string }
-  'drift-not-held': { readonly state: DriftState['state']; readonly decision: string }
+  'drift-not-held': { readonly state: DriftScanState['state']; readonly decision: string }
   'room-unknown-everywhere': { readonly roomId: string }
 }
 /** The reason why a command or query was rejected. */
-export type ApiRefusal =
+export type ApiErrorResult =
   | Refusal
   | { readonly [Kind in keyof ServiceRefusals]: { readonly refused: Kind } & ServiceRefusals[Kind] }[keyof ServiceRefusals]
 
@@ -62,7 +62,7 @@ const cursorProblems: Readonly<
 
 const skipProblems: Readonly<Record<SkipFailureReason, string>> = {
   lost: 'cannot be skipped, because the current delivery position is not in this ledger. Move the position first',
-  'too-far': `is too far ahead: more than ${maxStreamsPassedBySkip} other rooms have undelivered events before it`,
+  'too-far': `is too far ahead: more than ${maxStreamsDeferredPerSkip} other rooms have undelivered events before it`,
 }
 
 /** The maximum number of room IDs to list in an error message. */
@@ -73,7 +73,7 @@ const describeTimes = (at: string | undefined, knownAt: string | undefined): str
 
 /** Maps each rejection reason to the problem details that are sent to the client. */
 const problems: {
-  readonly [Kind in ApiRefusal['refused']]: (refusal: Extract<ApiRefusal, { refused: Kind }>) => ProblemOptions | Problem
+  readonly [Kind in ApiErrorResult['refused']]: (refusal: Extract<ApiErrorResult, { refused: Kind }>) => ProblemOptions | Problem
 } = {
   'unknown-room': ({ roomId, isDeleted }) => ({
     type: 'not-found',
@@ -140,7 +140,7 @@ const problems: {
   // Use the same message regardless of who owns the consumer, so that it does not reveal another credential's settings.
   'consumer-exists': ({ name }) => ({
     type: 'consumer-exists',
-    detail: `The consumer ${JSON.stringify(name)} already exists with a different from or types, or belongs to another credential.`,
+    detail: `The consumer ${JSON.stringify(name)} already exists with different settings (from, types), or belongs to another credential.`,
   }),
   'too-many-consumers': ({ ofOne }) => ({
     type: 'too-many-consumers',
@@ -190,7 +190,7 @@ export const unwrapOrThrow = <Result>(result: Result): Exclude<Result, { readonl
   if (!isRefusal(result)) {
     return result as Exclude<Result, { readonly refused: string }>
   }
-  const refusal = result as ApiRefusal
-  const problem = (problems[refusal.refused] as (refusal: ApiRefusal) => ProblemOptions | Problem)(refusal)
+  const refusal = result as ApiErrorResult
+  const problem = (problems[refusal.refused] as (refusal: ApiErrorResult) => ProblemOptions | Problem)(refusal)
   throw problem instanceof Problem ? problem : new Problem(problem)
 }

@@ -2,11 +2,11 @@ import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import { isRefusal } from '#ledger'
 import type { Requester } from '#platform'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { WEBHOOKS, type Webhooks } from '../tokens.js'
 import { WebhookRegistry } from '../webhook-registry.service.js'
 
-export class PauseWebhookCommand extends Command<ApiRefusal | undefined> {
+export class PauseWebhookCommand extends Command<ApiErrorResult | undefined> {
   constructor(
     readonly name: string,
     readonly requester: Requester,
@@ -22,7 +22,7 @@ export class PauseWebhookHandler implements ICommandHandler<PauseWebhookCommand>
     @Inject(WEBHOOKS) private readonly webhooks: Webhooks,
   ) {}
 
-  async execute({ name, requester }: PauseWebhookCommand): Promise<ApiRefusal | undefined> {
+  async execute({ name, requester }: PauseWebhookCommand): Promise<ApiErrorResult | undefined> {
     const webhook = await this.registry.findAccessible(name, requester)
     if (isRefusal(webhook)) {
       return webhook

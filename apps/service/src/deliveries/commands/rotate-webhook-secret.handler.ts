@@ -3,7 +3,7 @@ import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import { generateWebhookSecret, validateWebhookSecret, getWebhookSettings, getActiveSecrets } from '#feed/deliveries'
 import { isRefusal } from '#ledger'
 import type { Requester } from '#platform'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { WEBHOOKS, type Webhooks } from '../tokens.js'
 import { WebhookRegistry } from '../webhook-registry.service.js'
 
@@ -12,7 +12,7 @@ const gracePeriodMs = 24 * 3_600_000
 /** Limits the number of valid secrets, because each delivery is signed with all of them. */
 const maxValidSecrets = 5
 
-export class RotateWebhookSecretCommand extends Command<{ readonly secret: string } | ApiRefusal> {
+export class RotateWebhookSecretCommand extends Command<{ readonly secret: string } | ApiErrorResult> {
   constructor(
     readonly name: string,
     /** The new secret. If undefined, one is generated. */
@@ -30,7 +30,7 @@ export class RotateWebhookSecretHandler implements ICommandHandler<RotateWebhook
     @Inject(WEBHOOKS) private readonly webhooks: Webhooks,
   ) {}
 
-  async execute({ name, requestedSecret, requester }: RotateWebhookSecretCommand): Promise<{ readonly secret: string } | ApiRefusal> {
+  async execute({ name, requestedSecret, requester }: RotateWebhookSecretCommand): Promise<{ readonly secret: string } | ApiErrorResult> {
     const secret = requestedSecret ?? generateWebhookSecret()
     const secretError = validateWebhookSecret(secret)
     if (secretError) {

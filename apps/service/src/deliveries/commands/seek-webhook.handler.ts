@@ -3,13 +3,13 @@ import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import type { Feed } from '#feed'
 import { isRefusal } from '#ledger'
 import type { Requester } from '#platform'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { resolveCursor } from '../../feed/resolve-cursor.js'
 import { FEED } from '../../feed/tokens.js'
 import { WEBHOOKS, type Webhooks } from '../tokens.js'
 import { WebhookRegistry } from '../webhook-registry.service.js'
 
-export class SeekWebhookCommand extends Command<ApiRefusal | undefined> {
+export class SeekWebhookCommand extends Command<ApiErrorResult | undefined> {
   constructor(
     readonly name: string,
     readonly to: string,
@@ -27,7 +27,7 @@ export class SeekWebhookHandler implements ICommandHandler<SeekWebhookCommand> {
     @Inject(WEBHOOKS) private readonly webhooks: Webhooks,
   ) {}
 
-  async execute({ name, to, requester }: SeekWebhookCommand): Promise<ApiRefusal | undefined> {
+  async execute({ name, to, requester }: SeekWebhookCommand): Promise<ApiErrorResult | undefined> {
     const webhook = await this.registry.findAccessible(name, requester)
     if (isRefusal(webhook)) {
       return webhook

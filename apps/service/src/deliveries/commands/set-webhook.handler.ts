@@ -4,7 +4,7 @@ import type { Feed, ConsumerRegistration } from '#feed'
 import { validateTargetUrl, generateWebhookSecret, validateWebhookSecret, getWebhookSettings } from '#feed/deliveries'
 import { isRefusal } from '#ledger'
 import type { Requester, Settings } from '#platform'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { resolveCursor } from '../../feed/resolve-cursor.js'
 import { FEED } from '../../feed/tokens.js'
 import { SETTINGS } from '../../infrastructure/tokens.js'
@@ -18,7 +18,7 @@ interface SetWebhookResult {
   readonly secret?: string
 }
 
-export class SetWebhookCommand extends Command<SetWebhookResult | ApiRefusal> {
+export class SetWebhookCommand extends Command<SetWebhookResult | ApiErrorResult> {
   constructor(
     readonly name: string,
     readonly webhook: SetWebhookDto,
@@ -37,7 +37,7 @@ export class SetWebhookHandler implements ICommandHandler<SetWebhookCommand> {
     @Inject(WEBHOOKS) private readonly webhooks: Webhooks,
   ) {}
 
-  async execute({ name, webhook, requester }: SetWebhookCommand): Promise<SetWebhookResult | ApiRefusal> {
+  async execute({ name, webhook, requester }: SetWebhookCommand): Promise<SetWebhookResult | ApiErrorResult> {
     const { url, roomId, batch, from, types, secret = generateWebhookSecret() } = webhook
     const urlRefusal = this.validateUrl(url)
     if (urlRefusal) {
@@ -64,8 +64,8 @@ export class SetWebhookHandler implements ICommandHandler<SetWebhookCommand> {
     return outcome === 'new' ? { isNew: true, secret } : { isNew: false }
   }
 
-  private validateUrl(url: string): ApiRefusal | undefined {
-    // `https://[fe80::1%25eth0]` cannot be parsed either, but `addressProblem` has the better message for it: the IP address is private.
+  private validateUrl(url: string): ApiErrorResult | undefined {
+    // `https://[fe80::1%25eth0]` cannot be parsed either, but `validateTargetUrl` has a better message: the IP address is private.
     if (!URL.canParse(url) && !/^https?:/i.test(url)) {
       return { refused: 'bad-field', field: 'url', message: 'must be a URL such as https://example.com/events' }
     }

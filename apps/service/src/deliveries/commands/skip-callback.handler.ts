@@ -1,10 +1,10 @@
 import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import type { CallbackForwarder } from '#feed/deliveries'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { FORWARDING } from '../tokens.js'
 
-export class SkipCallbackCommand extends Command<ApiRefusal | undefined> {
+export class SkipCallbackCommand extends Command<ApiErrorResult | undefined> {
   constructor(
     readonly backendName: string,
     /** The cursor of a callback, or `now` for all pending callbacks. */
@@ -18,7 +18,7 @@ export class SkipCallbackCommand extends Command<ApiRefusal | undefined> {
 export class SkipCallbackHandler implements ICommandHandler<SkipCallbackCommand> {
   constructor(@Inject(FORWARDING) private readonly forwarding: CallbackForwarder) {}
 
-  async execute({ backendName, callback }: SkipCallbackCommand): Promise<ApiRefusal | undefined> {
+  async execute({ backendName, callback }: SkipCallbackCommand): Promise<ApiErrorResult | undefined> {
     const problem = await this.forwarding.skip(backendName, callback)
     if (problem === 'target') {
       return { refused: 'unknown-forward', name: backendName }

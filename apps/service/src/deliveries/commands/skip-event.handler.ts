@@ -5,13 +5,13 @@ import { getWebhookSettings } from '#feed/deliveries'
 import { isRefusal } from '#ledger'
 import type { Requester } from '#platform'
 import { toRoomStreamName } from '#room'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { resolveCursor } from '../../feed/resolve-cursor.js'
 import { FEED } from '../../feed/tokens.js'
 import { WebhookRegistry } from '../webhook-registry.service.js'
 
 /** Skips a room's undelivered events for one webhook, up to and including the event at the cursor. */
-export class SkipEventCommand extends Command<ApiRefusal | undefined> {
+export class SkipEventCommand extends Command<ApiErrorResult | undefined> {
   constructor(
     readonly name: string,
     readonly cursor: string,
@@ -28,7 +28,7 @@ export class SkipEventHandler implements ICommandHandler<SkipEventCommand> {
     private readonly registry: WebhookRegistry,
   ) {}
 
-  async execute({ name, cursor, requester }: SkipEventCommand): Promise<ApiRefusal | undefined> {
+  async execute({ name, cursor, requester }: SkipEventCommand): Promise<ApiErrorResult | undefined> {
     const webhook = await this.registry.findAccessible(name, requester)
     if (isRefusal(webhook)) {
       return webhook

@@ -3,11 +3,11 @@ import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import type { DeliveryAttempt } from '#feed/deliveries'
 import { isRefusal } from '#ledger'
 import type { Requester } from '#platform'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { WEBHOOKS, type Webhooks } from '../tokens.js'
 import { WebhookRegistry } from '../webhook-registry.service.js'
 
-export class TestWebhookCommand extends Command<DeliveryAttempt | ApiRefusal> {
+export class TestWebhookCommand extends Command<DeliveryAttempt | ApiErrorResult> {
   constructor(
     readonly name: string,
     readonly requester: Requester,
@@ -23,7 +23,7 @@ export class TestWebhookHandler implements ICommandHandler<TestWebhookCommand> {
     @Inject(WEBHOOKS) private readonly webhooks: Webhooks,
   ) {}
 
-  async execute({ name, requester }: TestWebhookCommand): Promise<DeliveryAttempt | ApiRefusal> {
+  async execute({ name, requester }: TestWebhookCommand): Promise<DeliveryAttempt | ApiErrorResult> {
     const webhook = await this.registry.findAccessible(name, requester)
     if (isRefusal(webhook)) {
       return webhook

@@ -1,4 +1,4 @@
 import { PickType } from '@nestjs/swagger'
-import { ShortListDto } from '../../common/dto/short-list.js'
+import { InMemoryPageDto } from '../../common/dto/short-list.js'
 
-export class ListAttemptsDto extends PickType(ShortListDto, ['limit'] as const) {}
+export class ListAttemptsDto extends PickType(InMemoryPageDto, ['limit'] as const) {}

@@ -2,10 +2,10 @@ import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { DeliveryAttempt } from '#feed/deliveries'
 import { isRefusal } from '#ledger'
 import type { Requester } from '#platform'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { WebhookRegistry } from '../webhook-registry.service.js'
 
-export class ListWebhookAttemptsQuery extends Query<readonly DeliveryAttempt[] | ApiRefusal> {
+export class ListWebhookAttemptsQuery extends Query<readonly DeliveryAttempt[] | ApiErrorResult> {
   constructor(
     readonly name: string,
     readonly limit: number,
@@ -19,7 +19,7 @@ export class ListWebhookAttemptsQuery extends Query<readonly DeliveryAttempt[] |
 export class ListWebhookAttemptsHandler implements IQueryHandler<ListWebhookAttemptsQuery> {
   constructor(private readonly registry: WebhookRegistry) {}
 
-  async execute({ name, limit, requester }: ListWebhookAttemptsQuery): Promise<readonly DeliveryAttempt[] | ApiRefusal> {
+  async execute({ name, limit, requester }: ListWebhookAttemptsQuery): Promise<readonly DeliveryAttempt[] | ApiErrorResult> {
     const webhook = await this.registry.findAccessible(name, requester)
     if (isRefusal(webhook)) {
       return webhook

@@ -1,14 +1,14 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import { isRefusal, type Page } from '#ledger'
 import type { Requester } from '#platform'
-import type { ShortListDto } from '../../common/dto/short-list.js'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { InMemoryPageDto } from '../../common/dto/short-list.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import type { PresentedWebhook } from '../present-webhook.js'
 import { WebhookRegistry } from '../webhook-registry.service.js'
 
-export class ListWebhooksQuery extends Query<Page<PresentedWebhook> | ApiRefusal> {
+export class ListWebhooksQuery extends Query<Page<PresentedWebhook> | ApiErrorResult> {
   constructor(
-    readonly params: ShortListDto,
+    readonly params: InMemoryPageDto,
     readonly requester: Requester,
   ) {
     super()
@@ -19,7 +19,7 @@ export class ListWebhooksQuery extends Query<Page<PresentedWebhook> | ApiRefusal
 export class ListWebhooksHandler implements IQueryHandler<ListWebhooksQuery> {
   constructor(private readonly registry: WebhookRegistry) {}
 
-  async execute({ params, requester }: ListWebhooksQuery): Promise<Page<PresentedWebhook> | ApiRefusal> {
+  async execute({ params, requester }: ListWebhooksQuery): Promise<Page<PresentedWebhook> | ApiErrorResult> {
     const page = await this.registry.listAccessible(params, requester)
     if (isRefusal(page)) {
       return page

@@ -1,8 +1,8 @@
 import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
-import type { ErasureCounts, Erasures, RecordedErasure } from '#ledger'
+import type { ErasureCounts, AccountErasureService, RecordedErasure } from '#ledger'
 import type { Requester } from '#platform'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { ErasureService } from '../erasure.service.js'
 import { ERASURES } from '../tokens.js'
 
@@ -17,7 +17,7 @@ interface RemainingSteps {
  */
 export type ErasureResult = ErasureCounts & RemainingSteps & Partial<RecordedErasure>
 
-export class EraseAccountCommand extends Command<ErasureResult | ApiRefusal> {
+export class EraseAccountCommand extends Command<ErasureResult | ApiErrorResult> {
   constructor(
     readonly account: string,
     readonly reason: string,
@@ -31,11 +31,11 @@ export class EraseAccountCommand extends Command<ErasureResult | ApiRefusal> {
 @CommandHandler(EraseAccountCommand)
 export class EraseAccountHandler implements ICommandHandler<EraseAccountCommand> {
   constructor(
-    @Inject(ERASURES) private readonly erasures: Erasures,
+    @Inject(ERASURES) private readonly erasures: AccountErasureService,
     private readonly erasureService: ErasureService,
   ) {}
 
-  async execute({ account, reason, requestedBy, isDryRun }: EraseAccountCommand): Promise<ErasureResult | ApiRefusal> {
+  async execute({ account, reason, requestedBy, isDryRun }: EraseAccountCommand): Promise<ErasureResult | ApiErrorResult> {
     const result = isDryRun ? await this.erasures.count(account) : await this.erasures.erase({ account, reason, by: requestedBy })
     if ('refused' in result) {
       return result

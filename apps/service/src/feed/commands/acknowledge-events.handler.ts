@@ -3,12 +3,12 @@ import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import type { Feed } from '#feed'
 import { isRefusal } from '#ledger'
 import type { Requester } from '#platform'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { ConsumerService, type ConsumerPosition } from '../consumer.service.js'
 import { resolveCursor } from '../resolve-cursor.js'
 import { FEED } from '../tokens.js'
 
-export class AcknowledgeEventsCommand extends Command<ConsumerPosition | ApiRefusal> {
+export class AcknowledgeEventsCommand extends Command<ConsumerPosition | ApiErrorResult> {
   constructor(
     readonly name: string,
     readonly cursor: string,
@@ -25,7 +25,7 @@ export class AcknowledgeEventsHandler implements ICommandHandler<AcknowledgeEven
     private readonly consumers: ConsumerService,
   ) {}
 
-  async execute({ name, cursor, requester }: AcknowledgeEventsCommand): Promise<ConsumerPosition | ApiRefusal> {
+  async execute({ name, cursor, requester }: AcknowledgeEventsCommand): Promise<ConsumerPosition | ApiErrorResult> {
     const consumer = await this.consumers.findAccessible(name, requester)
     if (isRefusal(consumer)) {
       return consumer

@@ -3,12 +3,12 @@ import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import type { Feed } from '#feed'
 import { isRefusal } from '#ledger'
 import type { Requester } from '#platform'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { ConsumerService } from '../consumer.service.js'
 import { resolveCursor } from '../resolve-cursor.js'
 import { FEED } from '../tokens.js'
 
-export class RegisterConsumerCommand extends Command<'new' | 'same' | ApiRefusal> {
+export class RegisterConsumerCommand extends Command<'new' | 'same' | ApiErrorResult> {
   constructor(
     readonly name: string,
     readonly from: string,
@@ -26,7 +26,7 @@ export class RegisterConsumerHandler implements ICommandHandler<RegisterConsumer
     private readonly consumers: ConsumerService,
   ) {}
 
-  async execute({ name, from, types, requester }: RegisterConsumerCommand): Promise<'new' | 'same' | ApiRefusal> {
+  async execute({ name, from, types, requester }: RegisterConsumerCommand): Promise<'new' | 'same' | ApiErrorResult> {
     const start = await resolveCursor(this.feed, from, 'from')
     if (isRefusal(start)) {
       return start

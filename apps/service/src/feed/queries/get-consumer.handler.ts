@@ -1,11 +1,11 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import { isRefusal } from '#ledger'
 import type { Requester } from '#platform'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { ConsumerService } from '../consumer.service.js'
 import { presentConsumer, type PresentedConsumer } from '../present-consumer.js'
 
-export class GetConsumerQuery extends Query<PresentedConsumer | ApiRefusal> {
+export class GetConsumerQuery extends Query<PresentedConsumer | ApiErrorResult> {
   constructor(
     readonly name: string,
     readonly requester: Requester,
@@ -18,7 +18,7 @@ export class GetConsumerQuery extends Query<PresentedConsumer | ApiRefusal> {
 export class GetConsumerHandler implements IQueryHandler<GetConsumerQuery> {
   constructor(private readonly consumers: ConsumerService) {}
 
-  async execute({ name, requester }: GetConsumerQuery): Promise<PresentedConsumer | ApiRefusal> {
+  async execute({ name, requester }: GetConsumerQuery): Promise<PresentedConsumer | ApiErrorResult> {
     const consumer = await this.consumers.findAccessible(name, requester)
     if (isRefusal(consumer)) {
       return consumer

@@ -1,14 +1,14 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import { isRefusal, type Page } from '#ledger'
 import type { Requester } from '#platform'
-import type { ShortListDto } from '../../common/dto/short-list.js'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { InMemoryPageDto } from '../../common/dto/short-list.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { ConsumerService } from '../consumer.service.js'
 import { presentConsumer, type PresentedConsumer } from '../present-consumer.js'
 
-export class ListConsumersQuery extends Query<Page<PresentedConsumer> | ApiRefusal> {
+export class ListConsumersQuery extends Query<Page<PresentedConsumer> | ApiErrorResult> {
   constructor(
-    readonly params: ShortListDto,
+    readonly params: InMemoryPageDto,
     readonly requester: Requester,
   ) {
     super()
@@ -19,7 +19,7 @@ export class ListConsumersQuery extends Query<Page<PresentedConsumer> | ApiRefus
 export class ListConsumersHandler implements IQueryHandler<ListConsumersQuery> {
   constructor(private readonly consumers: ConsumerService) {}
 
-  async execute({ params, requester }: ListConsumersQuery): Promise<Page<PresentedConsumer> | ApiRefusal> {
+  async execute({ params, requester }: ListConsumersQuery): Promise<Page<PresentedConsumer> | ApiErrorResult> {
     const page = await this.consumers.listAccessible(params, requester)
     if (isRefusal(page)) {
       return page

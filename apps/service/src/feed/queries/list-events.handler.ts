@@ -3,12 +3,12 @@ import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { Feed, FeedPage } from '#feed'
 import { isRefusal } from '#ledger'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import type { ListEventsDto } from '../dto/list-events.dto.js'
 import { resolveCursor } from '../resolve-cursor.js'
 import { FEED } from '../tokens.js'
 
-export class ListEventsQuery extends Query<FeedPage | ApiRefusal> {
+export class ListEventsQuery extends Query<FeedPage | ApiErrorResult> {
   constructor(
     readonly params: ListEventsDto,
     /** Aborts when the client disconnects, which ends the wait for events. */
@@ -22,7 +22,7 @@ export class ListEventsQuery extends Query<FeedPage | ApiRefusal> {
 export class ListEventsHandler implements IQueryHandler<ListEventsQuery> {
   constructor(@Inject(FEED) private readonly feed: Feed) {}
 
-  async execute({ params, disconnected }: ListEventsQuery): Promise<FeedPage | ApiRefusal> {
+  async execute({ params, disconnected }: ListEventsQuery): Promise<FeedPage | ApiErrorResult> {
     const { after = 'start', types, roomId, limit = defaultPageSize, wait = 0 } = params
     const from = await resolveCursor(this.feed, after, 'after')
     if (isRefusal(from)) {

@@ -4,14 +4,14 @@ import type { Feed, FeedPage } from '#feed'
 import { isRefusal } from '#ledger'
 import type { Requester } from '#platform'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { ConsumerService } from '../consumer.service.js'
 import type { PollDto } from '../dto/poll.dto.js'
 import { resolveCursor } from '../resolve-cursor.js'
 import { FEED } from '../tokens.js'
 
 /** Reads the events after the last one that the consumer acknowledged. */
-export class ReadConsumerEventsQuery extends Query<FeedPage | ApiRefusal> {
+export class ReadConsumerEventsQuery extends Query<FeedPage | ApiErrorResult> {
   constructor(
     readonly name: string,
     readonly params: PollDto,
@@ -30,7 +30,7 @@ export class ReadConsumerEventsHandler implements IQueryHandler<ReadConsumerEven
     private readonly consumers: ConsumerService,
   ) {}
 
-  async execute({ name, params, requester, disconnected }: ReadConsumerEventsQuery): Promise<FeedPage | ApiRefusal> {
+  async execute({ name, params, requester, disconnected }: ReadConsumerEventsQuery): Promise<FeedPage | ApiErrorResult> {
     const consumer = await this.consumers.findAccessible(name, requester)
     if (isRefusal(consumer)) {
       return consumer

@@ -2,13 +2,13 @@ import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { Feed, FeedLocation } from '#feed'
 import { isRefusal } from '#ledger'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import type { StreamEventsDto } from '../dto/stream-events.dto.js'
 import type { EventStream } from '../event-stream-sender.js'
 import { resolveCursor } from '../resolve-cursor.js'
 import { FEED } from '../tokens.js'
 
-export class StreamEventsQuery extends Query<EventStream | ApiRefusal> {
+export class StreamEventsQuery extends Query<EventStream | ApiErrorResult> {
   constructor(
     readonly params: StreamEventsDto,
     /** An empty header means that the client has not read any event yet. */
@@ -22,7 +22,7 @@ export class StreamEventsQuery extends Query<EventStream | ApiRefusal> {
 export class StreamEventsHandler implements IQueryHandler<StreamEventsQuery> {
   constructor(@Inject(FEED) private readonly feed: Feed) {}
 
-  async execute({ params, lastEventIdHeader }: StreamEventsQuery): Promise<EventStream | ApiRefusal> {
+  async execute({ params, lastEventIdHeader }: StreamEventsQuery): Promise<EventStream | ApiErrorResult> {
     const { types, roomId } = params
     const from = await this.resolveStart(params, lastEventIdHeader)
     if (isRefusal(from)) {
@@ -34,7 +34,7 @@ export class StreamEventsHandler implements IQueryHandler<StreamEventsQuery> {
   private resolveStart(
     { after = 'start', lastEventId }: StreamEventsDto,
     lastEventIdHeader: string | undefined,
-  ): Promise<FeedLocation | ApiRefusal> {
+  ): Promise<FeedLocation | ApiErrorResult> {
     if (lastEventIdHeader) {
       return resolveCursor(this.feed, lastEventIdHeader, 'Last-Event-ID')
     }

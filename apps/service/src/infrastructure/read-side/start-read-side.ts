@@ -3,9 +3,9 @@ import type { Logger } from 'pino'
 import { openAuditLogReader } from '#audit'
 import { openIndexReader } from '#index'
 import { serveProjectors, startProjectorThread, type ProjectorThread } from '#index/derived'
-import { evidenceStreams } from '#ledger'
+import { merkleTreeStreams } from '#ledger'
 import type { EventStore } from '#store'
-import { getDerivedFileOptions, createProjectorFactory, type ReadSideSettings } from './thread.js'
+import { getReadModelFileOptions, createProjectorFactory, type ReadSideSettings } from './thread.js'
 
 /**
  * Starts the worker thread that maintains the read models, so that rebuilding, indexing, and hashing never delay a callback.
@@ -15,10 +15,10 @@ import { getDerivedFileOptions, createProjectorFactory, type ReadSideSettings } 
 export const startReadSide = async (settings: ReadSideSettings, store: EventStore, logger: Logger) => {
   const { getProjector, stop } = await startProjectorThread(() => spawn(settings), logger)
   return {
-    roomIndex: openIndexReader(getProjector('directory'), getDerivedFileOptions('directory', settings, store, logger)),
+    roomIndex: openIndexReader(getProjector('directory'), getReadModelFileOptions('directory', settings, store, logger)),
     auditLog: openAuditLogReader(getProjector('audit'), {
-      ...getDerivedFileOptions('audit', settings, store, logger),
-      streams: evidenceStreams,
+      ...getReadModelFileOptions('audit', settings, store, logger),
+      streams: merkleTreeStreams,
     }),
     /** Call this after all readers have stopped. */
     stop,

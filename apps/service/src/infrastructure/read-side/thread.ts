@@ -1,10 +1,10 @@
 import { parentPort, workerData } from 'node:worker_threads'
 import { openIndexWriter } from '#index'
-import { evidenceStreams } from '#ledger'
+import { merkleTreeStreams } from '#ledger'
 import { isRoomNotFound } from '#live-engine'
 import { createLogger, type Logger } from '#platform/logging'
 import type { Settings } from '#platform/settings'
-import { derivedFilePath, serveProjectors, type OpenProjectors } from '#index/derived'
+import { getReadModelFilePath, serveProjectors, type ProjectorHostFactory } from '#index/derived'
 import { openEventLog } from '#ledger/open'
 import { openAuditLogWriter } from '#audit'
 import type { EventLog } from '#store'
@@ -13,23 +13,26 @@ import type { EventLog } from '#store'
 export type ReadSideSettings = Pick<Settings, 'eventStore' | 'dataDir'>
 
 /** Returns the options that both the main thread and the worker thread use to open a read-model database. */
-export const getDerivedFileOptions = (name: string, { dataDir }: ReadSideSettings, store: EventLog, logger: Logger) => ({
-  file: derivedFilePath(dataDir, name),
+export const getReadModelFileOptions = (name: string, { dataDir }: ReadSideSettings, store: EventLog, logger: Logger) => ({
+  file: getReadModelFilePath(dataDir, name),
   store,
   logger,
 })
 
 /** Creates the function that opens both projectors: the room index and the Merkle tree. */
 export const createProjectorFactory =
-  (settings: ReadSideSettings): OpenProjectors =>
+  (settings: ReadSideSettings): ProjectorHostFactory =>
   async (logDestination, onChange) => {
     // Log messages are filtered by LOG_LEVEL on the main thread.
     const logger = createLogger('trace', logDestination)
     await using cleanup = new AsyncDisposableStack()
     const store = cleanup.adopt(await openEventLog(settings.eventStore, logger), (resource) => resource.close())
-    const getOptions = (name: string) => ({ ...getDerivedFileOptions(name, settings, store, logger), onStatusChange: () => onChange(name) })
+    const getOptions = (name: string) => ({
+      ...getReadModelFileOptions(name, settings, store, logger),
+      onStatusChange: () => onChange(name),
+    })
     const roomIndex = cleanup.adopt(await openIndexWriter({ ...getOptions('directory'), isRoomNotFound }), (resource) => resource.stop())
-    const auditLog = await openAuditLogWriter({ ...getOptions('audit'), streams: evidenceStreams })
+    const auditLog = await openAuditLogWriter({ ...getOptions('audit'), streams: merkleTreeStreams })
     cleanup.move()
     return { projectors: { directory: roomIndex, audit: auditLog }, store }
   }

@@ -1,14 +1,14 @@
 import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, QueryBus, type ICommandHandler } from '@nestjs/cqrs'
-import type { DriftDecision, Reconciler } from '#ledger'
+import type { MassDeletionDecision, Reconciler } from '#ledger'
 import type { Requester } from '#platform'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { GetDriftQuery, type DriftReport } from '../queries/get-drift.handler.js'
 import { RECONCILER } from '../tokens.js'
 
-export class DecideDriftCommand extends Command<DriftReport | ApiRefusal> {
+export class ResolveMassDeletionHoldCommand extends Command<DriftReport | ApiErrorResult> {
   constructor(
-    readonly decision: DriftDecision,
+    readonly decision: MassDeletionDecision,
     readonly holdSince: string | undefined,
     readonly requestedBy: Requester,
   ) {
@@ -17,14 +17,14 @@ export class DecideDriftCommand extends Command<DriftReport | ApiRefusal> {
 }
 
 /** Stores an administrator's decision on whether to mark the rooms that the vendor can no longer find as destroyed. */
-@CommandHandler(DecideDriftCommand)
-export class DecideDriftHandler implements ICommandHandler<DecideDriftCommand> {
+@CommandHandler(ResolveMassDeletionHoldCommand)
+export class ResolveMassDeletionHoldHandler implements ICommandHandler<ResolveMassDeletionHoldCommand> {
   constructor(
     @Inject(RECONCILER) private readonly reconciler: Reconciler,
     private readonly queryBus: QueryBus,
   ) {}
 
-  async execute({ decision, holdSince, requestedBy }: DecideDriftCommand): Promise<DriftReport | ApiRefusal> {
+  async execute({ decision, holdSince, requestedBy }: ResolveMassDeletionHoldCommand): Promise<DriftReport | ApiErrorResult> {
     const isRecorded = await this.reconciler.driftHold.decide(decision, requestedBy, holdSince)
     const report = await this.queryBus.execute(new GetDriftQuery())
     return isRecorded ? report : { refused: 'drift-not-held', state: report.state, decision }

@@ -3,7 +3,7 @@ import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import type { KeyedMutex } from '#async'
 import { reconcileRoom, type RoomLedger } from '#ledger'
 import type { LiveEngine } from '#live-engine'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { presentRoom, type PresentedRoom } from '../../common/room.presenter.js'
 import { Clock } from '../../infrastructure/clock.js'
 import { LIVE_ENGINE, ROOM_LEDGER, ROOM_MUTEX } from '../../infrastructure/tokens.js'
@@ -19,7 +19,7 @@ interface Reconciliation {
   readonly facts: readonly Readonly<Record<'eventId' | 'type' | 'occurredAt', string>>[]
 }
 
-export class ReconcileRoomCommand extends Command<ReconciledRoom | ApiRefusal> {
+export class ReconcileRoomCommand extends Command<ReconciledRoom | ApiErrorResult> {
   constructor(readonly roomId: string) {
     super()
   }
@@ -35,7 +35,7 @@ export class ReconcileRoomHandler implements ICommandHandler<ReconcileRoomComman
     private readonly clock: Clock,
   ) {}
 
-  async execute({ roomId }: ReconcileRoomCommand): Promise<ReconciledRoom | ApiRefusal> {
+  async execute({ roomId }: ReconcileRoomCommand): Promise<ReconciledRoom | ApiErrorResult> {
     const result = await reconcileRoom(
       { live: this.liveEngine, ledger: this.ledger, roomMutex: this.roomMutex, now: this.clock.now },
       roomId,

@@ -1,17 +1,17 @@
 import { ApiProperty, ApiSchema } from '@nestjs/swagger'
 import { IsIn } from 'class-validator'
-import { driftDecisions, type DriftDecision } from '#ledger'
+import { massDeletionDecisions, type MassDeletionDecision } from '#ledger'
 import { OptionalTime } from '../../common/dto/query-fields.js'
 
 @ApiSchema({ name: 'DriftBody' })
 export class DecideDriftDto {
   @ApiProperty({
-    enum: driftDecisions,
+    enum: massDeletionDecisions,
     description:
       '`accept` confirms that the rooms in `hold` are gone. Each one is checked again and recorded as destroyed if it is still missing. No other room is affected. `discard` says that they are not gone, and resets the count to 0.',
   })
-  @IsIn([...driftDecisions])
-  decision: DriftDecision
+  @IsIn([...massDeletionDecisions])
+  decision: MassDeletionDecision
 
   @OptionalTime(
     'The `since` of the hold that this decision is for. It is rejected if that hold is no longer current. Default: the current hold.',

@@ -1,11 +1,11 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { RoomIndex } from '#index'
-import type { DriftState, Reconciler } from '#ledger'
+import type { DriftScanState, Reconciler } from '#ledger'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 import { RECONCILER } from '../tokens.js'
 
-export interface DriftReport extends DriftState {
+export interface DriftReport extends DriftScanState {
   /** How many rooms in the mass-deletion hold are not yet marked as destroyed. Decreases after `accept`. Null if there was never a hold. */
   readonly remaining: number | null
 }

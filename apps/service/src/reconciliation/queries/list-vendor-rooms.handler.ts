@@ -3,7 +3,7 @@ import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { Page } from '#ledger'
 import type { LiveEngine, VendorRoom } from '#live-engine'
 import { decryptCursor, encryptCursor } from '#store'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { LIVE_ENGINE } from '../../infrastructure/tokens.js'
 
 /** The vendor's maximum page size (Tencent Cloud document 1071/76888). */
@@ -20,7 +20,7 @@ const presentVendorRoom = ({ roomId, owner, info, createdAt, viewCount }: Vendor
 
 export type PresentedVendorRoom = ReturnType<typeof presentVendorRoom>
 
-export class ListVendorRoomsQuery extends Query<Page<PresentedVendorRoom> | ApiRefusal> {
+export class ListVendorRoomsQuery extends Query<Page<PresentedVendorRoom> | ApiErrorResult> {
   constructor(
     readonly limit: number | undefined,
     readonly cursor: string | undefined,
@@ -34,7 +34,7 @@ export class ListVendorRoomsQuery extends Query<Page<PresentedVendorRoom> | ApiR
 export class ListVendorRoomsHandler implements IQueryHandler<ListVendorRoomsQuery> {
   constructor(@Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngine) {}
 
-  async execute({ limit = maxPageSize, cursor = '' }: ListVendorRoomsQuery): Promise<Page<PresentedVendorRoom> | ApiRefusal> {
+  async execute({ limit = maxPageSize, cursor = '' }: ListVendorRoomsQuery): Promise<Page<PresentedVendorRoom> | ApiErrorResult> {
     const next = decryptCursor(cursor)
     if (next === undefined) {
       return { refused: 'bad-cursor' }

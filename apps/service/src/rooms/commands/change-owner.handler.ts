@@ -3,12 +3,12 @@ import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import type { OperationRunner } from '#ledger'
 import type { LiveEngine } from '#live-engine'
 import type { Operation } from '#room'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { LIVE_ENGINE } from '../../infrastructure/tokens.js'
 import type { CommandContext } from '../command-context.js'
 import { OPERATION_RUNNER } from '../tokens.js'
 
-export class ChangeOwnerCommand extends Command<Operation | ApiRefusal> {
+export class ChangeOwnerCommand extends Command<Operation | ApiErrorResult> {
   constructor(
     readonly roomId: string,
     readonly newOwner: string,
@@ -27,7 +27,7 @@ export class ChangeOwnerHandler implements ICommandHandler<ChangeOwnerCommand> {
     @Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngine,
   ) {}
 
-  async execute({ roomId, newOwner, reason, context }: ChangeOwnerCommand): Promise<Operation | ApiRefusal> {
+  async execute({ roomId, newOwner, reason, context }: ChangeOwnerCommand): Promise<Operation | ApiErrorResult> {
     return this.operationRunner.run({
       ...context,
       kind: 'change-owner',

@@ -3,13 +3,13 @@ import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import type { OperationRunner } from '#ledger'
 import type { LiveEngine } from '#live-engine'
 import type { Operation } from '#room'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { LIVE_ENGINE } from '../../infrastructure/tokens.js'
 import type { CommandContext } from '../command-context.js'
 import type { CreateRoomDto } from '../dto/create-room.dto.js'
 import { OPERATION_RUNNER } from '../tokens.js'
 
-export class CreateRoomCommand extends Command<Operation | ApiRefusal> {
+export class CreateRoomCommand extends Command<Operation | ApiErrorResult> {
   constructor(
     readonly roomId: string,
     readonly settings: Omit<CreateRoomDto, 'roomId' | 'reason'>,
@@ -28,7 +28,7 @@ export class CreateRoomHandler implements ICommandHandler<CreateRoomCommand> {
     @Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngine,
   ) {}
 
-  async execute({ roomId, settings, reason, context }: CreateRoomCommand): Promise<Operation | ApiRefusal> {
+  async execute({ roomId, settings, reason, context }: CreateRoomCommand): Promise<Operation | ApiErrorResult> {
     const { seatTemplate, owner, ...info } = settings
     return this.operationRunner.run({
       ...context,

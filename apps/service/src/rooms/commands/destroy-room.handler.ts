@@ -3,12 +3,12 @@ import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import type { OperationRunner } from '#ledger'
 import type { LiveEngine } from '#live-engine'
 import type { Operation } from '#room'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { LIVE_ENGINE } from '../../infrastructure/tokens.js'
 import type { CommandContext } from '../command-context.js'
 import { OPERATION_RUNNER } from '../tokens.js'
 
-export class DestroyRoomCommand extends Command<Operation | ApiRefusal> {
+export class DestroyRoomCommand extends Command<Operation | ApiErrorResult> {
   constructor(
     readonly roomId: string,
     readonly reason: string | undefined,
@@ -26,7 +26,7 @@ export class DestroyRoomHandler implements ICommandHandler<DestroyRoomCommand> {
     @Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngine,
   ) {}
 
-  async execute({ roomId, reason, context }: DestroyRoomCommand): Promise<Operation | ApiRefusal> {
+  async execute({ roomId, reason, context }: DestroyRoomCommand): Promise<Operation | ApiErrorResult> {
     return this.operationRunner.run({
       ...context,
       kind: 'destroy-room',

@@ -1,17 +1,17 @@
 import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import type { OperationRunner } from '#ledger'
-import type { LiveEngine, SettableInfo } from '#live-engine'
+import type { LiveEngine, UpdatableRoomInfo } from '#live-engine'
 import type { Operation } from '#room'
-import type { ApiRefusal } from '../../common/errors/refusals.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { LIVE_ENGINE } from '../../infrastructure/tokens.js'
 import type { CommandContext } from '../command-context.js'
 import { OPERATION_RUNNER } from '../tokens.js'
 
-export class UpdateRoomCommand extends Command<Operation | ApiRefusal> {
+export class UpdateRoomCommand extends Command<Operation | ApiErrorResult> {
   constructor(
     readonly roomId: string,
-    readonly info: SettableInfo,
+    readonly info: UpdatableRoomInfo,
     readonly reason: string | undefined,
     readonly context: CommandContext,
   ) {
@@ -27,7 +27,7 @@ export class UpdateRoomHandler implements ICommandHandler<UpdateRoomCommand> {
     @Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngine,
   ) {}
 
-  async execute({ roomId, info, reason, context }: UpdateRoomCommand): Promise<Operation | ApiRefusal> {
+  async execute({ roomId, info, reason, context }: UpdateRoomCommand): Promise<Operation | ApiErrorResult> {
     if (Object.keys(info).length === 0) {
       return { refused: 'nothing-to-change' }
     }

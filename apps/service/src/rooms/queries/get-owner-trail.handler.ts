@@ -7,13 +7,13 @@ import type { OwnerTrailEntry } from '#room'
 import type { Projections } from '#store/projections'
 import { ReadConsistencyService } from '../../infrastructure/read-consistency.service.js'
 import { PROJECTIONS, ROOM_INDEX, ROOM_LEDGER } from '../../infrastructure/tokens.js'
-import type { PageAsOfDto } from '../dto/page-as-of.dto.js'
+import type { PointInTimePageDto } from '../dto/page-as-of.dto.js'
 import { PAGE_CACHE } from '../tokens.js'
 
 export class GetOwnerTrailQuery extends Query<SerializedJson<OwnersPage> | Refusal> {
   constructor(
     readonly roomId: string,
-    readonly options: PageAsOfDto,
+    readonly options: PointInTimePageDto,
   ) {
     super()
   }
@@ -39,7 +39,7 @@ export class GetOwnerTrailHandler implements IQueryHandler<GetOwnerTrailQuery> {
     return this.pageCache.getOrLoad(['owners', roomId, options], revision, () => this.readPage(roomId, options))
   }
 
-  private async readPage(roomId: string, options: PageAsOfDto): Promise<OwnersPage | Refusal> {
+  private async readPage(roomId: string, options: PointInTimePageDto): Promise<OwnersPage | Refusal> {
     const sources = { projections: this.projections, ledger: this.ledger, roomIndex: this.roomIndex }
     const room = await openRoomReader<OwnerTrailEntry>(sources, { emitted: 'ownerTrail', roomId }, options)
     return isRefusal(room) ? room : readOwnerPage(room, roomId, options)

@@ -5,12 +5,12 @@ import { isRefusal, readOwnershipsAsOf, type OwnershipAsOf, type Page, type Refu
 import { defaultPageSize } from '../../common/dto/read.dto.js'
 import { ReadConsistencyService, type IndexLag } from '../../infrastructure/read-consistency.service.js'
 import { ROOM_INDEX, ROOM_LEDGER } from '../../infrastructure/tokens.js'
-import type { PageAsOfDto } from '../dto/page-as-of.dto.js'
+import type { PointInTimePageDto } from '../dto/page-as-of.dto.js'
 
 export class ListOwnershipsQuery extends Query<(Page<OwnershipAsOf> & IndexLag) | Refusal> {
   constructor(
     readonly account: string,
-    readonly options: PageAsOfDto,
+    readonly options: PointInTimePageDto,
   ) {
     super()
   }

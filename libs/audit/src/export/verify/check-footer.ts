@@ -1,6 +1,6 @@
 import { areBytesEqual } from '#audit/crypto'
 import { decodeStrictBase64, verifyNote, type Checkpoint, type NoteVerifier } from '#audit/verify'
-import { formatLeavesLine, formatSealBody, findFirstLeafDifference, type ExportFooter } from '../format.js'
+import { formatLeafDigestLine, formatSealBody, findFirstLeafDifference, type ExportFooter } from '../format.js'
 import type { FindingCollector } from './findings.js'
 import type { ScannedExport } from './scan-export.js'
 import { verifyTrustedCheckpoint, type TrustedKeyLookup } from './trust.js'
@@ -79,7 +79,7 @@ const checkSeal = (
   const listed = decodeStrictBase64(end.leaves ?? '')
   const difference = end.leaves === undefined || !listed ? undefined : findFirstLeafDifference(listed, hints)
   const matchesRoot = !head?.filtered && areBytesEqual(root, checkpoint.root)
-  const isListAltered = !listed || (seal?.ok ? !seal.body.endsWith(formatLeavesLine(listed)) : difference !== undefined && matchesRoot)
+  const isListAltered = !listed || (seal?.ok ? !seal.body.endsWith(formatLeafDigestLine(listed)) : difference !== undefined && matchesRoot)
   if (isListAltered) {
     findings.addLine('altered', lastLine, 'list-altered')
   } else if (difference) {

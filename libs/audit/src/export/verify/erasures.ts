@@ -8,7 +8,7 @@ const maxDays = 10
 
 /** Matches each erased event to its erasure record, which comes later in the log and contains a hash of the event's remaining content. */
 export const createErasureTracker = () => {
-  const lines = createErasedLineTable()
+  const lines = createErasedEventIndex()
   /** The number of erased events, by the day on which the erasure was recorded. */
   const countsByDay = new Map<string, number>()
   return {
@@ -50,7 +50,7 @@ const maxLoadFactor = 0.8
  * Maps the content hash of each erased event to its line number, so that erasure records can be matched later. An entry takes 45 to 68
  * bytes, compared to over 200 in a `Map`. This matters because retention may have erased most of a ledger's events.
  */
-export const createErasedLineTable = () => {
+export const createErasedEventIndex = () => {
   // This is a hash table with linear probing. 0 marks a free slot, and a line number is negated once its erasure record is found.
   let lines = new Int32Array(1024)
   let hashes = new Uint32Array(lines.length * wordsPerHash)

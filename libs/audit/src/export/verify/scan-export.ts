@@ -1,7 +1,7 @@
 import { createSha256Hasher, areBytesEqual, sha256, asBytes, type Bytes } from '#audit/crypto'
 import { createIncrementalTree, decodeStrictBase64, hashLeaf, hashSize, computeRootFromProof } from '#audit/verify'
-import { hasExportFilter, selectsWholeRoom, createExportSelector } from '../filter.js'
-import { supportedExportVersions, createLeafHintList, type ExportFooter, type ExportHeader, type ExportRow } from '../format.js'
+import { hasExportFilter, isRoomOnlyFilter, createExportSelector } from '../filter.js'
+import { supportedExportVersions, createLeafHashPrefixList, type ExportFooter, type ExportHeader, type ExportRow } from '../format.js'
 import { createErasureTracker } from './erasures.js'
 import type { FindingCollector, ExportFindingKind } from './findings.js'
 import type { RawLine } from './lines.js'
@@ -19,7 +19,7 @@ export const scanExport = async (lines: AsyncIterable<RawLine>, findings: Findin
   const hasher = createSha256Hasher()
   const proofs = createProofTracker()
   const erasures = createErasureTracker()
-  const hints = createLeafHintList()
+  const hints = createLeafHashPrefixList()
   const tree = createIncrementalTree()
   let olderRoot = olderSize === 0 ? tree.root() : undefined
   let head: ExportHeader | undefined
@@ -149,7 +149,7 @@ interface Flaw {
  */
 const createRowCheck = (head: ExportHeader | undefined): ((row: ExportRow) => Flaw | undefined) => {
   const selector = createExportSelector(head?.filter ?? {})
-  const hasWholeStreams = !head?.filtered || selectsWholeRoom(head.filter)
+  const hasWholeStreams = !head?.filtered || isRoomOnlyFilter(head.filter)
   const nextRevisions = new Map<string, number>()
   let lastIndex = -1
   return ({ content, index, proof }) => {

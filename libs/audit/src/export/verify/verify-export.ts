@@ -1,6 +1,6 @@
 import { areBytesEqual, toBase64 } from '#audit/crypto'
 import type { Checkpoint } from '#audit/verify'
-import { selectsWholeRoom } from '../filter.js'
+import { isRoomOnlyFilter } from '../filter.js'
 import { checkExportFooter } from './check-footer.js'
 import { createFindingCollector, type FindingCollector } from './findings.js'
 import type { RawLine } from './lines.js'
@@ -82,7 +82,7 @@ const buildNotes = ({ head, end, events }: ScannedExport, older: Checkpoint | un
     return older ? [...notes, { code: 'continues', values: { older: older.size } }] : notes
   }
   notes.push({ code: 'filtered' })
-  if (selectsWholeRoom(head.filter) && events > 0) {
+  if (isRoomOnlyFilter(head.filter) && events > 0) {
     notes.push({ code: 'whole-room', values: { last: events - 1 } })
   }
   if (isSealed) {

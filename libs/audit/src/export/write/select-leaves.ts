@@ -1,7 +1,7 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import type { EventStore, RecordedEvent } from '#store'
 import { toRoomStreamName } from '#room'
-import { hashLeaf, isStreamCovered, toMerkleLeaf, type AuditLog, type NoteSigner } from '#audit'
+import { hashLeaf, isAuditedStream, toMerkleLeaf, type AuditLog, type NoteSigner } from '#audit'
 import { getFieldAtPath, hasExportFilter, matchesExportFilter, createExportSelector, type ExportFilter } from '../filter.js'
 
 export interface ExportSource {
@@ -57,7 +57,7 @@ export async function* selectLeaves(
   let scanned = 0
   let last: RecordedEvent | undefined
   for await (const event of readAfter()) {
-    if (stream === undefined && !isStreamCovered(log.streams, event.stream)) {
+    if (stream === undefined && !isAuditedStream(log.streams, event.stream)) {
       continue
     }
     const index = stream === undefined ? scanned : log.indexOf(event.id)

@@ -1,7 +1,7 @@
 import { createSha256Hasher, toBase64 } from '#audit/crypto'
 import { toCanonicalJson, signNote } from '#audit'
 import { hasExportFilter, type ExportFilter } from '../filter.js'
-import { formatExportRow, formatSealBody, createLeafHintList, type ExportFooter, type ExportHeader } from '../format.js'
+import { formatExportRow, formatSealBody, createLeafHashPrefixList, type ExportFooter, type ExportHeader } from '../format.js'
 import { selectLeaves, type ExportRequest, type ExportSource } from './select-leaves.js'
 
 /** The event named by `after` is not in the export. */
@@ -20,7 +20,7 @@ export async function* writeNdjson(source: ExportSource, request: ExportRequest)
   const { filter, checkpoint, signer, notes = [], after } = request
   const { size, origin } = checkpoint
   const hasher = createSha256Hasher()
-  const hints = createLeafHintList()
+  const hints = createLeafHashPrefixList()
   const hashAndTerminate = (line: string): string => {
     hasher.update(line).update('\n')
     return `${line}\n`

@@ -14,7 +14,7 @@ import { readEmitted, readEmittedFor } from './read-emitted.js'
 import { isProjectionRejection } from './errors.js'
 import { createProjectionAdminClient } from './admin-client.js'
 import { fetchProjectionState } from './status.js'
-import { ensureCategoryProjectionRuns, diagnoseCategoryProjection } from './system-projections.js'
+import { ensureCategoryProjectionRunning, diagnoseCategoryProjection } from './system-projections.js'
 
 export interface EsdbProjectionsOptions {
   /**
@@ -113,7 +113,7 @@ export const createEsdbProjections = (
   return {
     start: async () => {
       try {
-        await ensureCategoryProjectionRuns(admin, connection)
+        await ensureCategoryProjectionRunning(admin, connection)
         const steps = await Promise.all([...projections].map(([name, { target }]) => findNextDeploymentStep(admin, name, target)))
         if (steps.some((step) => step !== 'leave')) {
           await withDeploymentLease(store, deployAll)
@@ -138,7 +138,7 @@ export const createEsdbProjections = (
     },
     enable: async (name) => {
       requireProjection(name)
-      await ensureCategoryProjectionRuns(admin, connection)
+      await ensureCategoryProjectionRunning(admin, connection)
       await sendCommand('enable', name)
     },
     rebuild: async (name) => {

@@ -16,7 +16,7 @@ export const parseProjectionStatus = (serverStatus: string): ProjectionStatus['s
 }
 
 /** Extracts the revision of the last handled link from a position such as `$ce-room: 19`. Returns -1 if no link was handled yet. */
-export const parseLastHandledEntry = ({ position }: Pick<ProjectionDetails, 'position'>): number =>
+export const parseLastHandledRevision = ({ position }: Pick<ProjectionDetails, 'position'>): number =>
   Number(/^\$ce-.*: (-?\d+)$/.exec(position)?.[1] ?? -1)
 
 /** Joins the server's multi-line fault report, which starts with the projection's name, into one line. */
@@ -48,7 +48,7 @@ export const fetchProjectionState = async (admin: ProjectionAdminClient, name: s
     return {
       status: parseProjectionStatus(details.status),
       stateReason: formatStateReason(details),
-      lastHandledEntry: parseLastHandledEntry(details),
+      lastHandledEntry: parseLastHandledRevision(details),
       eventsProcessed: Number(details.eventsProcessedAfterRestart),
     }
   } catch (error) {

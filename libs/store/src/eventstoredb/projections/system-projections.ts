@@ -15,7 +15,7 @@ const startupTimeoutMs = 8_000
  *
  * @throws ProjectionRequestRejected with a message that says how to fix the server
  */
-export const ensureCategoryProjectionRuns = async (admin: ProjectionAdminClient, connection: EsdbConnection): Promise<void> => {
+export const ensureCategoryProjectionRunning = async (admin: ProjectionAdminClient, connection: EsdbConnection): Promise<void> => {
   const startedAt = performance.now()
   const backoff = createJitteredBackoff(connection.closing)
   let hasSentEnable = false

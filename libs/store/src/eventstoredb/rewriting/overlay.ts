@@ -35,7 +35,7 @@ type RewriteChunk = {
 }
 
 /** Splits a rewrite into chunks that each fit in one append. */
-export const chunkRewrite = (rewritingId: string, replacements: readonly EventReplacement[]): readonly RewriteChunk[] => {
+export const splitRewriteIntoChunks = (rewritingId: string, replacements: readonly EventReplacement[]): readonly RewriteChunk[] => {
   const events = replacements.map(({ before, after: { id, type, data, metadata, position } }) => ({
     position: String(position),
     idBefore: before.id,

@@ -10,7 +10,7 @@ import {
   type ReadStreamOptions,
   type RecordedEvent,
 } from '#store'
-import { createRewriteOverlay, chunkRewrite, type StreamSegment } from './overlay.js'
+import { createRewriteOverlay, splitRewriteIntoChunks, type StreamSegment } from './overlay.js'
 
 /** The server stream that stores the replacement events. It is hidden from readers of the log. */
 const overlayStream = 'rewrittenEvents'
@@ -140,7 +140,7 @@ export const createRewritableStore = async (store: EventStore) => {
       if (replacements.length === 0) {
         return true
       }
-      for (const chunk of chunkRewrite(randomUUID(), replacements)) {
+      for (const chunk of splitRewriteIntoChunks(randomUUID(), replacements)) {
         const event = createNonRoomEvent('EventsRewritten', chunk, new Date().toISOString())
         let isWritten = false
         while (!isWritten) {

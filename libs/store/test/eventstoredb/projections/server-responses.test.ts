@@ -8,7 +8,7 @@ import {
   ProjectionRequestRejected,
   rethrowProjectionError,
 } from '../../../src/eventstoredb/projections/errors.js'
-import { parseLastHandledEntry, formatStateReason, parseProjectionStatus } from '../../../src/eventstoredb/projections/status.js'
+import { parseLastHandledRevision, formatStateReason, parseProjectionStatus } from '../../../src/eventstoredb/projections/status.js'
 import type { EsdbReader } from '../../../src/eventstoredb/read.js'
 
 const grpcError = (code: number, message: string): Error => Object.assign(new Error(message), { code })
@@ -30,9 +30,9 @@ describe('parsing the status of a projection', () => {
   })
 
   it('extracts the last handled entry from a position', () => {
-    expect(parseLastHandledEntry({ position: '$ce-room: 19' })).toBe(19)
-    expect(parseLastHandledEntry({ position: '$ce-room: -1' })).toBe(-1)
-    expect(parseLastHandledEntry({ position: '' })).toBe(-1)
+    expect(parseLastHandledRevision({ position: '$ce-room: 19' })).toBe(19)
+    expect(parseLastHandledRevision({ position: '$ce-room: -1' })).toBe(-1)
+    expect(parseLastHandledRevision({ position: '' })).toBe(-1)
   })
 
   it('joins a fault report into one line, and falls back to the server status if there is no report', () => {

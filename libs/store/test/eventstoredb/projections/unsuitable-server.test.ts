@@ -7,7 +7,7 @@ import { openEventStoreDb } from '../../../src/eventstoredb/index.js'
 import type { EsdbConnection } from '../../../src/eventstoredb/connection.js'
 import { ProjectionRequestRejected } from '../../../src/eventstoredb/projections/errors.js'
 import type { ProjectionAdminClient } from '../../../src/eventstoredb/projections/admin-client.js'
-import { ensureCategoryProjectionRuns } from '../../../src/eventstoredb/projections/system-projections.js'
+import { ensureCategoryProjectionRunning } from '../../../src/eventstoredb/projections/system-projections.js'
 import { createCountingProjection } from './workbench.js'
 
 const openOnDouble = async (
@@ -37,7 +37,7 @@ describe('starting projections on a server that is not ready for them', () => {
       status: async () => ({ status: states.shift() ?? (await Promise.reject(new ProjectionRequestRejected('NotFound'))) }),
       enable: async (name: string) => void enabled.push(name),
     } as unknown as ProjectionAdminClient
-    await ensureCategoryProjectionRuns(server, { closing: new AbortController().signal } as EsdbConnection)
+    await ensureCategoryProjectionRunning(server, { closing: new AbortController().signal } as EsdbConnection)
     expect(enabled).toEqual(['$by_category'])
   })
 
