@@ -127,8 +127,8 @@ const commitLimit = { events: 500, characters: 4 * 1024 * 1024 }
 const queueLimit = { appends: 10_000, characters: 32 * 1024 * 1024 }
 
 /**
- * Writes all appends from one event loop iteration in one transaction, with one fsync. Each append gets its own result, and none resolves
- * before the commit is durable.
+ * Writes the appends of two consecutive event loop iterations in one transaction, with one fsync. Each append gets its own result, and
+ * none resolves before the commit is durable.
  *
  * @param write must either write all appends, or throw and write nothing
  */
@@ -185,7 +185,8 @@ export const createGroupCommit = (write: (appends: readonly PreparedAppend[]) =>
       }
       const { promise, resolve, reject } = Promise.withResolvers<AppendResult>()
       if (queue.length === 0) {
-        setImmediate(commitNextGroup)
+        // Wait one extra iteration, so that requests that arrived while this one was being handled share its fsync.
+        setImmediate(() => setImmediate(commitNextGroup))
       }
       queuedCharacters += append.characters
       queue.push({ append, resolve, reject })

@@ -1,10 +1,12 @@
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
+import { setImmediate } from 'node:timers/promises'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { StoreUnavailable } from '#store'
 import { appendOk, collect, numberedEvent, numberedEvents, flattenBatches } from '../store-fixture.js'
 import { openStoreFile } from '../../src/sqlite/open-file.js'
 import { createSqliteEventStore } from '../../src/sqlite/sqlite-event-store.js'
+import { createGroupCommit } from '../../src/sqlite/write-log.js'
 import { createDirectoryForTest } from './temporary-directory.js'
 
 const openForTest = async () => {
@@ -139,4 +141,19 @@ describe('when another program holds the write lock', () => {
     other.exec('ROLLBACK')
     expect(await store.append('room-1', [numberedEvent()], 'any')).toMatchObject({ ok: true, revision: 0 })
   })
+})
+
+it('commits the appends of two consecutive event loop iterations together', async () => {
+  const groupSizes: number[] = []
+  const groupCommit = createGroupCommit((appends) => {
+    groupSizes.push(appends.length)
+    return appends.map(() => ({ ok: false, expected: 'exists', actual: -1 }))
+  })
+  const append = () => groupCommit.append({ rows: [], characters: 0 } as never)
+
+  const first = append()
+  await setImmediate()
+  await Promise.all([first, append()])
+
+  expect(groupSizes).toEqual([2])
 })
