@@ -214,7 +214,7 @@ components:
     RoomCreated:
       name: room-ledger.RoomCreated
       title: RoomCreated
-      summary: A room was created. This begins a new life of the room ID.
+      summary: A room was created. A room ID can be reused, and each creation starts a new life (creation to destruction).
       contentType: application/cloudevents+json
       correlationId:
         location: $message.payload#/correlationid
@@ -241,7 +241,7 @@ components:
     RoomDestroyed:
       name: room-ledger.RoomDestroyed
       title: RoomDestroyed
-      summary: A room was destroyed. This ends its current life.
+      summary: A room was destroyed. This ends the room's current life (creation to destruction).
       contentType: application/cloudevents+json
       correlationId:
         location: $message.payload#/correlationid
@@ -322,7 +322,7 @@ components:
     RequestAccepted:
       name: room-ledger.RequestAccepted
       title: RequestAccepted
-      summary: The vendor accepted the request. A separate fact confirms that the change took effect.
+      summary: The vendor accepted the request. A separate event confirms that the change took effect.
       contentType: application/cloudevents+json
       correlationId:
         location: $message.payload#/correlationid
@@ -331,7 +331,8 @@ components:
     RequestRejected:
       name: room-ledger.RequestRejected
       title: RequestRejected
-      summary: The vendor rejected the request, or did not carry it out after accepting it or responding unclearly.
+      summary: The request failed. Either the vendor rejected it, or the change did not take effect after a successful or unclear
+        response.
       contentType: application/cloudevents+json
       correlationId:
         location: $message.payload#/correlationid
@@ -412,8 +413,9 @@ components:
           format: date-time
         notbefore:
           type: string
-          description: 'For a change found by a reconciliation check: the last time at which the previous state was known. The change
-            happened between this time and `time`, which is the time of the check. Omitted if `time` is when the change happened.'
+          description: Set if a reconciliation check found the change. This is the last time the room was known to be in its previous state,
+            so the change happened between this time and `time` (the time of the check). Omitted if `time` is the exact time of
+            the change.
           format: date-time
         datacontenttype:
           type: string
@@ -434,8 +436,9 @@ components:
           description: The event's position in its room's stream, starting at 0.
         life:
           type: integer
-          description: 'For a fact: the life of the room that the fact belongs to, as known when it was recorded. 0 marks a reconciliation
-            check on a room that never existed. Omitted if the stored event has no life number.'
+          description: Numbers the room's incarnations (each runs from creation to destruction), as known when the event was recorded. Only
+            facts have this number. It is 0 for a reconciliation check on a room that never existed, and is omitted if the stored
+            event has no number.
         origin:
           type: string
           enum:
@@ -470,8 +473,8 @@ components:
           description: The room ID. Use it as the partition key to keep each room's events in order.
         correlationid:
           type: string
-          description: The operation ID, shared by a request, its outcomes, and the fact that confirms it. Any other fact has its own event
-            ID here.
+          description: The operation ID, shared by a request, its outcomes, and the event that confirms it. Other room events use their own
+            event ID.
         causationid:
           type: string
           description: The ID of the event that caused this event.
@@ -483,10 +486,10 @@ components:
           enum:
             - unique
             - ambiguous
-          description: 'For a fact with an `operationid`: `ambiguous` if another operation could also have caused the fact.'
+          description: Set on room events that confirm an operation. It is `ambiguous` if another operation could also have caused the event.
         erasureid:
           type: string
-          description: 'If the event named an account that has since been erased: the ID of the most recent such erasure.'
+          description: The ID of the most recent erasure that removed an account from this event. Omitted if the event was never erased.
         data:
           type: object
           description: The event payload. Its fields depend on `type`.
@@ -513,7 +516,7 @@ components:
         schemas` generates the published schemas from this definition.'
     RoomCreatedEvent:
       title: RoomCreatedEvent
-      description: A room was created. This begins a new life of the room ID.
+      description: A room was created. A room ID can be reused, and each creation starts a new life (creation to destruction).
       allOf:
         - $ref: '#/components/schemas/CloudEvent'
         - properties:
@@ -549,7 +552,7 @@ components:
               $ref: '#/components/schemas/OwnerChanged'
     RoomDestroyedEvent:
       title: RoomDestroyedEvent
-      description: A room was destroyed. This ends its current life.
+      description: A room was destroyed. This ends the room's current life (creation to destruction).
       allOf:
         - $ref: '#/components/schemas/CloudEvent'
         - properties:
@@ -657,7 +660,7 @@ components:
               $ref: '#/components/schemas/RoomDestructionRequested'
     RequestAcceptedEvent:
       title: RequestAcceptedEvent
-      description: The vendor accepted the request. A separate fact confirms that the change took effect.
+      description: The vendor accepted the request. A separate event confirms that the change took effect.
       allOf:
         - $ref: '#/components/schemas/CloudEvent'
         - properties:
@@ -669,7 +672,8 @@ components:
               $ref: '#/components/schemas/RequestAccepted'
     RequestRejectedEvent:
       title: RequestRejectedEvent
-      description: The vendor rejected the request, or did not carry it out after accepting it or responding unclearly.
+      description: The request failed. Either the vendor rejected it, or the change did not take effect after a successful or unclear
+        response.
       allOf:
         - $ref: '#/components/schemas/CloudEvent'
         - properties:
@@ -705,7 +709,7 @@ components:
               $ref: '#/components/schemas/SubjectErased'
     RoomCreated:
       title: RoomCreated
-      description: A room was created. This begins a new life of the room ID.
+      description: A room was created. A room ID can be reused, and each creation starts a new life (creation to destruction).
       type: object
       properties:
         roomId:
@@ -750,7 +754,7 @@ components:
       additionalProperties: false
     RoomDestroyed:
       title: RoomDestroyed
-      description: A room was destroyed. This ends its current life.
+      description: A room was destroyed. This ends the room's current life (creation to destruction).
       type: object
       properties:
         roomId:
@@ -964,7 +968,7 @@ components:
       additionalProperties: false
     RequestAccepted:
       title: RequestAccepted
-      description: The vendor accepted the request. A separate fact confirms that the change took effect.
+      description: The vendor accepted the request. A separate event confirms that the change took effect.
       type: object
       properties:
         operationId:
@@ -979,7 +983,8 @@ components:
       additionalProperties: false
     RequestRejected:
       title: RequestRejected
-      description: The vendor rejected the request, or did not carry it out after accepting it or responding unclearly.
+      description: The request failed. Either the vendor rejected it, or the change did not take effect after a successful or unclear
+        response.
       type: object
       properties:
         operationId:
@@ -988,8 +993,8 @@ components:
           $ref: '#/components/schemas/VendorAnswer'
         cause:
           type: string
-          description: 'Set if the ledger, not the vendor, rejected the request: `not-as-requested` after an unclear response, or
-            `accepted-but-not-done` after a success response, which is then in `vendor`.'
+          description: Set if the ledger rejected the request rather than the vendor. The value is `not-as-requested` after an unclear
+            response. It is `accepted-but-not-done` after a success response, and `vendor` then contains that response.
       required:
         - operationId
         - vendor
@@ -1125,10 +1130,10 @@ components:
           type: string
         isCloudRecordEnabled:
           type: boolean
-          description: Whether the vendor records the room. Only a create sets it, and the vendor never reports it.
+          description: Whether cloud video recording is enabled. It can be set only when the room is created, and the vendor never reports it.
       additionalProperties: false
-      description: 'The parameters of a command: `owner` for a create, `newOwner` for an owner change, and room attributes for a create
-        or an update.'
+      description: The parameters of a command. Creating a room uses `owner` and the room attributes, updating a room uses the
+        attributes, and changing the owner uses `newOwner`.
     Requester:
       title: Requester
       type: object

@@ -71,9 +71,9 @@ var printError = (message) => void process.stderr.write(`${escapeControlCharacte
 /** Collapses line breaks, control characters, and repeated whitespace, so that untrusted text fits on one line. */
 var toSingleLine = (text) => text.replace(/[\p{Cc}\s]+/gu, " ").trim();
 // libs/audit/src/crypto/index.ts
-/** Wraps the same memory as `Bytes`, without copying it. */
+/** Returns a `Bytes` view of the array, without copying it. */
 var asBytes = ({ buffer, byteOffset, byteLength }) => Buffer.from(buffer, byteOffset, byteLength);
-/** Concatenates the parts into a new copy. */
+/** Concatenates the parts into a new buffer. */
 var joinBytes = (parts) => Buffer.concat(parts);
 var areBytesEqual = (a, b) => Buffer.compare(a, b) === 0;
 var encodeUtf8 = (text) => Buffer.from(text);
@@ -98,7 +98,7 @@ var importPublicKey = (raw) => createPublicKey({
 var exportRawPublicKey = (key) => key.type === "public" && key.asymmetricKeyType === "ed25519" ? Buffer.from(key.export({ format: "jwk" }).x, "base64url") : void 0;
 var verifySignature = (key, body, signature) => verify(null, body, key, signature);
 // libs/audit/src/export/verify/lines.ts
-/** No valid export has a longer line. Reading stops at this limit to bound memory use. */
+/** The maximum line length, which bounds memory use. Lines in a valid export never exceed it. */
 var maxLineBytes = 268435456;
 /**
 * Reads an export's lines as the ledger wrote them. It undoes the harmless changes that editors, shells, and email make to a file:
@@ -125,7 +125,7 @@ var [tab, lineFeed, carriageReturn, space] = [
 	13,
 	32
 ];
-/** Limits the consecutive blank lines kept in memory. Even one blank line between other lines is reported, so dropping more is safe. */
+/** Limits the consecutive blank lines buffered in memory. Dropping the rest is safe, because one blank line already fails verification. */
 var maxBlankLines = 1e3;
 /** Removes a byte order mark, and converts the content to UTF-8 if the mark indicates UTF-16. */
 async function* transcodeToUtf8(chunks) {
@@ -147,7 +147,7 @@ async function* transcodeToUtf8(chunks) {
 	if (prefix) yield prefix;
 	if (decoder) yield encodeUtf8(decoder.decode());
 }
-/** Converts CR and CRLF to LF, and also a run of CRs followed by LF. In an export, a raw CR can only be part of a line ending. */
+/** Converts CR, CRLF, and repeated CRs followed by LF to a single LF. In an export, a raw CR can only be part of a line ending. */
 async function* normalizeLineEndings(chunks) {
 	let isAfterReturn = false;
 	for await (const chunk of chunks) {
@@ -194,8 +194,8 @@ var roomStreamPrefix = `room-`;
 var toRoomStreamName = (roomId) => `${roomStreamPrefix}${roomId}`;
 // libs/audit/src/export/filter.ts
 var hasExportFilter = (filter) => Object.values(filter).some((value) => value !== void 0);
-/** Returns true if the filter selects one room and nothing else. A missing revision then means that the export is incomplete. */
-var selectsWholeRoom = ({ roomId, ...others }) => roomId !== void 0 && !hasExportFilter(others);
+/** Returns true if `roomId` is the only filter. Such an export must contain the room's revisions without gaps. */
+var isRoomOnlyFilter = ({ roomId, ...others }) => roomId !== void 0 && !hasExportFilter(others);
 /** Tests an event against the filter. An event without `occurredAt` never matches a filter that has a time range. */
 var matchesExportFilter = ({ roomId, account, from, to, types }, { stream, type, data, metadata }) => {
 	if (roomId !== void 0 && stream !== toRoomStreamName(roomId)) return false;
@@ -222,8 +222,8 @@ var matchesExportFilter = ({ roomId, account, from, to, types }, { stream, type,
 /** Reads a nested field by a dotted path, such as `actor.id`. Returns undefined if the field does not exist. */
 var getFieldAtPath = (value, path) => path.split(".").reduce((inner, name) => inner?.[name], value);
 /**
-* Extracts the commitments from an erasure record (docs/reference/audit-format.md), or returns undefined for any other event. `remains`
-* lists the base64 SHA-256 hash of each erased event's remaining content.
+* Parses an erasure record (docs/reference/audit-format.md), or returns undefined for any other event. `remains` lists the base64 SHA-256
+* hash of each erased event's remaining content.
 */
 var parseErasureRecord = ({ data, metadata }) => {
 	const [erasureId, remains] = [getFieldAtPath(data, "erasureId"), getFieldAtPath(metadata, "remains")];
@@ -233,11 +233,12 @@ var parseErasureRecord = ({ data, metadata }) => {
 	} : void 0;
 };
 /**
-* Selects the events for an export. Pass each event to `select` in recording order. An export that contains an erased event also includes
-* the later records of that erasure, regardless of its type, time, and account filters. Only those records prove that it was not tampering.
+* Selects the events for an export. Pass each event to `select` in recording order. If an erased event is selected, the records of that
+* erasure are selected too, regardless of the type, time, and account filters. They prove that the change was an erasure and not
+* tampering.
 */
 var createExportSelector = (filter) => {
-	/** For each erasure that affected a selected event, tracks whether one of the erasure's records has also been selected. */
+	/** Maps the ID of each erasure that affected a selected event to whether a record of that erasure has been selected too. */
 	const hasRecordByErasureId = /* @__PURE__ */ new Map();
 	const isRequiredErasureRecord = (event) => {
 		const record = parseErasureRecord(event);
@@ -252,7 +253,7 @@ var createExportSelector = (filter) => {
 			if (typeof erasure === "string" && !hasRecordByErasureId.has(erasure)) hasRecordByErasureId.set(erasure, false);
 			return true;
 		},
-		/** Returns true if the event is the record of an erasure that affected an event in the export. */
+		/** Returns true if the event is an erasure record that is needed to verify an erased event in the export. */
 		isRequiredErasureRecord,
 		hasErasedEvents: () => hasRecordByErasureId.size > 0,
 		/** Returns true if the export contains events affected by this erasure, but no record of the erasure. */
@@ -681,7 +682,7 @@ var configure = (/* @__PURE__ */ __toESM((/* @__PURE__ */ __commonJSMin(((export
 var stringify = configure({ circularValue: Error });
 /**
 * Serializes a JSON value in the canonical form of RFC 8785. The RFC rejects lone surrogates, but this function escapes them as
-* JSON.stringify does, because events that other programs wrote to the store also need a leaf.
+* JSON.stringify does. Other programs can write such strings to the store, and their events must still be hashed.
 *
 * @param value A parsed JSON value of any depth.
 */
@@ -740,7 +741,7 @@ var countOneBits = (size) => size.toString(2).replaceAll("0", "").length;
 /** Returns true if the number is a valid tree size or leaf index. */
 var isNonNegativeInteger = (n) => Number.isSafeInteger(n) && n >= 0;
 /**
-* Creates a tree that appends a leaf in O(log n). It keeps only its peaks in memory: the roots of its complete subtrees, at most 53.
+* Creates a tree that appends a leaf in O(log n). Only the roots of its complete subtrees (at most 53 "peaks") stay in memory.
 * @param size The number of leaves that are already stored. Defaults to 0.
 * @param readNode Required if `size` is greater than 0.
 */
@@ -884,7 +885,7 @@ var invalid = (why) => ({
 	why
 });
 // libs/audit/src/notes/note.ts
-/** Real notes are far smaller. Anything larger is rejected as malformed. */
+/** The size limit for a signed note. Valid notes are far smaller, so anything larger is rejected as malformed. */
 var maxBytes = 1e6;
 var maxSignatures = 100;
 /**
@@ -936,7 +937,9 @@ var parseCheckpoint = (body) => {
 		root
 	} : void 0;
 };
-/** Verifies a signed note and parses its checkpoint. `no-checkpoint` means that the signature is valid but the body is something else. */
+/**
+* Verifies a signed note and parses its checkpoint. `no-checkpoint` means that the signature is valid but the body is not a checkpoint.
+*/
 var verifyCheckpoint = (note, verifiers) => {
 	const verified = verifyNote(note, verifiers);
 	if (!verified.ok) return verified;
@@ -949,7 +952,10 @@ var verifyCheckpoint = (note, verifiers) => {
 		problem: "no-checkpoint"
 	};
 };
-/** Verifies that the old key signed a rotation statement, and returns the new key. `other-key` means that it rotates a different key. */
+/**
+* Verifies that the old key signed a rotation statement, and returns the new key. Fails with `other-key` if the statement replaces a
+* different key.
+*/
 var verifyRotation = (note, old) => {
 	const verified = verifyNote(note, [old]);
 	if (!verified.ok) return verified;
@@ -983,7 +989,7 @@ var parseRotation = (body) => {
 	};
 };
 /**
-* Returns the first key, followed by every key that can be reached from it through a chain of rotation statements.
+* Returns the first key and all of its successors, found by following the chain of signed rotation statements.
 * @param statements Signed rotation statements, in any order. Statements by untrusted keys are ignored.
 */
 var collectTrustedKeys = (first, statements) => {
@@ -1009,8 +1015,8 @@ var formatExportRow = (row) => {
 	return `{"leaf":${JSON.stringify(leaf)},${saltOrErasure},"content":${content}${indexAndProof}}`;
 };
 /**
-* Formats the body of the note that seals an export. With the seal, the ledger vouches for the whole file, including its filter. The
-* second line is not a number, so a seal cannot be mistaken for a checkpoint.
+* Formats the text that is signed to seal an export. The signature covers the whole file, including its filter. The second line of the
+* text is not a number, so a seal cannot be mistaken for a checkpoint.
 *
 * @param linesHash The SHA-256 hash of every byte before the last line.
 * @param hints The decoded `leaves` field of the last line.
@@ -1020,13 +1026,13 @@ var formatSealBody = ({ origin, size }, events, linesHash, hints) => [
 	`export 1 of ${size} leaves`,
 	`events ${events}`,
 	`sha256 ${toBase64(linesHash)}`,
-	formatLeavesLine(hints)
+	formatLeafDigestLine(hints)
 ].join("\n");
-var formatLeavesLine = (hints) => `leaves ${toBase64(sha256(hints))}\n`;
-/** A hint is the first bytes of a leaf hash. The last line of an export lists one hint per event. */
+var formatLeafDigestLine = (hints) => `leaves ${toBase64(sha256(hints))}\n`;
+/** The length in bytes of a hint, which is a truncated leaf hash. The last line of an export lists one hint per event. */
 var hintSize = 4;
-/** Collects the hint for each leaf. The list needs only four bytes of memory per event. */
-var createLeafHintList = () => {
+/** Collects the truncated hash (hint) of each leaf. The list needs only four bytes of memory per event. */
+var createLeafHashPrefixList = () => {
 	let buffer = new Uint8Array(1024 * hintSize);
 	let length = 0;
 	return {
@@ -1044,8 +1050,7 @@ var createLeafHintList = () => {
 	};
 };
 /**
-* Finds the first difference between the hints listed in an export's last line and the hints computed from its events. It does not
-* report later differences.
+* Finds the first difference between the truncated leaf hashes in an export's last line and the hashes computed from its events.
 * @returns The zero-based index and the kind of change, or undefined if the lists are equal.
 */
 var findFirstLeafDifference = (listed, found) => {
@@ -1065,7 +1070,7 @@ var findFirstLeafDifference = (listed, found) => {
 		kind: isExtra ? "inserted" : "moved"
 	};
 };
-/** Converts each hint to a number for easy comparison. */
+/** Converts each four-byte hash prefix to a number for easy comparison. */
 var toUint32Array = (hints) => new Uint32Array(new Uint8Array(hints).buffer, 0, Math.floor(hints.length / hintSize));
 // libs/formats/src/try-parse-json.ts
 /** Parses JSON, or returns undefined if the text is not valid JSON. */
@@ -1134,7 +1139,7 @@ var linePrefixes = [
 	"{\"leaf\":",
 	"{\"checkpoint\":"
 ];
-/** Returns true if a line starts like a line of an export, even if it is truncated within that prefix. */
+/** Returns true if the line starts with a known export line prefix, or is a truncated part of such a prefix. */
 var looksLikeExportLine = (bytes) => {
 	const text = String.fromCharCode(...bytes.subarray(0, 20));
 	return text !== "" && linePrefixes.some((prefix) => text.startsWith(prefix) || prefix.startsWith(text));
@@ -1207,8 +1212,8 @@ var endFields = {
 };
 // libs/audit/src/export/verify/trust.ts
 /**
-* Trusts one key, and every key that can be reached from it through rotation statements.
-* @param key A verifier string or PEM. PEM has no key name, so without `name`, the key is trusted for any origin.
+* Creates a lookup that trusts the given key and its successors, as established by signed key rotation statements.
+* @param key A verifier string or PEM. A PEM key has no name, so it is trusted for any origin unless `name` is provided.
 * @param statements Signed rotation statements, in any order. Statements by untrusted keys are ignored.
 */
 var createTrustedKeyLookup = (key, statements = [], name) => {
@@ -1234,7 +1239,7 @@ var parseRotationStatements = (response) => {
 /**
 * Verifies a checkpoint against the trusted keys.
 * @param what Names the checkpoint in error messages.
-* @returns The flaw, if there is one, and the parsed checkpoint. An untrusted checkpoint is returned too, so that other checks can run.
+* @returns The parsed checkpoint and any problem found. An untrusted checkpoint is returned too, so that other checks can run.
 */
 var verifyTrustedCheckpoint = (note, trust, what) => {
 	const checkpoint = parseCheckpoint(note.slice(0, note.lastIndexOf("\n\n") + 1));
@@ -1269,7 +1274,8 @@ var verifyTrustedCheckpoint = (note, trust, what) => {
 };
 // libs/audit/src/export/verify/check-footer.ts
 /**
-* Checks the scanned export against its last line. Returns that line's checkpoint, even if it is untrusted, or undefined if there is none.
+* Verifies the scanned export against its footer (the last line).
+* @returns The footer's checkpoint, even if it is untrusted, or undefined if there is none.
 */
 var checkExportFooter = (findings, scan, trust, allowUnsealed) => {
 	const { head, end, lastLine, events } = scan;
@@ -1304,7 +1310,7 @@ var checkExportFooter = (findings, scan, trust, allowUnsealed) => {
 	return checkpoint;
 };
 /**
-* Checks the seal, if there is one, and reports the first event that differs from the list of leaves in the last line.
+* Verifies the export's seal (signature), if present. Also reports the first event that does not match the footer's leaf hashes.
 * @param trusted The keys that may sign the seal.
 * @returns False if the seal has a valid signature but covers different content.
 */
@@ -1327,7 +1333,7 @@ var checkSeal = (findings, { head, end, lastLine, events, lines, hints, root }, 
 	const listed = decodeStrictBase64(end.leaves ?? "");
 	const difference = end.leaves === void 0 || !listed ? void 0 : findFirstLeafDifference(listed, hints);
 	const matchesRoot = !head?.filtered && areBytesEqual(root, checkpoint.root);
-	if (!listed || (seal?.ok ? !seal.body.endsWith(formatLeavesLine(listed)) : difference !== void 0 && matchesRoot)) findings.addLine("altered", lastLine, "list-altered");
+	if (!listed || (seal?.ok ? !seal.body.endsWith(formatLeafDigestLine(listed)) : difference !== void 0 && matchesRoot)) findings.addLine("altered", lastLine, "list-altered");
 	else if (difference) {
 		const { kind, index } = difference;
 		const line = lastLine - events + index;
@@ -1466,9 +1472,9 @@ var createFindingCollector = () => {
 	};
 };
 // libs/audit/src/export/verify/erasures.ts
-/** Matches each erased event to its erasure record. The record comes later in the log and commits to the event's remaining content. */
+/** Matches each erased event to its erasure record, which comes later in the log and contains a hash of the event's remaining content. */
 var createErasureTracker = () => {
-	const lines = createErasedLineTable();
+	const lines = createErasedEventIndex();
 	/** The number of erased events, by the day on which the erasure was recorded. */
 	const countsByDay = /* @__PURE__ */ new Map();
 	return {
@@ -1512,7 +1518,7 @@ var maxLoadFactor = .8;
 * Maps the content hash of each erased event to its line number, so that erasure records can be matched later. An entry takes 45 to 68
 * bytes, compared to over 200 in a `Map`. This matters because retention may have erased most of a ledger's events.
 */
-var createErasedLineTable = () => {
+var createErasedEventIndex = () => {
 	let lines = /* @__PURE__ */ new Int32Array(1024);
 	let hashes = new Uint32Array(lines.length * wordsPerHash);
 	let count = 0;
@@ -1563,7 +1569,7 @@ var scanExport = async (lines, findings, olderSize) => {
 	const hasher = createSha256Hasher();
 	const proofs = createProofTracker();
 	const erasures = createErasureTracker();
-	const hints = createLeafHintList();
+	const hints = createLeafHashPrefixList();
 	const tree = createIncrementalTree();
 	let olderRoot = olderSize === 0 ? tree.root() : void 0;
 	let head;
@@ -1632,7 +1638,7 @@ var checkHeader = (line, findings) => {
 	});
 	return line.head;
 };
-/** Stands in for the leaf hash of an unreadable line, so that later leaves keep their indexes. */
+/** A placeholder for the leaf hash of an unreadable line, so that the indexes of later leaves do not shift. */
 var placeholderLeafHash = asBytes((/* @__PURE__ */ new Uint8Array(32)).fill(255));
 /**
 * Tracks the inclusion proofs of a filtered export. The trusted root is not known until the last line. Until then, it is enough to
@@ -1663,7 +1669,7 @@ var createProofTracker = () => {
 */
 var createRowCheck = (head) => {
 	const selector = createExportSelector(head?.filter ?? {});
-	const hasWholeStreams = !head?.filtered || selectsWholeRoom(head.filter);
+	const hasWholeStreams = !head?.filtered || isRoomOnlyFilter(head.filter);
 	const nextRevisions = /* @__PURE__ */ new Map();
 	let lastIndex = -1;
 	return ({ content, index, proof }) => {
@@ -1697,12 +1703,12 @@ var createRowCheck = (head) => {
 	};
 };
 // libs/audit/src/export/verify/verify-export.ts
-/** Restores a note's line endings. Files and clipboards often convert them, or drop the final newline. */
+/** Normalizes the line endings of a signed note. Editors and clipboards often convert them, or drop the final newline. */
 var normalizeNote = (note) => `${note.replace(/\r{0,9}\n|\r/g, "\n").trim()}\n`;
 /**
-* Verifies an export line by line. Memory use grows by four bytes per event, by more for each erased event, and slightly for each stream.
-* The verdict depends only on SHA-256 and on the signatures of the checkpoint and the seal. The list of leaves in the last line serves
-* only to locate an alteration.
+* Verifies an export line by line. It uses four bytes of memory per event, plus a small amount per erased event and per stream. The result
+* depends only on SHA-256 and on the signatures of the checkpoint and the seal. The leaf hashes in the last line are used only to locate
+* an alteration.
 */
 var verifyExport = async (lines, { trust, old, allowUnsealed = false }) => {
 	const findings = createFindingCollector();
@@ -1754,7 +1760,7 @@ var buildNotes = ({ head, end, events }, older) => {
 		values: { older: older.size }
 	}] : notes;
 	notes.push({ code: "filtered" });
-	if (selectsWholeRoom(head.filter) && events > 0) notes.push({
+	if (isRoomOnlyFilter(head.filter) && events > 0) notes.push({
 		code: "whole-room",
 		values: { last: events - 1 }
 	});
@@ -1768,7 +1774,7 @@ var buildNotes = ({ head, end, events }, older) => {
 	if (older) notes.push({ code: "continuation-open" });
 	return notes;
 };
-/** Converts a verdict to messages. The first message says whether the export is verified. */
+/** Converts a verification result to messages. The first message says whether verification succeeded. */
 var describeVerdict = ({ ok, findings, count, events, filtered, filter, checkpoint, notes }) => {
 	if (ok && checkpoint) return [
 		{

@@ -1572,9 +1572,9 @@ export interface components {
     }
     RetentionStatus: {
       days: number
-      /** @description Rooms that were destroyed before this time are emptied. */
+      /** @description The retention cutoff. Data is removed from rooms that were destroyed before this time. */
       before: string
-      /** @description The number of rooms that have been emptied since the service started. */
+      /** @description The number of rooms whose data has been removed since the service started. */
       rooms: number
     }
     ReceivedCallback: {
@@ -1584,12 +1584,12 @@ export interface components {
       /** @description The sender's IP address, taking `TRUSTED_PROXIES` into account. */
       sender: string
     }
-    /** @description Changes that reconciliation checks found and that no callback reported. */
+    /** @description Room changes that were discovered by polling the vendor instead of being reported by a callback. */
     UnreportedChanges: {
       lastHour: number
       /** Format: date-time */
       lastFoundAt: string | null
-      /** @description True if such a change was found in the last hour, or if no callback has arrived since the most recent one. */
+      /** @description True if an unreported change was found in the last hour, or if no callback has arrived since the last one was found. */
       callbacksMissing: boolean
     }
     ChecklistItem: {
@@ -1599,7 +1599,7 @@ export interface components {
       /** @description Why the item matters, or how to fix it. */
       detail?: string
     }
-    /** @description The status of one instance. Figures that count from a start refer to the start of that instance. */
+    /** @description The status of one instance. Counters are reset when the instance restarts. */
     ServiceStatus: {
       version: string
       nodeVersion: string
@@ -1625,7 +1625,7 @@ export interface components {
         lag: number
         rebuilding: boolean
       }
-      /** @description The Merkle tree. The lag has the same unit as that of the room index. */
+      /** @description The progress of the Merkle tree. The lag is in events on SQLite and in bytes on EventStoreDB. */
       tree: {
         lag: number
         rebuilding: boolean
@@ -1641,7 +1641,7 @@ export interface components {
         /** @description Calls that are waiting for the rate limiter. */
         queued: number
         inFlight: number
-        /** @description The last call that was throttled, failed because of the configuration, or had an unknown outcome. */
+        /** @description The most recent vendor call that was throttled, failed because of a misconfiguration, or had an unknown outcome. */
         lastFailure: null | components['schemas']['CallFailure']
       }
       /** @enum {string} */
@@ -1656,19 +1656,19 @@ export interface components {
         } | null
         refused: string | null
       }
-      /** @description The destination of checkpoint copies. `reachedAt` is when it last had all checkpoints. */
+      /** @description The external location that checkpoints are copied to. `reachedAt` is when it was last up to date. */
       sink: {
         set: boolean
         /** Format: date-time */
         reachedAt: string | null
         failure: string | null
       }
-      /** @description Named consumers. A lag is counted up to 10,000 events. */
+      /** @description Named consumers. The reported lag is capped at 10,000 events. */
       consumers: {
         count: number
         greatestLag: number
       }
-      /** @description Webhooks by state. `failing` webhooks are being retried, and `failed` ones have been given up on. `notTaken` lists both kinds, with the time since which their oldest event has been waiting. */
+      /** @description Webhook counts by state. `failing` webhooks are still being retried, and `failed` ones are not. `notTaken` lists both kinds, with the time when their oldest undelivered event started waiting. */
       deliveries: {
         notTaken: {
           name: string
@@ -1682,12 +1682,12 @@ export interface components {
         paused: number
         failed: number
       }
-      /** @description Forward targets. `behind` counts the targets for which a callback has been waiting for more than a minute. */
+      /** @description The backends that callbacks are forwarded to. `behind` counts those with a callback that has been pending for over a minute. */
       forwards: {
         backends: number
         behind: number
       }
-      /** @description Rooms that ended more than `days` days ago are emptied. Null if rooms are kept permanently. */
+      /** @description The data of a room is redacted `days` days after the room ends. Null if data is retained permanently. */
       retention: null | components['schemas']['RetentionStatus']
       callbacks: {
         lastReceived: null | components['schemas']['ReceivedCallback']
@@ -1800,7 +1800,7 @@ export interface components {
           found: string
           /** @description The period in which the owner changed, possibly more than once. */
           within: components['schemas']['Within']
-          /** @description The fact that reported `expected`, and the fact that the check recorded. */
+          /** @description The event that reported `expected`, and the event that the reconciliation check stored. */
           eventIds: string[]
           /** Format: date-time */
           occurredAt: string
@@ -1998,7 +1998,7 @@ export interface components {
           /** Format: date-time */
           knownAt: string
         }
-    /** @description The number of anomalies that have no review. */
+    /** @description The number of anomalies that have not been reviewed. */
     OpenAnomalies: {
       open: number
     }
@@ -2024,11 +2024,11 @@ export interface components {
     KnownThen: {
       /** @description Null if the owner is not known, or if the room had no owner. */
       owner: string | null
-      /** @description Possible owners. The list is never complete, because if one change went unreported, several may have. */
+      /** @description Possible owners. The list may be incomplete, because any number of owner changes could have gone unreported. */
       candidates?: string[]
       sentence: string
     }
-    /** @description The owner of a room at a point in time. `since` and `until` span the whole ownership, as it is known now. */
+    /** @description The owner of a room at a point in time. `since` and `until` give the full ownership period, based on current knowledge. */
     OwnerAtTime: {
       roomId: string
       /** Format: date-time */
@@ -2039,7 +2039,7 @@ export interface components {
       knownThen: components['schemas']['KnownThen']
       /** @description Null if the owner is not known, or if the room had no owner. */
       owner: string | null
-      /** @description Possible owners. The list is never complete, because if one change went unreported, several may have. */
+      /** @description Possible owners. The list may be incomplete, because any number of owner changes could have gone unreported. */
       candidates?: string[]
       sentence: string
       /** Format: date-time */
@@ -2073,14 +2073,14 @@ export interface components {
     }
     PublicKeysItem: {
       keyId: string
-      /** @description The verifier key of C2SP signed notes. */
+      /** @description The public key in the C2SP signed note format. */
       vkey: string
       pem: string
       /** Format: date-time */
       adoptedAt: string
       /** @description True for the key that signs new checkpoints. */
       current: boolean
-      /** @description A note in which the previous key vouches for this key. Null for the first key. */
+      /** @description A statement signed by the previous key that endorses this key. Null for the first key. */
       statement: string | null
     }
     JsonObject: {
@@ -2097,7 +2097,7 @@ export interface components {
       /** @description The original body in base64. Set only if the body was compressed (`Content-Encoding`). */
       packed?: string
     }
-    /** @description The callback that reported a fact, stored byte for byte. */
+    /** @description The callback that reported an event, stored byte for byte. */
     CallbackEvidence: {
       command: string
       clientIp?: string
@@ -2110,7 +2110,7 @@ export interface components {
        */
       receivedAt?: string
       bodySha256: string
-      /** @description The SHA-256 hash of the body's content, ignoring key order, whitespace, and escapes. Used to detect duplicates. Older facts may not have it. */
+      /** @description The SHA-256 hash of the body's content, ignoring key order, whitespace, and escapes. Used to detect duplicates. Older events may not have it. */
       contentSha256?: string
       body: string
       /** @description The rest of the HTTP request. Stored only if callback forwarding is enabled. */
@@ -2119,7 +2119,7 @@ export interface components {
     KeptEvent: {
       /** Format: date-time */
       recordedAt: string
-      /** @description Can be passed as `minPosition`. */
+      /** @description The position of the event in the log. It can be passed as `minPosition`. */
       position: string
       /** @description The event without its salt, as it appears in an export. */
       content: {
@@ -2161,7 +2161,7 @@ export interface components {
       account: string | null
       /**
        * Format: date-time
-       * @description `null` if the period began before the room's first recorded fact.
+       * @description `null` if the period began before the room's first recorded event.
        */
       since: string | null
       /**
@@ -2192,17 +2192,17 @@ export interface components {
       /** Format: date-time */
       endedAt: string | null
       endedWithin?: components['schemas']['Within']
-      /** @description The duration. It is `null` while the broadcast is live, or if its start or end is known only within bounds. */
+      /** @description The duration in seconds. It is `null` while the broadcast is live, or if its exact start or end is unknown. */
       seconds: number | null
-      /** @description The time during which the room is known to have been open. A live broadcast counts up to now. Summaries add up this time. */
+      /** @description How long the room is known to have been open. A live broadcast counts up to now. Summaries add up this value. */
       secondsAtLeast: number
-      /** @description The vendor's reason for the destroy, or `null` if none was reported. `Superseded` means that the destroy was lost and the room ID was reused. */
+      /** @description The vendor's reason for destroying the room, or `null` if none was reported. `Superseded` means that the destroy callback was lost and the room ID was reused. */
       cause: string | null
       owners: components['schemas']['OwnerTime'][]
       statistics: null | components['schemas']['Statistics']
       /** @enum {string|null} */
       statisticsSource: 'callback' | 'command' | null
-      /** @description Whether the start, the end, or an owner's period is known only within bounds. */
+      /** @description True if the exact time of the start, the end, or an owner change is unknown. */
       uncertain: boolean
       /**
        * Format: date-time
@@ -2215,12 +2215,12 @@ export interface components {
       nextCursor: string | null
       /** @description Present while the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
       indexLag?: number
-      /** @description Present with `recordedSince`. Pass the value from the first page as the next poll's `recordedSince`, and no change is missed. */
+      /** @description Present if the request had `recordedSince`. To poll without missing changes, pass the first page's value as the next `recordedSince`. */
       recordedUntil?: string
     }
     /** @description The totals of a group of broadcasts. */
     BroadcastSum: {
-      /** @description The account, room ID, or day. It is `null` for time whose owner is unknown. */
+      /** @description The account, room ID, or day. When grouping by owner, `null` collects the time for which the owner is unknown. */
       key: string | null
       broadcasts: number
       /** @description The total duration in seconds, counting only time that is known for certain. */
@@ -2232,7 +2232,7 @@ export interface components {
       likes: number
       /** @description The number of ended broadcasts for which the vendor reported no statistics. */
       withoutStatistics: number
-      /** @description The number of broadcasts with a time or an owner that is known only within bounds. */
+      /** @description The number of broadcasts whose exact start, end, or time of an owner change is unknown. */
       uncertain: number
     }
     Summary: {
@@ -2253,7 +2253,7 @@ export interface components {
       }
       maxDelayMs: number | null
     }
-    /** @description A callback from a verified sender. It has no room or account, because erasures do not cover the file that stores it. */
+    /** @description A callback from a verified sender. It omits room and account IDs, because erasing an account does not update the arrival log file. */
     Arrival: {
       /** Format: date-time */
       at: string
@@ -2261,7 +2261,7 @@ export interface components {
       /** @description The sender's IP address, taking `TRUSTED_PROXIES` into account. */
       sender: string
       result: string
-      /** @description Time from the vendor's event time to receipt. Null if the callback had no new fact or no event time. */
+      /** @description The delay between the vendor's event time and receipt. Null if the callback produced no new event or had no event time. */
       delayMs: number | null
     }
     RefusedCallback: {
@@ -2327,7 +2327,7 @@ export interface components {
       url: string
       /** @description The next callback to forward, or null if there is none. The streams in `waiting` are retried separately. */
       next: string | null
-      /** @description The streams (rooms or stored callback commands) whose next callback is failing, longest wait first. Other streams are not affected. */
+      /** @description The streams whose next callback keeps failing, starting with the oldest failure. Each stream holds the callbacks of one room or one callback command. Other streams are not affected. */
       waiting: {
         stream: string
         next: string | null
@@ -2353,7 +2353,7 @@ export interface components {
       url: string
       /** @description The next callback to forward, or null if there is none. The streams in `waiting` are retried separately. */
       next: string | null
-      /** @description The streams (rooms or stored callback commands) whose next callback is failing, longest wait first. Other streams are not affected. */
+      /** @description The streams whose next callback keeps failing, starting with the oldest failure. Each stream holds the callbacks of one room or one callback command. Other streams are not affected. */
       waiting: {
         stream: string
         next: string | null
@@ -2374,7 +2374,7 @@ export interface components {
       }[]
     }
     /** @description The stored record of one delivery attempt. */
-    DeliveryAttempt: {
+    Attempt: {
       /**
        * Format: date-time
        * @description When the attempt started, in RFC 3339 format.
@@ -2403,14 +2403,14 @@ export interface components {
       createdAt: string
       createdBy: components['schemas']['Requester']
       position: string
-      /** @description Undelivered events, including those of `waitingRooms`. Events after `position` are counted up to 10,000. Null if the position is not in the ledger. */
+      /** @description The number of undelivered events, including those in `waitingRooms`. At most 10,000 events after `position` are counted. Null if the position is not in the ledger. */
       lag: number | null
       /** Format: date-time */
       oldestWaiting: string | null
-      /** @description Rooms whose next event the receiver has not accepted, longest wait first. They do not delay other rooms. */
+      /** @description Rooms with an event that the receiver has not accepted yet, longest wait first. They do not delay other rooms. */
       waitingRooms: {
         roomId: string
-        /** @description The room's events are delivered up to this cursor. */
+        /** @description The room's events have been delivered up to this cursor. */
         position: string
         /** Format: date-time */
         since: string
@@ -2419,7 +2419,7 @@ export interface components {
         retryAt: string
         answer: string
       }[]
-      lastAnswers: components['schemas']['DeliveryAttempt'][]
+      lastAnswers: components['schemas']['Attempt'][]
     }
     RenewWebhookSecretAnswer: {
       secret: string
@@ -2440,14 +2440,14 @@ export interface components {
       createdAt: string
       createdBy: components['schemas']['Requester']
       position: string
-      /** @description Undelivered events, including those of `waitingRooms`. Events after `position` are counted up to 10,000. Null if the position is not in the ledger. */
+      /** @description The number of undelivered events, including those in `waitingRooms`. At most 10,000 events after `position` are counted. Null if the position is not in the ledger. */
       lag: number | null
       /** Format: date-time */
       oldestWaiting: string | null
-      /** @description Rooms whose next event the receiver has not accepted, longest wait first. They do not delay other rooms. */
+      /** @description Rooms with an event that the receiver has not accepted yet, longest wait first. They do not delay other rooms. */
       waitingRooms: {
         roomId: string
-        /** @description The room's events are delivered up to this cursor. */
+        /** @description The room's events have been delivered up to this cursor. */
         position: string
         /** Format: date-time */
         since: string
@@ -2456,9 +2456,9 @@ export interface components {
         retryAt: string
         answer: string
       }[]
-      lastAnswers: components['schemas']['DeliveryAttempt'][]
+      lastAnswers: components['schemas']['Attempt'][]
     }
-    /** @description An erasure and the manual steps that remain. A dry run has only the counts and the steps. */
+    /** @description The result of an erasure, with the manual steps that remain. A dry run returns only the counts and the steps. */
     ErasureAnswer: {
       rooms: number
       events: number
@@ -2529,11 +2529,11 @@ export interface components {
       backgroundUrl?: string
       isUnlimitedRoomEnabled?: boolean
     }
-    /** @description The parameters of a command: `owner` for a create, `newOwner` for an owner change, and room attributes for a create or an update. */
+    /** @description The parameters of a command. Creating a room uses `owner` and the room attributes, updating a room uses the attributes, and changing the owner uses `newOwner`. */
     OperationParameters: {
       owner?: string
       newOwner?: string
-      /** @description Whether the vendor records the room. Only a create sets it, and the vendor never reports it. */
+      /** @description Whether cloud video recording is enabled. It can be set only when the room is created, and the vendor never reports it. */
       isCloudRecordEnabled?: boolean
       roomName?: string
       maxMemberCount?: number
@@ -2587,7 +2587,7 @@ export interface components {
       time: string
       /**
        * Format: date-time
-       * @description For a change found by a reconciliation check: the last time at which the previous state was known. The change happened between this time and `time`, which is the time of the check. Omitted if `time` is when the change happened.
+       * @description Set if a reconciliation check found the change. This is the last time the room was known to be in its previous state, so the change happened between this time and `time` (the time of the check). Omitted if `time` is the exact time of the change.
        */
       notbefore?: string
       /** @enum {string} */
@@ -2606,7 +2606,7 @@ export interface components {
       recordedtime: string
       /** @description The event's position in its room's stream, starting at 0. */
       revision: number
-      /** @description For a fact: the life of the room that the fact belongs to, as known when it was recorded. 0 marks a reconciliation check on a room that never existed. Omitted if the stored event has no life number. */
+      /** @description Numbers the room's incarnations (each runs from creation to destruction), as known when the event was recorded. Only facts have this number. It is 0 for a reconciliation check on a room that never existed, and is omitted if the stored event has no number. */
       life?: number
       /**
        * @description How the ledger learned of the event. `reconciliation` means that a reconciliation check found it before any callback reported it.
@@ -2627,18 +2627,18 @@ export interface components {
       authid: string
       /** @description The room ID. Use it as the partition key to keep each room's events in order. */
       partitionkey: string
-      /** @description The operation ID, shared by a request, its outcomes, and the fact that confirms it. Any other fact has its own event ID here. */
+      /** @description The operation ID, shared by a request, its outcomes, and the event that confirms it. Other room events use their own event ID. */
       correlationid?: string
       /** @description The ID of the event that caused this event. */
       causationid?: string
       /** @description The ID of the operation that this event belongs to. */
       operationid?: string
       /**
-       * @description For a fact with an `operationid`: `ambiguous` if another operation could also have caused the fact.
+       * @description Set on room events that confirm an operation. It is `ambiguous` if another operation could also have caused the event.
        * @enum {string}
        */
       attribution?: 'unique' | 'ambiguous'
-      /** @description If the event named an account that has since been erased: the ID of the most recent such erasure. */
+      /** @description The ID of the most recent erasure that removed an account from this event. Omitted if the event was never erased. */
       erasureid?: string
       data:
         | {
@@ -2714,7 +2714,7 @@ export interface components {
         | {
             operationId: string
             vendor: components['schemas']['VendorAnswer']
-            /** @description Set if the ledger, not the vendor, rejected the request: `not-as-requested` after an unclear response, or `accepted-but-not-done` after a success response, which is then in `vendor`. */
+            /** @description Set if the ledger rejected the request rather than the vendor. The value is `not-as-requested` after an unclear response. It is `accepted-but-not-done` after a success response, and `vendor` then contains that response. */
             cause?: string
           }
         | {
@@ -2750,22 +2750,22 @@ export interface components {
       version: string
     }
     DriftReport: {
-      /** @description The number of rooms in `hold` that are not yet recorded as gone. It falls after `accept`. Null if there has never been a hold. */
+      /** @description How many rooms in the mass-deletion hold are not yet marked as destroyed. Decreases after `accept`. Null if there was never a hold. */
       remaining: number | null
       /** @enum {string} */
       state: 'running' | 'held' | 'accepted'
-      /** @description The latest hold, or null if there has never been one. */
+      /** @description The latest mass-deletion hold, or null if there has never been one. */
       hold: {
         /** @description The number of rooms that the vendor reported as not found. */
         missing: number
         /** @description The number of rooms that were checked in the preceding hour. */
         looked: number
-        /** @description The missing rooms. A decision applies only to these rooms. */
+        /** @description The IDs of the missing rooms. The administrator's decision applies only to these rooms. */
         roomIds: string[]
         /** Format: date-time */
         since: string
       } | null
-      /** @description The administrator's decision on that hold. */
+      /** @description The administrator's decision on the latest mass-deletion hold, or null if there is no decision yet. */
       decision: {
         /** @enum {string} */
         decision: 'accept' | 'discard'
@@ -2816,7 +2816,7 @@ export interface components {
       outcome: 'adopted' | 'changed' | 'unchanged'
       /** @description Whether the room exists at the vendor. */
       exists: boolean
-      /** @description The facts that the check recorded. */
+      /** @description The events that the reconciliation check recorded. */
       facts: {
         /** Format: date-time */
         occurredAt: string
@@ -2843,7 +2843,7 @@ export interface components {
       info: components['schemas']['KnownInfo']
       /**
        * Format: date-time
-       * @description When the last fact was recorded, from a callback or a reconciliation check. A check that finds nothing new records no fact.
+       * @description When the last event from a callback or a reconciliation check was recorded. A check that finds nothing new does not update it.
        */
       vendorHeardAt: string
       erasures?: number
@@ -2876,7 +2876,7 @@ export interface components {
       roomId: string
       reconciliation: components['schemas']['Reconciliation']
     }
-    /** @description `certain` is set only for a query with `at`. It is false if `at` falls within the bounds of an uncertain start or end. */
+    /** @description `certain` is set only if the query has an `at` time. It is false if the ownership's start or end time is imprecise, so that it may not include `at`. */
     OwnershipAsOf: {
       roomId: string
       /** Format: date-time */
@@ -2893,7 +2893,7 @@ export interface components {
        */
       timeSource: 'eventTime' | 'createTime' | 'received' | 'observed'
       /**
-       * @description How this owner follows the previous one. `gap` means that the vendor reported a different previous owner than the trail has, or that only a reconciliation check found this owner (`from` is then `null`). `inferred` means that the account is known only as another owner's predecessor or as the last owner of a life, and `eventId` is the event that mentions the account.
+       * @description How this owner follows the previous one. `gap` means that an owner change is missing: either the vendor reported an unexpected previous owner, or only a reconciliation check found this owner (`from` is then `null`). `inferred` means that an event only mentions the account, as the previous owner or as the owner when the room was destroyed. `eventId` then refers to that event.
        * @enum {string}
        */
       link: 'first' | 'continuous' | 'gap' | 'inferred'
@@ -2903,7 +2903,7 @@ export interface components {
       eventId: string
       /** @enum {string} */
       attribution: 'unique' | 'ambiguous'
-      /** @description The requested fields that neither a callback nor a reconciliation check confirmed. */
+      /** @description The requested fields that were not confirmed by a callback or a reconciliation check. */
       unverified?: string[]
       /**
        * Format: date-time
@@ -2948,11 +2948,11 @@ export interface components {
     }
     ListedRoom: {
       position: string
-      /** @description Conditions that may need attention. `gap`: an owner change is missing. `late`: a fact was recorded after a newer fact of the same life. `uncertain`: the current state is in doubt, because a fact came after the room was destroyed or an operation has an unknown outcome. `anomaly`: the room has an unreported owner change, a change after it was destroyed, an operation that no callback confirmed or that was not carried out, or an implausible timestamp. */
+      /** @description Conditions that may need attention. `gap`: an owner change is missing. `late`: an event was recorded after a newer event of the same broadcast. `uncertain`: the current state is in doubt, because a change was reported after the room was destroyed or an operation has an unknown outcome. `anomaly`: the room has an unreported owner change, a change after it was destroyed, an implausible timestamp, or an operation that was not carried out or was never confirmed by a callback. */
       flags: ('gap' | 'late' | 'uncertain' | 'anomaly')[]
       /**
        * Format: date-time
-       * @description When the last fact was recorded, from a callback or a reconciliation check. A check that finds nothing new records no fact.
+       * @description When the last event from a callback or a reconciliation check was recorded. A check that finds nothing new does not update it.
        */
       vendorHeardAt: string
       pendingOperations: {
@@ -3002,7 +3002,7 @@ export interface components {
       nextCursor: string | null
       /** @description Present while the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
       indexLag?: number
-      /** @description Present with `recordedSince`. Pass the value from the first page as the next poll's `recordedSince`, and no change is missed. */
+      /** @description Present if the request had `recordedSince`. To poll without missing changes, pass the first page's value as the next `recordedSince`. */
       recordedUntil?: string
     }
     Room: {
@@ -3023,7 +3023,7 @@ export interface components {
       info: components['schemas']['KnownInfo']
       /**
        * Format: date-time
-       * @description When the last fact was recorded, from a callback or a reconciliation check. A check that finds nothing new records no fact.
+       * @description When the last event from a callback or a reconciliation check was recorded. A check that finds nothing new does not update it.
        */
       vendorHeardAt: string
       erasures?: number
@@ -3055,27 +3055,27 @@ export interface components {
       destroyCause: string | null
       roomId: string
     }
-    /** @description A change that a fact made to one field. Administrators count as a single field, whose value is the list of accounts. */
+    /** @description A change that an event made to one field. Administrators count as a single field, whose value is the list of accounts. */
     Change: {
       field: string
       /** @description The previous value in event-time order. It is `null` if that value is unknown or the change was not applied. */
       before: null | string | number | boolean | (string | number)[]
       after: null | string | number | boolean | (string | number)[]
-      /** @description Whether the change took effect. It is false if a newer value of the field had already been recorded in this life, or the life had ended. */
+      /** @description Whether the change took effect. It is false if the room had already been destroyed, or if a newer value of the field had already been recorded for the same broadcast. */
       applied: boolean
     }
     RoomHistoryItem:
       | {
           position: string
-          /** @description The life that the fact belongs to. It is 0 for a reconciliation check of a room that never existed. */
+          /** @description The number of the room's life (creation to destruction) that the event belongs to. It is 0 for a reconciliation check of a room that never existed. */
           life: number
           changes: components['schemas']['Change'][]
-          /** @description Whether the fact was recorded after a newer fact of the same life. */
+          /** @description Whether the event was recorded after a newer event of the same broadcast. */
           late: boolean
-          /** @description Whether the life had already ended, in which case the fact changed nothing. */
+          /** @description Whether the room had already been destroyed, in which case the event had no effect. */
           afterDestroy: boolean
           revision: number
-          /** @description The operation that this fact confirms. The link is inferred; see `attribution`. */
+          /** @description The operation that this event confirms. The link is inferred; see `attribution`. */
           operationId?: string
           /**
            * Format: date-time
@@ -3091,7 +3091,7 @@ export interface components {
           type: string
           /**
            * Format: date-time
-           * @description If `timeSource` is `observed`, the last time at which the previous value was known to apply.
+           * @description If `timeSource` is `observed`, the last time at which the previous value was known to be current.
            */
           occurredAfter?: string
           /**
@@ -3109,11 +3109,11 @@ export interface components {
           /** @description Who caused the event: a vendor account, a credential for this service or the vendor's REST API, or the system. */
           actor: components['schemas']['Actor']
           /**
-           * @description `ambiguous` if another open operation also matched this fact, otherwise `unique`.
+           * @description `ambiguous` if another pending operation also matched this event, otherwise `unique`.
            * @enum {string}
            */
           attribution?: 'unique' | 'ambiguous'
-          /** @description The number of additional values that the fact reported but that are not shown. */
+          /** @description The number of additional values that the event reported but that are not shown. */
           omitted?: number
           requestedBy?: components['schemas']['Requester']
           reason?: string
@@ -3166,14 +3166,14 @@ export interface components {
       /** @description The event that reports `found`. */
       eventId: string
     }
-    /** @description An entry of the owner trail. It includes the requester and the reason if the change was requested through this service. */
+    /** @description An entry in a room's ownership history. It includes the requester and the reason if the change was requested through this service. */
     OwnersItem: {
       /** Format: date-time */
       since: string | null
       life: number
       from: string | null
       to: string
-      /** @description The operation that this fact confirms. The link is inferred; see `attribution`. */
+      /** @description The operation that this event confirms. The link is inferred; see `attribution`. */
       operationId?: string
       requestedBy?: components['schemas']['Requester']
       /**
@@ -3184,7 +3184,7 @@ export interface components {
       eventId: string
       /**
        * Format: date-time
-       * @description If `timeSource` is `observed`, the last time at which the previous value was known to apply.
+       * @description If `timeSource` is `observed`, the last time at which the previous value was known to be current.
        */
       occurredAfter?: string
       /**
@@ -3202,18 +3202,18 @@ export interface components {
       /** @description Who caused the event: a vendor account, a credential for this service or the vendor's REST API, or the system. */
       actor: components['schemas']['Actor']
       /**
-       * @description `ambiguous` if another open operation also matched this fact, otherwise `unique`.
+       * @description `ambiguous` if another pending operation also matched this event, otherwise `unique`.
        * @enum {string}
        */
       attribution?: 'unique' | 'ambiguous'
       sinceWithin?: components['schemas']['Within']
       reason?: string
       /**
-       * @description How this owner follows the previous one. `gap` means that the vendor reported a different previous owner than the trail has, or that only a reconciliation check found this owner (`from` is then `null`). `inferred` means that the account is known only as another owner's predecessor or as the last owner of a life, and `eventId` is the event that mentions the account.
+       * @description How this owner follows the previous one. `gap` means that an owner change is missing: either the vendor reported an unexpected previous owner, or only a reconciliation check found this owner (`from` is then `null`). `inferred` means that an event only mentions the account, as the previous owner or as the owner when the room was destroyed. `eventId` then refers to that event.
        * @enum {string}
        */
       link: 'first' | 'continuous' | 'gap' | 'inferred'
-      /** @description Whether this change was recorded after a newer change in the same life, including one that a reconciliation check found and this change explains. */
+      /** @description Whether this change was recorded after a newer change in the same broadcast. It is also true if a reconciliation check found this change before its callback arrived. */
       late: boolean
       /** Format: date-time */
       until: string | null
@@ -5917,7 +5917,7 @@ export interface operations {
            *     }
            */
           'application/json': {
-            items: components['schemas']['DeliveryAttempt'][]
+            items: components['schemas']['Attempt'][]
             nextCursor: null
           }
         }
@@ -6313,7 +6313,7 @@ export interface operations {
            *       "ms": 1
            *     }
            */
-          'application/json': components['schemas']['DeliveryAttempt']
+          'application/json': components['schemas']['Attempt']
         }
       }
       400: components['responses']['invalid-request']
