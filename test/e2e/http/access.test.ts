@@ -20,7 +20,7 @@ const open: readonly RegExp[] = [
 /** The callback routes have their own authentication and accept no API key. */
 const callbacks = /^\/callbacks\/live(\/:pathSecret)?$/
 
-/** The scope that each other route needs. Add every new route here. `or` means that either scope is enough. */
+/** The scope that each other route needs. Every new route must match a pattern here. `or` means that either scope is enough. */
 const needs: readonly (readonly [scope: string, methods: RegExp, url: RegExp])[] = [
   ['admin', /./, /^\/v1\/(callbacks|drift|erasures|forwards|keys|quarantine|projections|status|vendor)\b|\/reconcile$/],
   ['rooms:command', /POST|PUT|PATCH|DELETE/, /^\/v1\/rooms\b/],
