@@ -38,7 +38,7 @@ needing(['chromium'], 'the Audit page', () => {
       return page
     }
 
-    it('names the owner at a given time and shows the evidence', async () => {
+    it('shows who owned a room at a given time, along with the supporting events', async () => {
       const page = await lookUpOwner(new Date().toISOString())
       await page.getByText(/The owner of room audited at .+ was carla, who has owned it since .+ and still does\./).waitFor()
       await page.getByRole('row', { name: 'carla' }).first().waitFor()
@@ -73,8 +73,8 @@ needing(['chromium'], 'the Audit page', () => {
 
     it('filters the anomalies and their counts by kind and by review status', async () => {
       const page = await openConsole(setup.browser, setup.world, '/audit')
-      await page.getByLabel('Kind').selectOption('Gap in the owner trail')
-      await page.getByText(/^Gap in the owner trail: 1$/).waitFor()
+      await page.getByLabel('Kind').selectOption('Gap in ownership history')
+      await page.getByText(/^Gap in ownership history: 1$/).waitFor()
       expect(new URL(page.url()).search).toBe('?kind=owner-gap')
       await page.getByLabel('Review status').selectOption('Reviewed')
       await page.getByText('No anomalies match these filters.').waitFor()
@@ -102,7 +102,7 @@ needing(['chromium'], 'the Audit page', () => {
       )
     })
 
-    it('agrees with the API and the report on 20 owner lookups involving lost, late, and reconciled changes', async () => {
+    it('shows the same owner as the API and the printable report in 20 lookups, even when callbacks were lost or late', async () => {
       const { world } = setup
       const { create, act, faults, reconcile, destroy, owners } = stepsIn(world)
       await create('found').set('Prefer', 'wait=10').expect(200)
@@ -205,7 +205,7 @@ needing(['chromium'], 'the Audit page', () => {
       await page.getByText('was altered: its content does not match its hash').waitFor()
     })
 
-    it('verifies exports in the standalone page, from disk or from the service, without further requests', async () => {
+    it('verifies exports in the offline verifier page without network requests, whether it is opened from disk or from the service', async () => {
       const { genuine, forged } = await writeExports()
       const file = join(setup.world.folder, 'verify.html')
       await writeFile(file, await (await fetch(`${setup.world.url}/verify.html`)).text())
@@ -233,7 +233,7 @@ needing(['chromium'], 'the Audit page', () => {
       await page.getByText('consistent with the checkpoint from').waitFor()
     })
 
-    it('shows owner lookups in the access log and hides automatic requests', async () => {
+    it('lists owner lookups in the access log and hides the requests that the page makes automatically', async () => {
       const page = await openConsole(setup.browser, setup.world, '/audit')
       const log = page.getByRole('region', { name: 'Access log' })
       await log.getByRole('button', { name: 'Show' }).click()

@@ -189,27 +189,30 @@ needing(['chromium', 'curl', 'duckdb'], 'broadcast analytics', () => {
   })
   afterAll(() => rm(directory, { recursive: true, force: true }))
 
-  it.each(questions)('the API, CSV export, warehouse, and console agree on the question $text', async ({ by, key, figure, sql, csv }) => {
-    const { body } = await setup.world.api('get', `/v1/broadcasts/summary?by=${by}`).expect(200)
-    const sums = (body.items as Readonly<Record<string, number | string>>[]).filter((item) => key === undefined || item['key'] === key)
-    const answer = sums.reduce((total, item) => total + Number(item[figure]), 0)
-    expect(answer).toBeGreaterThan(0)
+  it.each(questions)(
+    'returns the same result in the API, the CSV export, the warehouse, and the console for "$text"',
+    async ({ by, key, figure, sql, csv }) => {
+      const { body } = await setup.world.api('get', `/v1/broadcasts/summary?by=${by}`).expect(200)
+      const sums = (body.items as Readonly<Record<string, number | string>>[]).filter((item) => key === undefined || item['key'] === key)
+      const answer = sums.reduce((total, item) => total + Number(item[figure]), 0)
+      expect(answer).toBeGreaterThan(0)
 
-    const inWarehouse = execFileSync('duckdb', ['-noheader', '-list', 'warehouse.duckdb', sql], { cwd: directory, encoding: 'utf8' })
-    const name =
-      key === undefined
-        ? 'Total'
-        : by === 'day'
-          ? new Intl.DateTimeFormat('en-GB', { dateStyle: 'full', timeZone: 'UTC' }).format(new Date(key))
-          : key
-    const cell = tables.get(by)!.get(name)![1 + figures.indexOf(figure)]!.replace('at least ', '')
-    const onScreen = cell.includes(':')
-      ? cell.split(':').reduce((all, part) => all * 60 + Number(part), 0)
-      : Number(cell.replaceAll(',', ''))
-    expect({ csv: csv(lines), warehouse: Number(inWarehouse), console: onScreen }).toEqual({
-      csv: answer,
-      warehouse: answer,
-      console: answer,
-    })
-  })
+      const inWarehouse = execFileSync('duckdb', ['-noheader', '-list', 'warehouse.duckdb', sql], { cwd: directory, encoding: 'utf8' })
+      const name =
+        key === undefined
+          ? 'Total'
+          : by === 'day'
+            ? new Intl.DateTimeFormat('en-GB', { dateStyle: 'full', timeZone: 'UTC' }).format(new Date(key))
+            : key
+      const cell = tables.get(by)!.get(name)![1 + figures.indexOf(figure)]!.replace('at least ', '')
+      const onScreen = cell.includes(':')
+        ? cell.split(':').reduce((all, part) => all * 60 + Number(part), 0)
+        : Number(cell.replaceAll(',', ''))
+      expect({ csv: csv(lines), warehouse: Number(inWarehouse), console: onScreen }).toEqual({
+        csv: answer,
+        warehouse: answer,
+        console: answer,
+      })
+    },
+  )
 })

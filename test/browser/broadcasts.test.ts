@@ -123,7 +123,7 @@ needing(['chromium'], 'broadcasts and room lists in the console', () => {
         )
       })
 
-      it('does not reorder rows under the pointer, and offers to refresh the list instead', async () => {
+      it('shows a refresh button instead of reordering rows while the mouse is over the list', async () => {
         await page.goto(`${setup.world.url}/rooms?q=many-00`)
         let renamed = 0
         const rename = (RoomId: string, RoomName: string) =>
@@ -173,7 +173,7 @@ needing(['chromium'], 'broadcasts and room lists in the console', () => {
         expect(await table.locator('tbody tr:not(.gap)').count()).toBe(1)
       })
 
-      it('reserves space for unrendered rows on a phone', async () => {
+      it('reserves scroll space for off-screen rows on a phone-sized screen', async () => {
         await page.setViewportSize({ width: 390, height: 844 })
         await page.goto(`${setup.world.url}/rooms?q=many-`)
         await first().getByRole('link').first().waitFor()

@@ -56,7 +56,7 @@ needing(['chromium'], 'a room with a long history', () => {
       await expectFewElements()
     })
 
-    it('holds back a new event while scrolled down and shows it after scrolling back to the top', async () => {
+    it('defers a new event while the list is scrolled down, and shows it when the user scrolls back to the top', async () => {
       await setup.world.callback(buildLoadCallback(1, entries, startedAt).body).expect(200)
       await page.getByRole('button', { name: `Show all ${(entries + 1).toLocaleString('en')}` }).waitFor()
       expect(await table('History').getAttribute('aria-rowcount')).toBe(String(entries + 1))

@@ -65,7 +65,7 @@ needing(['chromium'], 'the point-in-time view', () => {
       await page.close()
     })
 
-    it('gives adjacent owners different colors and does not strike through a change that arrived late', async () => {
+    it('uses different colors for consecutive owners and shows a late, superseded change without strikethrough', async () => {
       const startedAt = Date.now() - 60_000
       const report = (command: string, after: number, body: object) =>
         setup.world

@@ -110,7 +110,7 @@ needing(['chromium'], 'verifying an export in a browser', () => {
       ['removed', (lines) => void lines.splice(9, 1), /^An event was removed before line 9 /],
       ['inserted', (lines) => void lines.splice(9, 0, lines[20]!), /^Line 9 was inserted/],
       ['moved', (lines) => void lines.splice(25, 0, ...lines.splice(5, 1)), /^Line 5 was moved/],
-    ])('identifies an event that was %s with the same messages as the CLI', async (_, change, sentence) => {
+    ])('reports the same messages as the CLI when an event was %s', async (_, change, sentence) => {
       const text = alter(await ledger.export(), change)
       const { is, english } = await verifyText(text)
       expect(is).toBe('not-verified')
@@ -137,7 +137,7 @@ needing(['chromium'], 'verifying an export in a browser', () => {
       expect(english.join('\n')).toContain('but there is no proof that all matching events are included')
     })
 
-    it('verifies an unsealed export only when unsealed exports are allowed', async () => {
+    it('rejects an export without a closing signature unless allowUnsealed is set', async () => {
       const text = await ledger.export({}, { sealed: false })
       expect(await verifyText(text)).toMatchObject({ is: 'not-verified', english: [/./, expect.stringContaining('has no seal')] })
       expect(await verifyText(text, { allowUnsealed: true })).toMatchObject({ is: 'verified' })

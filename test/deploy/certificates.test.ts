@@ -95,7 +95,7 @@ describe('generating certificates', () => {
     expect(await trusted()).toEqual({ files: ['current.crt'], all: 'authority 4' })
   })
 
-  it('starts over when a failed run left a directory behind', async () => {
+  it('starts from scratch when a failed run left a directory behind', async () => {
     await mkdir(join(folder, 'authority/new'))
     await mkdir(join(folder, 'nodes/node1/new'))
     await run()

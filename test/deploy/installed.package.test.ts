@@ -39,7 +39,7 @@ describe(`installed from ${fromGit ? 'a Git URL' : 'a tarball'} into an empty di
     let service: ForeignProgram | undefined
     afterEach(() => service?.kill())
 
-    it('serves the API, the console, /docs, and the verifier; exports, verifies, and imports; and stops when npx stops', async () => {
+    it('serves the API, console, docs, and verifier page, runs the export, verify, and import commands, and stops when npx stops', async () => {
       const data = await mkdtemp(join(folder, 'data-'))
       const env = { PATH, PORT: '0', DATA_DIR: data }
       const ledger = (...args: string[]) => run(PATH, folder, 'npx', 'room-ledger', ...args)

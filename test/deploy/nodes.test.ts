@@ -14,7 +14,7 @@ it('defines three cluster nodes and generates a certificate for each', () => {
 })
 
 describe.each(nodes)('%s', (name, { environment, mounts, ports, dependsOn }) => {
-  it('advertises the name in its certificate and gossips with the other two nodes', () => {
+  it('advertises the hostname in its TLS certificate and uses the other two cluster nodes as gossip seeds', () => {
     expect(environment).toMatchObject({ EVENTSTORE_NODE_HOST_ADVERTISE_AS: name, EVENTSTORE_REPLICATION_HOST_ADVERTISE_AS: name })
     const others = names.filter((other) => other !== name).map((other) => `${other}:2113`)
     expect(environment['EVENTSTORE_GOSSIP_SEED']!.split(',')).toEqual(others)
@@ -51,7 +51,7 @@ it('exposes the CA key only to the certificate job', () => {
   expect(seen.map(([name]) => name)).toEqual(['certificates'])
 })
 
-it('balances across both instances, checks their readiness, and never retries a command', () => {
+it('configures the proxy to load-balance across both instances, check their readiness, and never retry write requests', () => {
   const text = readFileSync(join(root, 'deploy/cluster/Caddyfile'), 'utf8')
   expect(/reverse_proxy (.*) \{/.exec(text)![1]!.split(' ')).toEqual(['service-a:3000', 'service-b:3000'])
   expect(text).toContain('health_uri /health/ready')

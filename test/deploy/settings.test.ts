@@ -32,7 +32,7 @@ it('defines one service instance for the single-node setup and two for the clust
   expect(sandboxes.map(([name]) => name).toSorted()).toEqual(['cluster-sandbox', 'sandbox'])
 })
 
-it('sets only known variables in the image', () => {
+it('sets only environment variables that the service recognizes in the Docker image', () => {
   expect(Object.keys(imageEnvironment).filter((name) => name !== 'NODE_ENV' && !knownToTheService(name))).toEqual([])
 })
 
@@ -40,7 +40,7 @@ describe.each(instances)('%s', (name, { environment, mounts, dependsOn }) => {
   const settings = loadSettings({ ...imageEnvironment, ...environment })
   const mountOf = (path: string) => mounts.find(({ target }) => path === target || path.startsWith(`${target}/`))
 
-  it('has a valid environment that contains only known variables', () => {
+  it('has a valid configuration with no unknown environment variables', () => {
     expect(settings).toMatchObject({ host: '0.0.0.0', port: 3000, eventStore: { kind: 'eventstoredb' } })
     expect(Object.keys(environment).filter((variable) => !knownToTheService(variable))).toEqual([])
   })
@@ -52,7 +52,7 @@ describe.each(instances)('%s', (name, { environment, mounts, dependsOn }) => {
     expect(mountOf(settings.apiKeysFile!)).toMatchObject({ type: 'file' })
   })
 
-  it('connects to existing nodes, waits for them, and can read their CA certificate', () => {
+  it('waits for its EventStoreDB nodes to be healthy and mounts their CA certificate when it uses TLS', () => {
     const url = environment['EVENT_STORE_URL']!
     const hosts = /^esdb:\/\/(?:[^@]*@)?([^?]*)/.exec(url)![1]!.split(',')
     for (const host of hosts) {
@@ -64,7 +64,7 @@ describe.each(instances)('%s', (name, { environment, mounts, dependsOn }) => {
     expect(authority === null ? undefined : mountOf(authority)?.source).toBe(tls ? 'trusted' : undefined)
   })
 
-  it('shares credentials with its sandbox, and each can reach the other', () => {
+  it("uses the same credentials as its sandbox, and both containers are configured with each other's URL", () => {
     const vendor = services[new URL(settings.live.baseUrl).hostname]!
     const read = readSandboxSettings(vendor.environment)
     expect(read).toMatchObject({
@@ -94,7 +94,7 @@ it('shares only the signing key and the API keys between the two instances', () 
   expect(2 * loadSettings(a.environment).live.rateLimit).toBe(200)
 })
 
-it.each(sandboxes)('%s uses only known variables and stores its rooms on a volume', (_, { environment, mounts }) => {
+it.each(sandboxes)('%s sets only known environment variables and stores its rooms on a volume', (_, { environment, mounts }) => {
   const asked = new Set<string>()
   const env = new Proxy(environment, { get: (target, name) => (asked.add(String(name)), Reflect.get(target, name)) })
   expect(readSandboxSettings(env)).not.toHaveProperty('problems')

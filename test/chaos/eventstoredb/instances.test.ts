@@ -22,7 +22,7 @@ describe(`two service instances that share a store (CHAOS_SEED=${seed})`, () => 
     expect(figures['lines cut']).toBeGreaterThan(0)
   })
 
-  it('runs one operation and one vendor call when both instances receive the same idempotency key at once', async () => {
+  it('creates one operation and calls the vendor once when both instances receive the same idempotency key concurrently', async () => {
     expect(await runSharedKeyScenario({ eventStoreUrl, keys: 30 })).toEqual([])
   })
 })

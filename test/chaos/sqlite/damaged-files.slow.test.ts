@@ -61,7 +61,7 @@ describe('starting the service with damaged files', () => {
     expect(program.stdout()).toBe('')
   })
 
-  it('reports a flipped bit in a read-model database and still returns the same responses', async () => {
+  it('reports a corrupted read-model database and returns the same API responses as before the corruption', async () => {
     const roomId = await fill()
     for (const name of ['derived/directory.db', 'derived/audit.db']) {
       await flipIn(name)

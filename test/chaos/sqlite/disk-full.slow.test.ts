@@ -60,7 +60,7 @@ describe.each(listFullDiskSimulations())('on $name', ({ make }: FullDiskSimulati
   }
   const roomId = buildLoadCallback(rooms, 0, startedAt).roomId
 
-  it('rejects callbacks and commands with 503 and Retry-After, keeps serving reads, and recovers once space is freed', async () => {
+  it('returns 503 with Retry-After for callbacks and commands while the disk is full, keeps serving reads, and recovers once space is freed', async () => {
     const acknowledged: number[] = []
     const refused: number[] = []
     let n = 0

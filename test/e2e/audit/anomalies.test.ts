@@ -78,7 +78,7 @@ describe('anomalies', () => {
   })
   afterAll(() => world.close())
 
-  it('reports a missing owner change with the two changes around it, and flags the operator as new to the room', async () => {
+  it("reports a missing owner change with the previous and next changes, and flags an account's first change to the room", async () => {
     const eventIds = [await idOf('odd-gap', 'OwnerChanged', 0), await idOf('odd-gap', 'OwnerChanged', 1)]
     const { items, nextCursor } = await ask('roomId=odd-gap&kind=owner-gap,operator-new-to-room')
     expect(nextCursor).toBeNull()
@@ -97,7 +97,7 @@ describe('anomalies', () => {
     ])
   })
 
-  it('reports five-minute-old callbacks as late unless lateMs is higher', async () => {
+  it('reports callbacks that arrive five minutes late, unless the lateMs threshold is higher', async () => {
     const late = await ask('roomId=odd-none&kind=late-callback')
     expect(late.items.map(({ kind, eventIds }) => [kind, eventIds])).toEqual([
       ['late-callback', [await idOf('odd-none', 'RoomUpdated')]],
@@ -114,7 +114,7 @@ describe('anomalies', () => {
     expect(items).toMatchObject([{ type: 'RoomUpdated', life: 1, destroyedAt: iso(1000), eventIds }])
   })
 
-  it('reports a callback dated an hour ahead with its claimed time', async () => {
+  it('reports a callback whose timestamp is an hour in the future, and includes that timestamp', async () => {
     const { items } = await ask('roomId=odd-time&kind=implausible-time')
     const eventIds = [await idOf('odd-time', 'RoomCreated')]
     expect(items).toMatchObject([{ type: 'RoomCreated', life: 1, claimedAt: iso(3_900_000), eventIds }])
@@ -155,7 +155,7 @@ describe('anomalies', () => {
     expect(await ask(`since=${middle}&limit=1`)).toMatchObject({ items: [since[0]], total: countsOf(since) })
   })
 
-  it('applies a lateMs below the default both to one room and to all rooms', async () => {
+  it('accepts a lateMs threshold below the default, with or without a room filter', async () => {
     const usual = (await ask('roomId=odd-gap')).items
     expect(await all('roomId=odd-gap&lateMs=59999&limit=2')).toEqual(usual)
     expect((await ask('roomId=odd-gap&lateMs=59999&limit=1')).total).toEqual(countsOf(usual))
@@ -164,7 +164,7 @@ describe('anomalies', () => {
     expect(walked.toSorted(byText)).toEqual((await all('limit=500')).toSorted(byText))
   })
 
-  it('includes a missing change in since= results when a late callback reveals it between older events', async () => {
+  it('returns an ownership gap that a late callback revealed after the "since" time, even if the gap itself is older', async () => {
     await created('odd-later', 0)
     await changed('odd-later', 5000, ['anna', 'ben'])
     const { recordedAt } = (await world.api('get', '/v1/rooms/odd-later/history?order=desc')).body.items[0]

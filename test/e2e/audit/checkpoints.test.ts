@@ -63,7 +63,7 @@ describe('checkpoints and proofs over HTTP', () => {
     expect((await world.api('get', `/v1/audit/proofs/consistency?from=${from}`).expect(200)).body.to).toBeGreaterThanOrEqual(later)
   })
 
-  it('lists checkpoints newest first with paging, starting with the latest one', async () => {
+  it('lists checkpoints newest first across pages', async () => {
     for (let n = 0; n < 3; n += 1) {
       await inclusionOf(`eventId=${await create(`audit-list-${n}`)}`)
     }
@@ -110,7 +110,7 @@ describe('checkpoints and proofs over HTTP', () => {
     expect((await problem('public-key?format=der', 400)).errors).toHaveProperty('format')
   })
 
-  it('serves the same key as PEM and as a verifier string, and lists it as the current signing key', async () => {
+  it('serves the same public key in PEM and verifier key formats, and lists it as the current signing key', async () => {
     const { text: pem } = await world.api('get', '/v1/audit/public-key').buffer(true).expect(200)
     const read = parseNoteVerifier(pem, verifier.name)
     expect(read.ok && read.verifier.vkey).toBe(verifier.vkey)

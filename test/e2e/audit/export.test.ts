@@ -129,7 +129,7 @@ describe('the audit export', () => {
     }
   })
 
-  it('keeps running when a client disconnects during an export', async () => {
+  it('keeps serving exports after a client disconnects in the middle of a download', async () => {
     await new Promise<void>((resolve) => {
       get(`${world.url}/v1/audit/export`, { headers: { Authorization: `Bearer ${world.secret}` } }, (response) => {
         response.once('data', () => void response.destroy())

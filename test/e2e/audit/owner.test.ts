@@ -77,7 +77,7 @@ describe('the owner lookup', () => {
     expect(report).not.toContain('continuous')
   })
 
-  it('returns a normal response for an unknown room or time', async () => {
+  it('returns a null owner with an explanation when the room is unknown or did not exist at the requested time', async () => {
     await create('young', minutes(30), 'anna')
     expect(await ask('young', at(0))).toMatchObject({
       owner: null,

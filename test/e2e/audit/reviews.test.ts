@@ -20,7 +20,7 @@ describe('anomaly reviews', () => {
   })
   afterAll(() => world.close())
 
-  it("attaches a review to the named kind of anomaly, or to all of the event's anomalies if no kind is given", async () => {
+  it("attaches a review to the specified kind of anomaly, or to all of the event's anomalies if no kind is specified", async () => {
     expect((await list()).map(({ kind, reviews }: { kind: string; reviews?: object }) => [kind, reviews])).toEqual([
       ['owner-gap', undefined],
       ['operator-new-to-room', undefined],
@@ -48,7 +48,7 @@ describe('anomaly reviews', () => {
     expect(exported).toContain('"note":"Again."')
   })
 
-  it('stores a note once per anomaly despite concurrent and bulk requests, and leaves no anomaly unreviewed', async () => {
+  it('does not duplicate a review note when it is submitted concurrently or in bulk', async () => {
     const open = async () => (await world.api('get', `${anomalies}/open`).expect(200)).body.open
     const change = { RoomId: 'looked', OriginalOwner_Account: 'dora', CurrentOwner_Account: 'emil', Operator_Account: 'ben' }
     await world.callback({ CallbackCommand: 'Live.CallbackAfterChangeOwner', EventTime: begun + 6000, ...change }).expect(200)

@@ -20,7 +20,7 @@ describe('an event dated after the room was destroyed', () => {
       RoomInfo: { RoomId: roomId, RoomName: 'Late' },
     })
 
-  it('reconciles the room after a restart if the vendor was unavailable, and adds the result to the history', async () => {
+  it('triggers a reconciliation check that is retried after a restart if the vendor was unavailable', async () => {
     await steps.prepare('destroy-room', 'ended')
     expect((await steps.destroy('ended').set('Prefer', 'wait=10')).status).toBe(200)
     await steps.faults({ timeout: 1, commands: ['get_room_info'] })
@@ -38,7 +38,7 @@ describe('an event dated after the room was destroyed', () => {
     expect(await steps.room('ended')).toMatchObject({ status: 'destroyed', life: 1 })
   })
 
-  it('reconciles a silently destroyed room at the next startup if the vendor was unavailable', async () => {
+  it('marks the room as destroyed at the next startup if the destroy callback was lost and the vendor was unavailable', async () => {
     await steps.prepare('change-owner', 'silent')
     await steps.faults({ drop: 1 })
     await steps.act('dissolve', 'silent')
@@ -94,7 +94,7 @@ describe('an event dated after the room was destroyed', () => {
       { status: 'destroyed', owner: 'anna' },
     ],
   ])(
-    "applies %s reported right after a reconciliation check, even if the vendor's clock is behind ours",
+    "applies %s that is reported right after a reconciliation check, even if the vendor's clock is behind the service's",
     async (_, action, command, fields, end) => {
       const roomId = `behind-${action}`
       await steps.faults({ drop: 1 })

@@ -58,7 +58,7 @@ describe('before-hooks with forward targets', () => {
     [403, 'Forbidden'],
     [500, approval],
     [503, '<html>down</html>'],
-  ])('relays and stores status %i with body %j', async (status, body) => {
+  ])("returns the backend's response (status %i, body %j) to the vendor and stores it", async (status, body) => {
     const roomId = `relay-${status}-${body.length}`
     respond = () => ({ status, body })
     expect(await send(world, giftIn(roomId))).toEqual({ status, body })
@@ -66,7 +66,7 @@ describe('before-hooks with forward targets', () => {
     expect(event!.data).toEqual({ command: giftCommand, response: { status, body } })
   })
 
-  it('relays a rejection that takes 1.6 s to arrive', async () => {
+  it("returns the backend's rejection to the vendor even if the backend takes 1.6 s to respond", async () => {
     respond = () => sleep(1_600, { status: 200, body: decline })
     expect(await send(world, giftIn('slow'))).toEqual({ status: 200, body: decline })
   })
@@ -85,7 +85,7 @@ describe('before-hooks with forward targets', () => {
     expect(response.body).toMatchObject({ status: 502, type: '/problems/forward-target-unreachable' })
   })
 
-  it('does not resend when a reused connection is reset', async () => {
+  it('does not resend a hook when a keep-alive connection is reset', async () => {
     await send(world, giftIn('warm-up'))
     respond = () => 'reset'
     expect((await send(world, giftIn('reset'))).status).toBe(502)
@@ -156,7 +156,7 @@ describe('before-hooks with forward targets', () => {
     }
   })
 
-  it('erases an account that appears only in the stored response', async () => {
+  it("erases an account that appears only in the backend's stored response", async () => {
     respond = () => ({ status: 200, body: String.raw`{"ErrorCode":102100,"ErrorInfo":"blocked by\nzelda"}` })
     await send(world, giftIn('erasure'))
     await waitForStored(world, 'erasure', 1)
@@ -181,14 +181,14 @@ describe('before-hooks without forward targets', () => {
   })
   afterAll(() => world.close())
 
-  it('stores identical gifts as separate events with the response', async () => {
+  it('stores identical gift callbacks as separate events, each with the response that the vendor received', async () => {
     await Promise.all([1, 2, 3].map(() => world.callback(giftIn('identical')).expect(200, approval)))
     await world.restart()
     const events = await readStored(world, 'identical')
     expect(events.map(({ data }) => data['response'])).toEqual([1, 2, 3].map(() => ({ status: 200, body: approval })))
   })
 
-  it('replays each quarantined hook once and keeps its response', async () => {
+  it('stores a quarantined hook once, with its original response, even if it is replayed twice', async () => {
     const command = 'Live.CallbackBeforeTakeSeat'
     const hook = { CallbackCommand: command, RoomId: 'replayed' }
     await world.callback(hook).expect(200)
@@ -202,7 +202,7 @@ describe('before-hooks without forward targets', () => {
     expect(kept.map(({ data }) => data['response'])).toEqual([1, 2].map(() => ({ status: 200, body: approval })))
   })
 
-  it('deduplicates imported hooks by line number', async () => {
+  it('treats imported hooks as duplicates only if they have the same content and line number', async () => {
     const line = JSON.stringify({ body: giftIn('imported'), receivedAt: '2026-03-26T17:29:16.000Z' })
     const importLines = (body: object) => world.api('post', '/v1/callbacks/import').send(body)
     await importLines({ lines: [line, line] }).expect(200)

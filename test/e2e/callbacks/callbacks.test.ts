@@ -36,7 +36,7 @@ describe('callbacks', () => {
     expect(history.body.items[0]).toMatchObject({ occurredAt: '2026-03-26T17:29:16.000Z', actor: { kind: 'account', id: 'anna' } })
   })
 
-  it('builds the correct room state, owner history, and late flags from callbacks that arrive in reverse order', async () => {
+  it('builds the correct room state and owner history, and flags late events, when callbacks arrive in reverse order', async () => {
     await world.callback(ownerChanged('cb-2', 'ben', 'carla', at + 2000))
     await world.callback(created('cb-2', at))
     const gap = await world.api('get', '/v1/rooms/cb-2/owners')
@@ -54,7 +54,7 @@ describe('callbacks', () => {
     expect(history.body.items[2]).toMatchObject({ late: true, changes: [{ field: 'owner', before: null, after: 'ben', applied: false }] })
   })
 
-  it('keeps every digit of an account that is sent as a bare number above 2^53', async () => {
+  it('does not lose precision when an account ID is sent as a JSON number above 2^53', async () => {
     await world
       .callback(JSON.stringify(created('cb-3')).replace('"Owner_Account":"anna"', '"Owner_Account":144115216631667826'), {
         command: 'Live.CallbackAfterCreateRoom',

@@ -27,7 +27,7 @@ describe('implausible vendor times', () => {
   const facts = async (roomId: string) =>
     (await steps.history(roomId)) as { type: string; timeSource: string; claimedAt?: string; life: number }[]
 
-  it('lets a real owner change override one dated an hour ahead, and retains the reported timestamp', async () => {
+  it('lets a real owner change override a change dated an hour in the future, and retains the reported timestamp', async () => {
     const now = Date.now()
     await created('times-ahead', now - 5000)
     await changed('times-ahead', now + hour, 'anna', 'ben')
@@ -43,22 +43,25 @@ describe('implausible vendor times', () => {
     ['an hour ahead', hour],
     ['the year 9999', Date.UTC(9999, 11, 31) - Date.now()],
     ['only just believed', 55_000],
-  ])('lets reconciliation override a false future-dated event and stores nothing on a second run (%s)', async (name, ahead) => {
-    const roomId = `times-look ${name}`
-    await steps.create(roomId).set('Prefer', 'wait=10').expect(200)
-    await changed(roomId, Date.now() + ahead, 'anna', 'eve')
-    await renamed(roomId, Date.now() + ahead, 'Wrong')
-    expect((await steps.room(roomId)).owner).toBe('eve')
-    await steps.reconcile(roomId).expect(200)
-    expect(await steps.room(roomId)).toMatchObject({ owner: 'anna', info: { roomName: 'First' }, life: 1 })
-    const { revision } = await steps.room(roomId)
-    for (let i = 0; i < 3; i += 1) {
+  ])(
+    'overrides a false future-dated event through reconciliation, and stores nothing when reconciliation runs again (%s)',
+    async (name, ahead) => {
+      const roomId = `times-look ${name}`
+      await steps.create(roomId).set('Prefer', 'wait=10').expect(200)
+      await changed(roomId, Date.now() + ahead, 'anna', 'eve')
+      await renamed(roomId, Date.now() + ahead, 'Wrong')
+      expect((await steps.room(roomId)).owner).toBe('eve')
       await steps.reconcile(roomId).expect(200)
-    }
-    expect((await steps.room(roomId)).revision).toBe(revision)
-  })
+      expect(await steps.room(roomId)).toMatchObject({ owner: 'anna', info: { roomName: 'First' }, life: 1 })
+      const { revision } = await steps.room(roomId)
+      for (let i = 0; i < 3; i += 1) {
+        await steps.reconcile(roomId).expect(200)
+      }
+      expect((await steps.room(roomId)).revision).toBe(revision)
+    },
+  )
 
-  it('eventually applies a real change that follows a reconciliation result dated in the future', async () => {
+  it('eventually applies a real owner change after reconciliation has corrected a future-dated change', async () => {
     const roomId = 'times-behind'
     await steps.create(roomId).set('Prefer', 'wait=10').expect(200)
     await changed(roomId, Date.now() + 50_000, 'anna', 'eve')
@@ -90,7 +93,7 @@ describe('implausible vendor times', () => {
     expect(await facts(roomId)).toMatchObject([{ life: 1 }, { life: 1, timeSource }])
   })
 
-  it('keeps a create event dated an hour ahead in the same broadcast as the events that follow it', async () => {
+  it('does not split a broadcast in two when its create event is dated an hour in the future', async () => {
     await created('times-create', Date.now() + hour)
     await passed()
     await changed('times-create', Date.now(), 'anna', 'ben')

@@ -50,7 +50,7 @@ describe('POST /v1/callbacks/import', () => {
   const room = async (roomId: string) => (await world.api('get', `/v1/rooms/${roomId}`).expect(200)).body
   const eventsOf = async (roomId: string) => (await world.api('get', `/v1/rooms/${roomId}/history`).expect(200)).body.items
 
-  it('builds a room from year-old callbacks and keeps every digit of their numbers', async () => {
+  it('builds a room from year-old callbacks without losing precision in large numbers', async () => {
     const receivedAt = new Date(begun + 5_000).toISOString()
     const lines = [
       `{"body":${create('r-old', exact, begun)},"receivedAt":"${receivedAt}","clientIp":"192.0.2.7","optPlatform":"RESTAPI"}`,
@@ -65,7 +65,7 @@ describe('POST /v1/callbacks/import', () => {
     })
   })
 
-  it('ignores a line that was already received live, however it is formatted, and ignores a second import', async () => {
+  it('skips a callback that was already received over HTTP, regardless of formatting, and ignores a repeated import', async () => {
     await world.callback(JSON.parse(create('r-heard', '"anna"', begun))).expect(200)
     const again = `{"body": ${create('r-heard', '"anna"', begun).replace('{', '{ ')} }`
     expect(await send(again, again)).toEqual([{ result: 'duplicate' }, { result: 'duplicate' }])
@@ -124,7 +124,7 @@ describe('POST /v1/callbacks/import', () => {
     ])
   })
 
-  it('treats an event time after the time of receipt as implausible', async () => {
+  it('ignores an event timestamp that is later than the time the callback was received', async () => {
     const receivedAt = new Date(begun).toISOString()
     const later = begun + 3_600_000
     await send(

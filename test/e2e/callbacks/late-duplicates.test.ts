@@ -100,7 +100,7 @@ describe('a repeated callback', () => {
   it.each([
     ['callbackQuarantine', 'Live.CallbackAfterSomethingNew'],
     ['callbackKept', 'Live.CallbackAfterMemberStateChanged'],
-  ])('is stored once in %s, even after other callbacks and a restart', async (category, CallbackCommand) => {
+  ])('is stored only once in the %s stream, even if it is resent after other callbacks or a restart', async (category, CallbackCommand) => {
     const about = (n: number) => ({ CallbackCommand, RoomId: room('aside'), n, MemberList: [] })
     const all = async () =>
       (await world.store.events(`${category}-${CallbackCommand}`)).filter(({ metadata }) =>

@@ -62,7 +62,7 @@ describe('a repeated callback that is serialized differently', () => {
     expect(await steps.room(RoomId)).toMatchObject({ life: 1, status: 'destroyed', owner: 'ben' })
   })
 
-  it('is ignored even if its timestamp was implausible on first delivery and is plausible now', async () => {
+  it('is ignored even if its timestamp was too far in the future on first delivery and is now valid', async () => {
     vi.useFakeTimers({ toFake: ['Date'], now: Date.now() })
     onTestFinished(() => void vi.useRealTimers())
     const RoomId = room('ahead')
@@ -88,7 +88,7 @@ describe('a repeated callback that is serialized differently', () => {
   it.each([
     ['callbackQuarantine', 'Live.CallbackAfterSomethingNew'],
     ['callbackKept', 'Live.CallbackAfterMemberStateChanged'],
-  ])('is stored once in %s, with the body that arrived first', async (category, CallbackCommand) => {
+  ])('is stored only once in the %s stream, with the body of the first delivery', async (category, CallbackCommand) => {
     const text = JSON.stringify({ CallbackCommand, RoomId: room('aside/é'), EventTime: 1, MemberList: [] })
     await send(text, CallbackCommand)
     for (const [, write] of written) {

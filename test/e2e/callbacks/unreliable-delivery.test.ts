@@ -129,7 +129,7 @@ describe('late, duplicated, reordered, and lost callbacks', () => {
     expect((await steps.owners('foundling')).items).toMatchObject([{ to: 'anna', since: null, link: 'first', source: 'reconciliation' }])
   })
 
-  it('detects a missed room destruction and a missed owner change through reconciliation, leaving the cause unknown', async () => {
+  it('detects a missed room destruction and a missed owner change through reconciliation, and reports their cause as unknown', async () => {
     for (const roomId of ['gone', 'given']) {
       await steps.act('create', roomId)
     }

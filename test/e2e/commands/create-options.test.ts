@@ -26,7 +26,7 @@ describe('options that apply only to room creation', () => {
     expect((await steps.room(roomId)).info.maxSeatCount).toBe(6)
   })
 
-  it('omits default values from the parameters that the Idempotency-Key is matched against', async () => {
+  it("does not add default values to the operation's stored parameters", async () => {
     const roomId = uniqueId('defaults')
 
     const { body } = await steps.create(roomId).set('Prefer', 'wait=10').expect(200)

@@ -46,7 +46,7 @@ describe('the event log during a vendor call', () => {
     await line.close()
   })
 
-  it.each(commandKinds)('contains the %s request but no outcome yet when the call reaches the vendor', async (kind) => {
+  it.each(commandKinds)('contains the %s request, but not its outcome, by the time the vendor receives the call', async (kind) => {
     const roomId = `${world.startedAt}-durable-${kind}`
     await steps.prepare(kind, roomId)
     let found: string[] = []
@@ -121,7 +121,7 @@ describe('the event log during a vendor call', () => {
     ).toMatchObject({ destroyCause: 'DestroyByUser' })
   })
 
-  it('confirms an unanswered destroy request without retrying it once the vendor reports the room as missing (100004)', async () => {
+  it('confirms a destroy request that got no response, without retrying, once the vendor reports the room as missing (100004)', async () => {
     const roomId = `${world.startedAt}-unknown`
     await steps.prepare('destroy-room', roomId)
     await steps.faults({ acceptThenTimeout: 1, drop: 1, commands: ['destroy_room'] })

@@ -149,7 +149,7 @@ describe('operation outcomes', () => {
     expect(await steps.room(roomId)).toMatchObject(kind === 'create-room' ? unknown : untouched)
   })
 
-  it('confirms creating a room that already exists only if the existing room matches the request', async () => {
+  it('confirms a create command for an existing room only if that room matches the request', async () => {
     await steps.faults({ drop: 1 })
     await steps.act('create', 'already-mine', { roomName: 'First' })
     const same = await steps.create('already-mine').set('Prefer', 'wait=10')
@@ -163,7 +163,7 @@ describe('operation outcomes', () => {
     expect((await steps.room('already-mine')).info.roomName).toBe('First')
   })
 
-  it('leaves a request to create an existing room pending until that room can be read', async () => {
+  it('leaves a create command for an existing room unresolved until the room can be fetched from the vendor', async () => {
     await steps.faults({ drop: 1 })
     await steps.act('create', 'mine-unseen', { roomName: 'First' })
     await steps.faults({ drop: 1, failWith: 100001, commands: ['get_room_info'] })

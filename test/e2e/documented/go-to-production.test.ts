@@ -7,7 +7,7 @@ import { needing } from '../../support/needing.js'
 import { serve, urlOf } from '../../support/program.js'
 
 needing(['openssl', 'sha256sum'], 'the commands that create the API keys file', () => {
-  it('creates an API keys file with a key that the service accepts', async () => {
+  it('has a working example that creates an API keys file with a key that the service accepts', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'room-ledger-production-'))
     onTestFinished(() => rm(directory, { recursive: true, force: true }))
     const shell = startForeign('sh', ['-euc', await codeOf('docs/how-to/go-to-production.md', '> keys.json')], { cwd: directory })

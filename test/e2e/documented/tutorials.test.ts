@@ -49,7 +49,7 @@ needing(['bash', 'curl', 'jq', 'node'], 'the tutorials', () => {
       return shell.output()
     }
 
-    it('produces the owners that the first tutorial shows', async () => {
+    it('returns the room owners shown in the first tutorial', async () => {
       await run(stepsPage, '"drop":1')
       await run(stepsPage, "-d '{}'")
       const headers = { Authorization: `Bearer ${found(/API key\s+(\S+)/)}`, 'Content-Type': 'application/json' }
@@ -68,12 +68,12 @@ needing(['bash', 'curl', 'jq', 'node'], 'the tutorials', () => {
       }
     })
 
-    it('produces the broadcast time for maya that the first tutorial shows', async () => {
+    it('returns the total broadcast time shown in the first tutorial', async () => {
       const seconds = /`("seconds":\d+)`/.exec(await readFile(stepsPage, 'utf8'))![1]!
       expect(await run(stepsPage, '/v1/broadcasts/summary')).toContain(seconds)
     })
 
-    it('changes an owner and returns the owner trail that the README shows', async () => {
+    it("changes a room's owner and returns the ownership history shown in the README", async () => {
       expect(await run('README.md', '"newOwner"')).toContain('"status":"confirmed"')
 
       const trail = JSON.parse(await run('README.md', '/owners'))

@@ -133,7 +133,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     expect(inOrder(query(`SELECT room, life, account, ${span}, event FROM ownerships`))).toEqual(inOrder(expected))
   })
 
-  it('never contradicts the true owner when up to three consecutive changes are lost', () => {
+  it('never reports the wrong owner when up to three consecutive owner changes are lost', () => {
     const rows = query(`SELECT room, account, ${ms('since_latest')}, ${ms('until_earliest')} FROM ownerships WHERE room LIKE 'vendor %'`)
     const owned = Map.groupBy(
       rows.map((row) => row.split('|')),
@@ -170,7 +170,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     expect(inOrder(query(sql))).toEqual(inOrder(expected))
   })
 
-  it('matches the API on the start and end of each broadcast, and on why the latest one ended', () => {
+  it('returns the same broadcast start and end times as the API, and the same end reason for the latest broadcast', () => {
     expect(inOrder(query(`SELECT room, life, ${span} FROM room_lives`))).toEqual(
       inOrder(lives.map(({ roomId, life, span: bounded }) => line(roomId, life, ...bounded))),
     )
@@ -184,7 +184,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     expect(inOrder(newest)).toEqual(inOrder(causes))
   })
 
-  it("returns ownership periods that sum to each account's total time", () => {
+  it("returns ownership periods that add up to each account's total time as owner", () => {
     const rows = query(`SELECT account, rooms, round(seconds * 1000), round(seconds_at_most * 1000) FROM time_owned`)
     const items = trails.flatMap((trail) => trail.items.map((item) => ({ ...item, roomId: trail.roomId })))
     const expected = [...Map.groupBy(items, ({ to }) => to)].map(([account, owned]) => {
@@ -233,7 +233,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     expect(inOrder(rows)).toEqual(inOrder(expected))
   })
 
-  it('attributes the totals of an ended broadcast to the same owner as the API', () => {
+  it("attributes an ended broadcast's statistics to the same owner as the API does", () => {
     // The random facts are unrelated to the random requests, whose responses report viewers.
     const requested = new Set(events.flatMap(({ type, subject }) => (type === 'room-ledger.RequestAccepted' ? [subject] : [])))
     const rows = query(`SELECT room, life, owner,
@@ -252,7 +252,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     expect(inOrder(rows)).toEqual(inOrder(expected))
   })
 
-  it("matches the summary's time and coin totals per owner", () => {
+  it('returns the same broadcast time and gift coins per owner as the summary endpoint', () => {
     const times = query(
       `SELECT account, ${durationMs('sum(seconds_at_least)')} FROM broadcast_owners GROUP BY account HAVING sum(seconds_at_least) > 0`,
     )
@@ -261,7 +261,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     expect(inOrder(coins)).toEqual(inOrder(totalsByOwner.flatMap(({ key, giftCoins }) => (giftCoins > 0 ? [line(key, giftCoins)] : []))))
   })
 
-  it('returns rows for every other query in the guide', async () => {
+  it('returns at least one row for each of the remaining example queries in the warehouse guide', async () => {
     const queries = (await codeOf(page, 'in the last calendar week')).split(/;$/m).filter((sql) => sql.includes('SELECT'))
     expect(queries.filter((sql) => query(asOfThen(sql)).length === 0)).toEqual([])
   })

@@ -32,7 +32,7 @@ describe('before-hooks while EventStoreDB is failing', () => {
     return events.filter(({ metadata }) => JSON.stringify(metadata['callback']).includes(roomId)).length
   }
 
-  it('relays during an outage, and stores each hook afterward without forwarding it again', async () => {
+  it('relays hooks to the backend during an outage, and stores them afterward without forwarding them again', async () => {
     await double.stop()
     await sendGift('outage')
     await sendGift('outage')
@@ -41,7 +41,7 @@ describe('before-hooks while EventStoreDB is failing', () => {
     expect(backend.deliveries).toHaveLength(2)
   })
 
-  it.each(['drop-after', 'timeout-after'] as const)('stores a hook once when its append ends with %s', async (kind) => {
+  it.each(['drop-after', 'timeout-after'] as const)('stores a hook only once when the write to the store results in %s', async (kind) => {
     double.faults.next({ kind, on: 'append' }, 3)
     await sendGift(kind)
     await expect.poll(() => countStored(kind)).toBeGreaterThan(0)

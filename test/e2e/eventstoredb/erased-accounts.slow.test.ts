@@ -64,7 +64,7 @@ describe('erasing an account from a store that several instances share', () => {
     await rm(folder, { recursive: true, force: true })
   })
 
-  it('hides the account on every instance once the response is sent, and soon removes it from their files', async () => {
+  it('hides the account on every instance as soon as the request completes, and then removes it from their local files', async () => {
     await eventually(async () => JSON.stringify(await ask('/v1/rooms')).includes(ann))
     expect(JSON.stringify(await askAll('of-5-x'))).toContain(ann)
     await erase(ann)
@@ -111,7 +111,7 @@ describe('erasing an account from a store that several instances share', () => {
     await eventually(async () => JSON.stringify(await ask('/v1/rooms')).includes('carla'))
   })
 
-  it('leaves no trace of the account after a migration, with the same responses and a valid export', async () => {
+  it('leaves no trace of the account after a migration, and still serves the same responses and a valid export', async () => {
     const paths = ['/v1/rooms', '/v1/rooms/live_erased:1/owners', '/v1/rooms/of-5-p/history']
     const before = await Promise.all(paths.map(ask))
     await other.stop()

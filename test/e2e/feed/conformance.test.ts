@@ -115,7 +115,7 @@ describe('the events in the feed', () => {
     }
   })
 
-  it('include the actor, time, life, and operation attributes', () => {
+  it('include CloudEvents attributes for the actor, the time, the broadcast number, and the operation', () => {
     const of = (type: string) => events.find((event) => event.type === `room-ledger.${type}` && event.subject === roomId)!
     const { data: requested, ...request } = of('RoomCreationRequested')
     const common = {
@@ -184,7 +184,7 @@ describe('the events in the feed', () => {
     expect(body.items.map(({ type }: { type: string }) => type).toSorted()).toEqual(roomEventTypes.toSorted())
   })
 
-  it('use PUBLIC_URL, like the schemas and the OpenAPI and AsyncAPI documents', async () => {
+  it('use PUBLIC_URL in their schema URLs, as do the schema list and the OpenAPI and AsyncAPI documents', async () => {
     await world.restart({ PUBLIC_URL: 'https://ledger.test/rooms/' })
     const { body: page } = await world.api('get', '/v1/events?limit=1').expect(200)
     const { body: schemas } = await world.anonymous.get('/schemas').expect(200)

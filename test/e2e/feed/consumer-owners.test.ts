@@ -66,7 +66,7 @@ describe('consumer ownership', () => {
     await as('admin-alone', 'get', '').expect(403)
   })
 
-  it("keeps a key's consumers when its secret changes", async () => {
+  it("keeps an API key's consumers when the key's secret is rotated", async () => {
     await as('analytics', 'put', '/kept').send({ from: 'start' }).expect(201)
     await useKeys([
       keyEntry('new-secret', ['events:read'], 'analytics'),
@@ -76,7 +76,7 @@ describe('consumer ownership', () => {
     await as('new-secret', 'get', '/kept').expect(200)
   })
 
-  it('continues from the start, now, a cursor, or a time after a seek', async () => {
+  it('lets a consumer seek to the start, the current position, a cursor, or a timestamp', async () => {
     await as('warehouse', 'put', '/moved').send({ from: 'now' }).expect(201)
     const seek = (to: unknown) => as('warehouse', 'post', '/moved/seek').send({ to } as object)
     const all = (await world.anonymous.get('/v1/events').set('Authorization', 'Bearer warehouse')).body.events as {

@@ -65,7 +65,7 @@ describe('named consumers', () => {
     expect((await find('depot')).body).toMatchObject({ position: second.cursor, lag: 0, oldestWaiting: null })
   })
 
-  it('returns only the selected types, and accepts an acknowledgment beyond the last matching event', async () => {
+  it('returns only the selected event types, and lets the consumer acknowledge a cursor past events that do not match', async () => {
     const before = await lastCursor()
     await put('rejections', { from: before, types: ['RequestRejected', 'RoomCreated', 'RequestRejected'] }).expect(201)
     await twoEvents('consumed-3')
@@ -102,7 +102,7 @@ describe('named consumers', () => {
     expect((await ack('shared', one.body.cursor).expect(409)).body).toMatchObject(problem('ack-backwards'))
   })
 
-  it('redelivers unacknowledged events after a restart and retains the position that "now" resolved to', async () => {
+  it('redelivers unacknowledged events after a restart, and keeps the start position of a consumer registered with from=now', async () => {
     await put('restarted', { from: 'now' }).expect(201)
     await twoEvents('consumed-6')
     await world.restart()
@@ -178,7 +178,7 @@ describe('named consumers', () => {
     expect(metrics).toMatch(/^room_ledger_feed_streams 0$/m)
   })
 
-  it('does not expose consumer activity in the feed or elsewhere', async () => {
+  it('does not publish consumer registrations or acknowledgments to the feed, or count them as lag', async () => {
     const before = await lastCursor()
     await put('unseen', { from: 'start' }).expect(201)
     await ack('unseen', (await read('unseen')).body.cursor).expect(200)

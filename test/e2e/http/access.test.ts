@@ -51,7 +51,7 @@ describe('route access', () => {
     return key === undefined ? request : request.set('Authorization', `Bearer ${key}`)
   }
 
-  it('finds the expected routes', () => {
+  it("discovers the service's routes for the access tests", () => {
     const known = routes.map(({ method, url }) => `${method} ${url}`)
     expect(known).toEqual(expect.arrayContaining(['POST /v1/rooms', 'DELETE /v1/rooms/:roomId', 'GET /v1/quarantine', 'GET /metrics']))
     expect(routes.length).toBeGreaterThan(25)

@@ -104,7 +104,7 @@ describe('a blank query parameter', () => {
     expect(Object.keys(body.errors)).toEqual(['dryRun'])
   })
 
-  it("is stored unchanged when it is a command's reason", async () => {
+  it('is stored as an empty string when it is the reason parameter of a command', async () => {
     await stepsIn(world).prepare('destroy-room', 'blank-reason')
     const { body } = await world.api('delete', '/v1/rooms/blank-reason?reason=')
     expect(body.reason).toBe('')

@@ -12,7 +12,7 @@ describe('requests as real clients send them', () => {
   const get = (path: string) => world.api('get', path)
 
   it.each(['/v1/rooms?updatedSince=', '/v1/rooms/written/history?to=', '/v1/events?after=', '/v1/audit/access-log?from='])(
-    'accepts an unencoded + in the time for %s',
+    'accepts a timestamp with an unencoded plus sign for %s',
     async (path) => {
       await get(`${path}2030-01-01T00:00:00+08:00`).expect(200)
     },
@@ -35,7 +35,7 @@ describe('requests as real clients send them', () => {
     expect(body).toMatchObject({ type: '/problems/invalid-request', detail: 'The URL is not valid percent-encoded UTF-8.' })
   })
 
-  it('returns request events listed in the types parameter even without the include parameter', async () => {
+  it('returns command request events when the "types" parameter lists them, without requiring the "include" parameter', async () => {
     const { body } = await get('/v1/rooms/written/history?types=RoomCreationRequested,RoomCreated').expect(200)
     expect(body.items.map(({ type }: { type: string }) => type)).toEqual(['RoomCreationRequested', 'RoomCreated'])
   })

@@ -103,7 +103,7 @@ describe('settings for commands and callbacks', () => {
     `/callbacks/live/${secret}%2Fmore`,
     `/CALLBACKS/live/${secret}`,
     `/callbacks/live;${secret}`,
-  ])('stores nothing for a signed callback to %s when a path secret is set', async (path) => {
+  ])('does not store a signed callback that is sent to %s instead of the secret callback path', async (path) => {
     const before = await refusedCount()
     const answer = await world.callback(created('intruder'), { path })
     expect([400, 403, 404]).toContain(answer.status)

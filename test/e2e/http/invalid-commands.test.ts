@@ -42,7 +42,7 @@ describe('malformed commands', () => {
     ['', 400],
     ['{"newOwner":"a","newOwner":"b"}', 400],
     [JSON.stringify({ newOwner: 'x'.repeat(300 * 1024) }), 413],
-  ])('given the body %.40s, returns %i', async (body, status) => {
+  ])('responds to the body %.40s with status %i', async (body, status) => {
     const answer = await world.api('put', '/v1/rooms/r/owner').set('Content-Type', 'application/json').send(body)
     expect(answer.status).toBe(status)
     expect(answer.headers['content-type']).toContain('application/problem+json')

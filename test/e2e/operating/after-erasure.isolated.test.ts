@@ -26,7 +26,7 @@ describe('the running service after an erasure', () => {
     await backend.close()
   })
 
-  it('serves the new history and owners when a room ID is reused', async () => {
+  it("serves only the new room's history and owners when the ID of an erased room is reused", async () => {
     const account = newName()
     const roomId = `live_${account}`
     await recordLife(roomId, account)
@@ -37,7 +37,7 @@ describe('the running service after an erasure', () => {
     expect(JSON.stringify(await get(`/v1/rooms/${roomId}/history`))).not.toContain(`"${account}"`)
   })
 
-  it('keeps a webhook attached to its renamed room without a restart', async () => {
+  it("keeps delivering to a single-room webhook after the erasure changes the room's ID", async () => {
     const account = newName()
     const receiver = await startReceiver()
     await recordLife(`live_${account}`, account)
@@ -52,7 +52,7 @@ describe('the running service after an erasure', () => {
     await receiver.close()
   })
 
-  it('forwards each callback once', async () => {
+  it('forwards each new callback exactly once', async () => {
     const account = newName()
     await recordLife(`live_${account}`, account)
     await erase(account)

@@ -143,7 +143,7 @@ describe('an erasure interrupted by a store failure', () => {
 
   describe.each(['before', 'after'] as const)('%s a write takes effect', (when) => {
     it.each(['waits', 'retries at once', 'retries later'] as const)(
-      'leaves a single alias and no trace of the account when the operator %s',
+      'replaces the account with a single pseudonym and leaves no trace of it when the administrator %s',
       async (operator) => {
         const writes = await forEachWrite(when, async (fixture, fault) => {
           const { traces, sharedId } = await fill(fixture)
@@ -180,7 +180,7 @@ describe('an erasure interrupted by a store failure', () => {
     )
   })
 
-  it('is listed as running without the account name, keeps deliveries paused, and also erases data written in the meantime', async () => {
+  it('stays in the running state with deliveries paused, then also erases data that was written during the interruption', async () => {
     const fixture = await openFixture()
     const { account, recordFact, append } = fixture
     const { traces, sharedId } = await fill(fixture)
@@ -214,7 +214,7 @@ describe('an erasure interrupted by a store failure', () => {
     expect(await Array.fromAsync(store.readStream(`room-live_${account}`))).toMatchObject([{ data: { owner: 'carla' } }, {}])
   })
 
-  it('resumes with the same alias when a new process receives the same request', async () => {
+  it('resumes with the same pseudonym when a new process receives the same request', async () => {
     const fixture = await openFixture()
     await fill(fixture)
     const { faultyStore } = withWriteFault(fixture.store, { write: 3, when: 'before' })
@@ -227,7 +227,7 @@ describe('an erasure interrupted by a store failure', () => {
     expect(fixture.forgotten.isRebuilt).toBe(true)
   })
 
-  it('is taken over by another instance if its own instance is gone', async () => {
+  it('is taken over by another instance if the instance that started it has stopped', async () => {
     const fixture = await openFixture()
     await fill(fixture)
     // Only a store with `syncRewrites` can have other instances.
@@ -240,7 +240,7 @@ describe('an erasure interrupted by a store failure', () => {
     await expectErased(fixture, [fixture.account], 6)
   })
 
-  it('does not erase its own alias when it resumes', async () => {
+  it('does not replace the pseudonym a second time on resuming when the account is named "erased"', async () => {
     const fixture = await openFixture()
     await fixture.recordLife(`${fixture.unique}_erased`, 'erased')
     const { faultyStore } = withWriteFault(fixture.store, { write: 2, when: 'after' })
@@ -268,7 +268,7 @@ describe('retention', () => {
   }
 
   it.each(['before', 'after'] as const)(
-    'empties, logs, and compacts every expired room when a write fails %s it takes effect',
+    'purges every expired room, logs the purge, and compacts the store when a write fails %s it takes effect',
     async (when) => {
       const writes = await forEachWrite(when, async (fixture, fault) => {
         const { account, folder, forgotten } = fixture
@@ -291,7 +291,7 @@ describe('retention', () => {
     },
   )
 
-  it('continues past rooms that cannot be emptied, even a whole batch of them', async () => {
+  it('skips rooms that cannot be purged and continues, even if they fill a whole batch', async () => {
     const fixture = await openFixture()
     const { unique, recordLife, recordFact } = fixture
     const [stuck, first, second] = [`stuck${unique}`, `first${unique}`, `second${unique}`]
@@ -304,7 +304,7 @@ describe('retention', () => {
     expect(await Array.fromAsync(fixture.store.readStream(`room-${stuck}`))).toHaveLength(3)
   })
 
-  it('completes a batch interrupted by a crash at the next startup, even if an erasure ran after it', async () => {
+  it('finishes an interrupted batch at the next startup, even if an account erasure started in the meantime', async () => {
     const fixture = await openFixture()
     const { account, store, parts } = fixture
     await fixture.recordLife(account, account)

@@ -103,7 +103,7 @@ describe('erasing an account', () => {
     expect((await get('/v1/erasures')).items).toEqual([])
   })
 
-  it('replaces the account with an alias everywhere and leaves everything else unchanged', async () => {
+  it('replaces the account with a pseudonym everywhere and leaves all other data unchanged', async () => {
     const before = {
       owners: await get('/v1/rooms/shared/owners'),
       quiet: await get('/v1/rooms/quiet'),
@@ -194,7 +194,7 @@ describe('erasing an account', () => {
   })
 
   it.each(['', '?types=OwnerChanged', '?account=erased:1', '?roomId=live_erased:1', '?roomId=shared&types=RoomCreated'])(
-    'produces an export (%s) that extends the earlier checkpoint and reports the number and date of erased events',
+    'produces an export (%s) that is consistent with a pre-erasure checkpoint and reports how many events were erased, and when',
     async (query) => {
       expect(await exported(query)).not.toContain(ann)
       const { findings, notes } = await verdictOn(world, query, old)
@@ -218,7 +218,7 @@ describe('erasing an account', () => {
     }
   })
 
-  it('rejects an export at an earlier checkpoint, because it would lack the erasure record', async () => {
+  it('rejects an export at a checkpoint from before the erasure, because the export would lack the erasure record', async () => {
     const size = old.split('\n')[1]
     const { body } = await world.api('get', `/v1/audit/export?size=${size}`).expect(400)
     expect(body.errors.size.join()).toContain('before the last erasure')
@@ -232,7 +232,7 @@ describe('responses about other accounts', () => {
   const comparable = (answer: unknown): unknown =>
     JSON.parse(JSON.stringify(answer).replaceAll(ann, 'erased:1'), (name, value) => (fresh.has(name) ? undefined : value))
 
-  it('are unchanged apart from the erased name, even with gaps and late or lost callbacks', async () => {
+  it("are unchanged by an erasure except for the erased account's name, even with late or lost callbacks", async () => {
     const world = await createWorld()
     onTestFinished(() => world.close())
     const people = [ann, 'ben', 'carla', 'dora']

@@ -38,7 +38,7 @@ describe.each(['SIGTERM', 'SIGINT'])('%s right after startup', (signal) => {
   it.each([
     ['the process', 'process.pid'],
     ['the process group', '-process.pid'],
-  ])('exits the serve command with code 0 when %s is signaled while demo rooms are being created', async (_, target) => {
+  ])('makes the serve command exit with code 0 when it is sent to %s while demo rooms are being created', async (_, target) => {
     const signalOnFirstRequest = `
       const { fetch } = globalThis
       globalThis.fetch = (...args) => {
@@ -50,7 +50,7 @@ describe.each(['SIGTERM', 'SIGINT'])('%s right after startup', (signal) => {
     expect(await runWithScript(signalOnFirstRequest, 'apps/cli/src/main.js', 'serve')).toEqual(cleanExit)
   })
 
-  it('exits the serve command with code 0 while its sandbox is starting', async () => {
+  it('makes the serve command exit with code 0 while the sandbox is still starting', async () => {
     const signalOnFork = `
       import { subscribe } from 'node:diagnostics_channel'
       subscribe('child_process', () => process.kill(process.pid, '${signal}'))`

@@ -56,7 +56,7 @@ describe('settings that only the file system or network can validate', () => {
     expect(namesOf(program).toSorted()).toEqual(['AUDIT_CHECKPOINT_SINK', 'AUDIT_SIGNING_KEY_FILE', 'DATA_DIR', 'EVENT_STORE_URL'])
   })
 
-  it('refuses to create an empty ledger in a data directory from release 9db1f1e, and explains how to open the existing ledger', async () => {
+  it('refuses to create a new ledger in a data directory from an earlier release, and explains how to open the existing one', async () => {
     execFileSync('tar', ['-xzf', 'test/released/9db1f1e.tgz', '-C', folder()])
     const settings = { PORT: '0', DATA_DIR: 'kept' }
     const refused = start(settings)
@@ -77,7 +77,7 @@ describe('settings that only the file system or network can validate', () => {
     expect(await readdir(folder())).toEqual(['file'])
   })
 
-  it('starts on port 0 and receives callbacks even if other programs grab every released port', async () => {
+  it('starts with PORT=0 and receives callbacks even if other programs immediately take any port that it releases', async () => {
     const program = start({ PORT: '0', NODE_OPTIONS: `--import=${new URL('../../support/take-released-ports.mjs', import.meta.url)}` })
     const [, sandbox] = await program.shows(/Sandbox +(http\S+)/)
     const { items } = (await (await fetch(`${sandbox}/_sandbox/callbacks`)).json()) as { items: unknown[] }
@@ -145,7 +145,7 @@ describe.runIf(process.platform !== 'win32')('files', () => {
     expect(again.stdout()).toMatch(/room-ledger\.db was accessible to other users \(mode 644\)\. Its mode is now 600/)
   })
 
-  it("leaves a directory accessible if it contains other users' directories, but restricts the ledger", async () => {
+  it("does not change the permissions of a shared data directory, but makes the ledger's own files private", async () => {
     const shared = join(folder(), 'shared')
     await mkdir(join(shared, 'of-others'), { recursive: true })
     await writeFile(join(shared, 'certificate.pem'), '')

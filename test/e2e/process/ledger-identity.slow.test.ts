@@ -65,7 +65,7 @@ describe('protection against mixing real and sandbox data', () => {
     await start({ PORT: '0', DATA_DIR: join(folder(), 'tried') }).shows(/\/stream\n/)
   })
 
-  it('refuses to open a ledger that belongs to another vendor application, regardless of its checkpoint origin', async () => {
+  it('refuses to open a ledger that was created with a different LIVE_SDK_APP_ID', async () => {
     await serveOnce(real)
     expect((await refusalOf(start({ ...real, LIVE_SDK_APP_ID: '1400000001' }))).names).toEqual(['LIVE_SDK_APP_ID'])
   })

@@ -67,7 +67,7 @@ describe('the signing key', () => {
     return { code: (await rotation.ended).code, stdout: rotation.stdout(), stderr: rotation.stderr() }
   }
 
-  it('is replaced at the next startup after a rotation, and the old key signs the new one and remains available', async () => {
+  it('is replaced at the next startup after a rotation, and the old key stays listed and signs the rotation statement', async () => {
     const first = await start()
     expect(statSync(key).mode & 0o777).toBe(0o600)
     const old = verifierOf(await first.text('public-key?format=vkey'))
@@ -100,7 +100,7 @@ describe('the signing key', () => {
     expect(await refusal()).toMatch(/AUDIT_SIGNING_KEY_FILE .*contains key .*signed with key/)
   })
 
-  it('fails startup with an error naming the setting if the key is wrong, missing, from another ledger, or has a different origin', async () => {
+  it('causes a startup error that names the setting if it is wrong, missing, from another ledger, or has a different origin', async () => {
     await start()
     await stop()
     const kept = `${key}.kept`
@@ -157,7 +157,7 @@ describe('the signing key', () => {
     }
   })
 
-  it('is reported as missing by rotate-key, which also accepts an explicit key file', async () => {
+  it('causes rotate-key to fail if its file is missing, unless --key specifies another file', async () => {
     expect(await rotate()).toMatchObject({ code: 1, stderr: expect.stringMatching(/AUDIT_SIGNING_KEY_FILE: .*does not exist/) })
     const own = join(folder, 'own.pem')
     createKeyFile(own)

@@ -86,7 +86,7 @@ describe('broadcasts', () => {
     ])
   })
 
-  it('credits airtime to each owner, and the totals to whoever owned the room longest', async () => {
+  it("credits each owner with their airtime, and attributes the broadcast's statistics to the longest-serving owner", async () => {
     const { items } = await get('/summary', { by: 'owner', from: '2026-03-29T09:00:00Z', to: '2026-03-30T00:00:00Z' })
     expect(items).toMatchObject([
       { key: 'ben', seconds: 3600, broadcasts: 1, withoutStatistics: 1 },
@@ -123,7 +123,7 @@ describe('broadcasts', () => {
     expect(await sums({ owner: 'nobody' })).toEqual([])
   })
 
-  it('splits airtime at midnight, even on a 23-hour day, and assigns the totals to the day the broadcast ended', async () => {
+  it('splits airtime at midnight, even on a 23-hour day, and assigns viewer and gift statistics to the day the broadcast ended', async () => {
     const period = { from: '2026-03-27T23:00:00Z', to: '2026-03-29T22:00:00Z' }
     const days = await get('/summary', { by: 'day', zone: 'Europe/Berlin', ...period })
     expect(days.items).toMatchObject([

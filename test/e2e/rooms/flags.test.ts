@@ -11,7 +11,7 @@ describe('flags and filters in lists', () => {
   })
   afterAll(() => world.close())
 
-  it('flags only the room with a missed owner change, and shows when the vendor last reported on it', async () => {
+  it("flags only the room with a missing owner change, and includes the time of the vendor's last report", async () => {
     // The vendor knows neither room. Its view of them is irrelevant to this test.
     await steps.faults({ failWith: 100001, commands: ['get_room_info'] })
     const begun = Date.now() - 10_000

@@ -100,7 +100,7 @@ describe('a room with a long history', () => {
     expect(await eventually(() => summaryOf(roomId))).toMatchObject({ state: { life: { life: 8 } } })
   })
 
-  it('detects and rebuilds a wrong snapshot with a valid checksum when the whole room is read', async () => {
+  it("rebuilds a snapshot that has a valid checksum but the wrong content after the room's full history is read", async () => {
     const { roomId } = await summarisedRoom()
     const { state, ...place } = summaryOf(roomId)!
     using db = openIndex()

@@ -212,7 +212,7 @@ describe('point-in-time queries', () => {
     expect(await owned('dorit', { at: at(25) })).toMatchObject([{ roomId, life: 2, since: at(20) }])
   })
 
-  it("shows a change as applied when queried as of a time before the room's earlier destruction was known", async () => {
+  it('includes an owner change made after the room was destroyed if knownAt is before the destroy callback arrived', async () => {
     const roomId = 'two-times lost end'
     await created(roomId, 0)
     await changed(roomId, 6, 'agnes', 'zelda')
@@ -298,7 +298,7 @@ describe('point-in-time queries', () => {
     expect(Object.keys(twice.body.errors)).toEqual(['at'])
   })
 
-  it('rejects an ownerships cursor that was issued for another list', async () => {
+  it("rejects a cursor from a different list when paging through an account's ownership periods", async () => {
     const foreign = Buffer.from(JSON.stringify(['x'])).toString('base64url')
     for (const cursor of [foreign, 'x', Buffer.from('["a",-1]').toString('base64url')]) {
       const { status, body } = await get('/v1/accounts/agnes/ownerships', { at: at(0), cursor })

@@ -23,7 +23,7 @@ describe('broadcasts with lost callbacks', () => {
   })
   afterAll(() => world.close())
 
-  it('counts a broadcast whose only evidence is a second destroy callback', async () => {
+  it('infers a second broadcast when only its destroy callback was received', async () => {
     await send('CreateRoom', '09:00', { RoomInfo: { RoomId: 'lost-create', Owner_Account: 'ann' } })
     await destroy('lost-create', '10:00', 100)
     await destroy('lost-create', '12:00', 50_000)
@@ -39,7 +39,7 @@ describe('broadcasts with lost callbacks', () => {
     expect(await get('/v1/rooms/lost-create', { at: at('11:00') })).toMatchObject({ status: null, owner: null })
   })
 
-  it('does not credit airtime to a first owner who appears only as the previous owner in a later change', async () => {
+  it('does not credit airtime to an account that is known only as the previous owner in an owner change', async () => {
     await setMetadata('predecessor', '10:00')
     await send('ChangeOwner', '12:00', { RoomId: 'predecessor', OriginalOwner_Account: 'ann', CurrentOwner_Account: 'ben' })
     await destroy('predecessor', '12:10', 900)
@@ -95,7 +95,7 @@ describe('broadcasts with lost callbacks', () => {
     expect(await get('/v1/rooms/lost-destroy', { at: beforeLastCheck })).toMatchObject({ status: 'active', owner: 'anna' })
   })
 
-  it('credits the previous owner up to the last reconciliation check that saw them as owner', async () => {
+  it('credits the previous owner with airtime up to the last reconciliation check that showed them as the owner', async () => {
     await steps.create('lost-transfer').set('Prefer', 'wait=10').expect(200)
     await steps.reconcile('lost-transfer').expect(200)
     await setTimeout(20)

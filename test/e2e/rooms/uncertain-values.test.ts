@@ -57,7 +57,7 @@ describe('uncertain values', () => {
     expect(await owned('gap-ben')).toMatchObject([{ link: 'inferred', since: null, until: at(10) }])
   })
 
-  it('reports a definite owner at both ends of the interval in which an owner change was lost', async () => {
+  it('reports a known owner at the exact start and end of the interval that contains a lost owner change', async () => {
     const early = await room('unknown-gap', { at: at(0) })
     expect([early.owner, early.uncertain]).toEqual(['gap-anna', undefined])
     const late = await room('unknown-gap', { at: at(10) })
@@ -67,7 +67,7 @@ describe('uncertain values', () => {
     expect(await owned('gap-anna', { at: at(10) })).toEqual([])
   })
 
-  it('closes the gap and removes the uncertainty when the lost change arrives', async () => {
+  it('removes the gap from the ownership history when the missing owner change arrives', async () => {
     await created('unknown-closed', 0, 'anna')
     await changed('unknown-closed', 10, 'ben', 'carla')
     await changed('unknown-closed', 4, 'anna', 'ben')
@@ -107,7 +107,7 @@ describe('uncertain values', () => {
     })
   })
 
-  it('marks each field changed by reconciliation as uncertain during the interval in which it may have changed', async () => {
+  it('marks a field as uncertain for the period in which it may have changed when reconciliation finds a new value', async () => {
     await steps.create('unknown-look').set('Prefer', 'wait=10').expect(200)
     const before = new Date().toISOString()
     await steps.faults({ drop: 1 })
@@ -206,7 +206,7 @@ describe('uncertain values', () => {
     expect(of('RoomUpdated')).not.toHaveProperty('reason')
   })
 
-  it('explains a lost callback in the printed report and the export', async () => {
+  it('explains in the printable report and the export that the owner is unknown for a period after a lost callback', async () => {
     const report = await world.api('get', '/v1/audit/report').query({ roomId: 'unknown-gap' }).expect(200)
     const words = `unknown between ${at(0)} and ${at(10)}`
     expect(report.text).toContain(`Life 1: owner ${words}: gap-anna or gap-ben, or somebody in between whom nobody reported.`)

@@ -86,7 +86,7 @@ describe('cursors for erased events', () => {
     }
   })
 
-  it('resume after or before their event, including cursors from earlier releases', async () => {
+  it('still resume the feed without skipping events, even if an earlier release issued them', async () => {
     const now = await read('start')
     expect(now.map(({ revision }) => revision)).toEqual(before.map(({ revision }) => revision))
     expect(JSON.stringify(now)).not.toMatch(/\bann\b|live_ann\b/)
@@ -97,7 +97,7 @@ describe('cursors for erased events', () => {
     }
   })
 
-  it('continue an owner list after the erased owner, or restart the list', async () => {
+  it('resume an owner list after the erased owner, or from the beginning if the cursor uses the old format', async () => {
     const [{ eventId, link }] = owners.items as [(typeof owners.items)[0]]
     const ownersFrom = async (cursor: string) =>
       (await world.api('get', `/v1/rooms/music/owners?cursor=${cursor}`).expect(200)).body.items.map(({ to }: { to: string }) => to)
@@ -105,19 +105,19 @@ describe('cursors for erased events', () => {
     expect(await ownersFrom(Buffer.from(JSON.stringify([eventId, link])).toString('base64url'))).toEqual(['erased:1', 'ben'])
   })
 
-  it('still work for a consumer, which can also be registered again', async () => {
+  it("remain valid as a consumer's position and as its start position when it registers again", async () => {
     const { events } = (await world.api('get', '/v1/consumers/reader/events?limit=500').expect(200)).body
     expect(events).toEqual((await read('start')).slice(2))
     await world.api('put', '/v1/consumers/reader').send({ from: before[1]!.cursor }).expect(200)
   })
 
-  it('still work as the position to wait for when reading a renamed room', async () => {
+  it("are still accepted as minPosition after the erasure changes a room's ID", async () => {
     expect((await world.api('get', `/v1/rooms?minPosition=${position}`)).status).toBe(200)
   })
 })
 
 describe('pending deliveries for a room whose owner is erased', () => {
-  it('continue without the account name in their stored state', async () => {
+  it('resume after the erasure, and their stored state no longer contains the account name', async () => {
     const receiver = await startReceiver(({ body }) => (body.includes('xyzzy') ? 500 : 204))
     const world = await createWorld({ LIVE_CALLBACK_FORWARD_URL: receiver.url, DELIVERY_ALLOW: '127.0.0.1' })
     await world.api('put', '/v1/webhooks/reader').send({ url: receiver.url, from: 'start' }).expect(201)

@@ -104,7 +104,7 @@ describe('a data directory from a pre-release version', () => {
     expect(await owners('twice')).toMatchObject({ continuous: true, items: [{ to: 'anna' }, { to: 'ben' }] })
   })
 
-  it('ignores a reserialized duplicate that arrives again in either form', async () => {
+  it('ignores a redelivered callback regardless of its JSON whitespace and key order', async () => {
     const body = {
       CallbackCommand: 'Live.CallbackAfterChangeOwner',
       RoomId: 'twice',
@@ -160,12 +160,12 @@ describe('a data directory from a pre-release version', () => {
     ])
   })
 
-  it('leaves an unaffected room unchanged, including its requesters', async () => {
+  it('keeps the state and ownership history of an ordinary room, including who requested each change', async () => {
     expect(await room('usual')).toMatchObject({ owner: 'ben', life: 1, status: 'active' })
     expect((await owners('usual')).items.at(-1)).toMatchObject({ to: 'ben', reason: 'holiday', requestedBy: { id: 'all' } })
   })
 
-  it('recognizes a quarantined callback when it is replayed', async () => {
+  it('parses and stores a previously quarantined callback when it is replayed', async () => {
     const { items } = await get('/v1/quarantine')
     expect(items).toHaveLength(1)
     const replayed = await request(service.url)

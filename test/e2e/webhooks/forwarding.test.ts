@@ -50,7 +50,7 @@ describe('callback forwarding', () => {
   })
 
   it.each(['Live.CallbackAfterDestroyRoom', 'Live.CallbackAfterMemberStateChanged'])(
-    'forwards a compressed %s without decompressing it',
+    'forwards a compressed %s callback without decompressing it',
     async (command) => {
       const packed = gzipSync(JSON.stringify({ CallbackCommand: command, RoomId: 'packed', EventTime: Date.now() }), { level: 1 })
       const { url } = world.callback('', { command })
@@ -155,7 +155,7 @@ describe('a backend that keeps rejecting a callback', () => {
 })
 
 describe('several backends', () => {
-  it('keeps delivering to the others while one backend hangs or is added, and resumes each from its own position', async () => {
+  it("keeps delivering to other backends when one hangs or a new one is added, and tracks each backend's position separately", async () => {
     let hangs = true
     const never = new Promise<number>(() => undefined)
     const slow = await startReceiver(() => (hangs ? never : 200))

@@ -75,7 +75,7 @@ describe('the webhook API', () => {
     await as('analytics', 'get', '/bad').expect(404)
   })
 
-  it('starts from the beginning, now, a cursor, or a time, with the selected types', async () => {
+  it('delivers the selected event types starting from the beginning, the current position, a cursor, or a timestamp', async () => {
     await rename('from', 4)
     const all = await eventsOf('from')
     const since = all[2]!.recordedtime
@@ -220,7 +220,7 @@ describe('the webhook API', () => {
     await as('analytics', 'delete', '/fails').expect(204)
   })
 
-  it('starts a re-created webhook from its own position, with no state from the deleted one', async () => {
+  it('does not carry state over from a deleted webhook to a new one with the same name', async () => {
     const one = await receiver()
     await rename('again', 2)
     const settings = { url: one.url, roomId: 'again', from: 'start' }

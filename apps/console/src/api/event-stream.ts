@@ -18,7 +18,10 @@ export const matchesFilter = (filter: string, { type, subject }: FeedEvent): boo
   return (!types || types.split(',').includes(type.replace('room-ledger.', ''))) && (!roomId || subject === roomId)
 }
 
-/** The delay before reconnecting manually. The browser stops reconnecting if a proxy returns an error while the service is down. */
+/**
+ * The delay before the console reconnects to the event stream. `EventSource` stops retrying on its own after an HTTP error, such as
+ * the error that a proxy returns while the service is down.
+ */
 const reconnectDelayMs = 5_000
 
 /** Creates one feed connection for any number of listeners. It stays open while it has listeners, and resumes after an interruption. */

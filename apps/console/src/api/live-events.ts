@@ -36,7 +36,7 @@ const subscribe = ({ filter, onEvent, onOpen }: StreamListener): (() => void) =>
     return subscribeShared({ filter, onEvent, onOpen })
   }
   let lastEventId = ''
-  // Both connections are briefly open during the switch, so an event can arrive twice.
+  // While switching from this tab's connection to the shared one, both are briefly open, so an event can arrive twice.
   const deduplicate = (event: Schemas['CloudEvent']) => {
     if (event.id !== lastEventId) {
       onEvent(event)
@@ -133,7 +133,7 @@ export const createBatcher = <Item>(delayMs: number, processBatch: (items: reado
   }
 }
 
-/** Refetches a room when the feed reports an event for it. Queries that are keyed by the room's log position then refetch too. */
+/** Refetches a room whenever the event feed reports a change to it. Its history and owner queries then refetch automatically. */
 export const useLiveRoom = (roomId: string): void => {
   const queryClient = useQueryClient()
   const refresh = useMemo(

@@ -10,7 +10,7 @@ import { Time, useTexts } from '../preferences/preferences.js'
 type Page = Schemas['AccessPage']
 type AccessEntry = Page['items'][number]
 
-/** The response type includes a string for `format=csv`, but this query always receives JSON pages. */
+/** Pagination options for the access log. The cast is safe because the endpoint returns a string only for `format=csv`. */
 const options = { ...paginationOptions, getNextPageParam: (page: Page | string) => (page as Page).nextCursor, staleTime: Infinity }
 
 const filters = ['by', 'onBehalfOf', 'roomId'] as const

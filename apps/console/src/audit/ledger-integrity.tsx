@@ -13,7 +13,7 @@ import { downloadText } from '../components/download.js'
 import { Button, QueryResult, Notice, Section } from '../components/page.js'
 import { useTexts, useTimeFormat } from '../preferences/preferences.js'
 
-/** Polls only until the first checkpoint exists, because every request is recorded in the access log. */
+/** Returns the polling interval. Polling stops once the first checkpoint exists, because every request adds an access log entry. */
 const pollUntilSigned = ({ state }: { readonly state: { readonly data?: IntegrityResult | undefined } }) =>
   state.data?.status === 'none' && 10_000
 
@@ -66,7 +66,7 @@ const IntegrityMessage = ({ verdict, storedAt: stored }: { readonly verdict: Int
   )
 }
 
-/** The checkpoint that this browser stored on its last visit. It does not depend on what the service reports now. */
+/** The checkpoint that this browser saved on its last visit. The service's latest checkpoint is verified against it. */
 interface StoredCheckpoint {
   /** The verifier key that this browser has trusted since its first visit. */
   readonly vkey: string
@@ -77,7 +77,7 @@ interface StoredCheckpoint {
 
 type IntegrityResult =
   | { readonly status: 'none' }
-  /** `first` means that there is no stored checkpoint to compare with yet. */
+  /** The status is `first` on the first visit, when this browser has no saved checkpoint to compare against. */
   | { readonly status: 'consistent' | 'first' | 'altered' | 'unsigned'; readonly last: Schemas['ListedCheckpoint'] }
 
 const storageKey = 'checkpoint'

@@ -25,7 +25,7 @@ export const OwnerLookup = () => {
   const [{ room: roomId = '', at: atText = '', ...otherFilters }, setFilters] = useFilters()
   const at = parseTime(atText, zone)
   const queryId = `${roomId} ${at}`
-  /** The previous lookup. Its result is hidden once the user starts entering a new one. */
+  /** The ID of the lookup whose result is hidden because the user has started entering a new lookup. */
   const [hiddenQueryId, setHiddenQueryId] = useState<string>()
   const find = (read: FieldReader) => {
     const next = { room: read('roomId'), at: parseTime(read('at'), zone) }
@@ -66,7 +66,10 @@ const fetchOwner = async ({ roomId, at }: OwnerQuery, zone: string, language: st
   }
 }
 
-/** Shows the owner and the supporting events. Also shows who the ledger believed the owner was at that time, which may differ. */
+/**
+ * Shows who owned the room at the given time, with the supporting events. Also shows the owner according to the events that had been
+ * received by then, which can differ if a callback arrived late.
+ */
 const LookupResult = ({ roomId, at }: OwnerQuery) => {
   const texts = useTexts().audit
   const { language } = usePreferences()

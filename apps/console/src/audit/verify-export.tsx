@@ -8,7 +8,7 @@ import { verifierTexts } from '../texts/verifying.js'
 import { formatVerdict } from '../verifying/format-verdict.js'
 import { verifyFile, type FileVerdict } from '../verifying/verify-file.js'
 
-/** Fetches this ledger's public keys as verifier strings, along with the rotation statements that link each key to the next. */
+/** Fetches the ledger's public keys and the signed key rotation statements that link each key to its successor. */
 const fetchLedgerKeys = async () => {
   const { data, error } = await apiClient.GET('/v1/audit/public-keys')
   if (!data) {

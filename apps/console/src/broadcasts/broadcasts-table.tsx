@@ -23,7 +23,7 @@ const secondsInSelection = (broadcast: Broadcast, { from, to, owner }: Broadcast
 
 const keyOf = ({ roomId, life }: Broadcast) => `${roomId} ${life}`
 
-/** Lists the selected broadcasts and what each one contributes to the totals. */
+/** Lists the broadcasts that match the filter, showing how much each adds to the totals on the page. */
 export const BroadcastsTable = ({ title, selection }: { readonly title: string; readonly selection: BroadcastFilter }) => {
   const { broadcasts: texts, rooms, trail, fields, downloadCsv } = useTexts()
   const { to, owner } = selection

@@ -87,7 +87,7 @@ const DailyTotals = ({ dates, selection }: { readonly dates: readonly string[]; 
   )
 }
 
-/** The chart is hidden from screen readers, which use the table instead. */
+/** A chart of the broadcast time per day. It is hidden from screen readers, which get the same data as a table. */
 const DailyChart = ({
   totals,
   formatLabel,

@@ -25,7 +25,7 @@ const dayMs = 24 * 3_600_000
 /** Adds days to a date such as `2026-03-29`. */
 export const addDays = (date: string, days: number): string => new Date(Date.parse(date) + days * dayMs).toISOString().slice(0, 10)
 
-/** For each kind of period, maps a date to the first day and the length of the period that contains it. */
+/** For each period type (day, week, or month), a function that takes a date and returns its period's first day and length in days. */
 const spans = new Map<string, (date: string) => readonly [first: string, days: number]>(
   Object.entries({
     day: (date) => [date, 1],

@@ -75,7 +75,7 @@ interface TotalsTableProps {
   /** Whether all rows are loaded. The total row appears only then, because a partial total would be misleading. */
   readonly isComplete: boolean
   readonly onEnd?: () => void
-  /** Whether each broadcast belongs to exactly one row, so that the broadcast counts can be added up. */
+  /** True if no broadcast is counted in more than one row, in which case the rows' broadcast counts can be summed. */
   readonly isDisjoint?: boolean
 }
 
@@ -89,7 +89,10 @@ const computeGrandTotal = (totals: readonly Totals[]): Row => {
   return { ...totals[0]!, ...total, isTotal: true }
 }
 
-/** Returns whether statistics apply to the row, even if their values are unknown. Broadcasts that are still live have none. */
+/**
+ * Returns whether the row should show viewer, gift, and like statistics, even if their values are unknown. Broadcasts that are still
+ * live have no statistics yet.
+ */
 const hasStatistics = (sum: Totals): boolean => sum.withoutStatistics > 0 || statisticFields.some((name) => sum[name] > 0)
 
 const keyOf = ({ key, isTotal }: Row): string => (isTotal ? 'total' : `of ${key}`)

@@ -43,7 +43,7 @@ export const CallbacksPage = () => {
   )
 }
 
-/** Warns about changes that no callback reported, and links to the affected rooms. */
+/** Warns that rooms changed without the vendor sending a callback, and links to the affected rooms. */
 const MissingCallbacksNotice = ({ changes: { lastHour, lastFoundAt } }: { readonly changes: Report['unreportedChanges'] }) => {
   const { callbacks, health, layout } = useTexts()
   const { data } = api.useQuery('get', '/v1/callbacks/missing', {}, { staleTime: Infinity })

@@ -7,7 +7,7 @@ type Minute = Schemas['CallbackReport']['minutes'][number]
 
 const minuteMs = 60_000
 
-/** Callbacks that arrive more than this long after the change are highlighted, because an operator would notice the delay. */
+/** The delay above which a callback is highlighted as slow, because users would notice it. It is measured from the room change. */
 const slowMs = 5_000
 const isSlow = ({ maxDelayMs }: Minute): boolean => (maxDelayMs ?? 0) > slowMs
 

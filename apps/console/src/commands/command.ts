@@ -62,7 +62,10 @@ const sendCommand = async (
   return result as Operation
 }
 
-/** Converts a vendor rejection into its failed operation, so that one rejection does not fail a batch. Rethrows other errors. */
+/**
+ * Fetches the failed operation that an error response refers to, so that one command rejected by the vendor does not abort a batch.
+ * Rethrows the error if there is no such operation.
+ */
 const fetchRejectedOperation = async (error: unknown): Promise<Operation> => {
   const { operationId } = toProblem(error)
   const { data } = operationId ? await apiClient.GET('/v1/operations/{operationId}', { params: { path: { operationId } } }) : {}

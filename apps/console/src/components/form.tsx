@@ -102,7 +102,7 @@ interface SubmitButtonProps extends ComponentProps<'button'> {
   readonly isDangerous?: boolean | undefined
 }
 
-/** A dialog's submit button. Its label is the name of the action. The name for screen readers also includes the word "Send". */
+/** A dialog's submit button, labeled with the name of the action. Screen readers announce the label followed by "Send". */
 export const SubmitButton = ({ label, isDangerous, ...props }: SubmitButtonProps) => (
   <button type="submit" autoFocus className={isDangerous ? 'danger' : ''} aria-label={`${label}, ${useTexts().send}`} {...props}>
     {label}

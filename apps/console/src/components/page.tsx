@@ -49,7 +49,7 @@ export const Section = ({ title, actions, children }: PageProps) => (
 
 interface ButtonProps extends Omit<ComponentProps<'button'>, 'children'> {
   readonly label: ReactNode
-  /** A `plain` button looks like a link. */
+  /** The button's visual style. `plain` makes it look like a link. */
   readonly kind?: 'main' | 'second' | 'danger' | 'plain'
 }
 

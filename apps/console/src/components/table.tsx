@@ -8,7 +8,7 @@ import { Button, QueryResult } from './page.js'
 export interface TableColumn<Row> {
   readonly title: string
   readonly cell: (row: Row) => ReactNode
-  /** Use `when` for the width of a timestamp, `recent` for the width of a relative time, or `number` to align right. */
+  /** The column's CSS class: `when` sizes it for a timestamp, `recent` sizes it for a relative time, and `number` right-aligns it. */
   readonly className?: string
   /** The API sort order that a click on the header applies, such as `-updatedAt`. A second click reverses it. */
   readonly sort?: string

@@ -28,7 +28,7 @@ export const HealthPage = () => {
   )
 }
 
-/** A health problem, worded as a clause that follows the overall status. */
+/** A health problem. Its text completes the status headline, as in "Working, but callbacks are missing". */
 interface HealthProblem {
   readonly text: string
   /** The page where the user can learn more or fix the problem. */
@@ -37,7 +37,7 @@ interface HealthProblem {
   readonly isFatal?: boolean
 }
 
-/** The maximum normal lag, in events, of a feed consumer or an index. Some lag is expected because they read in batches. */
+/** How many events a feed consumer or an index can fall behind before it is reported. Some lag is normal, because they read in batches. */
 const maxNormalLag = 1_000
 
 /** Returns the service's current problems, most severe first. */
@@ -133,7 +133,7 @@ const ComponentStatus = ({ status }: StatusProps) => {
 /** The number of room links shown before the rest are collapsed. */
 const maxShownRooms = 50
 
-/** Asks an administrator to confirm that rooms were destroyed when the vendor suddenly reports many of them as missing. */
+/** Shown when the vendor suddenly reports many rooms as missing. Asks an administrator to confirm that they were really destroyed. */
 const MissingRooms = () => (
   <QueryResult query={api.useQuery('get', '/v1/drift', {}, { refetchInterval: 2_000 })}>
     {({ state, hold, remaining }) =>

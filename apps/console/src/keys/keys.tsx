@@ -9,7 +9,7 @@ import { Badge, SecretValue } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { Time, useTexts } from '../preferences/preferences.js'
 
-/** Lists the API keys and their scopes. Keys are defined in a file on the server, so this page only generates the line for a new key. */
+/** Lists the API keys and their scopes. Keys are defined in a file on the server, so this page can generate a key but not save it. */
 export const KeysPage = () => {
   const { layout, keys: texts } = useTexts()
   const columns: readonly TableColumn<Schemas['KnownKey']>[] = [

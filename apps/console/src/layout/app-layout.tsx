@@ -148,7 +148,10 @@ export const HomeRedirect = () => {
   return first ? <Navigate to={`/${first[0]}`} replace /> : <Notice title={texts.forbidden} />
 }
 
-/** Shows which scope is missing instead of rendering the page. Otherwise, each denied request would add an access log entry. */
+/**
+ * Renders the page only if the user has the required scope, and otherwise names the missing scope. This avoids sending requests that
+ * would be denied and recorded in the access log.
+ */
 const RequireScope = ({ children }: { readonly children: ReactNode }) => {
   const texts = useTexts().states
   const hasScope = useHasScope()

@@ -17,7 +17,7 @@ export const GlobalSearch = () => {
   const hasScope = useHasScope()
   const field = useRef<HTMLInputElement>(null)
   const { href } = useLocation()
-  // Store the URL with the text, so that the box clears after navigation.
+  // Remember the URL at which the text was typed, so that the search box clears when the user navigates to another page.
   const [typed, setTyped] = useState({ text: '', href })
   const text = typed.href === href ? typed.text : ''
   const { found: results } = useDebouncedSearch(text)

@@ -131,7 +131,10 @@ interface Group {
 
 const isFact = ({ type }: HistoryEntry): boolean => !type.includes('Request')
 
-/** Returns the room event with the most changes. A later reconciliation check can report more detail than the callback did. */
+/**
+ * Returns the room event that changed the most fields. An operation can have several events, because a later reconciliation check can
+ * report more detail than the callback did.
+ */
 const findMainFact = (entries: readonly HistoryEntry[]): HistoryEntry | undefined =>
   entries.filter(isFact).toSorted((a, b) => b.changes.length - a.changes.length)[0]
 
@@ -139,7 +142,7 @@ const findMainFact = (entries: readonly HistoryEntry[]): HistoryEntry | undefine
 const groupByOperation = (entries: readonly HistoryEntry[]): readonly Group[] =>
   [...Map.groupBy(entries, ({ operationId, eventId }) => operationId ?? eventId)].map(([key, entries]) => ({ key, entries }))
 
-/** Picks a group's main entry, which is the room event if there is one. Otherwise, returns the request and its latest outcome. */
+/** Picks the entry to display for a group: its room event if it has one, or else the command request and its latest outcome. */
 const summarizeGroup = ({ entries }: Group): { readonly main: HistoryEntry; readonly outcome: HistoryEntry | undefined } => {
   const fact = findMainFact(entries)
   if (fact) {

@@ -15,7 +15,7 @@ const ownerColor = (account: string, index: number): string => {
 
 /** A neutral gray for segments that merge several owners. */
 const mixedOwnersColor = 'oklch(0.44 0 0)'
-/** The maximum number of candidates to name in a segment whose owner is unknown. */
+/** The maximum number of possible owners to list in a timeline segment whose owner is unknown. */
 const maxNamedCandidates = 5
 
 interface OwnerTimelineProps {
@@ -24,7 +24,7 @@ interface OwnerTimelineProps {
   readonly fetchedAt: number
 }
 
-/** Draws a room's owners on a timeline. Periods with an unknown owner are hatched and list the candidates. */
+/** Draws a room's owners on a timeline. Periods with an unknown owner are hatched and list the possible owners. */
 export const OwnerTimeline = ({ owners, fetchedAt }: OwnerTimelineProps) => {
   const texts = useTexts().trail
   const formatTime = useTimeFormat()
@@ -68,7 +68,7 @@ export const OwnerTimeline = ({ owners, fetchedAt }: OwnerTimelineProps) => {
   )
 }
 
-/** A period of a broadcast in which the owner is either known or one of several candidates. */
+/** A section of the ownership timeline. It has either one known owner or several possible owners. */
 interface Segment {
   readonly from: string
   readonly to: string

@@ -8,7 +8,7 @@ import { parseTime } from '../preferences/time-input.js'
 import { usePreferences, useTexts, useTimeFormat, useZoneName } from '../preferences/preferences.js'
 import { useAsOf, type AsOf } from './shared.js'
 
-/** Sets the `at` and `knownAt` times. They are kept in the URL and apply to the whole room page. */
+/** A form for viewing the room at a past time. It stores `at` and `knownAt` in the URL, where they apply to the whole room page. */
 export const PointInTimeForm = ({ roomId }: { readonly roomId: string }) => {
   const { room: texts, timeInput } = useTexts()
   const { zone } = usePreferences()

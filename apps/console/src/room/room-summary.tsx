@@ -99,7 +99,10 @@ const OwnerHeadline = ({ room, isNow }: RoomSummaryProps) => {
   )
 }
 
-/** Lists a room's uncertain fields. If the current state has none, shows when the vendor last reported on the room. */
+/**
+ * Lists the room fields whose values are uncertain. When the current state is shown and no field is uncertain, shows the time of the
+ * vendor's last report instead.
+ */
 const UncertaintyNotes = ({ room, isNow }: RoomSummaryProps) => {
   const { room: texts, rooms, fields } = useTexts()
   const formatTime = useTimeFormat()

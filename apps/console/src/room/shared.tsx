@@ -10,13 +10,13 @@ export type HistoryEntry = paths['/v1/rooms/{roomId}/history']['get']['responses
 interface TimeOrRangeProps {
   readonly at: string | null
   readonly within?: Schemas['Within'] | undefined
-  /** The label for an end time that has not been reached yet. */
+  /** The text to show when there is no time yet, such as for an ownership period that has not ended. */
   readonly openLabel?: string
   /** Passed through to `Time`. */
   readonly isRelative?: boolean
 }
 
-/** Displays an exact time, or the range in which the time lies. */
+/** Displays an exact time if it is known, or else the earliest and latest possible times. */
 export const TimeOrRange = ({ at, within, openLabel, isRelative = false }: TimeOrRangeProps) => {
   const texts = useTexts().trail
   const formatTime = useTimeFormat()
@@ -77,6 +77,6 @@ export const useAsOf = (): AsOf => {
 /** Props shared by the sections of the room page. */
 export interface RoomSectionProps {
   readonly roomId: string
-  /** The log position of the displayed room state. Each section fetches data that is at least this recent. */
+  /** The event log position of the displayed room state. Sections send it as `minPosition`, so that their data is never older. */
   readonly position: string
 }

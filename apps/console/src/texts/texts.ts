@@ -111,7 +111,7 @@ const translations = {
     pendingCount: (count: number) => [pluralize(count, 'operation', 'operations'), `${formatNumber(count)} 个操作`],
     flags: { gap: ['Gap', '缺失'], late: ['Late', '迟到'], uncertain: ['Uncertain', '不确定'], anomaly: ['Anomaly', '异常'] },
     flagDetails: {
-      gap: ['An owner change is missing from the owner trail.', '房主记录中缺少一次变更。'],
+      gap: ['An owner change is missing from the ownership history.', '房主记录中缺少一次变更。'],
       late: ['A callback arrived out of order.', '有回调未按顺序到达。'],
       uncertain: ['The exact time of a change is unknown.', '某次变更的时间只知道大致范围。'],
       anomaly: ['See Anomalies on the Audit page.', '请查看“审计”页面中的“异常”。'],
@@ -140,7 +140,7 @@ const translations = {
     byOwner: ['By owner', '按房主'],
     byRoom: ['By room', '按房间'],
     statisticsNote: [
-      'The vendor reports viewers, gifts, and likes when a broadcast ends. They count toward that day and toward the account that owned the room the longest.',
+      'The vendor reports viewers, gifts, and likes when a broadcast ends. These numbers are attributed to the day it ended and to the account that owned the room the longest.',
       '观看人数、礼物和点赞由服务商在直播结束时上报，计入结束当天，并归于拥有房间时间最长的账号。',
     ],
     perDay: ['Broadcast time per day', '每日直播时长'],
@@ -233,7 +233,7 @@ const translations = {
   room: {
     notFound: ['Room not found in the ledger', '账本中没有这个房间'],
     notFoundDetail: [
-      'Rooms appear when the vendor reports them. If this room is older than the ledger, an administrator can add it by checking with the vendor.',
+      'Rooms appear when the vendor reports them. If this room was created before the ledger was set up, an administrator can add it with “Check with the vendor”.',
       '服务商上报后房间才会出现。在启用账本之前就存在的房间，由管理员向服务商核对后加入。',
     ],
     destroyed: ['Destroyed', '解散时间'],
@@ -306,7 +306,7 @@ const translations = {
     ownerCount: (count: number) => [`${formatNumber(count)} owners`, `${formatNumber(count)} 位房主`],
     showAll: (count: number) => [`Show all ${formatNumber(count)}`, `显示全部 ${formatNumber(count)} 条`],
     gaps: (count: number) => [
-      `The trail has ${pluralize(count, 'gap', 'gaps')} where at least one owner change was never reported.`,
+      `The ownership history has ${pluralize(count, 'gap', 'gaps')} where at least one owner change was never reported.`,
       `${formatNumber(count)} 处缺口：每处至少有一次房主变更从未上报。`,
     ],
     start: ['Start', '开始'],
@@ -401,7 +401,7 @@ const translations = {
       '回调到达后会显示在这里。请在服务商处配置此回调 URL：',
     ],
     missingDetail: [
-      'Check the callback URL, the enabled callbacks, and the token at the vendor. Last detected:',
+      'Check the callback URL, callback types, and token in the vendor’s settings. Last detected:',
       '请检查服务商处的回调 URL、已开启的回调和令牌。最近一次发现：',
     ],
     callbackUrl: ['Callback URL', '回调 URL'],
@@ -420,7 +420,7 @@ const translations = {
     maxDelay: ['Longest delay', '最长延迟'],
     seconds: (seconds: number) => [`${seconds.toFixed(1)} s`, `${seconds.toFixed(1)} 秒`],
     slowLegend: (seconds: number) => [
-      `Highlighted minutes had a callback that arrived more than ${seconds} s after the change.`,
+      `A minute is highlighted if one of its callbacks was delayed by more than ${seconds} s.`,
       `高亮的分钟内，有回调在变更发生 ${seconds} 秒之后才到达。`,
     ],
     resultNames: {
@@ -434,7 +434,7 @@ const translations = {
     },
     neverReceived: ['Never received', '从未收到'],
     neverReceivedDetail: [
-      'These callbacks have not arrived yet. If you expected them, check that they are enabled at the vendor.',
+      'These callback types have never been received. If you expect them, check that they are enabled in the vendor’s settings.',
       '这些回调尚未收到过。如果本应收到，请检查是否已在服务商处开启。',
     ],
     rejections: ['Rejected callbacks', '被拒绝的回调'],
@@ -475,7 +475,7 @@ const translations = {
     recentResponses: ['Recent responses', '最近的响应'],
     blockedRooms: ['Blocked rooms', '受阻的房间'],
     blockedRoomsDetail: [
-      'The next event for each of these rooms could not be delivered, so its later events are waiting. Other rooms are not affected.',
+      'Each of these rooms has an event that could not be delivered, which blocks the room’s later events. Other rooms are not affected.',
       '这些房间的下一个事件投递失败，后续事件因此受阻。其他房间不受影响。',
     ],
     roomBlocked: (roomId: string) => [`Deliveries for ${roomId} are blocked`, `${roomId} 的投递受阻`],
@@ -552,13 +552,13 @@ const translations = {
       `${summary}，与本浏览器保存的 ${savedAt} 的检查点一致。`,
     ],
     firstVisit: (summary: string) => [
-      `${summary}. This browser has saved it and will compare it with the next one.`,
+      `${summary}. This browser has saved the checkpoint and will compare it with the next one.`,
       `${summary}。浏览器已保存该检查点，下次会与新的检查点比对。`,
     ],
     altered: ['The ledger has been altered since your last visit', '自您上次访问以来，账本被改动过'],
     unsigned: ['The latest checkpoint is not signed by the key that this browser trusts', '最近的检查点不是由本浏览器信任的密钥签名的'],
     alteredDetail: [
-      'The ledger is not consistent with the checkpoint that this browser saved. Either a backup was restored or the ledger was modified. Keep this page open, and compare it with a checkpoint that someone else has saved.',
+      'The ledger is not consistent with the checkpoint that this browser saved. Either a backup was restored or the ledger was modified. Keep this page open, and check the ledger against a checkpoint that someone else has saved.',
       '账本与本浏览器保存的检查点不一致。可能恢复过备份，也可能账本被改动过。请不要关闭此页面，并与他人保存的检查点比对。',
     ],
     ownerLookup: ['Find a room’s owner', '查询房主'],
@@ -605,15 +605,18 @@ const translations = {
       ],
     },
     'owner-gap': {
-      title: ['Gap in the owner trail', '房主记录有缺口'],
-      detail: ['The vendor named a previous owner that it had never reported.', '服务商提到了一位此前从未上报的前任房主。'],
+      title: ['Gap in ownership history', '房主记录有缺口'],
+      detail: [
+        'An owner change names a previous owner who was never reported as taking over the room.',
+        '服务商提到了一位此前从未上报的前任房主。',
+      ],
     },
     'late-callback': {
       title: ['Late callback', '回调迟到'],
       detail: ['A callback arrived long after the change that it reports.', '回调在所报告的事情发生很久之后才到达。'],
     },
     'changed-after-destroy': {
-      title: ['Changed after destruction', '解散后仍有变化'],
+      title: ['Changed after the room was destroyed', '解散后仍有变化'],
       detail: ['The vendor reported a change to a room that had already been destroyed.', '服务商上报了已解散房间的变更。'],
     },
     'confirmed-by-reconciliation': {
@@ -624,7 +627,7 @@ const translations = {
       ],
     },
     'operator-new-to-room': {
-      title: ['New actor in the room', '首次在此房间操作'],
+      title: ['First change by an account or key', '首次在此房间操作'],
       detail: ['An account or API key made or requested its first change to this room.', '某个账号或密钥第一次在此房间操作。'],
     },
     'accepted-but-not-done': {
@@ -679,7 +682,7 @@ const translations = {
     notWorking: ['Not working', '无法工作'],
     warningSeparator: [', but ', '，但'],
     fatalSeparator: [': ', '：'],
-    /** Each problem is a clause that follows the overall status, as in "Working, but callbacks are missing". */
+    /** Each message completes the status headline, as in "Working, but callbacks are missing". */
     problems: {
       store: ['the event store cannot be read or written', '存储无法读写'],
       stopped: (name: string, reason: string) => [`${name} has stopped: ${reason}`, `${name} 已停止：${reason}`],
@@ -790,7 +793,7 @@ const translations = {
       'store-tls': ['The event store connection uses TLS', '通过 TLS 连接事件存储'],
       'signing-key-apart': ['The signing key is stored separately from the data', '签名密钥与数据分开存放'],
     } as Readonly<Record<string, readonly string[]>>,
-    /** Chinese translations only, because the service provides the English text. */
+    /** The descriptions of the checklist items. Only the Chinese text is needed here, because the service provides the English text. */
     details: {
       'real-vendor': [undefined, 'LIVE_BASE_URL 没有指向服务商：由沙箱代替，其中的房间均为虚构。'],
       'api-keys': [undefined, '没有设置 API_KEYS_FILE：没有程序拥有自己的密钥。'],

@@ -1,11 +1,11 @@
 import type { VerifierMessage, ExportVerdict } from '#audit/export/verify'
 
 export interface TrustOptions {
-  /** The ledger's public keys, each as a verifier string or PEM. One valid key is enough. */
+  /** The ledger's public keys, each in PEM or verifier key format. At least one must be valid. */
   readonly keys: readonly string[]
   /** An earlier checkpoint (a signed note) that the export must be consistent with. */
   readonly checkpoint?: string | undefined
-  /** The response of `GET /v1/audit/public-keys`, which links an old key to the current one. */
+  /** The key rotation history from `GET /v1/audit/public-keys`, used to link an old key to the current one. */
   readonly rotations?: string | undefined
   /** Whether to accept an export without a seal (its closing signature) and only show a warning. Defaults to false. */
   readonly allowUnsealed?: boolean | undefined

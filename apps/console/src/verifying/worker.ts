@@ -6,6 +6,6 @@ import type { VerifyMessage, VerifyRequest } from './file-verdict.js'
 const reply = (message: VerifyMessage): void => postMessage(message)
 
 addEventListener('message', ({ data }: MessageEvent<VerifyRequest>) => {
-  // `reportError` fires the worker's `error` event on the page, which an unhandled rejection would not.
+  // Use `reportError`, because an unhandled rejection would not fire the worker's `error` event on the page.
   verifyFileOnThisThread(data, (bytesRead) => reply({ bytesRead })).then(reply, reportError)
 })
