@@ -59,7 +59,9 @@ describe('before-hook callbacks during a store outage', () => {
     await service.handle(request)
     await service.handle(request)
     await service.close()
-    expect(errors).toEqual(['2 before-hooks got a response but were not stored: the store was unavailable at shutdown'])
+    expect(errors).toEqual([
+      '2 approval callbacks (before-hooks) were handled but could not be stored: the store was unavailable at shutdown',
+    ])
   })
 
   it('logs the hooks that are dropped when the queue is full', async () => {
@@ -69,6 +71,8 @@ describe('before-hook callbacks during a store outage', () => {
     await Promise.all(Array.from({ length: 140 }, () => service.handle(largeRequest)))
     await service.close()
     const lostCount = 140 - (await readEvents()).length
-    expect(errors).toEqual([`${lostCount} before-hooks got a response but were not stored: too many were waiting for the store`])
+    expect(errors).toEqual([
+      `${lostCount} approval callbacks (before-hooks) were handled but could not be stored: too many were waiting for the store`,
+    ])
   })
 })

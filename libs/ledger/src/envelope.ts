@@ -39,7 +39,7 @@ export const toEventToAppend = (
       ...(life !== undefined && { life }),
     } as unknown as JsonObject,
   }
-  // A callback's metadata is already plain JSON. Metadata from code or a client may contain `undefined`, which the round trip removes.
+  // Callback metadata is already plain JSON. Other metadata may contain `undefined` values, so serialize and parse it to remove them.
   return metadata.callback ? envelope : (JSON.parse(JSON.stringify(envelope)) as EventToAppend)
 }
 
@@ -63,9 +63,12 @@ export const createActionMetadata = (by: string, now: () => string) => {
 const saltBytes = 32
 let randomPool = Buffer.alloc(0)
 
-/** Returns 32 random bytes in base64. The salt lets an event's content be erased later, along with the salt, while proofs stay valid. */
+/**
+ * Returns 32 random bytes in base64. Salting an event's hash allows its content and salt to be erased later without invalidating Merkle
+ * proofs.
+ */
 export const createSalt = (): string => {
-  // Generate random bytes in bulk. One call per event would be the second most expensive step, after serialization.
+  // Generate random bytes in bulk. Generating them for each event would cost more than any other step except serialization.
   if (randomPool.length === 0) {
     randomPool = randomBytes(saltBytes * 256)
   }

@@ -33,8 +33,8 @@ export const initializeLedger = async (store: EventStore, identity: LedgerIdenti
     return existing
   }
   const { sdkAppId, isSandbox = false } = identity
-  // The event ID is random, so that it distinguishes ledgers of the same application.
+  // Use a random event ID, so that two ledgers for the same vendor application can be told apart.
   const { ok } = await store.append(ledgerStream, [createNonRoomEvent('LedgerBegun', { sdkAppId, isSandbox }, now())], 'noStream')
-  // If another instance appended first, its identity applies.
+  // If another instance initialized the ledger first, return the identity that it stored.
   return ok ? identity : ((await readLedgerIdentity(store)) ?? identity)
 }

@@ -30,9 +30,9 @@ const maxCachedItems = 100_000
 export type OperationConfirmedListener = (operation: Operation, confirmation: NonNullable<Operation['confirmation']>) => void
 
 export interface RoomLedgerOptions extends Pick<AggregateStoreOptions<RoomState>, 'cacheEpoch' | 'onTruncated'> {
-  /** Returns the persisted compacted state of a room, if there is one. */
+  /** Returns the stored snapshot of a room's state, if there is one. */
   readonly loadSnapshot?: (roomId: string) => VersionedState<RoomState> | undefined
-  /** Called when the compacted state of a room disagrees with its full history. */
+  /** Called when a room's snapshot does not match the state computed from its full history. */
   readonly onSnapshotMismatch?: (roomId: string) => void
 }
 
@@ -42,7 +42,7 @@ export type RoomDecision<Result> = readonly DecidedEvent[] | { readonly events: 
 export interface RoomAppendResult<Result> {
   /** The result from the last call to `decide`, which may run again after a conflict. */
   readonly result: Result
-  /** The room after the append. It may be compacted. */
+  /** The room's state after the append. Older history may be omitted. */
   readonly state: RoomState
   /** The IDs of the events that this call wrote. Empty if there were no events to write, or if another instance wrote them first. */
   readonly appended: readonly string[]
@@ -77,7 +77,7 @@ export const createRoomLedger = (
     /** Returns the room with its full history. The time taken is proportional to the number of events. */
     load,
 
-    /** Returns the current room, which may be compacted. Domain functions throw if they need the omitted history. */
+    /** Returns the room's current state, possibly without its older history. Domain functions throw if they need the omitted history. */
     loadCurrent: loadCurrent,
 
     unchangedChecks: new UnchangedRoomCache(),
@@ -136,7 +136,7 @@ export const createRoomLedger = (
           const lives = assignLifeNumbers(current, events)
           return {
             events: events.map((event, index) => toEventToAppend(event, stamp, lives[index])),
-            // For a plain list of events, `Result` defaults to undefined.
+            // If `decide` returned only an array of events, there is no result and the `Result` type defaults to undefined.
             result: ('events' in decision ? decision.result : undefined) as Result,
           }
         },
@@ -179,8 +179,8 @@ const createRoomAggregates = (
       needsFullState: (error) => error instanceof FullHistoryRequired,
       loadSnapshot: (stream) => loadSnapshot?.(parseRoomStreamName(stream)),
       compare: (stream, compacted, full) => {
-        // If the stream was truncated after the snapshot was taken, the snapshot includes events that the stream has lost, so a mismatch
-        // is expected.
+        // If the stream was truncated after the snapshot was taken, the snapshot reflects events that no longer exist, so a mismatch is
+        // expected.
         const wasTruncated = compacted.firstRevision !== full.firstRevision
         if (!wasTruncated && stringify(compacted.life) !== stringify(full.life)) {
           onSnapshotMismatch?.(parseRoomStreamName(stream))

@@ -1,6 +1,6 @@
 import { roomStreamPrefix } from '#room'
 
-/** Unrecognized callbacks, stored in full, with one stream per command. */
+/** The prefix of the streams that store unrecognized callbacks in full. Each callback command has its own stream. */
 export const quarantinePrefix = 'callbackQuarantine-'
 /** Callbacks that do not change a room's state, but are stored because `LIVE_CALLBACK_KEEP` lists their command. */
 export const allowlistedCallbackStreamPrefix = 'callbackKept-'
@@ -10,7 +10,7 @@ export const accessEventType = 'AuditAccessed'
 
 /** The record of erasures: what was erased, when, why, and by whom. It never contains the account. */
 export const erasuresStream = 'erasures'
-/** The redacted events of rooms whose data was removed by the retention policy. */
+/** The prefix of the streams that hold the redacted events of rooms past the retention period. */
 export const expiredRoomStreamPrefix = 'emptied-'
 
 /** The streams that contain callbacks. */

@@ -62,7 +62,7 @@ describe('the access log', () => {
     expect(await pages({ from: minute(150), to: minute(151) }, 5)).toEqual([['150', '150']])
   })
 
-  it('limits the events scanned per page, and seeks directly to a time in a long log', async () => {
+  it('limits the number of events scanned per page, and skips ahead to the requested time in a long log', async () => {
     await recordAccesses(1, () => ({ id: 'ben' }))
     const others = Array.from({ length: 20_000 }, (_, n) => ({
       id: `e${n}`,

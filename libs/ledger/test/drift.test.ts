@@ -7,7 +7,7 @@ import type { RoomLedger } from '../src/room-ledger.js'
 import { unreachable, countChecksPerRoom, setUpDriftScan, createRoomIds, ownedBy, rejectedWith } from './drift-fixture.js'
 
 describe('the drift scan', () => {
-  it('checks every room once per pass, across several pages', async () => {
+  it('checks every room once per scan when the room list spans several pages', async () => {
     const { drift, checked } = await setUpDriftScan(createRoomIds(5))
     drift.start()
     await eventually(() => checked.length >= 15)
@@ -54,7 +54,7 @@ describe('the drift scan', () => {
     await eventually(() => checked.includes('imported'))
   })
 
-  it('detects an unreported owner change and room destruction, and stores the time range in which each occurred', async () => {
+  it('detects an owner change and a room destruction that no callback reported, and stores a time range for each', async () => {
     const { drift, vendor, ledger, found } = await setUpDriftScan(['given', 'gone', 'same'])
     vendor.respond = (roomId) => (roomId === 'gone' ? rejectedWith(100004)() : ownedBy(roomId === 'given' ? 'ben' : 'anna')(roomId))
     drift.start()
@@ -76,7 +76,7 @@ describe('the drift scan', () => {
     expect(found.map(([roomId]) => roomId).toSorted()).toEqual(['given', 'gone'])
   })
 
-  it('ignores fields that no callback has reported until they have a value', async () => {
+  it('does not treat an empty field as a change if no callback has ever reported the field', async () => {
     const { drift, vendor, checked, ledger } = await setUpDriftScan(['one'])
     vendor.respond = (roomId) => ({
       outcome: 'ok',
@@ -125,7 +125,7 @@ describe('the drift scan', () => {
     }
   })
 
-  it('skips rooms that have an open operation or are already being checked', async () => {
+  it('skips rooms that have a pending operation or are already being reconciled', async () => {
     const { drift, checked, ledger } = await setUpDriftScan(['busy', 'free', 'taken'], {
       isBeingReconciled: (roomId) => roomId === 'taken',
     })
@@ -188,7 +188,7 @@ describe('the drift scan', () => {
     }
   })
 
-  it('reports an index error and continues later', async () => {
+  it('reports an error from the room index and resumes once the index recovers', async () => {
     let broken = true
     const { drift, checked, errors } = await setUpDriftScan(['one'], {
       activeRooms: () => {
@@ -204,7 +204,7 @@ describe('the drift scan', () => {
     await eventually(() => checked.length > 0)
   })
 
-  it('makes no calls at rate 0 or after it is stopped', async () => {
+  it('does not call the vendor if the scan rate is 0 or the scan has been stopped', async () => {
     const off = await setUpDriftScan(createRoomIds(3), { rate: 0 })
     off.drift.start()
     const { drift, checked } = await setUpDriftScan(createRoomIds(3))
@@ -221,7 +221,7 @@ describe('the drift scan', () => {
     return rooms.filter(({ life }) => life?.status === 'destroyed').length
   }
 
-  it('pauses and notifies once, without storing room events, when the vendor finds no rooms', async () => {
+  it('pauses with a single alert and marks no rooms as destroyed when all rooms are missing at the vendor', async () => {
     const { drift, vendor, checked, ledger, held, hold } = await setUpDriftScan(createRoomIds(40))
     drift.start()
     await eventually(() => checked.length >= 80)
@@ -234,7 +234,7 @@ describe('the drift scan', () => {
     expect((await hold.read()).hold!.roomIds.toSorted()).toEqual(createRoomIds(40))
   })
 
-  it.each([10, 11])('marks up to ten missing rooms as destroyed, and pauses if there are more (%i missing)', async (count) => {
+  it.each([10, 11])('marks missing rooms as destroyed if there are at most ten, and pauses otherwise (%i missing)', async (count) => {
     const { drift, vendor, ledger, hold } = await setUpDriftScan(createRoomIds(count), { randomActiveRoom: () => 'room-005' })
     vendor.respond = rejectedWith(100004)
     drift.start()
@@ -257,7 +257,7 @@ describe('the drift scan', () => {
     expect((await hold.read()).state).toBe('running')
   })
 
-  it('requires a new approval for rooms that go missing after the mass-deletion hold has started', async () => {
+  it('requires a second approval for rooms that go missing while a mass deletion is awaiting approval', async () => {
     const [gone, others] = [createRoomIds(300).slice(0, 252), createRoomIds(300).slice(252)]
     const { drift, vendor, ledger, hold } = await setUpDriftScan(createRoomIds(300), { rate: 2000 })
     vendor.respond = (roomId) => (gone.includes(roomId) ? rejectedWith(100004)() : ownedBy('anna')(roomId))
@@ -284,7 +284,7 @@ describe('the drift scan', () => {
     expect(held).toEqual([11])
   })
 
-  it('marks only the rooms that are still missing as destroyed after a mass deletion is approved', async () => {
+  it('rechecks the rooms after a mass deletion is approved, and marks a room as destroyed only if it is still missing', async () => {
     const store = createMemoryStore()
     const one = await setUpDriftScan(createRoomIds(40), {}, store)
     one.vendor.respond = rejectedWith(100004)
@@ -307,7 +307,7 @@ describe('the drift scan', () => {
     expect(await countDestroyed(other.ledger, existingIds)).toBe(0)
   })
 
-  it('pauses again if rooms are still missing after a mass deletion is discarded, and resumes when they reappear', async () => {
+  it('pauses again after an administrator discards a mass deletion, unless the missing rooms have reappeared', async () => {
     const { drift, vendor, ledger, held, hold } = await setUpDriftScan(createRoomIds(20))
     vendor.respond = rejectedWith(100004)
     drift.start()

@@ -45,7 +45,7 @@ describe('erasing an account from a stored before-hook response', () => {
     expect(eraseEvent(storedHook(sender, responseBody), account)?.data).toEqual({ command, response: { status: 200, body: '' } })
   })
 
-  it('leaves the response unchanged when a numeric account ID equals its error code', () => {
+  it('does not mistake the error code in the response for a numeric account ID with the same digits', () => {
     expect(eraseEvent(storedHook('ben', '{"ErrorCode":102100}'), '102100')).toBeUndefined()
   })
 })
@@ -74,7 +74,7 @@ describe('erasing an account from event data', () => {
     expect(eraseEvent(fact(0, data))?.data).toEqual(expected)
   })
 
-  it.each(['(a+b)', '张三', 'a.b', 'callback', '$&'])('replaces only exact occurrences of the account %s', (account) => {
+  it.each(['(a+b)', '张三', 'a.b', 'callback', '$&'])('replaces the account name %s only where it matches exactly', (account) => {
     const changed = eraseEvent(fact(0, { to: account, roomId: `live ${account}!`, kind: 'callback' }), account)
     expect(changed?.data).toEqual({ to: 'erased:7', roomId: 'live erased:7!', kind: 'callback' })
     expect(changed?.metadata['source']).toBe('callback')
@@ -107,7 +107,7 @@ describe('erasing an account from event data', () => {
 })
 
 describe('an erased event', () => {
-  it('keeps its Merkle leaf across two erasures, but has its salt removed and its ID replaced', () => {
+  it('gets a new ID and loses its salt, but its Merkle leaf stays the same even after a second erasure', () => {
     const event = fact(3, { from: 'ann', to: 'ben' })
     const once = eraseEvent(event)!
     const twice = eraseEvent(once, 'ben')!
@@ -121,7 +121,7 @@ describe('an erased event', () => {
     expect([once.revision, once.position, once.type]).toEqual([event.revision, event.position, event.type])
   })
 
-  it('keeps its ID if it is a request event, so that retries are still recognized', () => {
+  it('keeps its ID if it records an API request, so that retries of the request are still deduplicated', () => {
     const request = fact(0, { operationId: 'o1', parameters: { newOwner: 'ann' }, requestedBy: { kind: 'apiKey', id: 'x' } })
     expect(eraseEvent(request)).toMatchObject({ id: request.id, data: { parameters: { newOwner: 'erased:7' } } })
   })
@@ -136,7 +136,7 @@ describe('an erased event', () => {
     expect(second!.after.id).toBe(second!.before.id)
   })
 
-  it('is referenced by its new ID in delivery records', () => {
+  it('is referenced by its new ID in the stored delivery progress', () => {
     const eraser = createEraser(erasure)
     const [erased] = eraser.eraseIn([fact(0, { to: 'ann' })])
     const attempt = fact(0, { attempts: [{ eventId: derivedId(0) }] }, {}, 'webhook-billing')

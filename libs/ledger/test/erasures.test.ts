@@ -82,7 +82,7 @@ it('updates the read models without a rebuild if the erasure is not interrupted'
   expect(derived.rebuild).not.toHaveBeenCalled()
 })
 
-it('completes an erasure that was interrupted at any write', async () => {
+it('completes an interrupted erasure, regardless of which write was interrupted', async () => {
   for (let change = 0, isComplete = false; !isComplete; change += 1) {
     const store = await openStore()
     await fill(store)

@@ -7,7 +7,7 @@ const now = () => '2026-03-26T17:29:16.000Z'
 const sandbox = { sdkAppId: 1, isSandbox: true }
 const real = { sdkAppId: 1, isSandbox: false }
 
-it("records a new ledger's identity once, outside the Merkle tree", async () => {
+it("stores a new ledger's identity only once, in a stream that the Merkle tree does not cover", async () => {
   const store = createMemoryStore()
   expect(await readLedgerIdentity(store)).toBeUndefined()
   expect(await initializeLedger(store, sandbox, now)).toEqual(sandbox)

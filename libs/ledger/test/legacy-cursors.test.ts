@@ -5,7 +5,7 @@ import { planLegacyCursorRewrites } from '../src/erasure/legacy-cursors.js'
 
 const plain = (text: string): string => Buffer.from(text).toString('base64url')
 
-it('masks the event IDs in stored legacy cursors and changes nothing else', async () => {
+it('masks the event IDs in cursors stored by earlier releases, and leaves other data unchanged', async () => {
   const store = createMemoryStore()
   const write = (stream: string, data: JsonObject) => store.append(stream, [createNonRoomEvent('ConsumerPushed', data, '')], 'any')
   const today = encryptCursor('1774546156000.7@a')

@@ -77,7 +77,7 @@ describe('a room with a long history', () => {
     expect(compactedRuns).toBeGreaterThan(0)
   })
 
-  it('stores in-order events without reading the stream or retaining old events in memory', async () => {
+  it('appends events that arrive in order without rereading the stream or keeping old events in memory', async () => {
     const store = createMemoryStore()
     let read = 0
     const { receive, ledger } = createTestReceiver({

@@ -82,7 +82,7 @@ describe('the operation reconciler', () => {
     )
   })
 
-  it('checks every room that the index lists for reconciliation, across pages', async () => {
+  it('checks every room that needs reconciliation when the list spans several pages', async () => {
     const { checked, roomsNeedingCheck } = await setUp([], () => ownedBy('anna'))
     for (const roomId of ['a', 'b', 'c', 'd', 'e']) {
       roomsNeedingCheck.add(roomId)

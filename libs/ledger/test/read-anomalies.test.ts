@@ -63,7 +63,7 @@ const named = (count: number, each: number) =>
   Object.fromEntries(Array.from({ length: count }, (_, i) => [`r${String(i).padStart(5, '0')}`, each]))
 
 describe('scanning rooms for anomalies with a custom lateness threshold', () => {
-  it('limits the rooms per page and continues from the cursor, even if a page is empty', async () => {
+  it('limits the number of rooms scanned per page, and continues from the cursor even after an empty page', async () => {
     const { walk } = await setUp(named(450, 1))
     const pages = await walk(500, ['owner-gap'])
     expect(pages.map(({ items, read }) => [items.length, read])).toEqual([
@@ -73,7 +73,7 @@ describe('scanning rooms for anomalies with a custom lateness threshold', () => 
     ])
   })
 
-  it('ends a page after the room that exceeds the event limit', async () => {
+  it('finishes the current room and then ends the page when the limit on scanned events is exceeded', async () => {
     const { walk } = await setUp({ a: 15_000, b: 4_999, c: 2, d: 1 })
     expect((await walk(500, ['owner-gap'])).map(({ read }) => read)).toEqual([20_001, 1])
   })
@@ -101,7 +101,7 @@ describe('listing anomalies for a room without events', () => {
   })
   const listLateCallbacks = (roomId: string) => anomalies({ roomId, kinds: ['late-callback'], lateMs: defaultLateCallbackMs, limit: 10 })
 
-  it("returns an empty list if the filter excludes the room's anomalies, and unknown-room if it has no anomalies", async () => {
+  it("returns an empty list if all of the room's anomalies are filtered out, but an unknown-room error if it has none at all", async () => {
     expect(await listLateCallbacks('asked-for')).toMatchObject({ items: [] })
     expect(await listLateCallbacks('other')).toEqual({ refused: 'unknown-room', roomId: 'other' })
   })

@@ -40,7 +40,7 @@ const withBarrier = (store: EventStore, callers: number): EventStore => {
 }
 
 describe('several instances that share a store', () => {
-  it('stores a request once when two instances append it concurrently, and reports only one as the writer', async () => {
+  it('stores an event only once when two instances append it concurrently, and only one instance reports writing it', async () => {
     const log = createMemoryStore()
     const store = withBarrier(log, 2)
     const now = () => new Date().toISOString()
@@ -53,7 +53,7 @@ describe('several instances that share a store', () => {
     expect(recorded[0]!.state).toEqual(recorded[1]!.state)
   })
 
-  it('returns the result of the retried decision after a conflict', async () => {
+  it('runs the decision function again after a write conflict and returns the new result', async () => {
     const store = withBarrier(createMemoryStore(), 2)
     const now = () => new Date().toISOString()
     const recordRequest = (operationId: string) =>
@@ -69,7 +69,7 @@ describe('several instances that share a store', () => {
 })
 
 describe('recorded events', () => {
-  it("tags room events with the room's incarnation number, and leaves requests untagged", async () => {
+  it('tags state change events, but not API requests, with a lifetime number that increases when the room is recreated', async () => {
     const log = createMemoryStore()
     const ledger = createRoomLedger(log, { sdkAppId: 1, now: () => new Date().toISOString() })
     const observe = (exists: boolean) => ({

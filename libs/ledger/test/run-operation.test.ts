@@ -76,14 +76,14 @@ const setUp = () => {
 }
 
 describe('running a command while the store is unavailable', () => {
-  it('returns the open operation instead of an error if the outcome cannot be recorded', async () => {
+  it("returns the pending operation instead of an error if the vendor's response cannot be stored", async () => {
     const { run, calls, loseStore } = setUp()
     loseStore('before the outcome')
     expect(await run(destroy)).toMatchObject({ kind: 'destroy-room', status: 'requested' })
     expect(calls).toEqual(['destroy-room'])
   })
 
-  it('reports a vendor response that could not be recorded', async () => {
+  it("notifies the listener when the vendor's response cannot be stored", async () => {
     const { run, unrecorded, loseStore } = setUp()
     await run(destroy)
     expect(unrecorded).toEqual([])
@@ -129,7 +129,7 @@ describe('running a command while the vendor cannot be called', () => {
     },
   )
 
-  it('still returns the stored operation for a retry, and rejects a reused idempotency key with a different body', async () => {
+  it('returns the stored operation for a retried request, and rejects a different request with the same idempotency key', async () => {
     const { run, calls, refuse } = setUp()
     const first = (await run({ ...destroy, idempotencyKey: 'k' })) as Operation
     refuse('away')
@@ -188,7 +188,7 @@ describe('an Idempotency-Key stored by release 9db1f1e', () => {
     ['a+b%2541', 'a+b%41'],
     ['100%', '100%'],
     ['ann', 'ann'],
-  ])('matches a retry with On-Behalf-Of: %s', async (header, person) => {
+  ])('is recognized when the request is retried with the header On-Behalf-Of: %s', async (header, person) => {
     const { run, calls, operationId } = await recordLegacyOperation(header)
 
     expect(await run(requestFor(person))).toMatchObject({ operationId })
@@ -198,7 +198,7 @@ describe('an Idempotency-Key stored by release 9db1f1e', () => {
     expect(calls).toEqual([])
   })
 
-  it('does not decode On-Behalf-Of twice for operations from newer releases', async () => {
+  it('does not cause On-Behalf-Of to be percent-decoded twice for operations stored by newer releases', async () => {
     const { run } = setUp()
     await run(requestFor('%41nn'))
 

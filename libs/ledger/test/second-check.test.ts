@@ -124,17 +124,17 @@ describe("reconciling an accepted operation that the vendor's state does not ref
     expect(errors).toEqual([])
   })
 
-  it('confirms the operation if the second attempt shows that it took effect', async () => {
+  it('confirms the operation if the second check shows that the change was applied', async () => {
     const { ended, checks } = await runScenario(...toBen, (n) => ownedBy(n === 0 ? 'anna' : 'ben'))
     expect([ended.status, ended.confirmation?.unverified, checks.length]).toEqual(['confirmed', undefined, 2])
   })
 
-  it('tries a third time if the second attempt gets no response', async () => {
+  it('checks the room a third time if the vendor does not respond to the second check', async () => {
     const { ended, checks } = await runScenario(...toBen, (n) => (n === 1 ? timeout : ownedBy('anna')))
     expect([ended.status, checks.length]).toEqual(['rejected', 3])
   })
 
-  it('tries again if a callback arrives during the vendor request', async () => {
+  it('repeats the check if a callback arrives while the room is being fetched from the vendor', async () => {
     const { ended, checks } = await runScenario(...toBen, async (n, ledger) => {
       const info = { roomName: `at ${n}` }
       if (n < 2) {
@@ -154,7 +154,7 @@ describe("reconciling an accepted operation that the vendor's state does not ref
     expect(tookMs).toBeGreaterThanOrEqual(1400)
   })
 
-  it('confirms the operation as unverified on the first attempt if the vendor omits the requested field', async () => {
+  it('confirms the operation after one check, but marks the requested field as unverified if the vendor does not return it', async () => {
     const { ended, checks } = await runScenario('update-room', { notice: 'n' }, () => ownedBy('anna'))
     expect([ended.status, ended.confirmation?.unverified, checks.length]).toEqual(['confirmed', ['notice'], 1])
   })

@@ -162,7 +162,7 @@ describe('authentication and authorization', () => {
   /** Node encodes header values as Latin-1, so this makes it send the UTF-8 bytes. */
   const utf8 = (name: string): string => Buffer.from(name).toString('latin1')
 
-  it('adds a Unicode On-Behalf-Of name to the requester if the key may act for others', async () => {
+  it('accepts a Unicode name in On-Behalf-Of if the API key is allowed to act on behalf of others', async () => {
     expect((await getOnBehalfOf('ann@example.org')).body).toEqual({ kind: 'apiKey', id: 'dashboard', onBehalfOf: 'ann@example.org' })
     expect((await getOnBehalfOf(utf8('Jürgen 王'))).body.onBehalfOf).toBe('Jürgen 王')
     expect((await getOnBehalfOf(utf8('é'.repeat(64)))).body.onBehalfOf).toBe('é'.repeat(64))
@@ -174,13 +174,16 @@ describe('authentication and authorization', () => {
     ['ann%40example.org', 'ann@example.org'],
     ['100%25', '100%'],
     ['Bob, 100%', 'Bob, 100%'],
-  ])('decodes the percent-encoded name %j as %j', async (sent, name) => {
+  ])('decodes the percent-encoded On-Behalf-Of value %j as %j', async (sent, name) => {
     expect((await getOnBehalfOf(sent)).body.onBehalfOf).toBe(name)
   })
 
-  it.each(['Jörg', 'é', 'Ñuñez ÿ', 'é'.repeat(128)])('accepts the name %j in Latin-1, as fetch sends it', async (name) => {
-    expect((await getOnBehalfOf(name)).body.onBehalfOf).toBe(name)
-  })
+  it.each(['Jörg', 'é', 'Ñuñez ÿ', 'é'.repeat(128)])(
+    'accepts the On-Behalf-Of value %j in Latin-1, the encoding that fetch() uses for headers',
+    async (name) => {
+      expect((await getOnBehalfOf(name)).body.onBehalfOf).toBe(name)
+    },
+  )
 
   it.each([
     ['Authorization', ['Bearer reader', 'Bearer admin']],
@@ -195,7 +198,7 @@ describe('authentication and authorization', () => {
     expect(Object.keys(body.errors)[0]!.toLowerCase()).toBe(name.toLowerCase())
   })
 
-  it('rejects On-Behalf-Of with 403 if the credential may not act for others', async () => {
+  it('returns 403 for On-Behalf-Of if the credential is not allowed to act on behalf of others', async () => {
     expect((await getOnBehalfOf('ann', 'reader')).status).toBe(403)
     expect((await getOnBehalfOf('ann', await issuer.token())).status).toBe(403)
   })

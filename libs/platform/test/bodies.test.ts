@@ -83,7 +83,7 @@ describe('request bodies', () => {
     ['{"name":"a\\u0000b"}', 'name'],
     ['{"name":"a\\nb"}', 'name'],
     ['{}', 'name'],
-  ])('rejects the body %s with a 400 that names %s', async (body, field) => {
+  ])('rejects the body %s with a 400 error that mentions %s', async (body, field) => {
     const response = await send(body)
     expect([response.status, response.body.type]).toEqual([400, '/problems/invalid-request'])
     expect(Object.keys(response.body.errors)).toEqual([field])
@@ -99,12 +99,12 @@ describe('request bodies', () => {
     ['{}', { name: ['name is required'] }],
     ['{"name":"a","inner":{}}', { 'inner.size': ['inner.size is required'] }],
     ['{"count":1,"inner":{"size":"1"}}', { name: ['name is required'], 'inner.size': ['size must be an integer number'] }],
-  ])('reports only a "required" error for a field that is missing from %s', async (body, errors) => {
+  ])('reports only a "required" error for each missing field in the body %s', async (body, errors) => {
     const response = await send(body)
     expect(response.body).toMatchObject({ detail: `${Object.values(errors)[0]![0]}.`, errors })
   })
 
-  it('reports the failed constraints if a required field is null', async () => {
+  it('reports a type error when a required field is null', async () => {
     const { body } = await send('{"name":null}')
     expect(body.errors.name).toContain('name must be a string')
   })
@@ -144,7 +144,7 @@ describe('request bodies', () => {
     expect((await running.http.patch('/v1/things/a').send({})).body).toEqual({ id: 'a' })
   })
 
-  it('accepts the output of JSON.stringify and detects duplicate keys', () => {
+  it('accepts arbitrary JSON.stringify output, but rejects duplicate keys', () => {
     const key = fc.string().filter((name) => !isPrototypeKey(name))
     const { tree } = fc.letrec((tie) => ({
       leaf: fc.oneof(
@@ -200,7 +200,7 @@ describe('query parameters', () => {
     ['__proto__=1', '__proto__'],
     ['prototype=1', 'prototype'],
     ['toString=1', 'toString'],
-  ])('rejects the query %s with a 400 that names %s', async (query, name) => {
+  ])('rejects the query string %s with a 400 error that mentions %s', async (query, name) => {
     const response = await running.http.get(`/v1/things?${query}`)
     expect([response.status, Object.keys(response.body.errors)]).toEqual([400, [name]])
   })

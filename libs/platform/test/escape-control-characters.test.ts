@@ -11,7 +11,7 @@ it.each([
   expect(escapeControlCharacters(text)).toBe(escaped)
 })
 
-it('does not change the value of a JSON string', () => {
+it('produces JSON that still parses to the original value', () => {
   const value = { name: 'a\u202e\u{e0041}\u2028' }
   expect(JSON.parse(escapeControlCharacters(JSON.stringify(value)))).toEqual(value)
 })

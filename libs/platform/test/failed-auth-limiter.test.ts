@@ -46,7 +46,7 @@ describe('the limit on failed authentication attempts', () => {
     expect(reported).toHaveLength(2)
   })
 
-  it('bounds its memory by evicting the client whose last failure is oldest', () => {
+  it('limits memory use by evicting the client that failed least recently', () => {
     const { fail } = setUp()
     for (const client of ['192.0.2.1', '192.0.2.2']) {
       fail(client, 109)
@@ -69,7 +69,7 @@ describe('the limit on failed authentication attempts', () => {
     ['::ffff:192.0.2.1', '::ffff:192.0.2.2', false],
     ['192.0.2.1', '192.0.2.2', false],
     ['unknown', 'unknown', true],
-  ])('decides whether %s and %s count as the same client (%s)', (one, other, same) => {
+  ])('groups IP addresses into clients: %s and %s (same client: %s)', (one, other, same) => {
     const { fail } = setUp()
     fail(one, 109)
     expect(fail(other).status).toBe(same ? 429 : 401)

@@ -114,7 +114,7 @@ describe('an API key in the query string, with default settings', () => {
   const app = withApp(false)
 
   it.each([[{}], [{ Authorization: `Bearer ${secret}` }]])(
-    'is rejected with a 401 that names the setting (headers: %o)',
+    'is rejected with a 401 error that mentions EVENTS_KEY_IN_QUERY (headers: %o)',
     async (headers) => {
       const response = await app().http.get(`/feed/live?access_token=${secret}`).set(headers)
       expect([response.status, response.headers['www-authenticate'], response.headers['cache-control']]).toEqual([

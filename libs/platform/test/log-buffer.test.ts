@@ -43,7 +43,7 @@ describe.each(['ENOSPC', 'EAGAIN', 'EPIPE'])('after a write fails with %s', (cod
     expect(vi.getTimerCount()).toBe(0)
   })
 
-  it('does not drop a line logged after the destination recovers but before the next retry', () => {
+  it('does not drop a new line if the destination has recovered and the retry timer has not fired yet', () => {
     const { destination, log } = createDestination(code, 0)
     log('123456789')
 

@@ -18,7 +18,7 @@ it.each([
   expect(entry.err?.stack).toContain('logged-errors.test.ts')
 })
 
-it('logs the type and code of a cause', () => {
+it("logs the type and code of an error's cause", () => {
   const cause = Object.assign(new TypeError('Refused'), { code: 'ECONNREFUSED' })
   expect(logError(new Error('fetch failed', { cause })).err).toMatchObject({ cause: { type: 'TypeError', code: 'ECONNREFUSED' } })
 })

@@ -162,7 +162,7 @@ describe('metrics', () => {
     expect(text).toContain('test_lag_events 7')
   })
 
-  it('exports one line per label, and uses the latest gauge registered under a name', async () => {
+  it('exports one line per label value, and replaces a gauge when its name is registered again', async () => {
     const read = (value: number) => async () => [
       { labels: { part: 'one' }, value },
       { labels: { part: 'two' }, value: 0 },
@@ -228,13 +228,13 @@ describe('health checks', () => {
     expect([response.status, response.body.details.vendor]).toEqual([200, { reachable: false, status: 'up' }])
   })
 
-  it("includes a check's state at the top level of the response", async () => {
+  it("copies a health check's state field to the top level of the response", async () => {
     const check = () => Promise.resolve({ ok: false, detail: { state: 'held' } })
     const { response } = await ready(healthy, { name: 'drift', informational: true, check })
     expect([response.status, response.body]).toMatchObject([200, { status: 'ok', drift: 'held', details: { drift: { state: 'held' } } }])
   })
 
-  it('calls a check as a method, so that it can use `this`', async () => {
+  it("preserves `this` when calling a health check's method", async () => {
     class Check {
       readonly name = 'object'
       private readonly ok = true

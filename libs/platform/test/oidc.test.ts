@@ -149,12 +149,12 @@ describe('OIDC token verification', () => {
     expect(issuer.state.asked).toBe(1)
   })
 
-  it('does not trust the keys of a discovery document that names another issuer', async () => {
+  it('rejects the signing keys if the discovery document specifies a different issuer', async () => {
     issuer.state.speaksFor = 'https://id.example.org'
     await expect(oidc().verify(await issuer.token())).rejects.toMatchObject({ status: 503 })
   })
 
-  it('fetches the keys only once for many tokens', async () => {
+  it('fetches the signing keys only once when verifying many tokens', async () => {
     const verifier = oidc()
     const tokens = await Promise.all([1, 2, 3, 4, 5].map(() => issuer.token()))
     await Promise.all(tokens.map((token) => verifier.verify(token)))
@@ -178,7 +178,7 @@ describe('OIDC token verification', () => {
     })
 
     // A `kid` only has to be unique within one key set, so a later key may reuse it (RFC 7517, section 4.5).
-    it('accepts a rotated key that reuses its ID after 30 seconds, without refetching for every bad signature', async () => {
+    it('picks up a new signing key with the same key ID after 30 seconds, without refetching keys on every invalid signature', async () => {
       const verifier = oidc()
       const old = await issuer.token({ exp: soon() + 600 })
       expect(await verifier.verify(old)).toMatchObject({ id: 'ann' })
@@ -193,7 +193,7 @@ describe('OIDC token verification', () => {
       expect(issuer.state.asked).toBe(requestCount)
     })
 
-    it('fetches the keys at most once in 30 seconds for a flood of unknown key IDs', async () => {
+    it('fetches the keys at most once every 30 seconds, even if many tokens have unknown key IDs', async () => {
       const verifier = oidc()
       const flood = async () => {
         for (let i = 0; i < 50; i += 1) {

@@ -54,7 +54,7 @@ describe('problem details', () => {
   })
   afterAll(() => running.app.close())
 
-  it('sends exactly the fields and headers of the problem', async () => {
+  it('serializes a thrown Problem to the expected response body and headers', async () => {
     const response = await running.http.get('/fail/problem?Sign=the-sign')
     expect(response.status).toBe(409)
     expect(response.headers).toMatchObject({ 'retry-after': '3', location: '/v1/operations/op' })
@@ -150,7 +150,7 @@ describe('problem details', () => {
     [429, 'too-many-requests'],
     [502, 'internal-error'],
     [503, 'not-ready'],
-  ])('maps the framework status %i to %s', (statusCode, type) => {
+  ])('maps a framework error with status %i to the problem type %s', (statusCode, type) => {
     expect(toProblem({ statusCode, message: 'x' }).options.type).toBe(type)
     expect(toProblem(new HttpException('x', statusCode)).options.type).toBe(type)
   })
@@ -161,7 +161,7 @@ describe('problem types', () => {
   beforeAll(async () => void (running = await startApp()))
   afterAll(() => running.app.close())
 
-  it('explains each type at its URL, as JSON and as HTML', async () => {
+  it('serves a description of each type at its URL, as JSON and as HTML', async () => {
     for (const [slug, { status, title, meaning }] of Object.entries(problemTypes)) {
       const type = `/problems/${slug}`
       expect((await running.http.get(type)).body).toEqual({ type, status, title, meaning })

@@ -30,7 +30,7 @@ describe('the request limiter', () => {
     expect(again()).toEqual([429, 'too-many-requests'])
   })
 
-  it('responds with 503 once anonymous clients reach the total limit, and still admits authenticated clients', () => {
+  it('returns 503 to anonymous clients once they reach their combined limit, but still accepts authenticated clients', () => {
     const admit = createRequestLimiter({ perClient: 1, all: 2 })
     for (const ip of ['192.0.2.1', '2001:db8::1']) {
       void admit(from(ip), { raw: new EventEmitter() })

@@ -41,7 +41,7 @@ describe('missing or misspelled settings', () => {
     ['EVENTSTORE_URL', 'EVENT_STORE_URL'],
     ['EVENT_STORE', 'EVENT_STORE_URL'],
     ['EVENTS_KEY_IN_QUERRY', 'EVENTS_KEY_IN_QUERY'],
-  ])('reports %s and suggests %s', (name, suggestion) => {
+  ])('reports the misspelled variable %s and suggests %s', (name, suggestion) => {
     expect(findProblems({ ...env, [name]: 'x' })).toEqual({ [name]: expect.stringContaining(`Did you mean ${suggestion}?`) })
   })
 
@@ -51,7 +51,7 @@ describe('missing or misspelled settings', () => {
     'https://a.example/ https://b.example/',
     'https://a.example/,https://a.example/',
     'https://a:b@c.example/',
-  ])('rejects the forward URL %s', (url) => {
+  ])('rejects %s as a callback forwarding URL', (url) => {
     expect(findProblems({ ...env, LIVE_CALLBACK_FORWARD_URL: url })).toEqual({
       LIVE_CALLBACK_FORWARD_URL: expect.stringMatching(/^must be/),
     })
@@ -79,11 +79,11 @@ describe('missing or misspelled settings', () => {
     expect(isVendorConfigured({ [name]: 'x' })).toBe(true)
   })
 
-  it('allows the sandbox if the only vendor settings are limits', () => {
+  it('falls back to the sandbox if the rate limit and timeout are the only vendor settings', () => {
     expect(isVendorConfigured({ LIVE_RATE_LIMIT: '5', LIVE_TIMEOUT_MS: '500', LIVE_SECRET_KEY: ' ', PORT: '1' })).toBe(false)
   })
 
-  it('lists the vendor variables that are set if LIVE_BASE_URL is missing', () => {
+  it('lists the other vendor variables that are set when it reports a missing LIVE_BASE_URL', () => {
     const { LIVE_BASE_URL: _, ...rest } = env
     const { LIVE_BASE_URL: message } = findProblems({ ...rest, LIVE_BASEURL: 'https://vendor' })
     for (const name of ['LIVE_SDK_APP_ID', 'LIVE_ADMIN_ACCOUNT', 'LIVE_SECRET_KEY', 'LIVE_CALLBACK_TOKEN', 'LIVE_BASEURL']) {
@@ -106,7 +106,7 @@ describe('sandbox mode', () => {
     expect(Object.keys(findProblems({ ...env, SANDBOX: 'yes' }))).toEqual(['SANDBOX'])
   })
 
-  it('rejects EventStoreDB if the sandbox was started automatically', () => {
+  it('rejects an EventStoreDB URL if the sandbox was started automatically', () => {
     const beside = { ...env, ...esdb, LIVE_BASE_URL: 'http://127.0.0.1:3001' }
     expect(Object.keys(findProblems({ ...beside, SANDBOX: 'beside' }))).toEqual(['EVENT_STORE_URL'])
     expect(findProblems({ ...beside, SANDBOX: 'allow' })).toEqual({})
@@ -161,7 +161,7 @@ describe('.env file formats', () => {
   })
 
   it.each(['LIVE_BASE_URL: https://vendor', 'LIVE_BASE_URL https://vendor', 'export LIVE_BASE_URL', '  LIVE_BASE_URL'])(
-    'reports the line %s because it does not assign a value',
+    'reports an error for the line %s, which is not a valid assignment',
     (line) => {
       expect(() => read(Buffer.from(`PORT=1\n${line}\nHOST=::1\n`))).toThrow(/\n {2}LIVE_BASE_URL .*LIVE_BASE_URL=VALUE/)
     },

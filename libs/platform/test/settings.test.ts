@@ -161,7 +161,7 @@ describe('settings', () => {
     expect(findInvalidVariables({ LIVE_SECRET_KEY: ' ' })).toEqual(['LIVE_SECRET_KEY'])
   })
 
-  it('allows API keys in the query string with EVENTS_KEY_IN_QUERY=allow, and disables them if it is blank', () => {
+  it('allows API keys in the query string when EVENTS_KEY_IN_QUERY is "allow", but not when it is blank', () => {
     expect(loadSettings({ ...env, EVENTS_KEY_IN_QUERY: 'allow' }).keysInQuery).toBe(true)
     expect(loadSettings({ ...env, EVENTS_KEY_IN_QUERY: ' ' }).keysInQuery).toBe(false)
   })
@@ -195,14 +195,14 @@ describe('settings', () => {
     expect(['2001:db8::1', '::ffff:10.1.2.3', '::1'].map((ip) => allowed.check(ip, 'ipv6'))).toEqual([true, true, false])
   })
 
-  it('requires a shared signing key with EventStoreDB', () => {
+  it('requires AUDIT_SIGNING_KEY_FILE when the store is EventStoreDB', () => {
     const url = 'esdb+discover://admin:changeit@host:2113'
     expect(findInvalidVariables({ EVENT_STORE_URL: url })).toEqual(['AUDIT_SIGNING_KEY_FILE'])
     const { eventStore } = loadSettings({ ...env, EVENT_STORE_URL: url, AUDIT_SIGNING_KEY_FILE: 'key.pem' })
     expect(eventStore).toEqual({ kind: 'eventstoredb', connectionString: url })
   })
 
-  it('never includes a secret in an error or in the store description', () => {
+  it('never includes a secret in an error message or in the displayed event store URL', () => {
     const secret = 'hunter2-hunter2-hunter2'
     const names = ['EVENT_STORE_URL', 'LIVE_BASE_URL', 'LIVE_SDK_APP_ID', 'LIVE_CALLBACK_UNSIGNED', 'LIVE_CALLBACK_ALLOWED_IPS', 'PORT']
     const more = ['LIVE_CALLBACK_PATH_SECRET', 'LEDGER_ORIGIN', 'CORS_ORIGINS', 'LOG_LEVEL', 'OIDC_ISSUER', 'AUDIT_CHECKPOINT_SINK']

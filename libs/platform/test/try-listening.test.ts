@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { tryListening } from '#platform/settings'
 
-it.runIf(process.platform !== 'win32')('releases the socket after testing it', async () => {
+it.runIf(process.platform !== 'win32')('closes the socket after checking that the address is available', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'room-ledger-listen-'))
   onTestFinished(() => rm(directory, { recursive: true }))
   const address = { path: join(directory, 'socket') }

@@ -11,7 +11,7 @@ import { searchRoomAnomalies, type AnomalySearch } from './search-room.js'
 const scanLimits = { events: 20_000, rooms: 200 }
 const roomsPerPage = 100
 
-/** Where a scan resumes: after a room, or after one of the room's anomalies if `key` is set. */
+/** The point at which a scan resumes. It resumes after the given room or, if `key` is set, after that anomaly within the room. */
 interface ScanPosition {
   readonly roomId: string
   readonly key?: ScanKey
@@ -71,7 +71,7 @@ const scanRooms = async (
   return toPage()
 }
 
-/** Yields room IDs in order. If the cursor points into a room, that room comes first. */
+/** Yields room IDs in order. If the previous page ended partway through a room, that room comes first. */
 function* iterateRoomIds(roomIndex: Pick<RoomIndex, 'roomIds'>, from: ScanPosition | undefined): Generator<string> {
   if (from?.key) {
     yield from.roomId
@@ -96,8 +96,8 @@ export type AnomalyListPage = Page<Anomaly> & Partial<Pick<AnomaliesPage, 'total
  */
 export const createAnomalyLister = (store: EventStore, roomIndex: Pick<RoomIndex, 'roomIds' | 'listAnomalies'>) => {
   /**
-   * A room exists in the ledger if it has a room event or an anomaly. A room whose creation was requested but never happened has only an
-   * anomaly.
+   * Returns true if the room has at least one event or anomaly. Anomalies count because a room that was requested but never created has an
+   * anomaly and no room events.
    */
   const isKnownRoom = async (roomId: string): Promise<boolean> => {
     const page = roomIndex.listAnomalies({ roomId, limit: 1 })

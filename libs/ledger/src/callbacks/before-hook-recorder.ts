@@ -6,9 +6,9 @@ import type { EnvelopeContext } from '../envelope.js'
 import { toRawCallbackEvent, getRawCallbackStreamName, type PassthroughCallback, type BeforeHookResponse } from './raw-callback.js'
 
 const retryDelayMs = 1_000
-/** Limits memory use during a store outage. Measured in characters of JSON. */
+/** The maximum total size of the queued events, in characters of JSON. It limits memory use during a store outage. */
 const maxQueueSize = 32 * 1024 * 1024
-/** A longer response body is truncated, so that the event always fits in one append. */
+/** Response bodies longer than this are truncated, so that the event always fits in a single append. */
 const maxResponseLength = 64 * 1024
 
 interface QueuedHook {
@@ -25,7 +25,7 @@ interface QueuedHook {
  */
 export class BeforeHookRecorder {
   private readonly appendNew: AppendOnce
-  /** Used for retries. It checks for duplicates, which requires reading the whole stream on EventStoreDB. */
+  /** The append function for retries. It checks for duplicates, which requires reading the whole stream on EventStoreDB. */
   private readonly appendAgain: AppendOnce
   private readonly closing = new AbortController()
   private readonly queue = new Set<QueuedHook>()
@@ -42,7 +42,7 @@ export class BeforeHookRecorder {
     this.appendAgain = createAppendOnce(store)
   }
 
-  /** Queues the hook as a new event, even if an identical hook is already stored. */
+  /** Queues the callback to be stored as a new event, even if an identical callback is already stored. */
   record(hook: PassthroughCallback, { status, body }: BeforeHookResponse): void {
     const response = { status, body: body.slice(0, maxResponseLength).toWellFormed() }
     const event = toRawCallbackEvent(this.stamp, { ...hook, occurrence: randomUUID(), response })
@@ -56,7 +56,7 @@ export class BeforeHookRecorder {
     this.draining ??= this.drain()
   }
 
-  /** Makes a last attempt to store the queued hooks, and logs how many are lost. */
+  /** Makes a final attempt to store the queued callbacks, and logs how many could not be stored. */
   async close(timeoutMs: number): Promise<void> {
     this.closing.abort()
     await Promise.race([this.draining, sleep(timeoutMs, undefined, { ref: false })])
@@ -66,7 +66,7 @@ export class BeforeHookRecorder {
   }
 
   private async drain(): Promise<void> {
-    // Yield so that the HTTP response is sent first, and so that hooks that arrive together share one commit.
+    // Yield to the event loop, so that the HTTP response is sent first and callbacks that arrive together are stored in one commit.
     await nextTurn()
     while (this.queue.size > 0) {
       const isLastAttempt = this.closing.signal.aborted
@@ -108,6 +108,6 @@ export class BeforeHookRecorder {
   }
 
   private logLoss(count: number, reason: string, err?: unknown): void {
-    this.logger.error({ count, err }, `${count} before-hooks got a response but were not stored: ${reason}`)
+    this.logger.error({ count, err }, `${count} approval callbacks (before-hooks) were handled but could not be stored: ${reason}`)
   }
 }

@@ -5,7 +5,7 @@ import { hasLogFields, extractLoggedCallback, type LoggedCallback } from './log-
 
 /** The maximum number of characters in `command`, `clientIp`, and `optPlatform`. */
 const maxFieldLength = 1_000
-/** The same limit that applies to the body of a live callback. */
+/** Imported callbacks have the same body size limit as callbacks received over HTTP. */
 const maxBodyBytes = 256 * 1024
 
 /** A line that cannot be imported. The reason names the invalid field and its limit. It never includes the field's value. */

@@ -17,7 +17,7 @@ export interface LoggedCallback {
 
 type Members = readonly (readonly [name: string, value: string])[]
 
-/** The maximum nesting depth. It is more than enough for a proxy log inside a container log inside a log shipper's record. */
+/** How deep to search for a callback in nested JSON. This allows for several wrappers, such as a proxy, a container, and a log shipper. */
 const maxDepth = 6
 
 /**
@@ -47,7 +47,7 @@ export const extractLoggedCallback = (line: string, depth = 0): LoggedCallback |
     if (!inner.includes('{')) {
       continue
     }
-    // A body without a command is accepted if the URL specifies the command.
+    // If the URL specifies the callback command, the body does not have to repeat it.
     const isBody = context.command !== undefined && /body$/i.test(name) && isJsonObject(inner)
     const found = extractLoggedCallback(inner, depth + 1) ?? (isBody ? { body: inner } : undefined)
     if (found) {

@@ -70,7 +70,7 @@ export const createQuarantine = (store: EventStore, receive: CallbackReceiver['r
       // For an imported callback, `recordedAt` is the time of the import and cannot serve as the receipt time.
       const receivedAt = callback.receivedAt ?? (callback.receivedFrom === importSource ? undefined : recordedAt)
       const response = event.data['response'] as BeforeHookResponse | undefined
-      // Omit the HTTP request so that the callback is not forwarded twice. Forwarding already uses the quarantined event.
+      // Omit the HTTP request so that the callback is not forwarded again. The original quarantined event already triggers forwarding.
       const receipt = await receive({ ...callback, receivedAt, request: undefined, occurrence: eventId, response })
       if (receipt.kind === 'quarantined' || receipt.kind === 'refused') {
         return { refused: 'still-not-recognised', why: receipt.why }

@@ -3,12 +3,12 @@ import { cloudRecordingChangedCommand, type ParsedCallback } from '#live-engine'
 import { deriveId, createSalt, type EnvelopeContext } from '../envelope.js'
 import { allowlistedCallbackStreamPrefix, quarantinePrefix } from '../streams.js'
 
-/** The HTTP response that was sent to the vendor for a before-hook callback. */
+/** The HTTP response to a before-hook, which is a callback that the vendor sends before it performs an action. */
 export type BeforeHookResponse = { readonly status: number; readonly body: string }
 
 /** Extra data for a before-hook callback. These callbacks have no ID or timestamp, so two separate calls can have identical content. */
 export interface BeforeHookDetails {
-  /** Distinguishes before-hooks with identical content. A hook is a duplicate only if both its content and this value match. */
+  /** Distinguishes separate callbacks that have identical content. A callback is a duplicate only if this value matches too. */
   readonly occurrence?: string | undefined
   readonly response?: BeforeHookResponse | undefined
 }

@@ -31,8 +31,8 @@ export type CallbackReceipt =
   | { readonly kind: 'quarantined' | 'refused'; readonly why: string }
 
 /**
- * A callback as received. The `BeforeHookDetails` fields are ignored unless it is a before-hook. A before-hook without an `occurrence` is
- * always stored as a new event.
+ * A callback as it was received. The `BeforeHookDetails` fields apply only to before-hooks (callbacks that precede an action). A
+ * before-hook without an `occurrence` value is never deduplicated.
  */
 export type IncomingCallback = RawCallback & BeforeHookDetails
 
@@ -144,7 +144,7 @@ const recordFacts = async (
       return { events: events.flat(), result: new Map(newFacts.map((fact, index) => [fact, events[index]!])) }
     },
     {
-      // The event is stored exactly once, and it does not matter which instance wrote it.
+      // There is no need to check which instance wrote the event, because it is stored only once either way.
       verifyAuthor: false,
       // A newly created room usually has no stream yet.
       isNew: facts[0]!.fact.type === 'RoomCreated',
@@ -180,7 +180,8 @@ const findRecentDuplicates = async (
   if (hasEvent) {
     return new Set(facts.filter(({ id }) => hasEvent(stream, id)))
   }
-  // An event is never stored much earlier than its `occurredAt`, so the backward search can stop at that time.
+  // An event cannot have been stored much earlier than it occurred, so stop searching backward at the earliest `occurredAt`, minus an
+  // allowance for clock skew.
   const since = Math.min(...facts.map(({ occurredAt }) => Date.parse(occurredAt))) - maxVendorClockLeadMs
   const missing = new Set(facts.map(({ id }) => id))
   for await (const { id, metadata } of store.readStream(stream, { direction: 'backwards', limit: maxReadBack })) {

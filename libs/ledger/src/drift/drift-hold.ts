@@ -3,8 +3,8 @@ import type { Requester } from '#room'
 
 const driftStream = 'drift'
 /**
- * Limits the room IDs per mass-deletion hold, to keep the event below EventStoreDB's 1 MB limit. Any remaining rooms go into a new hold
- * after the current one is resolved.
+ * The maximum number of rooms in one mass deletion that awaits approval. It keeps the event below EventStoreDB's 1 MB limit. Any remaining
+ * rooms are submitted for approval after an administrator has decided on the current ones.
  */
 export const maxRoomsPerMassDeletion = 5_000
 /**
@@ -33,9 +33,9 @@ export interface MissingRoomFindings {
  */
 export interface DriftScanState {
   readonly state: 'running' | 'held' | 'accepted'
-  /** The latest mass-deletion hold, or null if there has never been one. */
+  /** Details of the most recent pause caused by too many missing rooms, or null if the scan has never been paused. */
   readonly hold: (MissingRoomFindings & { readonly since: string }) | null
-  /** The administrator's decision on the latest mass-deletion hold, or null if there is no decision yet. */
+  /** Whether the administrator approved or discarded the latest mass deletion, or null if there is no decision yet. */
   readonly decision: { readonly decision: MassDeletionDecision; readonly at: string; readonly by: JsonObject } | null
 }
 
@@ -84,7 +84,7 @@ export const createMassDeletionHold = (store: EventStore, now: () => string) => 
     /** @throws StoreUnavailable */
     read: async (): Promise<DriftScanState> => applyExpiry((await aggregate.load(driftStream)).state),
     /**
-     * Starts a mass-deletion hold. Returns false if another instance has already started one.
+     * Pauses the drift scan until an administrator reviews the missing rooms. Returns false if another instance has already paused it.
      * @throws StoreUnavailable
      */
     hold: ({ roomIds, looked }: Omit<MissingRoomFindings, 'missing'>): Promise<boolean> => {
@@ -100,7 +100,7 @@ export const createMassDeletionHold = (store: EventStore, now: () => string) => 
     decide: (decision: MassDeletionDecision, by: Requester, since?: string): Promise<boolean> =>
       transition('held', 'DriftDecided', { decision, by: { ...by } }, since),
     /**
-     * Changes the state from `accepted` back to `running`.
+     * Returns the drift scan to the `running` state after an approved mass deletion has been applied.
      * @throws StoreUnavailable
      */
     resume: (): Promise<boolean> => transition('accepted', 'DriftResumed', {}),

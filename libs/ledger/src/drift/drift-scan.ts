@@ -6,8 +6,8 @@ import { reconcileInBackground, type BackgroundReconciliationDeps } from '../rec
 import type { MassDeletionGuard } from './mass-deletion-guard.js'
 
 /**
- * Same as `decideObservation`, but returns no events if the only differences are empty fields that no callback has ever reported. Those
- * differences do not indicate a missed callback, and would otherwise produce a spurious event for every healthy room.
+ * Works like `decideObservation`, but ignores the result if the only differences are empty fields that no callback has ever reported. Such
+ * fields do not indicate a missed callback, and would otherwise produce a spurious event for every healthy room.
  */
 const decideDrift = (state: RoomState, observation: Observation): readonly DecidedEvent[] => {
   const knownInfo = state.life?.info ?? {}
@@ -44,14 +44,14 @@ const defaultPauses = {
   /** The first backoff delay while the vendor or the store is unavailable. It doubles up to `max`. */
   first: 1_000,
   max: 60_000,
-  /** The minimum time between the starts of two passes over all rooms. It matters when there are few rooms. */
+  /** The minimum time from the start of one full scan to the start of the next. It matters only when there are few rooms. */
   round: 1_000,
-  /** The interval for polling whether the scan is still on hold. */
+  /** How often to check whether a paused scan can resume. */
   held: 1_000,
 }
 /**
- * The rooms checked per second while an administrator is waiting for results. It also caps the tenfold rate increase that applies while
- * missing rooms await confirmation.
+ * The scan rate, in rooms per second, while an administrator is waiting for results. The scan also runs ten times faster than usual while
+ * it confirms that rooms are missing, but that increase is capped at this rate.
  */
 const maxBoostedRate = 100
 /** The maximum number of rooms checked concurrently. Concurrency lets the scan maintain its configured rate when the vendor is slow. */
@@ -127,7 +127,7 @@ export const createDriftScan = (deps: DriftScanDeps) => {
     failures = 0
   }
 
-  /** Returns the next room to check, or undefined at the end of a pass over all rooms. */
+  /** Returns the next room to check, or undefined when the current scan has covered all rooms. */
   const nextRoom = (): string | undefined => {
     if (!hasStarted) {
       lastRoomId = deps.randomActiveRoom()
@@ -141,7 +141,7 @@ export const createDriftScan = (deps: DriftScanDeps) => {
   }
 
   const endRound = async (signal: AbortSignal): Promise<void> => {
-    // Wait for the pending room checks before ending this pass.
+    // Wait for the pending room checks before ending the current scan.
     await Promise.all(inFlight)
     deletionGuard.endRound()
     if (roundStartedAt !== undefined) {
@@ -169,7 +169,7 @@ export const createDriftScan = (deps: DriftScanDeps) => {
     }
     if (deletionGuard.isAcceptanceComplete()) {
       await Promise.all(inFlight)
-      // Check for completion again, because a vendor request that got no response may have requeued its room.
+      // Test again whether all approved rooms have been rechecked, because a room is requeued if the vendor does not respond.
       if (deletionGuard.isAcceptanceComplete()) {
         await deletionGuard.resume()
       }
@@ -216,7 +216,7 @@ export const createDriftScan = (deps: DriftScanDeps) => {
       await scan.stop()
       await Promise.all(inFlight)
     },
-    /** Returns the duration of the last complete pass over all rooms in milliseconds, or undefined before the first pass ends. */
+    /** Returns how long the last full scan took, in milliseconds, or undefined if no scan has finished yet. */
     lastRoundMs: (): number | undefined => roundMs,
   }
 }

@@ -1,11 +1,14 @@
 import { maxRoomsPerMassDeletion, type MassDeletionHold, type DriftScanState, type MissingRoomFindings } from './drift-hold.js'
 import { createMissingRoomTracker, missingRoomThreshold } from './missing-rooms.js'
 
-/** The cache lifetime for each status of the mass-deletion hold. The status is always reloaded before a room is marked as destroyed. */
+/** How long to cache the drift scan's state, depending on that state. It is always reloaded before a room is marked as destroyed. */
 const refreshIntervalMs = { running: 10_000, accepted: 1_000, held: 1_000 }
-/** The time limit for collecting all missing rooms (a "survey"), so that an administrator can review them together. */
+/** The maximum time to spend looking for more missing rooms before pausing, so that an administrator can review them all at once. */
 const maxSurveyMs = 60_000
-/** Collecting all missing rooms takes two passes of the drift scan, because the current pass has already gone past some rooms. */
+/**
+ * Finding all missing rooms requires finishing the current scan and running one more, because the current scan has already passed some
+ * rooms.
+ */
 const roundsToSurvey = 2
 
 /**

@@ -15,7 +15,7 @@ export const createMissingRoomTracker = () => {
   const unconfirmed = new Set<string>()
   let missingCount = 0
   let checksSinceFirstMissing = 0
-  /** True if there have been unconfirmed missing rooms ever since the current scan pass started. */
+  /** True if the set of unconfirmed missing rooms was not empty when the current scan started, and has not been emptied since. */
   let hadUnconfirmedAtRoundStart = false
   let hasCheckedAllRooms = false
 
@@ -52,7 +52,7 @@ export const createMissingRoomTracker = () => {
     },
     /** Returns true if so many rooms are missing that an administrator must approve their deletion. */
     areTooMany: (): boolean => missingCount > missingRoomThreshold && missingCount > checks.size * maxMissingShare,
-    /** The missing rooms that are not confirmed yet, in the order in which they were found. */
+    /** The rooms that are missing at the vendor but not yet confirmed as destroyed, in the order in which they were detected. */
     unconfirmed: unconfirmed as ReadonlySet<string>,
     countChecked: (): number => checks.size,
     /**

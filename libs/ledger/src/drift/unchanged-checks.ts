@@ -3,8 +3,8 @@ import { LRUCache } from 'lru-cache'
 import type { Observation, UnchangedRoomObservation } from '#room'
 
 /**
- * Each entry takes a few hundred bytes. Eviction is safe. If a change to that room is later found without a callback, its time is just
- * known less precisely.
+ * The maximum number of cached rooms, at a few hundred bytes each. Evicting a room is safe. It only widens the time range that is reported
+ * if reconciliation later finds a change to that room.
  */
 const maxRooms = 100_000
 

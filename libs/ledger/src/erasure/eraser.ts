@@ -28,7 +28,7 @@ const reservedFields = new Set(
     /\s+/,
   ),
 )
-/** Fields whose nested keys can also contain user data: a room's metadata entries, and the names of streams with pending deliveries. */
+/** Fields that hold objects whose keys can contain user data. `entries` is keyed by room metadata key, and `lanes` by stream name. */
 const fieldsWithUserKeys = new Set(['entries', 'lanes'])
 /** Removes the reason and the note, because free text can identify a person without using the account name. */
 const withoutFreeText = ({ reason: _reason, ...data }: JsonObject): JsonObject => ('note' in data ? { ...data, note: '' } : data)
@@ -62,7 +62,7 @@ export const createEraser = ({ erasureId, account, alias }: Erasure, ids = new M
         return replaced === decoded ? part : encodeURIComponent(replaced)
       })
       .join('/')
-  /** Changes only the part after the stream's category. In `room-live_ann`, that is the room ID `live_ann`. */
+  /** Replaces the account in a stream name, but only after the first dash. For example, only `live_ann` is searched in `room-live_ann`. */
   const replaceInStreamName = (stream: string): string => {
     const start = stream.indexOf('-') + 1
     return start === 0 ? stream : stream.slice(0, start) + replaceInText(stream.slice(start))
@@ -78,7 +78,7 @@ export const createEraser = ({ erasureId, account, alias }: Erasure, ids = new M
       if (!isFreeText && reservedFields.has(fieldName)) {
         return value
       }
-      // The `from` field of a consumer holds a cursor, which contains a room ID.
+      // `from` usually holds an account, but for a feed consumer it holds a cursor. The room ID in that cursor may contain the account.
       if (!isFreeText && accountFields.test(fieldName)) {
         return value === account ? alias : (rewriteCursor(value, replaceWord) ?? value)
       }
@@ -90,7 +90,7 @@ export const createEraser = ({ erasureId, account, alias }: Erasure, ids = new M
     if (Array.isArray(value)) {
       return value.map((item: Json) => replaceInJson(item, fieldName, ids, isFreeText))
     }
-    // In an object with `kind` and `id`, the ID names a credential or a person.
+    // An object with `kind` and `id` identifies a credential or a person, so treat its `id` as an account field.
     const isActor = 'kind' in value && 'id' in value
     return Object.fromEntries(
       Object.entries(value).map(([field, inner]) => [
@@ -108,7 +108,7 @@ export const createEraser = ({ erasureId, account, alias }: Erasure, ids = new M
       (request !== undefined && containsAccount({ ...request }))
     )
   }
-  /** A pre-filter that takes a tenth of the time of the full check. Most events do not contain the account in any form. */
+  /** Quickly rules out events that cannot contain the account, which is true of most events. It is ten times faster than a full search. */
   const mayNameAccount = ({ stream, type, data, metadata }: RecordedEvent): boolean => {
     if (!needsNoEscaping || type === 'SubjectErased' || !isAuditedStream(merkleTreeStreams, stream)) {
       return true

@@ -8,8 +8,8 @@ import { rewriteWithRetry } from './rewrite-with-retry.js'
  */
 export const erasureJournalStream = 'erasing'
 /**
- * An event is added to this stream whenever an erasure is resumed. It is a separate stream because aliases are numbered by their revision
- * in `erasing`.
+ * The stream that gets a marker event whenever an erasure is resumed. The markers cannot go in the journal stream, because its revisions
+ * are used to number the aliases of erased accounts.
  */
 const resumedStream = 'resumedErasures'
 
@@ -46,7 +46,7 @@ export class ErasureJournal {
     this.#now = now
   }
 
-  /** Oldest first. */
+  /** Returns the unfinished erasures, oldest first. */
   async listPending(): Promise<readonly PendingErasure[]> {
     const events = await this.#read()
     return events.filter(({ data }) => 'account' in data).map(toPending)
@@ -61,19 +61,20 @@ export class ErasureJournal {
         return toPending(existing)
       }
       const event = createNonRoomEvent('ErasureBegun', { erasureId, account, reason, by: { ...by } }, this.#now())
-      // With an expected revision, an append that timed out and arrives late cannot begin a second erasure.
+      // Pass the expected revision, so that a timed-out append that reaches the store late cannot start a second erasure.
       await this.#store.append(erasureJournalStream, [event], events.at(-1)?.revision ?? 'noStream')
     }
   }
 
   /**
-   * Appends a marker, because the last event of the log cannot be rewritten and may name the account.
+   * Appends a marker event to the log. The store cannot rewrite the log's last event, so this ensures that the last event does not contain
+   * the account.
    * @returns the position of the marker
    */
   async markResumed(erasureId: string): Promise<bigint> {
     const result = await this.#store.append(resumedStream, [createNonRoomEvent('ErasureResumed', { erasureId }, this.#now())], 'any')
     if (!result.ok) {
-      throw new Error(`The append to ${resumedStream} was rejected, although it expected no revision.`)
+      throw new Error(`The append to ${resumedStream} was rejected even though no expected revision was specified.`)
     }
     return result.position
   }

@@ -11,7 +11,10 @@ const maxEventsPerRecord = 500
 /** Returns the ID of the erasure that redacted the event, or undefined if it was not redacted. */
 export const getErasureId = ({ metadata }: RecordedEvent): unknown => (metadata['erasure'] as JsonObject | undefined)?.['id']
 
-/** Builds `metadata.erasure` for a redacted event. It carries the original commitment, so the event's Merkle leaf does not change. */
+/**
+ * Builds `metadata.erasure` for a redacted event. It includes the salted hash of the original content, so the event's Merkle leaf does not
+ * change.
+ */
 export const createErasureMetadata = (erasureId: string, before: RecordedEvent): JsonObject => {
   const { commitment } = JSON.parse(toMerkleLeaf(before).leaf) as { readonly commitment: string }
   // The erasure record contains a hash of the redacted event. If the event is erased again, this random nonce is replaced. The old hash

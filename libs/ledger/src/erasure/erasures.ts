@@ -32,9 +32,9 @@ export interface AccountErasureServiceDeps {
   readonly stamp: EnvelopeContext
   /** The read-model databases. The account must be removed from them as well as from the log. */
   readonly derivedFiles: readonly Pick<Projector, 'rewrite' | 'rebuild' | 'compact'>[]
-  /** Loads a function that returns an event's feed cursor. */
+  /** Loads the function that converts an event to its cursor in the event feed. */
   readonly loadCursorEncoder: () => Promise<(event: RecordedEvent) => string>
-  /** Must drop every cache of events. Called after events were rewritten, or may have been. */
+  /** Called whenever stored events may have been rewritten. It must clear every cache that holds events. */
   readonly onRewritten: () => void
   /**
    * Runs the task with event deliveries paused, because they could write cached room IDs back into the log. Default: nothing is paused.
@@ -81,8 +81,9 @@ export const createAccountErasureService = (deps: AccountErasureServiceDeps) => 
   /** The changes made so far by each unfinished erasure that this process began, by erasure ID. */
   const changesInProgress = new Map<string, ErasureChanges>()
   /**
-   * Erasures whose client has not received a successful response, keyed by account. A repeated request uses this cache to find its erasure
-   * after the account has been removed from the journal. A retry uses it to start an erasure that was never written to the journal.
+   * Erasure requests that have not had a successful response yet, keyed by account. If the client repeats a request, this cache identifies
+   * the erasure even after the account has been removed from the journal. Background retries also use it to start erasures that could not
+   * be written to the journal.
    */
   const unconfirmed = new LRUCache<string, ErasureRequest & { readonly erasureId: string }>({
     max: 1_000,
@@ -96,7 +97,7 @@ export const createAccountErasureService = (deps: AccountErasureServiceDeps) => 
   const read = (stream: string): Promise<RecordedEvent[]> => Array.fromAsync(store.readStream(stream))
   const metadataOf = (by: string) => ({ ...createActionMetadata(by, stamp.now), sdkAppId: stamp.sdkAppId })
 
-  /** Deliveries stay paused across failed attempts, because their progress may refer to rooms that are already renamed. */
+  /** Pauses event deliveries. They stay paused if an erasure attempt fails, because their saved progress may still use old room IDs. */
   const pauseDeliveries = async (): Promise<void> => {
     if (endPause) {
       return
@@ -152,7 +153,7 @@ export const createAccountErasureService = (deps: AccountErasureServiceDeps) => 
   const find = async (erasureId: string): Promise<RecordedErasure | undefined> =>
     (await list()).find((erasure) => erasure.erasureId === erasureId)
 
-  /** Writes the `SubjectErased` events of the given streams, and then the erasure's own record. */
+  /** Appends `SubjectErased` events for the given streams, and then stores a summary of the whole erasure. */
   const recordErasure = async (pending: PendingErasure, streams: Iterable<string>): Promise<void> => {
     const { erasureId, by } = pending
     let rooms = 0
@@ -301,7 +302,7 @@ export const createAccountErasureService = (deps: AccountErasureServiceDeps) => 
   })
 
   return {
-    /** Returns true if any account has been erased. In that case, an unknown account or room may have been erased. */
+    /** Returns true if any account has ever been erased. If so, an erasure may be the reason why an account or room cannot be found. */
     isAnyRecorded: (): boolean => isAnyRecorded,
     /**
      * Lists all erasures, oldest first.

@@ -3,7 +3,7 @@ import { rewriteCursor, maskEventIdsInCursor, type EventStore, type JsonObject, 
 
 /** The streams in which consumers and webhooks store their cursors. */
 const progressStreamPrefixes = ['feedConsumer', 'webhook']
-/** Matches the first character of base64-encoded hexadecimal text, which is how a legacy cursor starts. */
+/** Matches the first character of a legacy cursor. These cursors start with a hex digit, which base64 encodes as one of these letters. */
 const legacyCursorStart = /^[M-OYZ]/
 
 const maskLegacyCursor = (text: string): string =>

@@ -30,12 +30,12 @@ export interface RetentionStatus {
 }
 
 const dayMs = 24 * 3_600_000
-/** Milliseconds between two checks for shutdown. */
+/** How often to check for shutdown while waiting, in milliseconds. */
 const pollIntervalMs = 500
 /** The number of expired rooms to process in one batch. */
 const batchSize = 200
 
-/** Redacts an event of an expired room. Only the time at which it was stored and its Merkle leaf remain. */
+/** Redacts an event that belongs to an expired room. The redacted event keeps only its storage time and its Merkle leaf. */
 const toEmptiedEvent = (erasureId: string, stream: string, event: RecordedEvent): RecordedEvent => ({
   ...event,
   stream,
@@ -63,7 +63,10 @@ export const createRetentionService = (deps: RetentionDeps) => {
     return life?.status === 'destroyed' && life.updatedAt < before && !operations.some(isOperationOpen) ? events : []
   }
 
-  /** Returns the rooms that have really expired. The room index is not enough, because it may lag and it ignores open operations. */
+  /**
+   * Returns the rooms that are confirmed to have expired. The room index alone is unreliable, because it may lag and it ignores pending
+   * operations.
+   */
   const filterExpired = async (roomIds: readonly string[], before: string): Promise<readonly string[]> => {
     const expiredIds: string[] = []
     for (const roomId of roomIds) {
@@ -107,7 +110,10 @@ export const createRetentionService = (deps: RetentionDeps) => {
     unfinishedBatchId = undefined
   }
 
-  /** Finds interrupted retention batches. Such a batch has redacted more events than its erasure records list. */
+  /**
+   * Finds retention batches that were interrupted. A batch was interrupted if some of its redacted events are not listed in an erasure
+   * record.
+   */
   const findUnrecordedBatches = async (): Promise<Set<string>> => {
     const markers = await Array.fromAsync(store.readStream(erasureJournalStream))
     if (!markers.some(({ type }) => type === 'RoomsEmptied')) {
@@ -212,7 +218,7 @@ export const createRetentionService = (deps: RetentionDeps) => {
     },
     onError: (error) => {
       nextRunInMs = backoff.next()
-      logger.error({ err: error }, `Could not empty all rooms older than RETENTION_DAYS. Retrying in ${nextRunInMs / 1000} s`)
+      logger.error({ err: error }, `Could not remove the data of all rooms older than RETENTION_DAYS. Retrying in ${nextRunInMs / 1000} s`)
     },
   })
   return {

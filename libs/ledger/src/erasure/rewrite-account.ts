@@ -29,7 +29,7 @@ interface RewriteOptions {
 }
 
 /**
- * Redacts the idempotency key claims of erased requests. Each claim contains a hash of its request, which could be used to guess the
+ * Redacts the idempotency records of erased requests. Each record contains a hash of the request, which could be used to guess the
  * account.
  */
 const redactClaims = async (store: EventStore, erasedEvents: readonly RecordedEvent[]): Promise<void> => {
@@ -82,8 +82,7 @@ export const replaceAccountInStreams = async (
     changes.streams.add(currentName)
     currentNames.add(currentName)
     if (currentName.startsWith(roomStreamPrefix)) {
-      // Reread the stream, because an earlier attempt may have rewritten its events but failed before redacting their idempotency key
-      // claims.
+      // Reread the stream, because an earlier attempt may have rewritten its events but failed before redacting their idempotency records.
       const erasedEvents = (await read(currentName)).filter((event) => getErasureId(event) === pending.erasureId)
       await redactClaims(store, erasedEvents)
     }

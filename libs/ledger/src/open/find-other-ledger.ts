@@ -19,7 +19,7 @@ export const findOtherLedger = async (settings: LedgerSettings): Promise<Setting
   const storesInDataDir = (existsSync(dataDir) ? readdirSync(dataDir) : []).map((name) => resolve(dataDir, name)).filter(isSqliteEventStore)
   for (const path of new Set([...storesInDataDir, resolve(legacyLedgerPath)])) {
     const identity = isSqliteEventStore(path) ? await readIdentityAt(path, settings) : undefined
-    // A sandbox ledger outside `DATA_DIR` is left over from a trial and holds no real rooms.
+    // Ignore a sandbox ledger outside `DATA_DIR`. It is left over from trying out the service and contains no real rooms.
     if (!identity || findVendorAppMismatch(identity, settings) || (identity.isSandbox && !storesInDataDir.includes(path))) {
       continue
     }
@@ -43,7 +43,10 @@ const toSettingProblem = (eventStore: Settings['eventStore'], message: string): 
   message: `names no ledger yet (${describeEventStore(eventStore)}), but ${message}`,
 })
 
-/** A ledger that cannot be read, for example in a read-only directory, may be the intended one, so it is treated as a match. */
+/**
+ * Reads the identity of the ledger at a path. If the ledger is unreadable, for example in a read-only directory, this assumes that it
+ * belongs to the configured application, because it may be the ledger that the user meant to open.
+ */
 const readIdentityAt = async (path: string, { live }: LedgerSettings) => {
   try {
     const log = openSqliteEventLog(path)

@@ -16,7 +16,8 @@ import { openStore, type OpenedStore, type OpenStoreOptions } from './open-store
  */
 export const openLedger = async (settings: Settings, logger: Logger, onWaiting?: OpenStoreOptions['onWaiting']): Promise<OpenedStore> => {
   const { eventStore } = settings
-  // Opening creates a missing file, so check first. If only the `-head` file is left, the store itself reports the loss.
+  // Opening the store creates the database file if it is missing, so look for another ledger first. If the database is gone but its
+  // `-head` file remains, the store reports the data loss itself.
   if (eventStore.kind === 'sqlite' && !existsSync(eventStore.path) && !existsSync(`${eventStore.path}-head`)) {
     await assertNoOtherLedger(settings)
   }
@@ -54,7 +55,7 @@ export const withStoreSettingHint = (error: unknown): unknown => (error instance
 
 const prefixWithSetting = (error: Error): Error => new Error(`EVENT_STORE_URL: ${error.message}`, { cause: error })
 
-/** Returns true if the driver rejected the connection string, or if none of its hosts resolves. For a cluster, one host is enough. */
+/** Returns true if the driver rejected the connection string, or if DNS lookup fails for every host in it. */
 const isInvalidStoreUrl = async (eventStore: EventStoreSettings, { name }: Error): Promise<boolean> => {
   if (eventStore.kind === 'sqlite') {
     return false

@@ -50,7 +50,7 @@ export const openStore = async (
         if (!rewritten.isIn(`room${stream.slice(stream.indexOf('-'))}`)) {
           return serverProjections.readEmitted(stream, options)
         }
-        // After another rewrite, replace the embedded projections, because their cache holds the old events.
+        // If events have been rewritten again, recreate the in-process projections, because they have cached the old events.
         if (rewrittenUpTo !== rewritten.upTo()) {
           embedded = createEmbeddedProjections(store, projectionDefinitions)
           rewrittenUpTo = rewritten.upTo()

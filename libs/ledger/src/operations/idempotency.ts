@@ -8,16 +8,17 @@ export const deriveOperationId = (requestedBy: Requester, key: string): string =
   deriveId('operation', requestedBy.kind, requestedBy.id, key)
 
 /**
- * An erasure replaces the request hash in an idempotency key claim with this value. Reusing the key then returns the redacted operation.
+ * The placeholder for the request hash of an idempotency key after an account erasure. A request that reuses the key then gets the
+ * redacted operation.
  */
 export const erasedRequestHash = 'erased'
 
-/** Returns the name of the stream that stores an operation's idempotency key claim. */
+/** Returns the name of the stream that records the use of an operation's idempotency key. */
 export const getIdempotencyStreamName = (operationId: string): string => `idempotency-${operationId}`
 
 /**
- * Finds an operation's idempotency key claim, if there is one. `roomId` is set only after an erasure, which may have changed the room's
- * ID.
+ * Finds the record of an operation's idempotency key, if there is one. `roomId` is set only after an account erasure, which may have
+ * changed the room's ID.
  */
 export const findIdempotencyKeyClaim = async (
   store: EventStore,

@@ -12,7 +12,10 @@ import { callVendorAndRecordOutcome, type VendorCallDeps, type VendorCall } from
 const maxCommandsPerRoom = 100
 const retryAfterMs = 1000
 
-/** The vendor rate-limits each API separately. A slot is reserved first, so that a throttled request is never stored. */
+/**
+ * The vendor API that each operation calls. Each API has its own rate limit, which is applied first so that a throttled request is never
+ * stored.
+ */
 const rateLimitedApis: Readonly<Record<OperationKind, WriteCommand>> = {
   'create-room': 'createRoom',
   'update-room': 'updateRoomInfo',

@@ -42,14 +42,14 @@ export const buildOwnerPage = (
 }
 
 /**
- * The maximum number of stream segments with uncertain ownership times to read separately. If there are more, the whole stream is read
- * instead.
+ * Stream segments in which the time of an owner change is uncertain are read one by one, up to this limit. Above the limit, the whole
+ * stream is read instead.
  */
 const maxUncertainRanges = 20
 
 /**
- * Returns the same page as `buildOwnerPage` without loading the whole room. It reads only the stream segments that are on the page or that
- * contain uncertain ownership times.
+ * Returns the same page as `buildOwnerPage` without loading the whole room. It reads only the stream segments that the page covers, plus
+ * those in which the time of an owner change is uncertain.
  */
 export const readOwnerPage = async (
   reader: RoomReader<OwnerTrailEntry>,
@@ -115,7 +115,10 @@ const buildTrail = ({ from, to, room, entries, lifecycle }: LoadedSegment<OwnerT
   return { from, to, items: items.map((item): AttributedItem => ({ ...item, ...findRequest(item.operationId) })), gaps, notes }
 }
 
-/** @param remaining are the items after the previous page */
+/**
+ * Builds a page of the ownership history.
+ * @param remaining are the items that follow the previous page
+ */
 const toPage = (roomId: string, trails: readonly Trail[], remaining: readonly AttributedItem[], limit: number): OwnersPage => {
   const pageItems = remaining.slice(0, limit)
   const last = pageItems.at(-1)
@@ -139,7 +142,7 @@ const findStartIndex = (items: readonly OwnerTrailItem[], room: RoomState, curso
   if (cursorKey) {
     return items.findIndex(({ revision, link }) => revision === cursorKey[0] && link === cursorKey[1]) + 1 || undefined
   }
-  // Cursors from release 965de60 contain the event ID and the link. Cursors from 9db1f1e contain only the event ID.
+  // Support older cursor formats. Release 965de60 encoded the event ID and the `link` field, and release 9db1f1e only the event ID.
   const [eventId, link]: readonly (string | undefined)[] =
     decodeListCursor(cursor, ['text', 'text']) ?? decodeListCursor(cursor, ['text']) ?? []
   const startIndex = items.findIndex((item) => item.eventId === eventId && (link === undefined || item.link === link)) + 1

@@ -12,8 +12,8 @@ const maxFacts = 50_000
 type OwnershipsQuery = AsOf & PageRequest
 
 /**
- * `certain` is set only if the query has an `at` time. It is false if the ownership's start or end time is imprecise, so that it may not
- * include `at`.
+ * A period during which an account owned a room. `certain` is set only if the query has an `at` time. It is false if the period's start or
+ * end is too imprecise to tell whether the period includes that time.
  */
 export type OwnershipAsOf = Ownership & { readonly certain?: boolean }
 

@@ -2,7 +2,7 @@ import { LRUCache } from 'lru-cache'
 import { SerializedJson } from '#formats'
 import { isRefusal, type Refusal } from '../refusal.js'
 
-/** The total size of all cached pages. */
+/** The maximum total size of all cached pages, in characters. */
 const maxCharacters = 8 * 1024 * 1024
 
 interface CachedPage {
@@ -10,7 +10,7 @@ interface CachedPage {
   readonly page: SerializedJson<unknown>
 }
 
-/** Caches each page until its source changes, because dashboards request the same pages repeatedly. */
+/** Caches each page of results until the underlying data changes, because dashboards request the same pages repeatedly. */
 export const createPageCache = () => {
   const loadsInFlight = new Map<string, Promise<unknown>>()
   const pages = new LRUCache<string, CachedPage>({

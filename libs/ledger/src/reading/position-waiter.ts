@@ -19,7 +19,7 @@ type ReadModel = 'ledger' | 'roomIndex'
 export const maxCatchUpWaitMs = 5000
 /** How long a read without `minPosition` waits for this instance's own writes. */
 const ownWritesWaitMs = 500
-/** The interval for polling the log for a position. */
+/** How often to check whether the event log has reached the requested position. */
 const pollIntervalMs = 50
 
 /**

@@ -50,8 +50,8 @@ export const readProjectedEntries = async <Entry extends ProjectedEntry>(
 }
 
 /**
- * Waits until the projection has processed the room's newest fact (state change event). Entries are emitted in stream order, so only the
- * last entry has to be checked.
+ * Waits until the projection has processed the room's latest state change. Entries are emitted in stream order, so only the last entry has
+ * to be checked.
  */
 const waitForLastFact = async (projections: ProjectionReader, stream: string, { factRevision }: RoomState): Promise<boolean> => {
   const deadline = performance.now() + maxCatchUpWaitMs

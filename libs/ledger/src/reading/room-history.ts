@@ -20,7 +20,7 @@ export interface HistoryQuery extends AsOf, PageRequest {
 /** Reads a page of a room's history in the order in which it was stored. Loads only the part of the stream that the page needs. */
 export const readHistoryPage = async (reader: RoomReader<HistoryFact>, roomId: string, query: HistoryQuery) => {
   const { order, limit, cursor } = query
-  // Cursors from release 9db1f1e contain a second number.
+  // Also accept cursors from release 9db1f1e, which contain a second number after the revision.
   const cursorKey = cursor === undefined ? undefined : (decodeListCursor(cursor, ['count']) ?? decodeListCursor(cursor, ['count', 'count']))
   if (cursor !== undefined && !cursorKey) {
     return { refused: 'bad-cursor' } satisfies Refusal
@@ -66,10 +66,10 @@ type Entry = ReturnType<typeof readHistory>[number] | ReturnType<typeof toCallEn
 const isVisibleAsOf = ({ metadata }: RoomEvent, asOf: AsOf): boolean =>
   matchesKnownAtFilter(metadata.recordedAt, asOf) && matchesOccurredAtFilter(metadata.occurredAt, asOf)
 
-/** Converts a request or an outcome to a history entry. */
+/** Converts an event that records an API request or its outcome to a history entry. */
 const toCallEntry = ({ id, type, revision, data, metadata: { occurredAt, timeSource, recordedAt, source, actor } }: RoomEvent) => ({
   revision,
-  // A room can be destroyed and created again. When a request is made, it is not yet known which incarnation it will affect.
+  // A room can be destroyed and created again. A request is stored before it is known which of these lifetimes it will affect.
   life: null,
   eventId: id,
   type,

@@ -20,8 +20,8 @@ export interface RoomReaderDeps {
 }
 
 /**
- * A segment of a room's stream with its projected entries. It covers one or more consecutive incarnations of the room (creation to
- * destruction).
+ * A segment of a room's stream, with its projected entries. It covers one or more consecutive lifetimes of the room, each from creation to
+ * destruction.
  */
 export interface LoadedSegment<Entry> extends RoomSegment {
   /** The room state built from only this segment's events. */
@@ -35,7 +35,7 @@ type SegmentRange = Omit<SegmentRequest, 'before'>
 
 /** Reads only the segments of a room that a response needs. */
 export interface RoomReader<Entry> {
-  /** The revision of the room's newest fact (state change event). */
+  /** The stream revision of the room's latest state change event. */
   readonly lastFactRevision: number
   read(range: SegmentRange): Promise<LoadedSegment<Entry> | Refusal>
   readAll(): Promise<LoadedSegment<Entry> | Refusal>
@@ -83,7 +83,7 @@ export const openRoomReader = async <Entry extends ProjectedEntry>(
   }
 
   const isIndexBehind = factRevision > indexedRevision
-  // An event that is not indexed yet may have arrived out of order, so ignore any split points that are later than its timestamp.
+  // An event that is not indexed yet may have arrived out of order, so do not split the stream at any point later than its timestamp.
   const [earliestUnindexed] = isIndexBehind ? (await ledger.loadSegment(roomId, indexedRevision + 1)).room.facts : []
   const before = earliestUnindexed?.metadata.occurredAt ?? afterAllTimes
   return {
@@ -108,7 +108,10 @@ export const openRoomReader = async <Entry extends ProjectedEntry>(
   }
 }
 
-/** Returns true if the segment starts where the index says, and contains every request that its events refer to. */
+/**
+ * Returns true if the segment can be used on its own. It must start at the indexed position and include every API request that its events
+ * refer to.
+ */
 const isSelfContained = ({ facts, calls, operations }: RoomState, from: SplitPoint | undefined): boolean => {
   const [first] = facts
   if (from && (first?.type !== 'RoomCreated' || first.metadata.occurredAt !== from.createdAt)) {

@@ -22,7 +22,7 @@ const expectsCallback = (operation: Operation, life: Life | undefined): boolean 
 }
 
 interface OperationReconcilerDeps extends ResolveOperationDeps, Pick<RoomIndex, 'openOperations' | 'roomsToReconcile'> {
-  /** Milliseconds to wait for the callback of an accepted operation. */
+  /** How long to wait for a confirming callback after the vendor accepts an operation, in milliseconds. */
   readonly confirmationMs: number
   /** Milliseconds to wait before checking an accepted operation with the vendor, if no callback is expected to confirm it. */
   readonly promptMs: number
@@ -52,7 +52,7 @@ const retryBackoff = { initialMs: 500, maxMs: 30_000 }
  */
 interface Progress {
   readonly status: string
-  /** When this process first saw the current status. */
+  /** When this process first saw the operation in its current status. */
   readonly seenAt: number
   /**
    * When reconciliation first showed that an accepted command had no effect. This is not persisted, so both reconciliation checks are
@@ -103,7 +103,8 @@ export const createOperationReconciler = (deps: OperationReconcilerDeps) => {
       return retryAt
     }
     const { roomId, status, answeredAt, requestedAt } = operation
-    // The wall clock may have been adjusted since the timestamp was stored. Cap the start time at when this process first saw the status.
+    // Start the wait no later than when this process first saw the operation's status, in case the system clock has been adjusted since
+    // the timestamp was stored.
     const afterWaiting = (waitMs: number): number =>
       Math.min(performance.now() + Date.parse(answeredAt ?? requestedAt) - Date.now(), seenAt) + waitMs
     // The second reconciliation check always waits for the full confirmation timeout, even if the first one ran early.

@@ -7,9 +7,9 @@ import { createDriftScan, type DriftCheckResult } from '../drift/drift-scan.js'
 import type { RoomReconciliationDeps } from './reconcile-room.js'
 import { createOperationReconciler } from './operation-reconciler.js'
 
-/** The vendor's own timeout is 3 s (trtc 63398). After that, it no longer carries out the call. */
+/** The vendor times out an API call after 3 seconds and does not execute it after that (TRTC documentation, page 63398). */
 const vendorTimeoutMs = 3000
-/** The delay before checking an operation with the vendor when no callback is expected. It leaves time for a callback to arrive anyway. */
+/** How long to wait before checking an operation with the vendor when no callback is expected, in case one arrives after all. */
 const promptMs = 200
 /** The drift scan skips a room for at most this long after its latest event, to give further callbacks time to arrive. */
 const maxQuietMs = 3_000
@@ -18,7 +18,7 @@ export interface ReconcilerDeps extends RoomReconciliationDeps {
   readonly store: EventStore
   readonly roomIndex: Pick<RoomIndex, 'openOperations' | 'roomsToReconcile' | 'activeRooms' | 'randomActiveRoom'>
   readonly isImporting: () => Promise<boolean>
-  /** Milliseconds that a callback may take to confirm an operation. */
+  /** How long to wait for a callback to confirm an operation, in milliseconds. */
   readonly confirmationTimeoutMs: number
   /** The longest that a vendor call can take in milliseconds, including time in the queue. */
   readonly maxCallMs: number
@@ -39,7 +39,7 @@ export const createReconciler = (deps: ReconcilerDeps) => {
   const deletionGuard = createMassDeletionGuard(driftHold, ({ missing, looked }) =>
     logger.error(
       { missing, checked: looked },
-      `${missing} of ${looked} rooms are missing at the vendor, so none is recorded as gone. Check that LIVE_BASE_URL and LIVE_SDK_APP_ID name the right application, then decide with POST /v1/drift`,
+      `${missing} of ${looked} rooms are missing at the vendor, so the drift scan has paused without marking them as destroyed. Check that LIVE_BASE_URL and LIVE_SDK_APP_ID point to the right application, then accept or discard the deletion with POST /v1/drift`,
     ),
   )
   // Background reconciliation calls the vendor at low priority, because no client is waiting for it.

@@ -15,7 +15,7 @@ import { deriveId } from '../envelope.js'
 import { observeRoom, type BackgroundReconciliationDeps } from './reconcile-room.js'
 
 export interface ResolveOperationDeps extends BackgroundReconciliationDeps {
-  /** How long the vendor may still execute a call that got no clear response, in milliseconds. */
+  /** How long after an inconclusive call the vendor might still execute it, in milliseconds. */
   readonly graceMs: number
 }
 

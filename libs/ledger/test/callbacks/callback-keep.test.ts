@@ -6,7 +6,7 @@ const names = ['Live.CallbackAfterMemberStateChanged', 'Live.CallbackMemberState
 
 describe('LIVE_CALLBACK_KEEP', () => {
   it.each(names.flatMap((setting) => names.map((sent) => [setting, sent] as const)))(
-    'with LIVE_CALLBACK_KEEP=%s, stores a %s callback once under the canonical name',
+    'when set to %s, stores a repeated %s callback only once, under its canonical command name',
     async (setting, sent) => {
       const store = createMemoryStore()
       const { receive } = createTestReceiver(store, { keep: [setting] })
@@ -24,7 +24,7 @@ describe('LIVE_CALLBACK_KEEP', () => {
 
   const recordingNames = ['Live.CallbackAfterCloudRecordingChanged', 'Follow.CallbackAfterCloudRecordingChanged']
   it.each(recordingNames.flatMap((setting) => recordingNames.map((bodyCommand) => [setting, bodyCommand] as const)))(
-    'with LIVE_CALLBACK_KEEP=%s, stores a %s callback once, whichever alias the URL uses',
+    'when set to %s, deduplicates a %s callback even if the URL uses an alias of its command name',
     async (setting, bodyCommand) => {
       const store = createMemoryStore()
       const { receive } = createTestReceiver(store, { keep: [setting] })
@@ -39,7 +39,7 @@ describe('LIVE_CALLBACK_KEEP', () => {
 
   // The vendor added recording callbacks in March 2026 (tc 647/64413), and is likely to add others.
   it.each(['Live.CallbackAfterCloudRecordingChanged', 'Live.CallbackAfterWhatIsYetToCome', 'Call.CallbackAfterRecordChanged'])(
-    'stores the allowlisted command %s even if it is unrecognized, and quarantines a near match',
+    'stores callbacks for the allowlisted command %s, but quarantines a command with a similar name',
     async (command) => {
       const store = createMemoryStore()
       const { receive } = createTestReceiver(store, { keep: [command] })

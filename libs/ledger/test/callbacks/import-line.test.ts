@@ -52,7 +52,7 @@ describe('parseImportLine', () => {
     expect(found).toEqual({ command: ofQuery.command, clientIp: undefined, optPlatform: undefined, receivedAt: undefined, ...more })
   })
 
-  it('accepts a line in the native format unchanged', () => {
+  it('preserves the fields of a line that is already in the import format', () => {
     expect(parseImportLine(json({ body, receivedAt, ...ofQuery }), now)).toEqual({ receivedFrom: 'import', body, receivedAt, ...ofQuery })
   })
 
@@ -77,7 +77,7 @@ describe('parseImportLine', () => {
     expect(parseImportLine(line, now)).toEqual({ why: expect.stringMatching(why) })
   })
 
-  it('finds a callback nested six levels deep, but not seven', () => {
+  it('searches for a callback at most six levels deep in nested JSON', () => {
     const within = (records: number): string => (records === 0 ? body : `{"record":${within(records - 1)}}`)
     expect(parseImportLine(within(6), now)).toMatchObject({ body })
     expect(parseImportLine(within(7), now)).toEqual({ why: expect.stringMatching(/contains no callback/) })

@@ -72,7 +72,7 @@ describe('replaying a quarantined callback', () => {
     expect(fact!.metadata).toMatchObject({ occurredAt: yesterday, timeSource: 'received', claimedAt })
   })
 
-  it('does not use the import time for an imported callback that has no timestamp', async () => {
+  it('fails for an imported callback without a timestamp instead of using the time of the import', async () => {
     const { store, quarantine } = setUp()
     await seedQuarantine(store, update({}), command, 'import')
     expect(await quarantine.replay(eventId, 'operator')).toEqual({
@@ -90,7 +90,7 @@ describe('replaying a quarantined callback', () => {
   it.each([
     ['whose URL and body name different commands', 'Live.CallbackAfterDestroyRoom', '{"CallbackCommand":"Live.CallbackAfterSomethingNew"}'],
     ['whose URL names no command', undefined, '{"CallbackCommand":"Live.CallbackAfterSomethingNew"}'],
-  ])('leaves the quarantine unchanged for an unknown callback %s', async (_what, command, body) => {
+  ])('fails and leaves the quarantine unchanged for an unrecognized callback %s', async (_what, command, body) => {
     const { quarantine, send, listed } = setUp()
     expect(await send(command, body)).toMatchObject({ kind: 'quarantined' })
     const before = await listed()

@@ -36,14 +36,14 @@ describe('the page cache', () => {
 })
 
 describe('clearing the page cache', () => {
-  it('reloads a page whose version has not changed', async () => {
+  it('forces a page to be reloaded even if its source data has the same version', async () => {
     const pages = createPageCache()
     await pages.getOrLoad([], 1, async () => ({ owner: 'ann' }))
     pages.clear()
     expect(await pages.getOrLoad([], 1, async () => ({ owner: 'carla' }))).toEqual({ text: '{"owner":"carla"}' })
   })
 
-  it('discards the result of a load that was in flight', async () => {
+  it('discards a page that was still loading when the cache was cleared', async () => {
     const pages = createPageCache()
     const slowRead = Promise.withResolvers<{ owner: string }>()
     const reads = [slowRead.promise]

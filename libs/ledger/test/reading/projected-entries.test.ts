@@ -47,7 +47,7 @@ describe.concurrent('readProjectedEntries', () => {
     ['no entries, as after its output was deleted', () => []],
     ['only the first entries, as during a rebuild', (all) => all.slice(0, 3)],
     ['only the last entries, as in a truncated stream', (all) => all.slice(2)],
-  ])('returns not-caught-up instead of a partial list when the projection has %s', async ([, emitted], { expect }) => {
+  ])('returns a not-caught-up error instead of a partial list when the projection has %s', async ([, emitted], { expect }) => {
     expect(await readWithProjection(emitted)).toBe('not-caught-up')
   })
 

@@ -49,7 +49,7 @@ export const openApiKeys = (file: string, options?: KeysFileOptions) => {
       }
       return match?.credential
     },
-    /** Returns the current key with this ID. Sessions call this method, so it counts as a use of the key. */
+    /** Returns the key with this ID and updates its last-used time, because browser sessions authenticate through this method. */
     findById: (id: string): ApiKey | undefined => {
       const key = keys.find(({ credential }) => credential.id === id)
       if (key) {

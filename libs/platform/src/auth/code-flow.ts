@@ -63,7 +63,8 @@ export const createCodeFlow = ({ issuer, audience, client }: CodeFlowOptions) =>
       const url = openid.buildAuthorizationUrl(configuration, {
         redirect_uri: redirectUri,
         scope: `openid ${client.scope}`,
-        // Some issuers create a token for an API only if the request names that API. The others ignore this parameter.
+        // Some issuers issue an access token for an API only if the request specifies that API as the audience. Others ignore this
+        // parameter.
         audience,
         state: secrets.state,
         nonce: secrets.nonce,

@@ -68,7 +68,7 @@ export const createCredentialResolver = (
       }
       const missing = new Problem({
         type: 'unauthorized',
-        detail: 'Authentication is required. Send an API key or a token in the header Authorization: Bearer.',
+        detail: 'Authentication is required. Send an API key or a token in the Authorization: Bearer header.',
       })
       // A missing credential does not count as a failed attempt, because health probes and signed-out browsers never send one.
       throw authorization === undefined ? missing : limiter.recordFailure(client, missing)
@@ -101,5 +101,5 @@ const keyInQueryDisabledProblem = (): Problem =>
   new Problem({
     type: 'unauthorized',
     detail:
-      'Credentials in the query are disabled, because URLs end up in logs. Use the Authorization header, or set EVENTS_KEY_IN_QUERY=allow.',
+      'Credentials in the query string are disabled, because URLs end up in logs. Use the Authorization header, or set EVENTS_KEY_IN_QUERY=allow.',
   })

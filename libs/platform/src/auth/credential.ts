@@ -1,8 +1,8 @@
-/** `metrics:read` grants access only to `/metrics`, and only if METRICS_SCOPE is set to it. */
+/** All permission scopes. `metrics:read` grants access only to `/metrics`, and applies only if METRICS_SCOPE is `metrics:read`. */
 export const scopes = ['rooms:read', 'rooms:command', 'events:read', 'audit:read', 'admin', 'metrics:read'] as const
 export type Scope = (typeof scopes)[number]
 
-/** An array requires all of its scopes. `oneOf` requires at least one. */
+/** The scopes that a route requires. With an array, the credential needs all of them. With `oneOf`, it needs at least one. */
 export type RequiredScopes = readonly Scope[] | { readonly oneOf: readonly [Scope, ...Scope[]] }
 /** A route is either public or restricted to credentials with the required scopes. */
 export type RouteAccess = 'public' | RequiredScopes

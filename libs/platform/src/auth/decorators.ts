@@ -8,7 +8,7 @@ import { RouteFlags } from './route-options.js'
 export const Public = () => RouteFlags({ access: 'public' })
 
 /**
- * Requires all of these scopes. No scope implies another.
+ * Requires the credential to have all of the given scopes. Scopes are independent: having one never grants another.
  * @example @RequireScopes('rooms:read') @Get() list() {}
  */
 export const RequireScopes = (...required: readonly [Scope, ...Scope[]]) =>
@@ -33,7 +33,7 @@ export const AllowKeyInQuery = () =>
       required: false,
       type: String,
       description:
-        'The API key or token, instead of the `Authorization` header. The response is 401 unless `EVENTS_KEY_IN_QUERY` is set to `allow`.',
+        'An API key or token, as an alternative to the `Authorization` header. It is rejected with 401 unless `EVENTS_KEY_IN_QUERY` is set to `allow`.',
     }),
   )
 

@@ -23,7 +23,7 @@ export interface GuardRoutesOptions {
   readonly docs?: Scope | undefined
   /** Looks up the session of a request that has no other credential. */
   readonly session?: (request: AuthenticatedRequest) => Credential | undefined
-  /** Admission control. Awaited before a request is handled or rejected, except on `unbounded` routes. */
+  /** Applies concurrency limits. It is awaited before a request is handled or rejected, except on routes marked `unbounded`. */
   readonly admit?: (request: AuthenticatedRequest, reply: FastifyReply) => Promise<void> | void
   /** Awaited after admission control, if the request has a valid credential. */
   readonly onIdentified?: (() => Promise<void>) | undefined

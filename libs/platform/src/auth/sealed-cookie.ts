@@ -55,7 +55,7 @@ export const createSealedCookie = <Value>({ name, sameSite, secret, publicUrl }:
   const prefix = basePath === '' ? '__Host-' : '__Secure-'
   const getCookieName = (request: FastifyRequest): string => (isSecure(request) ? prefix + name : name)
 
-  /** Uses the root path if the browser bypassed the proxy, because its requests then do not include the base path. */
+  /** Returns the cookie's `Path` attribute. This is `/` if the browser bypassed the proxy, because its URLs then lack the base path. */
   const getCookiePath = ({ headers: { origin } }: FastifyRequest): string =>
     basePath === '' || (origin !== undefined && origin !== new URL(publicUrl!).origin) ? '/' : basePath
 

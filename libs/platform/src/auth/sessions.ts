@@ -46,7 +46,7 @@ export const createSessionManager = ({ secret, apiKeys, oidc, publicUrl }: Sessi
   const revokedSessions = new LRUCache<string, true>({ maxSize: maxRevokedSessions, sizeCalculation: () => 1 })
   const trustedIssuer = JSON.stringify([oidc?.issuer, oidc?.audience])
 
-  /** The fingerprint changes when the key gets a new secret. It is undefined if the key no longer exists. */
+  /** Returns a fingerprint of an API key that changes whenever the key's secret does, or undefined if the key no longer exists. */
   const getKeyFingerprint = (id: string): string | undefined => {
     const key = apiKeys?.findById(id)
     return key && hash('sha256', key.sha256)
@@ -85,14 +85,16 @@ export const createSessionManager = ({ secret, apiKeys, oidc, publicUrl }: Sessi
         return undefined
       }
       const session = find(request)
-      // This does not count as a failed attempt. Browsers keep sending cookies automatically, and a cookie cannot be guessed.
+      // An invalid session does not count as a failed authentication attempt. Browsers resend cookies automatically, and a valid cookie
+      // cannot be guessed.
       if (!session) {
         throw new Problem({ type: 'unauthorized', detail: 'The session has ended. Sign in again.' })
       }
       if (!safeMethods.includes(request.method) && classifyOrigin(request, publicUrl) !== 'same-origin') {
         throw new Problem({
           type: 'forbidden',
-          detail: 'Cross-site request blocked. Writes with a session cookie need a same-origin Origin or Sec-Fetch-Site header.',
+          detail:
+            'Cross-site request blocked. A write request that uses a session cookie must have an Origin or Sec-Fetch-Site header showing that it is same-origin.',
         })
       }
       return session
@@ -103,7 +105,10 @@ export const createSessionManager = ({ secret, apiKeys, oidc, publicUrl }: Sessi
      */
     rejectCrossSite: (request: FastifyRequest): void => {
       if (classifyOrigin(request, publicUrl) === 'cross-origin') {
-        throw new Problem({ type: 'forbidden', detail: "Cross-site request blocked. Sign in and out from this service's own pages." })
+        throw new Problem({
+          type: 'forbidden',
+          detail: "Cross-site request blocked. You can sign in or out only from this service's own pages.",
+        })
       }
     },
     begin: (request: FastifyRequest, reply: FastifyReply, credential: Credential): Session => {

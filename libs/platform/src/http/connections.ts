@@ -60,7 +60,7 @@ export const createConnectionManager = (limits: SlowReaderLimits = {}) => {
     /** Pass this function to `new FastifyAdapter({ serverFactory })`. */
     serverFactory: (listener: RequestListener, options: FastifyServerOptions): Server => {
       const { http, requestTimeout, keepAliveTimeout, connectionTimeout } = options as FastifyServerOptions & { http?: object }
-      // Node must not reject a missing `Host` header itself, because that request would not be tracked.
+      // Disable Node's own `Host` header check, because the requests that it rejects would bypass connection tracking.
       const server = createServer({ ...http, requestTimeout, keepAliveTimeout, requireHostHeader: false }, listener)
       server.setTimeout(connectionTimeout)
       trackConnections(server)
@@ -120,7 +120,7 @@ const parseOneRequestAtATime = (socket: Socket, connection: Connection): void =>
         return
       }
       const { request, unparsedBodyBytes } = connection
-      // Node also pauses the socket if a body is consumed slowly.
+      // Stop parsing once a request is complete, or if Node has paused the socket because the body is being consumed slowly.
       if (request?.complete || socket.isPaused()) {
         break
       }
@@ -145,7 +145,7 @@ const lineFeed = 0x0a
 
 /** Finds the end of the next empty line. Both the headers and a chunked body end with an empty line. */
 const findSliceEnd = (chunk: Buffer, start: number): number => {
-  // The delimiter may have started in the previous chunk.
+  // The empty line may have started at the end of the previous chunk.
   for (let index = start; index < 3; index += 1) {
     if (chunk[index] === lineFeed) {
       return index + 1

@@ -10,7 +10,7 @@ import { toRedactedPath } from './paths.js'
 import { getSecurityHeaders } from './security-headers.js'
 
 const headersTimeoutMs = 5_000
-/** Long enough to upload the largest allowed body at 26 KB/s. */
+/** The time limit for receiving a request. It is long enough to upload the largest allowed body at 26 KB/s. */
 const requestTimeoutMs = 10_000
 /** The timeout for a connection with no traffic in either direction. It exceeds the longest time that a request can wait for a response. */
 const idleTimeoutMs = 120_000
@@ -27,7 +27,7 @@ export const fastifyOptions = {
   http: {
     maxHeaderSize: 16 * 1024,
     headersTimeout: headersTimeoutMs,
-    // The timeouts close connections that trickle in one byte at a time. By default, Node enforces them only every 30 seconds.
+    // Check the timeouts every second instead of Node's default 30 seconds, to promptly disconnect clients that send data very slowly.
     connectionsCheckingInterval: 1_000,
     // Disable Node's check of the `Host` header, because its 400 is not problem+json. `registerRequestChecks` checks the header instead.
     requireHostHeader: false,

@@ -63,7 +63,7 @@ const checkToken = (level: Level, token: string, isKey: boolean): string | undef
   return /^[-\d]/.test(token) && !isSafeNumber(token) ? 'is a number that would lose digits. Send it as a string' : undefined
 }
 
-/** Returns a message if the key is not allowed. */
+/** Records an object key. Returns an error message if the key is not allowed. */
 const addKey = (level: Level, key: string): string | undefined => {
   level.key = key
   if (level.keys?.has(key)) {

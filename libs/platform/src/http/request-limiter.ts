@@ -3,7 +3,7 @@ import type { AuthenticatedRequest } from '../auth/decorators.js'
 import { Problem } from '../problems/problem.js'
 import { toRateLimitKey } from './ip-addresses.js'
 
-/** The time budget for starting requests in one event loop iteration (a round). */
+/** The time budget for starting new requests in each iteration of the event loop. */
 const defaultRoundMs = 2
 const maxBatchSize = 32
 
@@ -40,7 +40,7 @@ export const createFairScheduler = (roundMs = defaultRoundMs): ((client: string)
         scheduleRound()
       }
     })
-    // This runs in the same round, after the batch has finished all of its synchronous work.
+    // This callback runs in the same event loop iteration, after the batch of requests has finished its synchronous work.
     setImmediate(() => {
       const fittingCount = Math.floor((startedCount * roundMs) / (performance.now() - startedAt))
       batchSize = Math.min(fittingCount || 1, Math.max(batchSize, 2 * startedCount), maxBatchSize)

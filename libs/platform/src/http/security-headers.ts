@@ -14,7 +14,7 @@ const apiDocsPolicy = {
   connectSrc: ["'self'"],
 }
 
-/** The console uses no inline code and contacts no other host. This also blocks rooms' cover images, which are hosted elsewhere. */
+/** The web console's content security policy. It blocks inline code and other hosts, including externally hosted room cover images. */
 const consolePolicy = {
   ...denyAllPolicy,
   scriptSrc: ["'self'"],
@@ -46,7 +46,7 @@ const buildHeaders = (directives: typeof denyAllPolicy): Readonly<Record<string,
 
 const defaultHeaders = buildHeaders(denyAllPolicy)
 const apiDocsHeaders = buildHeaders(apiDocsPolicy)
-/** Replaces the default headers for the console's pages and assets. */
+/** The security headers for the web console's pages and assets. They replace the default headers. */
 export const consoleHeaders = { ...buildHeaders(consolePolicy), 'referrer-policy': 'same-origin' }
 
 /** @param route Omit it for a response that Fastify sends before a route is matched. */

@@ -5,7 +5,7 @@ import { invalidFieldProblem, Problem } from '../problems/problem.js'
 import { isPrototypeKey } from './prototype-keys.js'
 
 const maxCachedQueriesPerDto = 200
-/** The longest query to cache, measured in characters after it is serialized to JSON. */
+/** Queries are cached only up to this length, measured in characters of JSON. */
 const maxCachedQueryLength = 500
 
 /**
@@ -88,7 +88,10 @@ class StrictValidationPipe extends ValidationPipe {
 /** A DTO with no required fields can declare `static readonly isOptional = true`, which lets clients omit the body. */
 const isOptional = (type: ArgumentMetadata['metatype']): boolean => (type as { readonly isOptional?: boolean }).isOptional === true
 
-/** Blank values of these parameters are not dropped. Ignoring a blank cursor would hide a client bug and restart from the beginning. */
+/**
+ * The parameters whose blank values are validated instead of ignored. Ignoring a blank cursor would hide a client bug and restart
+ * pagination from the beginning.
+ */
 const positionParameters = new Set(['after', 'cursor', 'lastEventId', 'minPosition'])
 
 const isBlank = (value: unknown): boolean => typeof value === 'string' && value.trim() === ''

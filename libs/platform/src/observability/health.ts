@@ -42,7 +42,7 @@ export class HealthController {
   }
 
   @Get('ready')
-  @ApiOperation({ summary: 'Check whether the service is ready, with the health of each component' })
+  @ApiOperation({ summary: 'Get service readiness and the health of each component' })
   async getReadiness(): Promise<HealthCheckResult & Readonly<Record<string, unknown>>> {
     try {
       const result = await this.health.check(this.checks.map((check) => () => this.runCheck(check)))

@@ -15,7 +15,7 @@ const duration = registerHistogram(
 
 const debugLevelResponses = new WeakSet<object>()
 
-/** Logs this response at `debug` even if it is a 5xx. Use it for mass rejections that are logged as a single count instead. */
+/** Logs this response at `debug` level even if it is a 5xx. Use it for high-volume rejections whose total is logged separately. */
 export const logAtDebugLevel = (response: ServerResponse): void => void debugLevelResponses.add(response)
 
 /**

@@ -15,7 +15,7 @@ export const problemTypes = {
     'Room not found at the vendor',
     'The vendor reports that the room does not exist or was destroyed (100004).',
   ),
-  'room-not-known-at': define(404, 'Room not known at that time', 'The requested time is before the first recorded fact about the room.'),
+  'room-not-known-at': define(404, 'Room not known at that time', "The requested time is before the room's first recorded event."),
   'method-not-allowed': define(
     405,
     'Method not allowed',
@@ -46,7 +46,7 @@ export const problemTypes = {
   'not-as-requested': define(
     409,
     'Change not applied',
-    "The vendor's response was inconclusive, and the room does not show the requested change.",
+    "The vendor's response was inconclusive, and a later check of the room found that the change was not applied.",
   ),
   'cursor-of-another-ledger': define(
     409,
@@ -73,12 +73,12 @@ export const problemTypes = {
   'account-in-use': define(
     409,
     'Account in use',
-    "The account owns an active room, appears in an active room's ID, or is named in an unfinished operation, so the next callback would record it again. Transfer or destroy those rooms first.",
+    "The account owns an active room, appears in an active room's ID, or is named in an unfinished operation. It cannot be erased, because the next callback would store it again. Transfer or destroy those rooms first.",
   ),
   'drift-not-held': define(
     409,
     'Drift scan not on hold',
-    'The drift scan is not on hold, or a decision has already been made. See `GET /v1/drift`.',
+    'The drift scan is not waiting for an administrator to review missing rooms, or the review is already complete. See `GET /v1/drift`.',
   ),
   'ledger-inconsistent': define(
     409,
@@ -97,7 +97,7 @@ export const problemTypes = {
   'still-not-recognised': define(
     422,
     'Callback still not recognized',
-    'The current version of the service does not recognize the callback either, so it stays in quarantine.',
+    'The callback was replayed, but the service still does not recognize it, so it stays in quarantine.',
   ),
   'vendor-refused-parameters': define(422, 'Parameters rejected by the vendor', "See `vendor` for the vendor's error code and message."),
   'too-many-requests': define(
@@ -148,12 +148,12 @@ export const problemTypes = {
   'forward-target-unreachable': define(
     502,
     'Forward target unreachable',
-    'The first target in `LIVE_CALLBACK_FORWARD_URL` sent no valid response to a before-hook. The hook is not retried.',
+    'The first target in `LIVE_CALLBACK_FORWARD_URL` did not send a valid response to an approval callback (before-hook). The callback is not retried.',
   ),
   'forward-target-timeout': define(
     504,
     'Forward target timed out',
-    'The first target in `LIVE_CALLBACK_FORWARD_URL` did not respond to a before-hook within 1.9 s. The hook is not retried.',
+    'The first target in `LIVE_CALLBACK_FORWARD_URL` did not respond to an approval callback (before-hook) within 1.9 s. The callback is not retried.',
   ),
   'not-caught-up': define(
     503,
@@ -169,7 +169,7 @@ export const problemTypes = {
   'vendor-away': define(
     503,
     'Vendor unavailable',
-    'Recent calls to the vendor failed, so this one was not attempted. Nothing was written. Retry after `Retry-After` seconds.',
+    'Recent calls to the vendor failed, so this request was not sent to the vendor. Nothing was written. Retry after `Retry-After` seconds.',
   ),
   overloaded: define(
     503,

@@ -3,7 +3,7 @@ export type EventStoreSettings =
   /** The connection string contains a password, so pass it only to the driver. */
   | { readonly kind: 'eventstoredb'; readonly connectionString: string }
 
-/** The error text that goes after the variable or flag name. It omits the invalid value, which may contain a password. */
+/** The error message to print after the name of the variable or flag. It omits the invalid value, which may contain a password. */
 export const invalidEventStoreUrlMessage =
   'must be sqlite:PATH, or an EventStoreDB connection string such as esdb://user:password@host:2113?tls=true'
 

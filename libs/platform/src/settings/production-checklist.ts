@@ -49,7 +49,7 @@ export const buildProductionChecklist = (settings: Settings): readonly Checklist
     ],
     'callback-path-secret': [
       live.callbackPathSecret !== undefined,
-      'LIVE_CALLBACK_PATH_SECRET is not set, so a leaked signature can be reused for a minute',
+      'LIVE_CALLBACK_PATH_SECRET is not set, so anyone who obtains a callback signature can reuse it for up to a minute',
     ],
     'callback-senders': [
       live.callbackAllowedIps !== undefined,

@@ -19,7 +19,7 @@ const weakHashes: ReadonlySet<string> = new Set(
 /** Checks whether a hex SHA-256 hash belongs to an easily guessed secret. */
 export const isHashOfWeakSecret = (sha256: string): boolean => weakHashes.has(sha256.toLowerCase())
 
-/** A shorter token or path secret could be found by brute force. */
+/** The minimum length of a callback token or URL path secret. Anything shorter could be guessed by brute force. */
 const minSecretBytes = 16
 
 /** Returns a message to print after the variable's name, or undefined if the secret is strong enough. */

@@ -5,7 +5,10 @@ import { isLoopback, parseIpRanges } from './addresses.js'
 import { invalidEventStoreUrlMessage, parseEventStoreUrl, type EventStoreSettings } from './event-store-url.js'
 import type { SettingsReader } from './settings-reader.js'
 
-/** The widest private networks are 10.0.0.0/8 and fc00::/7. A wider range would include clients, who could then spoof their IP address. */
+/**
+ * The shortest prefix allowed for a trusted proxy range, based on the largest private networks (10.0.0.0/8 and fc00::/7). A wider range
+ * would include clients, who could then spoof their IP address.
+ */
 const minProxyPrefixLength = { ipv4: 8, ipv6: 7 }
 
 /** Reads `API_KEYS_FILE`, `OIDC_*`, `METRICS_SCOPE`, `DOCS_SCOPE`, `EVENTS_KEY_IN_QUERY`, and `TRUSTED_PROXIES`. */
@@ -86,7 +89,7 @@ export const readOriginSettings = ({ string, list, url, report }: SettingsReader
   }
 }
 
-/** In sandbox mode, webhooks may point to this machine, because people try their first webhook on a laptop. */
+/** In sandbox mode, webhooks may point to localhost, so that users can try them out during local development. */
 const loopbackTargets = ['localhost', '127.0.0.0/8', '::1']
 
 /** Reads `DELIVERY_ALLOW`, which lists host names, IP addresses, and CIDR ranges. */
