@@ -69,7 +69,7 @@ it('mentions only API routes that exist', async () => {
   expect(calls.filter((call) => !patterns.some((pattern) => pattern.test(call)))).toEqual([])
 })
 
-it('explains how to run examples that need Node 24', async () => {
+it('mentions "npx node@24" on every page with an example that requires Node 24', async () => {
   const pages = (await readdir('docs', { recursive: true })).filter((file) => /^(how-to|tutorial|reference).+\.md$/.test(file))
   const texts = await Promise.all(pages.map(async (page) => [page, await readFile(join('docs', page), 'utf8')] as const))
   const demanding = texts.filter(([, text]) => /^import .* from 'node:sqlite'$|\bnode [\w-]+\.ts\b/m.test(text))

@@ -43,7 +43,7 @@ const planted = [
 ] as const
 
 describe('import rules', () => {
-  it('reports a deliberate violation of each rule and finds none in the real code', async () => {
+  it("detects a deliberate violation of each rule, and finds no violations in the project's code", async () => {
     const folder = await copyWith(
       Object.fromEntries(planted.map(([, file, source]) => [file, `import * as other from '${source}'\nexport const a = other\n`])),
     )

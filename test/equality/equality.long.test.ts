@@ -18,7 +18,7 @@ const countOf = ({ emitted }: ProjectionOutput): number => Object.values(emitted
 const byRoom = ({ outputOf }: ReturnType<typeof createRoomScenario>, { emitted }: ProjectionOutput) =>
   rooms.map(({ what, id }) => ({ what, entries: emitted[outputOf(id)] }))
 
-it('generates a deterministic corpus of the stated size', () => {
+it('generates a deterministic test data set with at least 200 rooms and 5,000 events', () => {
   expect(rooms.length).toBeGreaterThanOrEqual(200)
   expect(events).toBeGreaterThanOrEqual(5_000)
   expect(generateCorpus()).toEqual(rooms)
@@ -47,7 +47,7 @@ describe.each(esdbTestServers)('$name compared with the embedded engine', (engin
 })
 
 it.each(cases)(
-  "%s gives the same results on Kurrent's published engine, if that is installed",
+  "%s produces the same results on Kurrent's official projection engine, if it is installed",
   { timeout: 120_000 },
   async (name, definition) => {
     const whole = rooms.filter(({ removed }) => !removed)

@@ -17,7 +17,7 @@ it('reports why the engine is unavailable when the package is missing', async ()
   expect(await runOnKurrentEngine(question, 'no-such-package')).toEqual({ why: expect.stringContaining('no-such-package') as string })
 })
 
-it('treats an engine that fails to load as unavailable, even without an error message', async () => {
+it('treats a projection engine that fails to load as unavailable, even if there is no error message', async () => {
   const unloadable = standIn('{}', "throw new Error('GLIBC_2.38 not found')")
   expect(await runOnKurrentEngine(question, unloadable)).toEqual({ why: 'GLIBC_2.38 not found' })
   expect(await runOnKurrentEngine(question, standIn('{}', "throw new Error('')"))).toEqual({
@@ -30,18 +30,18 @@ it('throws when the engine rejects the projection source', async () => {
   await expect(runOnKurrentEngine(question, refusing)).rejects.toThrow('Unexpected token')
 })
 
-it('throws when the engine fails on an event or exits silently', async () => {
+it('throws when the projection engine fails on an event or exits without output', async () => {
   await expect(runOnKurrentEngine(question, standIn("(() => { throw new Error('bang') })()"))).rejects.toThrow('bang')
   await expect(runOnKurrentEngine(question, standIn('process.exit(7)'))).rejects.toThrow('ended with 7: it said nothing')
 })
 
-it('reports every event that the engine did not process', async () => {
+it('reports events that the projection engine skipped', async () => {
   const skipping = (reason: string) => standIn(`{ status: 'skipped', reason: '${reason}' }`)
   await expect(runOnKurrentEngine(question, skipping('wrong-stream'))).rejects.toThrow('0@room-1 (Happened) was skipped: wrong-stream')
   expect(await runOnKurrentEngine(question, skipping('unhandled'))).toMatchObject({ unhandled: ['Happened'] })
 })
 
-it('returns the results of the processed events', async () => {
+it("returns the projection engine's output for the events that it processed", async () => {
   const processing = standIn("{ status: 'processed', emitted: [{ streamId: 'out', eventType: 'Said', data: { of: event.streamId } }] }")
   expect(await runOnKurrentEngine(question, processing)).toEqual({
     emitted: { out: [{ type: 'Said', data: { of: 'room-1' } }] },

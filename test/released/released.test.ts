@@ -89,25 +89,25 @@ const settingsToday = (): readonly string[] => {
   return [...asked, ...readSettings({}).known]
 }
 
-describe.each(releases)('the interface of release $release', ({ read, offered }) => {
-  it('keeps every route, parameter, and response field', () => {
+describe.each(releases)('the public interface of release $release', ({ read, offered }) => {
+  it('still has all of its routes, parameters, and response fields', () => {
     expect(uncorrected(findApiBreaks(read('openapi.json'), apiToday))).toEqual([])
   })
 
-  it('keeps the event schemas compatible', () => {
+  it('has event schemas that the current schemas are backward compatible with', () => {
     expect(eventBreaks(offered.schemas, schemasToday)).toEqual([])
   })
 
-  it('keeps every CLI command and option', () => {
+  it('still has all of its CLI commands and options', () => {
     expect(findCommandBreaks(offered.commands, commandsToday)).toEqual([])
   })
 
-  it('keeps every setting', () => {
+  it('still has all of its settings', () => {
     expect(findMissing(offered.settings, settingsToday())).toEqual([])
   })
 })
 
-describe('the compatibility check', () => {
+describe('the backward compatibility check', () => {
   const { offered, read } = releases.at(-1)!
   /** Returns a copy of `value` with one replacement applied to its JSON. */
   const changed = <Value>(value: Value, from: string | RegExp, to: string): Value => {
@@ -135,20 +135,20 @@ describe('the compatibility check', () => {
     expect(compare().length).toBeGreaterThan(0)
   })
 
-  it('accepts additions', () => {
+  it('does not report additions to the API as breaking changes', () => {
     expect(api('"properties":{', '"properties":{"new":{"type":"string"},')).toEqual([])
     expect(api('"enum":["active","destroyed"]', '"enum":["active","destroyed","paused"]')).toEqual([])
     expect(findCommandBreaks(offered.commands, changed(offered.commands, '"--bom",', '"--bom","--new",'))).toEqual([])
   })
 })
 
-it('verifies an export from release 965de60 using the verifier path documented in that release', () => {
+it('verifies an export from release 965de60 by running the verifier at the file path that release documented', () => {
   const { home } = releases.find(({ release }) => release === '965de60')!
   const program = ['libs/audit-export/verify.mjs', join(home, 'export.ndjson'), '--key', join(home, 'key.pem')]
   expect(execFileSync(process.execPath, program, { encoding: 'utf8' })).toMatch(/^Verified/)
 })
 
-describe.each(releases)('the data directory of release $release', ({ home, read, offered }) => {
+describe.each(releases)('running on the data directory of release $release', ({ home, read, offered }) => {
   const kept = join(home, 'kept')
   const earlier = join(home, 'data/room-ledger.db')
   let sandbox: Sandbox
@@ -196,7 +196,7 @@ describe.each(releases)('the data directory of release $release', ({ home, read,
     return { status: response.status, answer: /[/+]json/.test(response.headers.get('Content-Type') ?? '') ? JSON.parse(text) : text }
   }
 
-  it('still returns all the data that the release returned for the same requests', async () => {
+  it('returns the same data as the old release for the same API requests', async () => {
     // Ignore ports, opaque cursors, the wording of notes and remaining steps, and one renamed anomaly kind.
     const comparable = (value: unknown): unknown =>
       JSON.parse(
@@ -230,7 +230,7 @@ describe.each(releases)('the data directory of release $release', ({ home, read,
     expect([...filesWith(kept, erasedAccount), ...filesWith(kept, expiredRoomId)]).toEqual([])
   })
 
-  it('applies the current rules to ownership queries around an unreported change', async () => {
+  it('lists the possible owners for a time when an unreported owner change may have happened', async () => {
     const { items } = (await ask({ method: 'GET', path: '/v1/rooms/show/owners' })).answer as {
       items: { to: string; sinceWithin?: { after: string } }[]
     }
@@ -243,7 +243,7 @@ describe.each(releases)('the data directory of release $release', ({ home, read,
     })
   })
 
-  it('honors idempotency keys stored by the release, but only for the same user', async () => {
+  it('honors idempotency keys stored by the old release, but only for the same user', async () => {
     for (const { answer, ...command } of read<RecordedResponse[]>('commands.json')) {
       const { operationId } = answer as { operationId: string }
       expect(await ask(command)).toMatchObject({ status: 200, answer: { operationId } })
@@ -251,7 +251,7 @@ describe.each(releases)('the data directory of release $release', ({ home, read,
     }
   })
 
-  it("verifies the release's exports and extends the log from its last checkpoint", async () => {
+  it('verifies exports made by the old release, and serves a consistency proof for its last checkpoint', async () => {
     const text = (name: string): string => readFileSync(join(home, name), 'utf8')
     const key = createTrustedKeyLookup(text('key.pem'), [], undefined)
     const old = text('checkpoint.txt')
@@ -263,7 +263,7 @@ describe.each(releases)('the data directory of release $release', ({ home, read,
     expect(await ask({ method: 'GET', path: `/v1/audit/proofs/consistency?from=${size}&to=${size}` })).toMatchObject({ status: 200 })
   })
 
-  it('accepts every sandbox request that the release accepted', async () => {
+  it('accepts every sandbox control request that the old release accepted', async () => {
     for (const { method, path, body } of read<RecordedResponse[]>('controls.json')) {
       const headers = { 'Content-Type': 'application/json' }
       const { status } = await fetch(sandbox.url + path, { method, headers, body: JSON.stringify(body) })
@@ -272,7 +272,7 @@ describe.each(releases)('the data directory of release $release', ({ home, read,
     }
   })
 
-  it('keeps every metric', async () => {
+  it('still exposes every metric that the old release exposed', async () => {
     const { answer } = await ask({ method: 'GET', path: '/metrics' })
     expect(uncorrected(findMetricBreaks(offered.metrics, parseMetrics(answer as string)))).toEqual([])
   })

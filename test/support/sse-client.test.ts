@@ -21,7 +21,7 @@ describe('SSE parser', () => {
   const body =
     'retry: 2000\n\nid: 1\nevent: a\ndata: {"x":1}\n\n: still here\n\nid: 2\r\ndata:one\r\ndata: two\r\n\r\nid: 3\n\ndata\rdata: z\r\r'
 
-  it('parses events, comments, and an ID without data as the standard specifies', () => {
+  it('parses events, comments, and ID-only messages according to the SSE specification', () => {
     expect(readPieces([body, '\n'])).toEqual({
       messages: [
         { id: '1', event: 'a', data: '{"x":1}' },
@@ -72,7 +72,7 @@ describe('SSE client', () => {
   }
   const stream = { 'content-type': 'text/event-stream; charset=utf-8' }
 
-  it('receives an interrupted event exactly once after reconnecting with the last event ID', async () => {
+  it('receives an event exactly once if the connection drops mid-event and the client reconnects with Last-Event-ID', async () => {
     const url = await serve((request, response) => {
       const from = Number(request.headers['last-event-id'] ?? 0)
       response.writeHead(200, stream)
@@ -110,7 +110,7 @@ describe('SSE client', () => {
     line.cut()
   })
 
-  it('reports heartbeats, and throws with the status if the response is not a stream', async () => {
+  it('reports heartbeats, and throws an error with the HTTP status if the response is not an event stream', async () => {
     const url = await serve((request, response) => {
       if (request.url === '/no') {
         return void response.writeHead(409, { 'content-type': 'application/problem+json' }).end('{"status":409}')

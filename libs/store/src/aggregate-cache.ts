@@ -3,9 +3,9 @@ import type { Compaction, VersionedState } from './aggregate.js'
 import type { EventStore } from './event-store.js'
 
 export interface AggregateCacheOptions<State> {
-  /** The cache is cleared whenever the store rewrites events, as an erasure does. */
+  /** The cache is cleared whenever this store rewrites events, for example to erase personal data. */
   readonly store: EventStore
-  /** Returns the weight of a state, in any unit. Default: 1 for each state. */
+  /** Returns how much a state counts toward `maxWeight`, in any unit. Default: 1 for each state. */
   readonly weigh?: (state: State) => number
   /** The total weight above which the least recently used states are evicted. Default: 10,000. */
   readonly maxWeight?: number
@@ -28,8 +28,8 @@ export interface CacheEntry<State> {
 }
 
 /**
- * Late events arrive in bursts, so a full state that was needed once is likely to be needed again. It stays uncompacted until the stream
- * has grown by this factor. Longer streams are more expensive to reload, so they stay uncompacted for longer.
+ * Out-of-order events arrive in bursts, so a full state that was needed once is likely to be needed again. The state stays uncompacted
+ * until the stream has grown by this factor. Longer streams are more expensive to reload, so they stay uncompacted for longer.
  */
 const keepFullGrowthFactor = 1.125
 
@@ -75,8 +75,9 @@ export class AggregateCache<State> {
   }
 
   /**
-   * @returns the generation of the cache, which changes each time it is cleared. Get it before computing a state, and pass it to `set` or
-   * `setFull`. They ignore a state from an earlier generation, because it may contain erased data.
+   * Clears the cache if `cacheEpoch` changed or events were rewritten. Returns the generation, which changes on every clear. Get
+   * the generation before computing a state, and pass it to `set` or `setFull`. Those methods ignore a state from an earlier generation,
+   * because it may contain erased data.
    */
   clearIfEpochChanged(): number {
     const epoch = this.#currentEpoch()

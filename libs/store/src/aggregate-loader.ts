@@ -10,7 +10,7 @@ export interface AggregateLoaderOptions<State> extends AggregateDefinition<State
   readonly onTruncated?: (stream: string, revision: number) => void
 }
 
-/** Limits how many events are in memory while a long stream is read. */
+/** A long stream is applied to the state in batches of this size, to limit the number of events in memory. */
 const eventsPerFold = 2000
 
 /** Builds the current state of a stream. It starts from the cache, a snapshot, or the first event, and keeps the cache up to date. */
@@ -34,7 +34,7 @@ export class AggregateLoader<State> {
     this.#cache = cache
   }
 
-  /** Returns the current state, which may be compacted. Reads nothing if the store knows that the cached revision is the latest. */
+  /** Returns the current state, which may be compacted. Skips the read if the store can confirm that the cached state is up to date. */
   async load(stream: string): Promise<VersionedState<State>> {
     this.#cache.clearIfEpochChanged()
     const cached = this.#cache.get(stream)?.confirmed
@@ -109,7 +109,7 @@ export class AggregateLoader<State> {
     return full
   }
 
-  /** Reads the events after `start` and folds them into it. Returns `start` itself if there are none. */
+  /** Reads the events that are newer than the `start` state and applies them. Returns `start` if there are no newer events. */
   async #readAfter(stream: string, start: VersionedState<State>): Promise<VersionedState<State>> {
     const { store, lastEventOnly = false } = this.#options
     const skipsHistory = lastEventOnly && start.revision < 0

@@ -6,7 +6,7 @@ import { noCompaction, type Compaction, type VersionedState } from './aggregate.
 import { StoreUnavailable, type AppendResult, type EventStore } from './event-store.js'
 import type { EventToAppend, RecordedEvent } from './event.js'
 
-/** Every attempt to append conflicted with another writer. Clients get a 503, as they do when the store is unavailable. */
+/** Thrown when every attempt to append conflicted with another writer. Clients get a 503, as they do when the store is unavailable. */
 export class ConcurrencyExhausted extends StoreUnavailable {
   override readonly name = 'ConcurrencyExhausted'
 }
@@ -18,7 +18,10 @@ export interface Decision<Result> {
   readonly result: Result
 }
 
-/** Must be pure, because it may be called several times for one command. `revision` is -1 if the stream is empty. */
+/**
+ * Decides which events a command appends. It must be pure, because it may be called several times for one command. `revision` is -1 if the
+ * stream is empty.
+ */
 export type Decide<State, Result> = (state: State, revision: number) => Decision<Result>
 
 /** The state after a command, with the result from the last call to `decide`. */
@@ -87,13 +90,13 @@ export class AggregateStore<State> {
     return this.#loader.load(stream)
   }
 
-  /** Returns the current state with its full history. This takes time and memory in proportion to the stream. */
+  /** Returns the current state with its full history. Time and memory use grow with the length of the stream. */
   loadFull(stream: string): Promise<VersionedState<State>> {
     return this.#loader.loadFullForQuery(stream)
   }
 
   /**
-   * Runs a command: decides on the stream's state and appends the resulting events.
+   * Runs a command: calls `decide` with the stream's current state and appends the resulting events.
    *
    * @throws ConcurrencyExhausted after `maxAttempts` conflicts
    * @throws StoreUnavailable if the store failed. The events may have been written, so retry with the same event IDs.
@@ -127,7 +130,7 @@ export class AggregateStore<State> {
     for (let attempt = 1; ; attempt += 1) {
       const { basis, decision } = proposal
 
-      // 3. If the decision has no events, the command is done.
+      // 3. If the command produced no events, there is nothing to append.
       if (decision.events.length === 0) {
         return { ...basis, result: decision.result, appended: [] }
       }
@@ -140,7 +143,7 @@ export class AggregateStore<State> {
         return await this.#completeAppend(stream, proposal, append, verifyAuthor, cacheGeneration)
       }
 
-      // 6. On a conflict, load the other writer's events, decide again, and go back to step 3.
+      // 6. On a conflict, load the other writer's events, run the command again, and go back to step 3.
       if (attempt === this.#maxAttempts) {
         throw new ConcurrencyExhausted(`Could not append to ${stream}: all ${attempt} attempts conflicted with other writers.`)
       }
@@ -210,7 +213,7 @@ export class AggregateStore<State> {
     if (!latest) {
       return { ...(await this.#loader.loadFullForCommand(stream)), result, appended }
     }
-    // EventStoreDB does not say whether it deduplicated the append, so the next read starts at the last confirmed revision.
+    // EventStoreDB does not report whether it deduplicated the append, so the new state stays unconfirmed until the stream is read again.
     const confirmed = idempotent === false ? latest : (this.#cache.get(stream)?.confirmed ?? basis)
     this.#cache.set(stream, cacheGeneration, latest, confirmed)
     return { ...latest, result, appended }
@@ -233,7 +236,8 @@ export class AggregateStore<State> {
     }
     const current = await (wasRestored ? this.#loader.loadFullForCommand(stream) : this.#loader.load(stream))
 
-    // If reading ends before the stream's actual revision, the events were truncated. The next append must still use the actual revision.
+    // If the read ended before the stream's actual revision, the stream was truncated. The next append must still expect the actual
+    // revision.
     if (current.revision < actualRevision) {
       this.#loader.reportTruncated(stream, actualRevision + 1)
       return { ...current, revision: actualRevision }
@@ -255,8 +259,8 @@ export class AggregateStore<State> {
 }
 
 /**
- * Identifies which process wrote an event. Callers that need to know this put a random salt in the metadata, so two processes never
- * produce the same content.
+ * Compares an event with the stored event, to tell whether this process wrote it. Callers that rely on this put a random salt in the
+ * metadata, so two processes never produce the same content.
  */
 const hasSameContent = (event: EventToAppend, stored: RecordedEvent | undefined): boolean =>
   stored !== undefined && isDeepStrictEqual([event.data, event.metadata], [stored.data, stored.metadata])

@@ -5,21 +5,21 @@ export interface VersionedState<State> {
   readonly state: State
   /** The revision of the last event in the state, or -1 if the stream is empty. */
   readonly revision: number
-  /** The log position of that event, or -1n if the stream is empty. */
+  /** The log position of the last event in the state, or -1n if the stream is empty. */
   readonly position: bigint
 }
 
-/** Describes one kind of aggregate: how its events become a state. */
+/** Defines how the state of one kind of aggregate is built from its events. */
 export interface AggregateDefinition<State> {
   readonly initialState: () => State
   /**
-   * Applies events in order and returns a new state. It must be pure, because readers still use the old state. It receives many events
-   * per call, because some folds are cheaper that way.
+   * Applies events in order and returns a new state. It must be pure, because readers still use the old state. It receives a batch of
+   * events, because some states are cheaper to update once per batch than once per event.
    */
   readonly evolve: (state: State, events: readonly RecordedEvent[]) => State
-  /** Set this if the state does not depend on earlier events. A cache miss then reads only the last event. Default: false. */
+  /** Set this if the state depends only on the stream's last event. A cache miss then reads only that event. Default: false. */
   readonly lastEventOnly?: boolean
-  /** Default: `noCompaction`. */
+  /** How to shrink the state of a long stream. Default: `noCompaction`. */
   readonly compaction?: Compaction<State>
 }
 
@@ -30,7 +30,7 @@ export interface AggregateDefinition<State> {
  * Compacted states and snapshots are only caches. The stream is the source of truth.
  */
 export interface Compaction<State> {
-  /** Returns the same state if nothing can be omitted. */
+  /** Removes old history from a state. Returns the state unchanged if there is nothing to remove. */
   readonly compact: (state: State) => State
   readonly isCompacted: (state: State) => boolean
   /** Recognizes the error that `evolve` or a decision throws when it needs the omitted history. */
@@ -38,7 +38,8 @@ export interface Compaction<State> {
   /** Returns a persisted compacted state, so that a cache miss reads only the events after it. */
   readonly loadSnapshot?: (stream: string) => VersionedState<State> | undefined
   /**
-   * Called with the compacted and the full state at the same revision after a full load, so that an incorrect snapshot can be detected.
+   * Called after a whole stream is loaded, so that an incorrect snapshot can be detected. Receives the compacted state and the full state
+   * at the same revision.
    */
   readonly compare?: (stream: string, compacted: State, full: State) => void
 }

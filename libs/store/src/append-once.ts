@@ -23,8 +23,9 @@ export interface AppendOnceOptions {
 const maxCachedIds = 500_000
 
 /**
- * Relies on the store's own deduplication if it is dependable. Otherwise, appends at the last known revision, so that the slower of two
- * writers gets a conflict and reads the other's events. Events that arrive while an append is in flight are batched into the next append.
+ * Creates an append function that never stores an event ID twice. It uses the store's own deduplication if that is reliable. Otherwise, it
+ * appends with the last known revision as the expected revision, so that the slower of two writers gets a conflict and reads the other
+ * writer's events. Events that arrive while an append is in flight are batched into the next append.
  */
 export const createAppendOnce = (store: EventStore, { repeats = true }: AppendOnceOptions = {}): AppendOnce => {
   if (store.alwaysDeduplicates) {

@@ -73,18 +73,19 @@ const createCursorCipher = (secret: string): CursorCipher => {
 }
 
 /**
- * The first stream of every ledger. The ID of its first event is the secret for cursors: it is random, it is preserved when the ledger
- * moves to another store, and no endpoint exposes it.
+ * The name of the first stream in every ledger. The ID of its first event is the secret used to encrypt cursors. That ID is random, is
+ * preserved when the ledger moves to another store, and is not exposed by any endpoint.
  */
 export const ledgerStream = 'ledger'
 
-/** The ciphers of all ledgers that this process has opened, by secret. */
+/** The cursor ciphers of all ledgers that this process has opened, keyed by secret. */
 const ciphersBySecret = new Map<string, CursorCipher>()
 /** The cipher of the most recently opened ledger. */
 let currentCipher: CursorCipher | undefined
 
 /**
- * Loads a ledger's cipher, which is the same in any store that the ledger is moved to. `encryptCursor` uses this cipher from then on.
+ * Loads the cipher for a ledger's cursors, and makes `encryptCursor` use it. The cipher stays the same if the ledger moves to another
+ * store.
  *
  * @throws StoreUnavailable
  */
@@ -140,7 +141,7 @@ export const rewriteCursor = (value: string, transform: (plaintext: string) => s
     return decrypted.encrypt(transform(decrypted.plaintext))
   }
   const plaintext = decodeLegacyCursor(value)
-  // An ordinary word can be valid base64url by chance, so the content must look like a cursor too.
+  // An ordinary word can happen to be valid base64url, so also check that the decoded text looks like a cursor.
   if (plaintext === undefined || !/^([\da-f]+@.+|\[.*\])$/s.test(plaintext)) {
     return undefined
   }

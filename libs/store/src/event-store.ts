@@ -40,7 +40,10 @@ export interface FollowOptions {
   readonly after?: bigint
   /** Includes only streams whose name starts with one of these prefixes. Default: all streams. */
   readonly prefixes?: readonly string[]
-  /** Lets the store batch events for a few hundred milliseconds under load. Call `wakeFollowers` to get them sooner. Default: false. */
+  /**
+   * Lets the store delay events by a few hundred milliseconds under load, to deliver them in larger batches. Call `wakeFollowers` to get
+   * them sooner. Default: false.
+   */
   readonly canWait?: boolean
   /** Ends the iteration immediately, without an error. */
   readonly signal?: AbortSignal
@@ -54,7 +57,7 @@ export interface EventReplacement {
 
 /** Describes what `EventStore.rewrite` changed. */
 export interface RewriteSummary {
-  /** The streams that contain the rewritten events, and the streams that contained them before. */
+  /** The names of the streams that contain the rewritten events. If events were moved, both the old and the new stream are listed. */
   readonly streams: readonly string[]
   /** The event IDs that changed, each paired with its replacement. */
   readonly ids: readonly (readonly [before: string, after: string])[]
@@ -64,13 +67,13 @@ export interface LogBatch {
   readonly events: readonly RecordedEvent[]
   /** The log has been scanned up to this position, including events that the prefixes filtered out. */
   readonly position: bigint
-  /** True if the batch reached the end of the log, so the following batches are live. */
+  /** True if this batch reached the end of the log. Later batches contain live events. */
   readonly caughtUp: boolean
   /** Streams that were permanently deleted, if the store supports deletion. Their events may still appear in the log. */
   readonly deleted?: readonly string[]
   /**
-   * Summarizes rewrites of events at or before `position`, which the follower may already have received. Not all stores report this. With
-   * those that do not, the code that rewrites events must notify the followers.
+   * Describes rewrites of events at or before `position`. The subscriber may already have received the old versions of those events. Not
+   * all stores set this field. If a store does not, the code that rewrites events must notify the subscribers itself.
    */
   readonly rewritten?: RewriteSummary
 }
@@ -86,7 +89,7 @@ export interface EventLog {
    */
   readStream(stream: string, options?: ReadStreamOptions): AsyncIterable<RecordedEvent>
 
-  /** Reads the log in position order. Ends at the event that was the last one when the read started. */
+  /** Reads the log in position order. Events that are appended after the read starts are not included. */
   readAll(options?: ReadAllOptions): AsyncIterable<RecordedEvent>
 
   /**
@@ -95,7 +98,7 @@ export interface EventLog {
    */
   follow(options?: FollowOptions): AsyncIterable<LogBatch>
 
-  /** Makes all followers read now instead of waiting to batch more events. Absent if this store's followers never wait. */
+  /** Makes all subscriptions read new events now, instead of waiting for a larger batch. Absent if this store never delays events. */
   readonly wakeFollowers?: () => void
 
   /** Returns the position of the last event in the log, or -1n if the log is empty. */
@@ -122,8 +125,8 @@ export interface EventStore extends EventLog {
   readonly alwaysDeduplicates: boolean
 
   /**
-   * Returns the revision of the stream's last event, or -1 if the stream is empty. This is usually a lookup in memory. Absent if other
-   * processes may write to the store, because then only a read can tell.
+   * Returns the revision of the stream's last event, or -1 if the stream is empty. This is usually an in-memory lookup. Absent if other
+   * processes may write to the store, because the revision can then be found only by reading the stream.
    *
    * @throws StoreUnavailable
    */
@@ -151,7 +154,9 @@ export interface EventStore extends EventLog {
    */
   readonly rewrite?: (events: readonly EventReplacement[]) => Promise<boolean>
 
-  /** Returns a number that changes whenever a rewrite becomes visible in this store. Cached events are valid only until it changes. */
+  /**
+   * Returns a number that changes whenever this store starts returning rewritten events. Discard cached events when the number changes.
+   */
   readonly rewriteVersion?: () => number
 
   /**

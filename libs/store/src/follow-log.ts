@@ -3,9 +3,9 @@ import type { LogBatch } from './event-store.js'
 
 /** Notifies followers that the log has grown. It carries no events, so a late or spurious notification is harmless. */
 export interface LogGrowthSignal {
-  /** The number of notifications so far. Read it before reading the log. */
+  /** The number of notifications so far. Save this value before reading the log, and then pass it to `waitForGrowth`. */
   readonly count: number
-  /** Reports that the log has grown, or may have. */
+  /** Signals that the log may have new events. */
   notify(): void
   /** Resolves when there have been more than `count` notifications, or when the signal aborts. */
   waitForGrowth(count: number, signal: AbortSignal): Promise<void>

@@ -10,8 +10,9 @@ export interface Clock {
 }
 
 /**
- * Creates a clock that never goes backward, so that a later event never has an earlier `recordedAt`. When the wall clock is set back,
- * this clock runs at half speed until the wall clock has caught up. Timeouts then take twice as long instead of hours.
+ * Creates a clock that never goes backward, so that a later event never has an earlier `recordedAt`. When the wall clock is set back, this
+ * clock runs at half speed until the wall clock has caught up. It does not stop, because timeouts could then be delayed by hours. At half
+ * speed, they only take twice as long.
  *
  * @param wallClock returns Unix milliseconds
  * @param steadyClock returns monotonic milliseconds since an arbitrary moment

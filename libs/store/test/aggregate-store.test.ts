@@ -63,7 +63,7 @@ const counting = (store: EventStore) => {
   }
 }
 
-describe('a command on a stream', () => {
+describe('a command run by AggregateStore', () => {
   it('runs against the current state, and returns the appended IDs and the new state', async () => {
     const store = createMemoryStore()
     await appendOk(store, 'sum-1', [numberedEvent(4), numberedEvent(5)])
@@ -83,7 +83,7 @@ describe('a command on a stream', () => {
     expect(handled).toMatchObject({ result: { state: { total: 0 }, revision: -1 }, revision: 0, state: { total: 1 } })
   })
 
-  it('returns the current state when the decision has no events', async () => {
+  it('returns the current state when the command produces no events', async () => {
     const store = createMemoryStore()
     const handler = handlerOn(store)
     expect(await handler.handle('sum-1', () => ({ events: [], result: 'refused' }))).toMatchObject({
@@ -142,7 +142,7 @@ describe('a command on a stream', () => {
     expect(handled.map(({ result }) => result)).toEqual(Array.from({ length: 50 }, (_, n) => n))
   })
 
-  it('runs the next command after a decision throws', async () => {
+  it('does not block later commands when its decide function throws', async () => {
     const handler = handlerOn(createMemoryStore())
     const broken = handler.handle('sum-1', () => {
       throw new Error('a defect')
@@ -153,7 +153,7 @@ describe('a command on a stream', () => {
   })
 })
 
-describe('a programming error', () => {
+describe("AggregateStore when the aggregate's code throws", () => {
   const bug = new TypeError('cannot read properties of undefined')
 
   it.each([{ isNew: false }, { isNew: true }])(
@@ -173,7 +173,7 @@ describe('a programming error', () => {
     },
   )
 
-  it('rejects the command when applying the appended events throws, but still returns them on the next load', async () => {
+  it('rejects the command if updating the state throws after the append, but includes the events in the next load', async () => {
     const failingEvolve = vi.fn<typeof evolve>(evolve).mockImplementationOnce(() => {
       throw bug
     })
@@ -277,7 +277,7 @@ describe('the aggregate cache', () => {
   it.each([
     { name: 'has room for one state', options: { maxWeight: 1 } },
     { name: 'has room for no state', options: { maxWeight: 1, weigh: () => 2 } },
-  ])('returns correct states when it $name', async ({ options }) => {
+  ])('still loads the correct state when the cache $name', async ({ options }) => {
     const handler = handlerOn(createMemoryStore(), options)
     for (let n = 0; n < 10; n += 1) {
       await handler.handle(`sum-${n % 3}`, addOne())
@@ -291,7 +291,7 @@ describe('the aggregate cache', () => {
     { reportsDuplicates: false, verifyAuthor: true },
     { reportsDuplicates: false, verifyAuthor: false },
   ])(
-    'matches the log when processes share streams (reportsDuplicates: $reportsDuplicates, verifyAuthor: $verifyAuthor)',
+    'stays consistent with the store when several processes write (reportsDuplicates: $reportsDuplicates, verifyAuthor: $verifyAuthor)',
     async ({ reportsDuplicates, verifyAuthor }) => {
       const step = fc.record({
         process: fc.nat(2),
@@ -365,7 +365,7 @@ describe('a compacted state', () => {
     return store
   }
 
-  it('loads the full state for a decision that needs the omitted history', async () => {
+  it('is replaced by the full state when a command needs history that compaction removed', async () => {
     const handler = open(await filled())
     expect((await handler.load('s')).state).toMatchObject({ total: 6, dropped: 0 })
     expect((await handler.load('s')).state).toMatchObject({ total: 6, dropped: 4 })
@@ -384,7 +384,7 @@ describe('a compacted state', () => {
     expect(read).toEqual([])
   })
 
-  it('continues from a snapshot, and reloads the stream if the snapshot is ahead of the store', async () => {
+  it('is loaded from a snapshot, or rebuilt from the stream if the snapshot is newer than the stream', async () => {
     const { store, read } = counting(await filled())
     const snapshotAt = (revision: number) => () => ({
       state: { total: revision + 1, ids: [], dropped: revision + 1 },
@@ -449,7 +449,7 @@ describe('the aggregate cache when events are rewritten', () => {
     return { handler, rewrite, during, total: async () => (await handler.load('sum-a')).state.total }
   }
 
-  it('drops the states that were cached', async () => {
+  it('evicts all cached states', async () => {
     const { rewrite, total } = await setUp()
     expect(await total()).toBe(1)
     rewrite()

@@ -13,7 +13,7 @@ const event = (n: number): EventToAppend => ({
 const idsIn = async (store: EventStore, stream: string): Promise<string[]> =>
   (await Array.fromAsync(store.readStream(stream))).map(({ id }) => id)
 
-describe('appending events that may be repeated', () => {
+describe('appending events that may be duplicates', () => {
   let double: Double
   let store: EventStore
   beforeEach(async () => {
@@ -60,7 +60,7 @@ describe('appending events that may be repeated', () => {
     expect(appends).toEqual([2, 198, 100])
   })
 
-  it('deduplicates per stream when the store has built-in deduplication', async () => {
+  it('stores an event once per stream when the store has built-in deduplication', async () => {
     const memory = createMemoryStore()
     const once = createAppendOnce(memory)
     for (const n of [1, 2, 1]) {

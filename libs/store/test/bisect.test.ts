@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { bisectStream } from '../src/index.js'
 import { createMemoryStore } from './memory-store.js'
 
-it('finds every revision in streams of any length', async () => {
+it('finds the target revision by binary search, whatever the length of the stream', async () => {
   for (let length = 0; length <= 9; length += 1) {
     const store = createMemoryStore()
     const events = Array.from({ length }, (_, n) => ({ id: `e${n}`, type: 'T', data: {}, metadata: {} }))

@@ -18,7 +18,7 @@ describe('cursor encryption', () => {
   let other: CursorCipher
   beforeAll(async () => void ([one, other] = await Promise.all([createLedgerCipher(), createLedgerCipher()])))
 
-  it('is deterministic, and only the same ledger can decrypt a cursor, regardless of the store', async () => {
+  it('is deterministic, and produces cursors that can be decrypted only with the secret of the same ledger', async () => {
     const id = randomUUID()
     const [first, second] = [await createLedgerCipher(id), await createLedgerCipher(id)]
     fc.assert(
@@ -31,7 +31,7 @@ describe('cursor encryption', () => {
     )
   })
 
-  it('encrypts the room name in a stream cursor and leaves the numbers readable', () => {
+  it('encrypts the room name in a stream cursor and leaves the numeric prefix in plaintext', () => {
     expect(one.encrypt('1774546156000.7@live_ann')).toMatch(/^1774546156000_7-s[\w-]{22}$/)
     expect(one.decrypt(one.encrypt('1774546156000.7@live_ann'))).toBe('1774546156000.7@live_ann')
   })
@@ -45,7 +45,7 @@ describe('cursor encryption', () => {
     }
   })
 
-  it('decrypts legacy cursors and the cursors of every ledger that this process has opened', () => {
+  it('decrypts legacy cursors, and cursors issued by any ledger that this process has opened', () => {
     fc.assert(
       fc.property(text, (plaintext) => {
         for (const cursor of [one.encrypt(plaintext), other.encrypt(plaintext), encryptCursor(plaintext), plain(plaintext)]) {
@@ -68,7 +68,7 @@ describe('rewriteCursor', () => {
     },
   )
 
-  it('masks the event ID fragments when it changes a legacy feed cursor', () => {
+  it('masks the partial event IDs in a legacy feed cursor when it rewrites that cursor', () => {
     expect(decryptCursor(rewriteCursor(plain('0123abcd0123abcd7@live_ann'), eraseAnn)!)).toBe('----------------7@live_erased:7')
     const other = plain('0123abcd0123abcd7@live_ben')
     expect(rewriteCursor(other, eraseAnn)).toBe(other)

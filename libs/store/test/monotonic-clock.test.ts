@@ -10,7 +10,7 @@ it('does not go backward when the wall clock is set back', () => {
   expect([clock.now(), clock.now(), clock.now(), clock.now(), clock.now()]).toEqual([1_000, 2_000, 2_000, 2_000, 2_001])
 })
 
-it('runs at half speed until the wall clock has caught up', () => {
+it('runs at half speed after the wall clock is set back, until the wall clock catches up', () => {
   let [wall, steady] = [10_000_000, 0]
   const clock = createClock(
     () => wall,
@@ -47,7 +47,7 @@ it('never decreases and is never behind the wall clock, whatever the wall clock 
   )
 })
 
-it('formats timestamps as RFC 3339 with milliseconds, using the same monotonic time', () => {
+it('formats the monotonic time as an RFC 3339 timestamp with milliseconds', () => {
   const wall = [Date.UTC(2026, 2, 26, 17, 29, 16), 0]
   const clock = createClock(() => wall.shift()!, still)
   expect([clock.timestamp(), clock.timestamp()]).toEqual(['2026-03-26T17:29:16.000Z', '2026-03-26T17:29:16.000Z'])

@@ -51,7 +51,7 @@ const checkExpectedRevision = async (reader: EsdbReader, stream: string, expecte
   return { ok: true, revision, position, idempotent: false }
 }
 
-/** Looks up the position that the server omitted for a repeated append. Returns -1n if the event has been truncated. */
+/** Looks up an event's log position, which the server may omit when it deduplicates an append. Returns -1n if the event was truncated. */
 const readPosition = async (reader: EsdbReader, stream: string, revision: number): Promise<bigint> => {
   const [event] = await Array.fromAsync(reader.stream(stream, { from: revision, limit: 1 }))
   return event?.revision === revision ? event.position : -1n
@@ -67,7 +67,7 @@ const getActualRevision = async ({ actualVersion }: WrongExpectedVersionError, r
   return (await readLastEvent(reader, stream))?.revision ?? -1
 }
 
-/** Returns the stored copy of the last of `events`, or undefined if the stream does not contain it. */
+/** Searches the stream for the last event in `events`. Returns the stored event, or undefined if it is not found. */
 const findLastAppendedEvent = async (
   reader: EsdbReader,
   stream: string,

@@ -35,7 +35,7 @@ const toMessage = ({ id, type, data, metadata }: EventToAppend): BatchRequest.Pr
   return message
 }
 
-/** No deadline is set, because the server would compare it with its own clock, which may differ from this machine's. */
+/** Builds the append options. They have no deadline, because the server would check it against its own clock, which may be skewed. */
 const buildOptions = (stream: string, expected: ExpectedRevision): BatchRequest.Options => {
   const identifier = new shared.StreamIdentifier().setStreamName(Buffer.from(stream))
   const options = new BatchAppendReq.Options().setStreamIdentifier(identifier)
@@ -85,7 +85,8 @@ export const createBatchAppender = (connection: EsdbConnection) => {
     pendingByCall.set(call, handleResponses(call))
     return call
   }
-  // This call requires the leader. Otherwise a follower node would forward the appends, and the client would never move to a new leader.
+  // The call is marked as leader-only. Otherwise, a follower node would forward the appends, and the client would never reconnect to a new
+  // leader.
   const getCall = (): Promise<BatchCall> => prepareStreamingCall(connection.client, 'append', createCall, openCalls)()
 
   return async (stream: string, events: readonly EventToAppend[], expected: ExpectedRevision): Promise<AppendAcknowledgment> => {
@@ -94,7 +95,7 @@ export const createBatchAppender = (connection: EsdbConnection) => {
     const correlationId = randomUUID()
     const response = Promise.withResolvers<AppendAcknowledgment>()
     const timer = setTimeout(() => {
-      // This node may never respond again, so give up on the whole call.
+      // This node may never respond again, so cancel the gRPC call that all pending appends share.
       abandonServer(call, 'The request timed out')
       response.reject(new CallStalledError('The request timed out'))
     }, responseTimeoutMs)
@@ -124,7 +125,8 @@ const handleResponses = (call: BatchCall): PendingAppends => {
   }
   call.on('data', (response: BatchResponse) => {
     const error = response.getError()
-    // Errors such as "Server Is Not Ready" apply to the whole node. End the call, as these errors do for all other kinds of gRPC calls.
+    // Errors such as "Server Is Not Ready" affect the whole node, not just one append. They end every other kind of gRPC call, so end this
+    // call too.
     if (error?.getDetails()?.getTypeName() === 'google.protobuf.Empty') {
       abandonServer(call, error.getMessage())
       return

@@ -10,7 +10,7 @@ import { withRetry } from './retry.js'
 const idleTimeoutMs = 3_000
 /** The number of recent events to read directly from the log, because `$by_category` may not have linked them yet. */
 const recentEventCount = 50
-/** The maximum count to report for events that `$by_category` has not linked yet. */
+/** Counting stops at this number when measuring how many events the `$by_category` projection has yet to link. */
 const maxUnlinkedCount = 500
 
 interface LinkedEvent {
@@ -30,7 +30,7 @@ export const createCategoryReader = (connection: EsdbConnection, retryForMs: num
   const readRecentEvents = (): Promise<RecordedEvent[]> =>
     readLogRange(connection, timeouts, { direction: 'backwards', limit: recentEventCount, pattern: '^[^$-][^-]*-' })
 
-  /** Finds the newest link in a category whose event still exists and, if `types` is given, has one of those types. */
+  /** Finds the newest event in a category stream, skipping links to deleted events. If `types` is given, only those event types match. */
   const findLastLinked = (category: string, types?: ReadonlySet<string>): Promise<LinkedEvent | undefined> =>
     withRetry(connection, retryForMs, async () => {
       const options = { direction: BACKWARDS, fromRevision: END, resolveLinkTos: true } as const
@@ -51,8 +51,8 @@ export const createCategoryReader = (connection: EsdbConnection, retryForMs: num
 
   return {
     /**
-     * Returns the revision of the newest link to an event of the given types, or -1 if there is none. The types matter because a
-     * projection reports only the last event that it handled, not the events that it skipped after that.
+     * Returns the revision of the newest link to an event of the given types, or -1 if there is none. The type filter is needed to measure
+     * a projection's lag, because its reported position advances only on event types that it handles.
      */
     lastEntry: async (category: string, types?: ReadonlySet<string>): Promise<number> =>
       (await findLastLinked(category, types))?.linkRevision ?? -1,

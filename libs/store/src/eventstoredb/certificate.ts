@@ -58,7 +58,7 @@ const describeCertificateProblem = (host: string, socket: TLSSocket): string | u
     return `The certificate of ${host} expired at ${new Date(validTo).toISOString()}. Renew it`
   }
   if (Date.parse(validFrom) > Date.now()) {
-    return `The certificate of ${host} is not valid until ${new Date(validFrom).toISOString()}. Check the clocks`
+    return `The certificate of ${host} is not valid until ${new Date(validFrom).toISOString()}. Check the system clock`
   }
   const code = typeof error === 'string' ? error : ((error as NodeJS.ErrnoException).code ?? error.message)
   if (/ALTNAME/i.test(code)) {

@@ -92,22 +92,22 @@ export const translateClientError = (error: unknown): unknown => {
 export const isServerStarting = (error: unknown): boolean =>
   error instanceof StoreUnavailable && isTransient(error.cause) && !diagnoseMisconfiguration(error.cause)
 
-const defaultConnectionHint = 'Check host, port, tls and tlsCAFile in the connection string, and that the server is running'
+const defaultConnectionHint = 'Check host, port, tls, and tlsCAFile in the connection string, and make sure that the server is running'
 
 /**
- * Names the wrong setting and its fix, if the client's error message reveals them. The relevant messages come from TLS and the operating
- * system. Cluster discovery swallows them.
+ * Returns a hint about the misconfigured setting, if the error message reveals one. Such messages come from TLS and the operating system.
+ * They are unavailable when connecting to a cluster, because the client's node discovery swallows them.
  */
 const diagnoseMisconfiguration = (error: unknown): string | undefined => {
   const message = error instanceof Error ? error.message : ''
   if (/certificate/i.test(message)) {
-    return 'Its certificate is not trusted. Set tlsCAFile in the connection string to the CA certificate'
+    return 'The server certificate is not trusted. Set tlsCAFile in the connection string to the CA certificate'
   }
   if (/wrong version number/i.test(message)) {
-    return 'It does not use TLS. A server in insecure mode needs tls=false in the connection string'
+    return 'The server does not use TLS. A server in insecure mode needs tls=false in the connection string'
   }
   if (/name resolution failed/i.test(message)) {
-    return 'The host name could not be resolved. Check it in the connection string'
+    return 'The host name could not be resolved. Check the host in the connection string'
   }
   return undefined
 }

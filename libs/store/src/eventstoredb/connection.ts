@@ -19,7 +19,7 @@ export interface EsdbConnection {
   readonly client: EventStoreDBClient
   /** Aborts when the connection is closed. */
   readonly closing: AbortSignal
-  /** Replaces a client that is stuck. */
+  /** Replaces the client with a new one. Call this after an error that the client cannot recover from. */
   readonly renew: () => void
   readonly close: () => Promise<void>
 }
@@ -99,6 +99,6 @@ const createClient = (connectionString: string, logger?: Logger): EventStoreDBCl
   }
 }
 
-/** Without TLS, the client silently omits the credentials. */
+/** Returns true if the connection string has credentials but disables TLS. The client then silently omits the credentials. */
 export const hasUnsentCredentials = (connectionString: string): boolean =>
   /^[^:]+:\/\/[^/?]*@/.test(connectionString) && /[?&]tls=false/i.test(connectionString)

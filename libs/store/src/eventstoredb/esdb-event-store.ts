@@ -7,9 +7,9 @@ import { createLogFollower } from './log-follower.js'
 
 /** Limits pending appends, because each one may wait for up to `retryForMs`. Further appends are rejected immediately. */
 const maxAppendsInFlight = 10_000
-/** For this long after a successful append, `assertWritable` skips its test write. */
+/** `assertWritable` skips its test write if an append succeeded within this many milliseconds. */
 const recentWriteMs = 2_000
-/** The test write always has the same ID, so the server stores it only once. A duplicate still goes through the server's writer. */
+/** The event for test writes. Its ID is fixed, so the server stores it only once, but each duplicate still exercises the write path. */
 const writeCheckEvent: EventToAppend = { id: '5d1f0c52-6a0b-4d0e-9a53-1c0f6f0c7a11', type: 'WriteChecked', data: {}, metadata: {} }
 
 export interface EsdbEventStoreDeps {

@@ -9,7 +9,10 @@ import { prepareStreamingCall } from './streaming-call.js'
 
 export interface LogRange {
   readonly direction: 'forwards' | 'backwards'
-  /** Inclusive when reading forward, and exclusive when reading backward. Defaults to the start or the end of the log, respectively. */
+  /**
+   * The position to start from. A forward read includes it and defaults to the start of the log. A backward read excludes it and defaults
+   * to the end of the log.
+   */
   readonly from?: bigint | undefined
   readonly limit: number | 'live'
   /** Stream name prefixes. If the list is absent, is empty, or contains an empty string, `pattern` is used instead. */

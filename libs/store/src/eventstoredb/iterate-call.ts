@@ -4,7 +4,7 @@ import { classifyClientError } from './client-errors.js'
 
 export type CancelableCall = Pick<StreamingRead<ResolvedEvent>, 'cancel'>
 
-/** The server sent neither a response nor an error in time. */
+/** Thrown when the server does not respond to a call before the timeout. */
 export class CallStalledError extends Error {
   /** The gRPC status code DEADLINE_EXCEEDED. */
   readonly code = 4
@@ -25,7 +25,8 @@ export async function* iterateCall<T>(startCall: () => CancelableCall, signal: A
   let isFinished = false
   let source: Readable | undefined
 
-  // The client tracks each call until its gRPC source has ended, and `dispose` waits for that. So unread messages must be discarded.
+  // Discard unread messages. The client's `dispose` waits for every call's gRPC stream to end, and a stream with unread messages never
+  // ends.
   const discardRemaining = (): void => void source?.unpipe().resume()
   stream.on('pipe', (pipedFrom: Readable) => {
     source = pipedFrom

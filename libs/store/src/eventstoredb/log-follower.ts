@@ -20,13 +20,13 @@ import { maxEventsPerBatch, createSharedLogReads } from './shared-reads.js'
 /** The interval between polls while the log is growing. Events that arrive in between are read as one batch. */
 const pollInterval = { initialMs: 100, maxMs: 400 }
 /**
- * The poll interval increases when a poll returns at least this many events and all followers tolerate delay. Fewer, larger reads are
- * cheaper.
+ * If a poll returns at least this many events and all subscribers have set `canWait`, the poll interval increases. A few large reads are
+ * cheaper than many small ones.
  */
 const busyPollEventCount = 20
 /** The subscription is restarted if it is silent for this long, because the connection may be dead. */
 const idleTimeoutMs = 30_000
-/** The delay before a follower tries again after the reader has used up its own retries. */
+/** How long a subscriber waits before reading again after a read has exhausted its retries. */
 const retryDelayMs = 1_000
 
 /**
@@ -43,9 +43,9 @@ export const createLogFollower = (
 ) => {
   const { closing } = connection
   const growth = createLogGrowthSignal()
-  /** The union of all followers' prefixes. */
+  /** The stream name prefixes of all subscribers combined. */
   const allPrefixes = new Set<string>()
-  /** The position of the followers that have reached the end of the log and are keeping up with it. */
+  /** The log position shared by all subscribers that are caught up. */
   let livePosition: bigint | undefined
   let eventsSinceLastPoll = 0
   let canAllFollowersWait = true
@@ -55,7 +55,7 @@ export const createLogFollower = (
   let lastReadEvent: RecordedEvent | undefined
   let logReplacementCount = 0
 
-  /** A server that was unavailable may have been restored from an older backup. */
+  /** Checks whether the server was restored from an older backup while it was unavailable. */
   const detectLogReplacement = async (): Promise<void> => {
     if (!lastReadEvent) {
       return
@@ -82,15 +82,15 @@ export const createLogFollower = (
     let events = await readUpTo()
     let head = -1n
     if (events.length === 0) {
-      // The head is needed only when no events match, to advance the position past the events of other streams.
+      // No events matched the filter. Fetch the end of the log, so that the position can still advance past the filtered-out events.
       head = await reader.head()
       events = await readUpTo(head)
     }
     eventsSinceLastPoll += events.length
     lastReadEvent = events.at(-1) ?? lastReadEvent
     const position = events.at(-1)?.position ?? (head > after ? head : after)
-    // A partial batch counts as caught up only while polling. Otherwise, the next read might not happen for a long time, and until then
-    // the follower's position would not advance past later events in other streams.
+    // A partial batch counts as caught up only while polling. Otherwise, the next read could be a long time away, and the subscriber's
+    // position would remain behind any filtered-out events until then.
     const isKeepingUp = isPolling && after === livePosition
     const caughtUp = events.length === 0 || (isKeepingUp && events.length < maxEventsPerBatch)
     if (caughtUp || isKeepingUp) {
@@ -115,7 +115,7 @@ export const createLogFollower = (
           }
           await detectLogReplacement()
           isSubscribed = true
-          // The subscription does not report events from before it started, so the followers must check for them.
+          // The subscription misses events that were appended before it started, so trigger a read to pick them up.
           growth.notify()
         }
       } catch (error) {
@@ -159,7 +159,7 @@ export const createLogFollower = (
           const batch = await sharedReads.read(position)
           return { ...batch, events: batch.events.filter(({ stream }) => isMatch(stream)), deleted: batch.deleted?.filter(isMatch) ?? [] }
         } catch (error) {
-          // The reader gives up after its retry budget, but a follower waits for the server indefinitely.
+          // A read throws once its retries are exhausted, but a subscriber must keep waiting until the server is back.
           if (!signal.aborted && !(error instanceof StoreUnavailable)) {
             throw error
           }

@@ -25,7 +25,10 @@ export interface EsdbEventStoreOptions {
 
 const waitingReportIntervalMs = 60_000
 
-/** The service must report a connection problem within 15 seconds of starting, which includes the time to load its code. */
+/**
+ * How long to retry the first connection. The service must report a connection problem within 15 seconds of launch, and loading its code
+ * uses part of that time.
+ */
 const retryAtStartupForMs = 6_000
 
 /**

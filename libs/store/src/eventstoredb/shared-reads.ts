@@ -7,7 +7,10 @@ interface SharedRead {
   readonly batch: Promise<LogBatch>
   /** The value of `LogGrowthSignal.count` when the read started. */
   readonly growthCount: number
-  /** A full batch stays valid when the log grows, because new events cannot change it. */
+  /**
+   * Set if the batch has the maximum number of events. Such a batch can be reused after the log grows, because new events cannot change
+   * it.
+   */
   isFull?: true
 }
 

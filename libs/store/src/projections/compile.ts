@@ -2,7 +2,7 @@ import vm from 'node:vm'
 import type { RecordedEvent } from '#store'
 import type { ProjectionDefinition } from './definitions.js'
 
-/** The projection's source code has a bug, so retrying will not help. */
+/** Thrown when a projection's source code has a bug. Retrying will not help. */
 export class ProjectionFault extends Error {
   override readonly name = 'ProjectionFault'
 }
@@ -45,8 +45,8 @@ class CpuStarved extends Error {
 }
 
 /**
- * The timeout measures wall-clock time. It is reported as a projection fault only if the script has used at least half of that time on the
- * CPU.
+ * Creates a function that runs scripts with a wall-clock timeout. A timeout is reported as a projection fault only if the script was using
+ * the CPU for at least half of that time.
  */
 const createTimeLimitedRunner = (): ScriptRunner => {
   let cpuTimeMs = 0
@@ -157,8 +157,8 @@ const toHandlerEvent = ({ stream, id, type, revision, data, metadata }: Recorded
 })
 
 /**
- * Call this before sending a projection to a server. EventStoreDB silently accepts broken source code, and then fails to list any
- * projections at all.
+ * Checks that a projection compiles. Call this before deploying it, because EventStoreDB silently accepts broken source code and then
+ * fails to list any projections.
  *
  * @throws ProjectionFault
  */

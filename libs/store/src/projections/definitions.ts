@@ -3,17 +3,17 @@ import { readFileSync } from 'node:fs'
 /** A projection's source code, in EventStoreDB's projection language (V1), and the settings needed to deploy it. */
 export interface ProjectionDefinition {
   readonly name: string
-  /** Increase this when existing output no longer matches the source. The projection is then rebuilt from the start of the log. */
+  /** Increase this when a source change makes the existing output outdated. The projection is then rebuilt from the start of the log. */
   readonly version: number
   readonly source: string
   /** Whether the source may call `emit`. EventStoreDB calls this setting `emitEnabled`. */
   readonly emits: boolean
 }
 
-/** The source files are in this directory. The build copies them unchanged. */
+/** Reads a projection's source file from this directory. The build copies these files unchanged. */
 const readSource = (name: string): string => readFileSync(new URL(`./${name}.js`, import.meta.url), 'utf8')
 
-/** A projection cannot import modules, so the shared helpers are prepended to its own file. */
+/** Projections cannot import modules, so the shared helper code is prepended to each projection's source. */
 const defineProjection = (name: string, version: number): ProjectionDefinition => ({
   name,
   version,

@@ -7,7 +7,7 @@ import type { EmittedEvent, Projections } from './projections.js'
 
 /** Limits the total size of all cached entries, measured as JSON. */
 const maxCachedCharacters = 8 * 1024 * 1024
-/** Limits how many events a projection processes before other work can run. */
+/** The number of events that a projection processes before it yields to the event loop. */
 const eventsPerRun = 500
 /** The UUID namespace for the IDs of emitted events. */
 const idNamespace = '0c9a3c1e-5c0e-5d6a-9c0f-3d1c4d7f2a11'

@@ -31,7 +31,7 @@ export interface ProjectionStatus {
   /** Starts at 1 and increases with each rebuild. */
   readonly epoch: number
   readonly version: number
-  /** The number of events passed to a handler in this epoch. */
+  /** The number of events that the projection has handled since it was created or last rebuilt. */
   readonly eventsProcessed: number
 }
 
@@ -41,7 +41,7 @@ export interface Projections {
   start(): Promise<void>
   /** Frees the memory used in this process. Projections on a server keep running. */
   stop(): Promise<void>
-  /** Reads the current epoch's entries from an emitted stream. A missing stream yields nothing. */
+  /** Reads a projection's output stream, omitting entries from before the last rebuild. A missing stream yields nothing. */
   readEmitted(stream: string, options?: ReadEmittedOptions): AsyncIterable<EmittedEvent>
   /** Returns the entries that were emitted for consecutive source events, in the same order. */
   readEmittedFor(stream: string, events: readonly RecordedEvent[]): Promise<readonly Json[]>
@@ -49,8 +49,8 @@ export interface Projections {
   /** Returns true if every projection is `Running`. It is cheaper than `status`, because it does not measure their lag. */
   areRunning(): Promise<boolean>
   /**
-   * Starts a new epoch: the old output disappears immediately, and the log is processed again from the start. Resolves when the
-   * projection has caught up with the events that existed at the time of the call.
+   * Discards the projection's output immediately and reprocesses the log from the start. Resolves when the projection has caught up with
+   * the events that existed at the time of the call.
    *
    * @throws if the name is unknown, or if the projection faults during the rebuild
    */

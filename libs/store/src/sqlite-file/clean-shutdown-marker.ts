@@ -47,7 +47,7 @@ export const consumeCleanShutdownMarker = (file: string): 'intact' | 'altered' |
 
 const getFingerprint = (file: string): string | undefined => {
   const stats = statSync(file, { bigint: true, throwIfNoEntry: false })
-  // A write-ahead log that has not been checkpointed is part of the database, and the fingerprint would not cover it.
+  // Skip a database with a non-empty write-ahead log, because the main file's size and modification time do not reflect the log's content.
   if (!stats?.size || statSync(`${file}-wal`, { throwIfNoEntry: false })?.size) {
     return undefined
   }

@@ -11,8 +11,8 @@ export interface IntegrityCheckLimits {
   /** A file up to this size is checked on the calling thread. A larger file is checked in a worker. */
   readonly maxInlineBytes: number
   /**
-   * How long to wait for the worker's result when opening the file. After a clean shutdown, this is the delay before the integrity check
-   * starts.
+   * How long opening the file waits for the worker's integrity check. After a clean shutdown, opening does not wait, and this value is
+   * instead the delay before the check starts.
    */
   readonly waitMs: number
 }

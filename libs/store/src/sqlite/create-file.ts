@@ -16,7 +16,7 @@ export const createStoreFile = (path: string): void => {
   const head = readLastPositionFile(path)
   if (head === 'damaged' || (head !== 'absent' && head.position > 0)) {
     const lostEvents = head === 'damaged' ? 'events' : `${head.position} events`
-    const remedy = 'To start with an empty store, delete that head file too'
+    const remedy = 'To start with an empty store, also delete the "-head" file'
     throw createDamagedFileError(
       path,
       `it is missing or empty, but ${getLastPositionFilePath(path)} shows that it had ${lostEvents}. ${remedy}`,
@@ -36,7 +36,7 @@ export const createStoreFile = (path: string): void => {
   syncDirectory(dirname(path))
 }
 
-/** Makes a rename survive a power failure. Windows neither needs nor supports this. */
+/** Calls fsync on a directory, so that a rename survives a power failure. This is unnecessary and unsupported on Windows. */
 export const syncDirectory = (path: string): void => {
   if (process.platform === 'win32') {
     return

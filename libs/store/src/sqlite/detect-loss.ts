@@ -92,7 +92,7 @@ export const createFileIdentityCheck = (path: string, walPath: string, logger: L
     }
     const lostFile = openFiles.find(({ name, identity }) => getFileIdentity(name) !== identity)
     if (!lostFile) {
-      // Only success is cached. Every call fails while a file is missing, and a file that is moved back is usable immediately.
+      // Cache only a successful check, so that every call fails while a file is missing and writes resume as soon as it is restored.
       lastPassedAt = performance.now()
       isReported = false
       return
@@ -107,8 +107,9 @@ export const createFileIdentityCheck = (path: string, walPath: string, logger: L
   }
 }
 
-const lostWalRemedy = 'Stop the service with SIGTERM and start it again. It saves the affected events to the database during shutdown'
-const lostDatabaseRemedy = 'Do not stop the service yet, because it still has the ledger open. See docs/how-to/repair-a-damaged-store.md'
+const lostWalRemedy = 'Stop the service with SIGTERM, which saves the affected events to the database. Then start the service again'
+const lostDatabaseRemedy =
+  'Do not stop the service yet, because the data can be recovered only while it is running. See docs/how-to/repair-a-damaged-store.md'
 
 const getFileIdentity = (path: string): string | undefined => {
   const stats = statSync(path, { bigint: true, throwIfNoEntry: false })

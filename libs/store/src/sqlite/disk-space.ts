@@ -1,7 +1,7 @@
 import { rm, writeFile } from 'node:fs/promises'
 import { StoreUnavailable } from '#store'
 
-/** The probe is larger than one page, because some limits still allow a file's first page to be written. */
+/** The content of the test file. It is larger than one page, because some disk limits still allow a file's first page to be written. */
 const probeContent = Buffer.alloc(64 * 1024)
 
 const reasonsByErrorCode: Readonly<Record<string, string>> = {

@@ -19,7 +19,7 @@ const damagedFileRemedy = 'The file was not modified. Restore a backup, or see d
 export const createDamagedFileError = (path: string, problem: string, cause?: unknown): UnusableStoreFile =>
   new UnusableStoreFile('damaged', `${path} is damaged: ${problem}. ${damagedFileRemedy}`, { cause })
 
-/** The SQLite result codes that point to the disk, the machine, or another program: https://sqlite.org/rescode.html */
+/** The SQLite result codes for failures caused by the disk, the operating system, or another program: https://sqlite.org/rescode.html */
 const unavailableReasonsByCode = new Map([
   [5, 'the file is locked by another program'],
   [6, 'the file is locked'],

@@ -23,7 +23,7 @@ export const readStoreFormat = (path: string): 'absent' | number => {
   if (!size && !walSize) {
     return 'absent'
   }
-  // SQLite would delete the write-ahead log if it opened the empty database.
+  // Do not open an empty database file with SQLite, because SQLite would delete its write-ahead log.
   if (!size) {
     throw createDamagedFileError(path, 'it is empty, but its write-ahead log is not')
   }
@@ -75,7 +75,10 @@ const readHeaderFromFile = (path: string): DatabaseHeader => {
   return { applicationId: header.readInt32BE(68), format: header.readInt32BE(60) }
 }
 
-/** If there is a write-ahead log, the header in the main file may be stale. A read-only connection modifies neither file. */
+/**
+ * Reads the header through SQLite, because the main file's header may be stale if there is a write-ahead log. The connection is read-only,
+ * so neither file is modified.
+ */
 const readHeaderWithSqlite = (path: string): DatabaseHeader => {
   try {
     using db = new DatabaseSync(path, { readOnly: true })

@@ -6,13 +6,13 @@ import { crc32 } from 'node:zlib'
 
 export type EventRow = Readonly<Record<'position' | 'revision', number> & Record<'stream' | 'id' | 'type' | 'data' | 'metadata', string>>
 
-/** Covers every field of the row, including its position. SQLite has no checksums of its own for the database file. */
+/** Computes a checksum of every field in the row, including its position. SQLite does not checksum the database file itself. */
 export const computeRowChecksum = ({ position, stream, revision, id, type, data, metadata }: EventRow): number =>
   crc32(`${position}\n${stream}\n${revision}\n${id}\n${type}\n${data}\n${metadata}`)
 
 export interface IntegrityCheckOptions {
   readonly path: string
-  /** Set this for a format 1 file. Its rows are checked for valid JSON instead. */
+  /** Set this for a file in format version 1, which has no checksums. Its rows are checked for valid JSON instead. */
   readonly lacksChecksums?: boolean
   /** Skips SQLite's check of the file structure and indexes, which cannot be interrupted and takes tens of seconds per million events. */
   readonly rowsOnly?: boolean

@@ -61,7 +61,7 @@ const lockAndOpen = async (configuredPath: string, limits: IntegrityCheckLimits 
   if (format === 'absent') {
     createStoreFile(path)
   } else {
-    // An interrupted compaction leaves its copy behind.
+    // Delete the temporary copy that an interrupted compaction may have left behind.
     rmSync(`${path}-new`, { force: true })
   }
 

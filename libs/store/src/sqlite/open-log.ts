@@ -6,7 +6,7 @@ import { acquireFileSwapLock } from '#store/sqlite-file'
 import { createSqliteLogReader, guardLogReader, type LogPage, type SqliteLogReader } from './read-log.js'
 import { createPagedEventLog } from './read-pages.js'
 
-/** How many recent pages are cached for other followers at the same position. */
+/** The number of recent log pages to cache, so that subscribers at the same position can share a read. */
 const maxCachedPages = 4
 
 /** Tells reader threads to reopen the file, because the writer has rewritten events or replaced the file. */

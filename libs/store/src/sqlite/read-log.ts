@@ -11,7 +11,7 @@ const maxPositionsPerPage = 5_000
 
 export interface StreamPage {
   readonly events: readonly RecordedEvent[]
-  /** True if the page is full, so more events may follow even if it has fewer than were requested. */
+  /** True if the page reached its row or size limit. More events may then follow, even if fewer were returned than requested. */
   readonly more: boolean
 }
 

@@ -28,7 +28,7 @@ CREATE TABLE events (
 );
 `
 
-/** Upgrades format 1. The new column ends up in the same position as in `eventsTableSql`. */
+/** Adds the checksum column to a format version 1 file. The resulting column order matches `eventsTableSql`. */
 export const addChecksumColumnSql = 'ALTER TABLE events ADD COLUMN checksum INTEGER NOT NULL DEFAULT 0'
 
 /** Checks the table definition stored in a file, because corruption there would change the meaning of the columns. */

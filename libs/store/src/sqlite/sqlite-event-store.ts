@@ -43,13 +43,15 @@ export const openSqliteEventStore = async (options: string | SqliteEventStoreOpt
   return createSqliteEventStore(await openStoreFile(path, integrityLimits), { path, logger })
 }
 
-/** For this long after a successful append, `assertWritable` skips its test write. */
+/** `assertWritable` skips its test write if an append succeeded within this many milliseconds. */
 const recentWriteMs = 2_000
 
 /** Limits the cache of stream revisions to about one megabyte. */
 const maxCachedRevisions = 10_000
 
-/** Throttles commit notifications to other threads, so that under load they write a few large transactions instead of many small ones. */
+/**
+ * Throttles commit notifications, so that under load other threads process new events in a few large transactions, not many small ones.
+ */
 const notificationDelay = { initialMs: 20, maxMs: 100 }
 
 /**

@@ -185,7 +185,7 @@ export const createGroupCommit = (write: (appends: readonly PreparedAppend[]) =>
       }
       const { promise, resolve, reject } = Promise.withResolvers<AppendResult>()
       if (queue.length === 0) {
-        // Wait one extra iteration, so that requests that arrived while this one was being handled share its fsync.
+        // Wait one extra event loop iteration, so that requests that arrived during the current iteration can share the same fsync.
         setImmediate(() => setImmediate(commitNextGroup))
       }
       queuedCharacters += append.characters

@@ -69,7 +69,7 @@ describe('a server with users and TLS', () => {
     await Promise.all([user.dispose(), nobody.dispose()])
   })
 
-  it('reports access-denied for a batch append by the raw client', async () => {
+  it('returns access-denied when an unauthorized user sends a batch append with the official client', async () => {
     const client = EventStoreDBClient.connectionString(double.urlAs('service', users.service.password))
     const error: unknown = await client.appendToStream('$system-1', jsonEvent({ type: 'T', data: {} })).catch((error: unknown) => error)
     expect(error instanceof Error && isCommandError(error) && error.type).toBe('access-denied')

@@ -36,7 +36,7 @@ describe.concurrent('opening the store when the server does not respond', () => 
     ['tls=false on a server that uses TLS', { tls: true }, (url: string) => url.replace(/tls=.*/, 'tls=false'), /Check host, port, tls/],
     ['tls=true on a server without TLS', {}, (url: string) => url.replace('tls=false', 'tls=true'), /needs tls=false/],
     ['an unresolvable host name', {}, (url: string) => url.replace('127.0.0.1', 'nobody.invalid'), /host name could not be resolved/],
-  ])('explains how to fix %s', async (_, options, change, message) => {
+  ])('explains how to fix a connection string with %s', async (_, options, change, message) => {
     const double = await startDouble(options)
     const opening = openEsdbEventStore({ connectionString: change(double.url), retryForMs: 1_000 })
     await expect(expectWithin('a response', opening)).rejects.toThrow(message)
@@ -53,7 +53,7 @@ describe('an invalid server certificate', () => {
       makeCertificate(undefined, 'node7'),
       /certificate of localhost does not match that host name \(valid names: DNS:node7, IP/,
     ],
-  ])('produces a specific error message if it %s', async (_, made, message) => {
+  ])('is reported with a specific error message if the certificate %s', async (_, made, message) => {
     const certificate = await made
     const double = await startDouble({ tls: true, certificate })
     const opening = openEsdbEventStore({ connectionString: double.url.replace('127.0.0.1', 'localhost'), retryForMs: 500 })

@@ -9,7 +9,7 @@ import { createCountingProjection } from './projections/workbench.js'
 /** A projection rebuild leaves a long tail of emitted events, one for each event in the ledger. */
 const tail = 5_000
 
-describe('a log that ends with a long tail of non-room events', () => {
+describe('a log that ends with many events unrelated to rooms', () => {
   const counted = createCountingProjection()
   let double: Double
   let opened: Awaited<ReturnType<typeof openEventStoreDb>>
@@ -36,14 +36,14 @@ describe('a log that ends with a long tail of non-room events', () => {
     await double.close()
   })
 
-  it('finds the newest room event without scanning the tail', async () => {
+  it('finds the newest room event without scanning the unrelated events after it', async () => {
     const before = double.looked
     expect(await opened.store.last([`${counted.tag}-`])).toMatchObject({ stream: `${counted.tag}-a`, revision: 2 })
     expect(await opened.store.last(['nothing-'])).toBeUndefined()
     expect(double.looked - before).toBeLessThan(tail / 10)
   })
 
-  it('rebuilds a projection and reports its status without scanning the tail', async () => {
+  it('rebuilds a projection and reports its status without scanning the unrelated events', async () => {
     const projections = opened.projections([counted.definition], { check: checkDefinition })
     await projections.start()
     const before = double.looked

@@ -6,7 +6,7 @@ import { useEsdbDoubles } from './support.js'
 const { start, store: openStore } = useEsdbDoubles()
 
 describe('waiting for the server at startup', () => {
-  it('opens the store once the server is up, and reports the wait once', async () => {
+  it('reports once that it is waiting, and opens the store when the server comes up', async () => {
     const double = await start()
     double.faults.next({ on: 'read', kind: 'unavailable' }, 5)
     const messages: string[] = []
@@ -24,7 +24,7 @@ describe('waiting for the server at startup', () => {
   })
 })
 
-it('completes an append in flight when the store is closed, and rejects later appends', async () => {
+it('finishes an in-flight append when the store is closed, and rejects later appends', async () => {
   const double = await start()
   const store = await openStore(double)
   double.faults.next({ on: 'append', kind: 'late-answer', ms: 200 })

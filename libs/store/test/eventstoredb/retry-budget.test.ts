@@ -3,7 +3,7 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import type { EsdbConnection } from '../../src/eventstoredb/connection.js'
 import { createEsdbReader } from '../../src/eventstoredb/read.js'
 
-it('keeps resuming a read beyond the retry budget as long as it makes progress', async () => {
+it('keeps retrying an interrupted read past the retry timeout as long as each attempt returns events', async () => {
   const revisions: number[] = []
   let call: Readable
   const readStream = () => {

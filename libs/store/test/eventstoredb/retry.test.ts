@@ -54,7 +54,7 @@ describe('an append that fails', () => {
     expect(await store.append('room-1', [numberedEvent(9)], 1)).toEqual({ ok: false, expected: 1, actual: 2 })
   })
 
-  it('throws StoreUnavailable when the retry budget runs out, and a later retry writes the event once', async () => {
+  it('throws StoreUnavailable when retries are exhausted, and does not duplicate the event if the caller tries again', async () => {
     const double = await start()
     const store = await openStore(double, { retryForMs: 300 })
     await double.stop()
@@ -73,7 +73,7 @@ describe('an append that fails', () => {
     expect(double.faults.met).toHaveLength(1)
   })
 
-  it('succeeds without a position when it is retried after its event was truncated', async () => {
+  it('succeeds on retry but returns no position if the event has been truncated in the meantime', async () => {
     const double = await start()
     const store = await openStore(double)
     const first = numberedEvent(0)
@@ -122,7 +122,7 @@ describe('a read that fails', () => {
     },
   )
 
-  it('is restarted if the server goes silent', async () => {
+  it('is restarted if the server stops responding', async () => {
     const double = await start()
     const store = await openStore(double)
     await appendOk(store, 'room-1', numberedEvents(3))
@@ -130,7 +130,7 @@ describe('a read that fails', () => {
     expect(await expectWithin('the events', collect(store.readStream('room-1')))).toHaveLength(3)
   })
 
-  it('throws StoreUnavailable when the retry budget runs out', async () => {
+  it('throws StoreUnavailable when retries are exhausted', async () => {
     const double = await start()
     const store = await openStore(double, { retryForMs: 300 })
     await double.stop()
@@ -140,8 +140,8 @@ describe('a read that fails', () => {
   })
 })
 
-describe('a follower whose server is unavailable', () => {
-  it('resumes from its position after an outage that outlasts the retry budget', async () => {
+describe('a log subscription while the server is unavailable', () => {
+  it('resumes from its last position after an outage that is longer than the retry timeout', async () => {
     const double = await start()
     const store = await openStore(double, { retryForMs: 50 })
     await appendOk(store, 'room-1', numberedEvents(3))
@@ -188,7 +188,7 @@ describe('a follower whose server is unavailable', () => {
   })
 })
 
-describe('a cluster', () => {
+describe('a store on an EventStoreDB cluster', () => {
   it('stores every event once and in order when the leader dies under load', async () => {
     const cluster = await startCluster(3)
     const store = await openEsdbEventStore({ connectionString: cluster.url })

@@ -53,14 +53,14 @@ describe('rewriting events on EventStoreDB', () => {
     }
   })
 
-  it('hides the stored replacements from a process that has not synced rewrites yet', async () => {
+  it('keeps returning the original events in another process that has not loaded the rewrite yet', async () => {
     const { store, other } = await start()
     const before = await collect(other.readAll())
     await anonymizeStream(store, 'room-ann')
     expect(await collect(other.readAll())).toEqual(before)
   })
 
-  it('appends to a moved stream under its new name, and restarts the old stream at revision 0', async () => {
+  it('appends to a renamed stream under its new name, and starts again at revision 0 under the old name', async () => {
     const { store } = await start()
     await anonymizeStream(store, 'room-ann')
     expect(await store.append('room-nobody', [numberedEvent(4)], 'noStream')).toEqual({ ok: false, expected: 'noStream', actual: 3 })
@@ -89,7 +89,7 @@ describe('rewriting events on EventStoreDB', () => {
     expect(await store.append('room-ann', [numberedEvent(0)], 'noStream')).toMatchObject({ ok: true, revision: 0 })
   })
 
-  it('changes nothing if another process has rewritten an event since it was read', async () => {
+  it('changes nothing if another process rewrote one of the events first', async () => {
     const { store, other } = await start()
     const stale = (await collect(other.readStream('room-shared'))).map((before) => anonymize(before))
     const now = await anonymizeStream(store, 'room-shared')
@@ -97,7 +97,7 @@ describe('rewriting events on EventStoreDB', () => {
     expect(await collect(other.readStream('room-shared'))).toEqual(now)
   })
 
-  it('notifies only the followers that have already received the old events', async () => {
+  it('reports a rewrite only to subscribers that have already received the original events', async () => {
     const { store, other } = await start()
     const batches = async (after: bigint, upTo: bigint): Promise<readonly LogBatch[]> => {
       const found: LogBatch[] = []

@@ -19,7 +19,7 @@ const slowLog = () => {
 }
 
 describe('shared log reads', () => {
-  it('reads the log once for two followers at the same position', async () => {
+  it('reads the log only once for two subscribers at the same position', async () => {
     const { completeReads, sharedReads } = slowLog()
     const both = [sharedReads.read(3n), sharedReads.read(3n)]
     expect(completeReads).toHaveLength(1)
@@ -27,7 +27,7 @@ describe('shared log reads', () => {
     expect((await Promise.all(both)).map(({ events }) => events.length)).toEqual([2, 2])
   })
 
-  it('starts a new read if the log has grown since the read in flight started', async () => {
+  it('does not reuse an in-flight read if events were appended after it started', async () => {
     const { growth, completeReads, sharedReads } = slowLog()
     const early = sharedReads.read(3n)
     growth.count += 1
@@ -37,7 +37,7 @@ describe('shared log reads', () => {
     expect([(await early).events.length, (await late).events.length]).toEqual([0, 1])
   })
 
-  it('reuses a full batch after the log has grown', async () => {
+  it('reuses a batch of the maximum size even after new events are appended', async () => {
     const { growth, completeReads, sharedReads } = slowLog()
     const first = sharedReads.read(3n)
     completeReads[0]!(maxEventsPerBatch)

@@ -38,7 +38,7 @@ const startProxyTo = async (port: number) => {
   }
 }
 
-it('reconnects writers and followers without losing or duplicating events when a connection goes silent', async () => {
+it('reconnects writers and subscribers without losing or duplicating events when a connection stops responding', async () => {
   const double = await start()
   const proxy = await startProxyTo(double.port)
   const store = await openStore({ url: `esdb://127.0.0.1:${proxy.port}?tls=false&keepAliveInterval=1000&keepAliveTimeout=1000` })

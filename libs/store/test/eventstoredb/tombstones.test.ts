@@ -38,7 +38,7 @@ describe.each(esdbTestServers)('permanently deleted streams on $name', (engine) 
     expect(getEventNumbers(await collect(store.readAll({ after: position, prefixes: [prefix], limit: 1 })))).toEqual([1])
   })
 
-  it('delivers all deletions and later events to a follower when the tombstones span several batches', async () => {
+  it('delivers all deletions and later events to a subscriber when the tombstones span several batches', async () => {
     const count = maxEventsPerBatch + 10
     const { store, prefix, position } = await writeTombstones(count)
     await appendOk(store, `${prefix}kept`, [numberedEvent(1)])

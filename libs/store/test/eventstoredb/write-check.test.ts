@@ -6,18 +6,21 @@ import { useEsdbDoubles } from './support.js'
 const { start, store: openStore } = useEsdbDoubles()
 
 describe('assertWritable on EventStoreDB', () => {
-  it.each(['denied', 'unavailable'] as const)('fails while appends are %s, then succeeds and stores only one test event', async (kind) => {
-    const double = await start()
-    const store = await openStore(double, { retryForMs: 100 })
-    double.faults.always({ on: 'append', kind })
-    expect(await store.head()).toBeTypeOf('bigint')
-    await expect(store.assertWritable()).rejects.toThrow(StoreUnavailable)
-    double.faults.clear()
-    for (let times = 0; times < 3; times += 1) {
-      await store.assertWritable()
-    }
-    expect(double.log.stream('writeCheck')).toHaveLength(1)
-  })
+  it.each(['denied', 'unavailable'] as const)(
+    'fails while appends are %s, succeeds afterward, and stores only one test event across repeated calls',
+    async (kind) => {
+      const double = await start()
+      const store = await openStore(double, { retryForMs: 100 })
+      double.faults.always({ on: 'append', kind })
+      expect(await store.head()).toBeTypeOf('bigint')
+      await expect(store.assertWritable()).rejects.toThrow(StoreUnavailable)
+      double.faults.clear()
+      for (let times = 0; times < 3; times += 1) {
+        await store.assertWritable()
+      }
+      expect(double.log.stream('writeCheck')).toHaveLength(1)
+    },
+  )
 
   it('skips the test write right after a successful append', async () => {
     const double = await start()

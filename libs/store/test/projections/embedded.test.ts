@@ -82,7 +82,7 @@ describe('the embedded projection engine', () => {
     }
   })
 
-  it('rebuilds on request, rejects unknown names, and always reports that it is caught up', async () => {
+  it('rebuilds a projection on request, rejects unknown projection names, and always reports no lag', async () => {
     const projections = createEmbeddedProjections(store, [counting()])
     await appendEvents(2)
     await entries(projections)
@@ -97,7 +97,7 @@ describe('the embedded projection engine', () => {
     ])
   })
 
-  it('retries a run that timed out without using CPU time', async () => {
+  it('retries a projection that timed out because it did not get CPU time', async () => {
     // This blocks the thread without using CPU time.
     const still = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 7000)'
     await appendEvents(1)
@@ -106,7 +106,7 @@ describe('the embedded projection engine', () => {
   })
 })
 
-it('does not cache output that was being read during a rebuild', async () => {
+it('does not cache projection output from a read that overlapped with a rebuild', async () => {
   await store.append('room-a', [{ id: crypto.randomUUID(), type: 'Happened', data: {}, metadata: {} }], 'any')
   const projections = createEmbeddedProjections(store, [counting()])
   const inFlight = Array.fromAsync(projections.readEmitted('roomCount-a'))

@@ -31,7 +31,7 @@ describe.each([
     )
   })
 
-  it('emits nothing for requests and their outcomes', () => {
+  it('emits no entries for events that only record a command request or its outcome', () => {
     const run = createProjectionRunner(textOf(name))
     run.feed(
       createHistoryFact(1, 'RoomUpdateRequested'),
@@ -42,7 +42,7 @@ describe.each([
     expect(run.emitted).toEqual([])
   })
 
-  it("copies an event's metadata to its entry", () => {
+  it('copies the metadata of the source event to the emitted entry', () => {
     const more = { operationId: 'op-1', attribution: 'ambiguous', occurredAfter: 'a', claimedAt: 'b' }
     const run = createProjectionRunner(textOf(name))
     run.feed(createHistoryFact(1, 'OwnerChanged', { from: 'ann', to: 'bob' }, more))

@@ -4,9 +4,9 @@ import { problematicCharacters, hostileCases } from './hostile-events.js'
 import { createdFact, createHistoryFact, projectHistory } from './history.js'
 import { createProjectionRunner } from './projection-runner.js'
 
-describe('hostile event content on the embedded engine', () => {
+describe('the embedded projection engine with malicious event content', () => {
   it.each(hostileCases.map(({ what, events }) => [what, events] as const))(
-    'emits the same entries for %s when the projection is restarted after each event',
+    'emits the same entries for %s even if the projection is restarted after each event',
     (_, events) => {
       for (const { source } of projectionDefinitions) {
         const [warm, cold] = [createProjectionRunner(source), createProjectionRunner(source)]
@@ -47,7 +47,7 @@ describe('hostile event content on the embedded engine', () => {
     expect(last.changes).toEqual([{ field: 'metadata.a\ufffd', before: null, after: '\ufffd😀', applied: true }])
   })
 
-  it('keeps the first 128 values of an event, and reports how many were omitted', () => {
+  it('lists only the first 128 changed fields of an event, and reports how many were omitted', () => {
     const entries = Object.fromEntries(Array.from({ length: 1000 }, (_, index) => [`k${index}`, 'v']))
     const { last } = projectHistory(createdFact(1), createHistoryFact(2, 'RoomMetadataSet', { entries }))
     expect(last.changes).toHaveLength(128)

@@ -16,7 +16,7 @@ describe('characters that EventStoreDB mishandles', () => {
     expect(last.changes).toEqual([{ field: 'admins', before: [], after: [odd], applied: true }])
   })
 
-  it('are preserved when a late RoomCreated event shows that the room was created again', () => {
+  it('are preserved in metadata keys when a RoomCreated event for a recreated room arrives out of order', () => {
     const { last } = projectHistory(
       createdFact(0),
       createHistoryFact(50, 'RoomMetadataSet', { entries: { [odd]: 'v' } }),

@@ -5,7 +5,7 @@ import { validateProjection, projectionDefinitions } from '#store/projections'
 const validating = (source: string) => () => validateProjection({ name: 'p', version: 1, emits: true, source })
 
 describe('validateProjection', () => {
-  it("accepts the ledger's projections, and reports that they handle room events", () => {
+  it('accepts the built-in projections, and reports that they handle room events', () => {
     for (const definition of projectionDefinitions) {
       const { category, types } = validateProjection(definition)
       expect([category, types?.has('RoomDestroyed'), types?.has('RequestAccepted')]).toEqual(['room', true, false])

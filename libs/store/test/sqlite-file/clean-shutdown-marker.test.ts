@@ -14,7 +14,7 @@ describe('the clean shutdown marker', () => {
   })
   afterEach(() => rmSync(directory, { recursive: true }))
 
-  it('reports an unchanged file as intact, and deletes the marker', () => {
+  it('reports an unchanged database file as intact, and is deleted after it is read', () => {
     writeCleanShutdownMarker(file)
     expect(consumeCleanShutdownMarker(file)).toBe('intact')
     expect(consumeCleanShutdownMarker(file)).toBe('none')
@@ -36,12 +36,12 @@ describe('the clean shutdown marker', () => {
     expect(consumeCleanShutdownMarker(file)).toBe('altered')
   })
 
-  it('ignores a marker in the checksum format of release 9db1f1e', () => {
+  it('is ignored if it has the older, checksum-based format (release 9db1f1e)', () => {
     writeFileSync(`${file}-seal`, '7 2418699506\n')
     expect(consumeCleanShutdownMarker(file)).toBe('none')
   })
 
-  it('reports a copy with preserved timestamps as intact', () => {
+  it('reports a copy of the database as intact if the copy preserves the modification time', () => {
     writeCleanShutdownMarker(file)
     const copy = join(directory, 'copy.db')
     for (const suffix of ['', '-seal']) {
@@ -50,7 +50,7 @@ describe('the clean shutdown marker', () => {
     expect(consumeCleanShutdownMarker(copy)).toBe('intact')
   })
 
-  it('is not trusted or written while the write-ahead log has content', () => {
+  it('is ignored, and is not written, while the write-ahead log is not empty', () => {
     writeCleanShutdownMarker(file)
     writeFileSync(`${file}-wal`, 'rows')
     expect(consumeCleanShutdownMarker(file)).toBe('altered')

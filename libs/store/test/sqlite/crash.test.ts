@@ -61,7 +61,7 @@ it('keeps every acknowledged event exactly once when the process is killed', asy
   }
 })
 
-it('can be opened immediately after the process that had it open is killed', async () => {
+it('reopens the store immediately after the process that was using it is killed', async () => {
   const path = join(createDirectoryForTest(), 'store.db')
   const kill = await startAppending(path)
   await expect(openSqliteEventStore(path)).rejects.toMatchObject({ name: 'UnusableStoreFile', reason: 'inUse' })

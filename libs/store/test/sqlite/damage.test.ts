@@ -52,7 +52,7 @@ const corruptions: readonly { name: string; corrupt: (path: string) => void; exp
   },
 ]
 
-describe('a damaged file', () => {
+describe('a damaged database file', () => {
   it.each(corruptions)('rejects $name, explains how to recover, and modifies nothing', async ({ corrupt, expectedMessage }) => {
     const path = await createFilledStore()
     corrupt(path)
@@ -67,7 +67,7 @@ describe('a damaged file', () => {
     expect(contents(path)).toEqual(before)
   })
 
-  it('rejects a file whose last events were in a corrupt write-ahead log, and leaves that log unchanged', async () => {
+  it('is rejected if its newest events were in a corrupt write-ahead log, and that log is left unchanged', async () => {
     const path = join(createDirectoryForTest(), 'store.db')
     const store = await openSqliteEventStore(path)
     onTestFinished(() => store.close())
@@ -86,7 +86,7 @@ describe('a damaged file', () => {
     expect(readFileSync(`${copy}-wal`).equals(log)).toBe(true)
   })
 
-  it('rejects a database whose -head file belongs to another ledger', async () => {
+  it('is rejected if the accompanying "-head" file belongs to a different database', async () => {
     const [path, other] = [await createFilledStore(), await createFilledStore()]
     copyFileSync(`${other}-head`, `${path}-head`)
     await expect(openSqliteEventStore(path)).rejects.toMatchObject({
@@ -94,7 +94,7 @@ describe('a damaged file', () => {
     })
   })
 
-  it('opens a copy that has no -head file, and creates one', async () => {
+  it('opens a database that was copied without its "-head" file, and recreates that file', async () => {
     const path = await createFilledStore()
     rmSync(`${path}-head`)
     await (await openSqliteEventStore(path)).close()
@@ -122,7 +122,7 @@ describe('a file that was closed cleanly', () => {
     await expect(openSqliteEventStore(path)).rejects.toMatchObject({ reason: 'damaged' })
   })
 
-  it('is checked immediately if it was replaced by another file', async () => {
+  it('gets a full integrity check on opening if it has since been replaced by another file', async () => {
     const [path, other] = [await createFilledStore(), await createFilledStore()]
     alter(other, `UPDATE events SET type = 'Other' WHERE position = 8`)
     for (const suffix of ['', '-head']) {
@@ -176,7 +176,7 @@ describe('corruption while the store is open', () => {
   })
 })
 
-describe('corruption that another thread finds', () => {
+describe('corruption found by a reader thread', () => {
   it('makes the writer reject appends too', async () => {
     const path = await createFilledStore()
     const logged: string[] = []
@@ -191,7 +191,7 @@ describe('corruption that another thread finds', () => {
   })
 })
 
-describe('a format 1 file', () => {
+describe('a database file in format version 1', () => {
   const asFormat1 = (path: string) => {
     alter(path, 'ALTER TABLE events DROP COLUMN checksum; PRAGMA user_version = 1')
     rmSync(`${path}-head`)

@@ -26,7 +26,7 @@ const openForTest = async (makeLink = false) => {
   return { directory, path, link, logged, store }
 }
 
-describe('a file that is lost while it is open', () => {
+describe('a database file that is deleted or moved while the store is open', () => {
   it.each<{ name: string; lose: (path: string, link: string) => void; expectedMessage: RegExp; linked?: boolean }>([
     { name: 'deleted', lose: (path) => rmSync(path), expectedMessage: /store\.db was deleted, .*See docs\/how-to/ },
     { name: 'moved', lose: (path) => renameSync(path, `${path}.old`), expectedMessage: /store\.db was deleted, moved/ },
@@ -72,7 +72,7 @@ describe('a file that is lost while it is open', () => {
   })
 
   it.runIf(process.platform === 'linux')(
-    'can be rescued from the running process with the documented commands after all its files were deleted',
+    "can be recovered from the running process with the documented commands, even if all of the store's files were deleted",
     async () => {
       const { directory, path, store } = await openForTest()
       for (const end of ['', '-wal', '-shm', '-head', '-lock']) {

@@ -44,7 +44,7 @@ describe('the SQLite store file', () => {
     expect(readdirSync(directory).toSorted()).toEqual(['store.db', 'store.db-head', 'store.db-lock', 'store.db-seal'])
   })
 
-  it('numbers positions without gaps, even across failed appends and a restart', async () => {
+  it('assigns consecutive log positions, even across failed appends and a restart', async () => {
     const { path, store } = await openForTest()
     const unwritable = numberedEvent(0, { data: { n: 1n } as never })
     await Promise.allSettled([

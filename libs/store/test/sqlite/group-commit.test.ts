@@ -63,7 +63,7 @@ describe('appends in the same event loop iteration', () => {
 })
 
 describe('the write queue', () => {
-  it('rejects an append when it is full, writes the queued appends, and then accepts new ones', async () => {
+  it('rejects an append when the queue is full, and accepts appends again once the queue has drained', async () => {
     const { store } = await openForTest()
     const appends = Array.from({ length: 10_000 }, (_, n) => store.append(`room-${n % 7}`, [numberedEvent(n)], 'any'))
     await expect(store.append('room-1', [numberedEvent()], 'any')).rejects.toThrow(
@@ -73,7 +73,7 @@ describe('the write queue', () => {
     expect(await store.append('room-8', [numberedEvent()], 'any')).toMatchObject({ ok: true, position: 10_001n })
   })
 
-  it('limits the queued size, but accepts an append of any size when it is empty', async () => {
+  it('limits the total size of queued appends, but accepts an append of any size when the queue is empty', async () => {
     const { store } = await openForTest()
     const huge = () => numberedEvent(0, { data: { filling: 'x'.repeat(20_000_000) } })
     const [first, second] = await Promise.allSettled([store.append('room-1', [huge()], 'any'), store.append('room-2', [huge()], 'any')])
@@ -106,7 +106,7 @@ describe('when the disk is full', () => {
     expect(await store.append('room-2', [large(1)], 'noStream')).toMatchObject({ ok: true, position: 3n })
   })
 
-  it('does not deliver rejected events to followers', async () => {
+  it('does not deliver the events of a failed commit to subscribers', async () => {
     const { store, db } = await openForTest()
     await appendOk(store, 'room-1', [large(0)])
     db.exec(`PRAGMA max_page_count = ${Number(db.prepare('PRAGMA page_count').get()?.['page_count'])}`)

@@ -28,7 +28,7 @@ describe('replacing the database file while other threads use it', () => {
     expect(onChecked).toHaveBeenCalledWith(undefined)
   })
 
-  it('makes the integrity check throw instead of reporting corruption if the file is locked or missing', async () => {
+  it('throws from the integrity check, instead of reporting corruption, if the file is locked or missing', async () => {
     const path = await createFilledStore()
     using holder = new DatabaseSync(path)
     holder.exec('PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE')

@@ -109,7 +109,7 @@ describe('opening a file that is not a usable store', () => {
 })
 
 describe('opening a usable file', () => {
-  it('accepts an empty file and ignores the leftovers of an interrupted creation', async () => {
+  it('accepts an empty file, and ignores temporary files left by an interrupted attempt to create the store', async () => {
     const path = join(createDirectoryForTest(), 'store.db')
     writeFileSync(path, '')
     writeFileSync(`${path}-new`, 'half made')

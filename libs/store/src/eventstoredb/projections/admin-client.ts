@@ -9,8 +9,8 @@ const readTimeoutMs = 3_000
 /** The server drops status requests that arrive while it is starting its projections, so time out quickly and retry. */
 const statusTimeoutMs = 1_500
 /**
- * The server may never respond to a change request. After this timeout, the caller reads the projection's stored definition to find out
- * whether the change was applied.
+ * The timeout for requests that modify a projection, which the server sometimes never responds to. After a timeout, the caller reads the
+ * projection's stored definition to find out whether the change was applied.
  */
 const changeTimeoutMs = 2_000
 
@@ -38,8 +38,9 @@ export const createProjectionAdminClient = (connection: EsdbConnection, retryFor
     )
 
   /**
-   * Only the cluster's leader manages projections. A follower node never responds to a management call, even one that requires the leader.
-   * It does respond to a read that requires the leader, with the leader's address, and the client then reconnects there.
+   * Connects the client to the cluster's leader, which is the only node that manages projections. A follower node never responds to a
+   * management call, even one marked as leader-only. This function therefore sends a leader-only read, which a follower node does redirect
+   * to the leader.
    *
    * @throws NotLeaderError if this call reached a follower node. The next call will reach the leader.
    */
@@ -79,7 +80,7 @@ export const createProjectionAdminClient = (connection: EsdbConnection, retryFor
 }
 export type ProjectionAdminClient = ReturnType<typeof createProjectionAdminClient>
 
-/** The server omits fields that are false or unset. */
+/** Parses a stored projection definition. The server omits fields that are false or unset. */
 const toProjectionRecord = (data: unknown): ProjectionRecord => {
   const { query = '', epoch = -1, enabled = false, emitEnabled = false, deleted = false } = data as Partial<ProjectionRecord>
   return { query, epoch, enabled, emitEnabled, deleted }

@@ -16,7 +16,8 @@ const retryForMs = 10_000
 const retryableReasons: readonly ProjectionErrorReason[] = ['Conflict', 'NotFound', 'OperationFailed']
 
 /**
- * Determines the next deployment step. The server's live status overrides its stored records, which may not reflect a deletion yet.
+ * Determines the next deployment step. The projection's live status takes precedence over its stored definition history, which may not
+ * show a recent deletion yet.
  *
  * @param lastRejection why the server rejected the previous step, if it did
  */
@@ -113,7 +114,7 @@ export const withDeploymentLease = async (store: EventStore, work: () => Promise
     await work()
   } finally {
     if (leaseRevision !== undefined) {
-      // If the release fails, the lease simply expires.
+      // Ignore a failure to release the lease, because it expires on its own.
       await appendLeaseEvent('TurnEnded', 0, leaseRevision).catch(() => undefined)
     }
   }

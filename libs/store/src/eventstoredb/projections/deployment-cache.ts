@@ -7,14 +7,14 @@ const cacheTtlMs = 200
 interface DeployedProjection {
   /** The server's numeric ID of the projection. */
   readonly id: number | undefined
-  /** The server's identifier of the current epoch. */
+  /** The server's identifier for the projection's current epoch. Each reset starts a new epoch. */
   readonly epoch: number
-  /** The number of epochs so far, including the current one. */
+  /** How many times the projection has started from the beginning of the log, including the current run. */
   readonly epochCount: number
   readonly version: number
 }
 
-/** Caches what the server has recorded about the ledger's projections. */
+/** Caches the server-assigned ID and current epoch of each deployed projection. */
 export const createDeploymentCache = (admin: ProjectionAdminClient, names: readonly string[]) => {
   const load = async (name: string): Promise<DeployedProjection | undefined> => {
     const [records, id] = await Promise.all([admin.records(name), admin.findId(name)])

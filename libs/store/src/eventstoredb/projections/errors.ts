@@ -35,7 +35,7 @@ export class ProjectionRequestRejected extends Error {
 export const isProjectionRejection = (error: unknown, reason: ProjectionErrorReason): boolean =>
   error instanceof ProjectionRequestRejected && error.reason === reason
 
-/** Creates the error for a server configuration in which the ledger's projections would never process any events. */
+/** Creates the error thrown when the server is configured so that projections cannot process events. */
 export const createProjectionsDisabledError = (problem: string): ProjectionRequestRejected =>
   new ProjectionRequestRejected('Off', {}, `${problem}. Start the server with ${runProjectionsSetting}`)
 

@@ -66,7 +66,8 @@ export const createEsdbProjections = (
 
   const getStatus = async (name: string): Promise<ProjectionStatus> => {
     const { category, types, target } = requireProjection(name)
-    // Query the pipeline stages in order, so that an event that moves to the next stage between two queries is not missed.
+    // An event is first linked into its category stream and then processed by the projection. Query the stages in that order, so that an
+    // event that advances between two queries is not missed.
     const unlinkedCount = await categoryReader.countUnlinked(category)
     const lastEntry = await categoryReader.lastEntry(category, types)
     const [{ lastHandledEntry, ...state }, deployment, inputProblem] = await Promise.all([

@@ -11,10 +11,10 @@ export const toDeployedSource = ({ name, version, source }: ProjectionDefinition
 export const parseProjectionVersion = (query: string): number =>
   Number(/^\/\/ room-ledger projection \S+, version (\d+)\n/.exec(query)?.[1] ?? 0)
 
-/** One recorded state of a projection: a `$ProjectionUpdated` event in the server's `$projections-{name}` stream. */
+/** A snapshot of a projection's definition, read from a `$ProjectionUpdated` event in the server's `$projections-{name}` stream. */
 export interface ProjectionRecord {
   readonly query: string
-  /** Changes with each reset. It is -1 before the first reset. */
+  /** Changes each time the projection is reset. It is -1 before the first reset. */
   readonly epoch: number
   readonly enabled: boolean
   readonly emitEnabled: boolean

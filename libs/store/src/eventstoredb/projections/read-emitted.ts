@@ -3,8 +3,9 @@ import type { Json, RecordedEvent } from '#store'
 import type { EsdbReader } from '../read.js'
 
 /**
- * Reads an emitted stream and skips the entries of earlier epochs, using the marker that the server adds to each entry. The server hides
- * old entries only when the new epoch writes to the same stream, which may never happen.
+ * Reads a projection's output stream, and skips entries from before the projection's last reset. The server tags each entry with its
+ * epoch, which changes on every reset. The server itself hides old entries only once the projection writes to the same stream again, which
+ * may never happen.
  *
  * If a rebuild starts during the read, the read ends there, so that it never mixes entries from two epochs.
  *
@@ -69,7 +70,7 @@ export const readEmittedFor = async (
   let high = lastEntry.revision
   while (low < high) {
     const middle = (low + high) >> 1
-    // The entry may come after `middle`, because entries from earlier epochs are skipped.
+    // The returned entry may have a higher revision than `middle`, because entries from before the last projection reset are skipped.
     const [entry] = await Array.fromAsync(read(stream, { from: middle, limit: 1 }))
     if (entry && getSourceRevision(entry) < firstSourceRevision) {
       low = entry.revision + 1

@@ -15,7 +15,9 @@ export const parseProjectionStatus = (serverStatus: string): ProjectionStatus['s
   return runningStates.has(/^\w*/.exec(serverStatus)![0]) ? 'Running' : 'Stopped'
 }
 
-/** Extracts the revision of the last handled link from a position such as `$ce-room: 19`. Returns -1 if no link was handled yet. */
+/**
+ * Parses a projection position such as `$ce-room: 19` and returns its revision. Returns -1 if the projection has not handled any events.
+ */
 export const parseLastHandledRevision = ({ position }: Pick<ProjectionDetails, 'position'>): number =>
   Number(/^\$ce-.*: (-?\d+)$/.exec(position)?.[1] ?? -1)
 
@@ -32,7 +34,7 @@ const pollIntervalMs = 50
 const maxPolls = 20
 
 interface ProjectionState extends Pick<ProjectionStatus, 'status' | 'stateReason' | 'eventsProcessed'> {
-  /** The revision of the last handled link in the category stream, or -1 if there is none. */
+  /** The revision in the category stream of the last event that the projection handled, or -1 if there is none. */
   readonly lastHandledEntry: number
 }
 

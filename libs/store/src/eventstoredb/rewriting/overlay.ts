@@ -18,7 +18,7 @@ export interface StreamSegment {
 /** Moves the events before revision `end` from the stream `from` to the stream `to`. */
 type StreamMove = { readonly from: string; readonly to: string; readonly end: number }
 
-/** One batch of a rewrite, as it is stored. A large rewrite is split across several appends. */
+/** The stored form of a rewrite, or of one part of it. A large rewrite is split into several chunks, each with its own append. */
 type RewriteChunk = {
   readonly rewritingId: string
   readonly events: readonly {
@@ -63,12 +63,12 @@ const isNonEmpty = ({ first, end }: StreamSegment): boolean => first < end
 
 /** Keeps all rewrites in memory, and applies them to the events that are read from the server. */
 export const createRewriteOverlay = () => {
-  /** The events of rewrites whose last chunk has not been read yet, by rewrite ID. */
+  /** Buffers the events of each rewrite until its last chunk has been read. Keyed by rewrite ID. */
   const incompleteRewrites = new Map<string, RewriteChunk['events']>()
   const replacementsByPosition = new Map<bigint, EventToAppend>()
-  /** Contains only the logical streams that events were moved into or out of. */
+  /** Maps a logical stream (the name that readers see) to its segments. Lists only streams that events were moved into or out of. */
   const segmentsByLogicalStream = new Map<string, readonly StreamSegment[]>()
-  /** The same segments, indexed by the name of the server stream. */
+  /** The segments of moved streams, keyed by the name of the stream that physically stores them on the server. */
   let segmentsByServerStream = new Map<string, readonly (StreamSegment & { readonly logicalStream: string })[]>()
   const rewrittenStreams = new Set<string>()
   const rewrites: (RewriteSummary & { readonly position: bigint })[] = []
@@ -93,13 +93,16 @@ export const createRewriteOverlay = () => {
   return {
     getSegments,
 
-    /** Lists the server streams that store the events of the matching logical streams. Only streams affected by a move are included. */
+    /**
+     * Returns the names of the server streams that physically store the events of the matching logical streams. Considers only streams
+     * that events were moved into or out of.
+     */
     getServerStreams: (isMatch: (logicalStream: string) => boolean): readonly string[] =>
       [...segmentsByLogicalStream].flatMap(([logicalStream, segments]) =>
         isMatch(logicalStream) ? segments.map(({ stream }) => stream) : [],
       ),
 
-    /** Returns true if the stream contains rewritten events, or did before they were moved. */
+    /** Returns true if the stream contains rewritten events, or if its events were moved to another stream. */
     isRewritten: (stream: string): boolean => rewrittenStreams.has(stream),
 
     /** Returns true if the event has not been replaced since `apply` returned it. */

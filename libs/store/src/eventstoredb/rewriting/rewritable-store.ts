@@ -83,7 +83,9 @@ export const createRewritableStore = async (store: EventStore) => {
     }
   }
 
-  /** Adds the prefixes that the server needs, because a moved event may be stored in a stream of a different category. */
+  /**
+   * Extends a prefix filter to cover moved events, which may still be stored on the server under a stream name with a different prefix.
+   */
   const toServerPrefixes = (prefixes: readonly string[]): readonly string[] => {
     const isMatch = (stream: string): boolean => matchesPrefixes(stream, prefixes)
     const otherStreams = overlay.getServerStreams(isMatch).filter((stream) => !isMatch(stream))
@@ -156,7 +158,7 @@ export const createRewritableStore = async (store: EventStore) => {
 
   async function* follow(options: FollowOptions = {}): AsyncGenerator<LogBatch> {
     const { after = -1n, prefixes } = options
-    // A follower at the start of the log has received no events, so it does not need to be notified of earlier rewrites.
+    // A subscriber that starts at the beginning of the log never saw the original events, so earlier rewrites are not reported to it.
     let reportedUpTo = after < 0n ? overlayPosition : after
     const serverFilter = prefixes && { prefixes: [...toServerPrefixes(prefixes), overlayStream] }
     for await (const batch of store.follow({ ...options, ...serverFilter })) {

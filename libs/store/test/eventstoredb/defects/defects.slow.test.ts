@@ -79,7 +79,7 @@ describe('client defect: all clients in a process share one map of pending batch
 })
 
 describe('client defect: throwOnAppendFailure=false reports the wrong revision', () => {
-  it('the raw client reports revision 1 for every conflict', async () => {
+  it('makes the official client report revision 1 for every conflict', async () => {
     const double = await start()
     const client = openRawClient(`${double.url}&throwOnAppendFailure=false`)
     await client.appendToStream(
@@ -90,7 +90,7 @@ describe('client defect: throwOnAppendFailure=false reports the wrong revision',
     expect(result).toMatchObject({ success: false, nextExpectedRevision: 1n })
   })
 
-  it('the store rejects the option and reports the actual revision', async () => {
+  it('does not affect the store, which rejects that option and reports the actual revision', async () => {
     const double = await start()
     await expect(openEsdbEventStore({ connectionString: `${double.url}&throwOnAppendFailure=false` })).rejects.toThrow(
       /throwOnAppendFailure/,
@@ -102,7 +102,7 @@ describe('client defect: throwOnAppendFailure=false reports the wrong revision',
 })
 
 describe('client defect: credentials are silently omitted without TLS', () => {
-  it('the store logs a warning that does not include the password', async () => {
+  it('makes the store log a warning that does not include the password', async () => {
     const double = await start()
     const warnings: string[] = []
     await openStore({ url: double.urlAs('me', 'my-secret') }, { logger: collectMessages(warnings) })
@@ -195,7 +195,7 @@ describe('client defects reported in older versions: leaks, bursts, and restarts
 })
 
 describe('client defect: events are delivered without waiting for the handler', () => {
-  it('does not affect a slow follower, which gets every event in order while writes continue', async () => {
+  it('does not affect a slow subscriber, which receives every event in order while writes continue', async () => {
     const double = await start({ liveBuffer: 8 })
     const store = await openStore(double)
     const seen: unknown[] = []
@@ -223,8 +223,8 @@ describe('client defect: events are delivered without waiting for the handler', 
   })
 })
 
-describe('the raw client when its server is unavailable', () => {
-  it('fails appends with a plain error with code 14, and recovers when the server is back', async () => {
+describe('the official EventStoreDB client when the server is unavailable', () => {
+  it('fails appends with gRPC code 14 (UNAVAILABLE), and recovers when the server is back', async () => {
     const double = await start()
     const client = openRawClient(double.url)
     const append = () => client.appendToStream('room-1', jsonEvent({ type: 'T', data: {} }))
@@ -247,7 +247,7 @@ describe('the raw client when its server is unavailable', () => {
       .toBe(true)
   })
 
-  it('ends a subscription with code 13 on a graceful shutdown, and does not resubscribe', async () => {
+  it('ends a subscription with gRPC code 13 (INTERNAL) on a graceful shutdown, and does not resubscribe', async () => {
     const double = await start()
     const errors: unknown[] = []
     const subscription = openRawClient(double.url).subscribeToAll()

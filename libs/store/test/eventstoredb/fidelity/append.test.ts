@@ -53,7 +53,7 @@ describe.each(esdbTestServers)('appending on $name', (engine) => {
       expect(await numbers(stream)).toEqual([7, 7])
     })
 
-    it('acknowledges a retry with different data, and keeps the original data', async () => {
+    it('acknowledges a retry that has the same ID but different data, and keeps the original data', async () => {
       const stream = createUniqueStreamName()
       const id = randomUUID()
       await append(stream, [createClientEvent(1, id)], NO_STREAM, path)
@@ -72,7 +72,7 @@ describe.each(esdbTestServers)('appending on $name', (engine) => {
       expect(await append(stream, make(id), expected, path)).toEqual(wrong(stream, expected, 0n))
     })
 
-    it('writes both events if a new ID precedes an existing ID and the expected revision is "any"', async () => {
+    it('writes both events if an append with expected revision "any" has a new event followed by an already stored event', async () => {
       const stream = createUniqueStreamName()
       const id = randomUUID()
       await append(stream, [createClientEvent(0, id)], NO_STREAM, path)
@@ -116,7 +116,7 @@ describe.each(esdbTestServers)('appending on $name', (engine) => {
       expect(await append(stream, many, NO_STREAM, path)).toEqual(ok(4_999n))
     })
 
-    it('only checks the expected revision if there are no events', async () => {
+    it('checks the expected revision and writes nothing if the append has no events', async () => {
       const stream = createUniqueStreamName()
       await append(stream, [createClientEvent()], NO_STREAM, path)
       expect(await append(stream, [], 0n, path)).toMatchObject(ok(0n))
@@ -124,7 +124,7 @@ describe.each(esdbTestServers)('appending on $name', (engine) => {
     })
   })
 
-  it("returns the last event's position for both an append and its retry, with equal commit and prepare values", async () => {
+  it('returns the same log position for an append and its retry, with equal commit and prepare positions', async () => {
     const stream = createUniqueStreamName()
     const events = [createClientEvent(0), createClientEvent(1), createClientEvent(2)]
     const first = await client().appendToStream(stream, events, { expectedRevision: NO_STREAM })
@@ -139,7 +139,7 @@ describe.each(esdbTestServers)('appending on $name', (engine) => {
     expect(new Set(positions.map((position) => (position as { commit: bigint }).commit)).size).toBe(3)
   })
 
-  it('returns no position when an append is retried after its event was truncated', async () => {
+  it('returns no position for a retried append if the original event has been truncated from the stream', async () => {
     const stream = createUniqueStreamName()
     const first = createClientEvent(0)
     await append(stream, [first], NO_STREAM)

@@ -23,7 +23,7 @@ describe.each(esdbTestServers)('the stream lifecycle on $name', (engine) => {
   }
 
   describe('a soft delete', () => {
-    it('hides the stream from readers, and continues its revisions on the next append', async () => {
+    it('hides the stream from readers, and the next append continues from the last revision', async () => {
       const stream = await streamOf(3)
       expect(await captureOutcome(raw.client.deleteStream(stream))).toMatchObject({ position: { commit: expect.any(BigInt) } })
       expect(await raw.numbers(stream)).toEqual(missing(stream))
@@ -34,13 +34,16 @@ describe.each(esdbTestServers)('the stream lifecycle on $name', (engine) => {
       expect(await raw.append(stream, [createClientEvent(4)], 3n)).toEqual(ok(4n))
     })
 
-    it.each<AppendExpectedRevision>([ANY, 2n])('lets an append that expects %s recreate the stream', async (expected) => {
-      const stream = await streamOf(3)
-      await raw.client.deleteStream(stream)
-      expect(await raw.append(stream, [createClientEvent(3)], expected)).toEqual(ok(3n))
-      expect(await raw.numbers(stream)).toEqual([3])
-      expect(await raw.client.getStreamMetadata(stream)).toMatchObject({ metadata: { truncateBefore: 3 } })
-    })
+    it.each<AppendExpectedRevision>([ANY, 2n])(
+      'allows the stream to be recreated by an append with expected revision %s',
+      async (expected) => {
+        const stream = await streamOf(3)
+        await raw.client.deleteStream(stream)
+        expect(await raw.append(stream, [createClientEvent(3)], expected)).toEqual(ok(3n))
+        expect(await raw.numbers(stream)).toEqual([3])
+        expect(await raw.client.getStreamMetadata(stream)).toMatchObject({ metadata: { truncateBefore: 3 } })
+      },
+    )
 
     it('is undone by a metadata write, which recreates the stream with no events', async () => {
       const stream = await streamOf(2)
@@ -50,7 +53,7 @@ describe.each(esdbTestServers)('the stream lifecycle on $name', (engine) => {
       expect(await raw.client.getStreamMetadata(stream)).toMatchObject({ metadata: { mine: 'yes', truncateBefore: 2 } })
     })
 
-    it('conflicts if the expected revision is wrong or the stream does not exist', async () => {
+    it('fails with a conflict if the expected revision is wrong or the stream does not exist', async () => {
       const stream = await streamOf(3)
       const nothing = createUniqueStreamName()
       expect(await captureOutcome(raw.client.deleteStream(stream, { expectedRevision: 1n }))).toEqual(wrong(stream, 1n, 2n))
@@ -89,7 +92,7 @@ describe.each(esdbTestServers)('the stream lifecycle on $name', (engine) => {
   })
 
   describe('metadata', () => {
-    it('returns only the stream name until metadata is set, and then returns the metadata', async () => {
+    it('contains only the stream name by default, and can be read back once it is set', async () => {
       const stream = await streamOf(1)
       expect(await raw.client.getStreamMetadata(stream)).toEqual({ streamName: stream })
       const metadata = { maxCount: 5, maxAge: 60, cacheControl: 7, mine: { a: 1 }, acl: { readRoles: ['x'], writeRoles: ['$all'] } }
@@ -101,7 +104,7 @@ describe.each(esdbTestServers)('the stream lifecycle on $name', (engine) => {
       expect(read.metastreamRevision).toBe(written?.event?.position?.commit)
     })
 
-    it('causes appends to treat an empty stream as existing, while reads still report it as missing', async () => {
+    it('makes a stream without events count as existing for appends, but not for reads', async () => {
       const stream = createUniqueStreamName()
       await raw.client.setStreamMetadata(stream, { maxCount: 3 })
       expect(await raw.numbers(stream)).toEqual(missing(stream))
@@ -119,7 +122,7 @@ describe.each(esdbTestServers)('the stream lifecycle on $name', (engine) => {
       expect(await raw.numbers(stream)).toEqual([4, 5])
     })
 
-    it('hides the events before $tb, and keeps the stream readable even if all events are hidden', async () => {
+    it('hides events below the truncation point ($tb), and the stream stays readable even if all events are hidden', async () => {
       const stream = await streamOf(5)
       await raw.client.setStreamMetadata(stream, { truncateBefore: 3 })
       expect(await raw.numbers(stream)).toEqual([3, 4])

@@ -85,7 +85,7 @@ describe.each(esdbTestServers)('projections on $name', (engine) => {
     )
   })
 
-  it('cannot be deleted while running, keeps its state while disabled, and resumes when enabled', async () => {
+  it('a projection cannot be deleted while running, keeps its state while disabled, and resumes when enabled', async () => {
     const { name, room } = await begin(sum)
     await raw.append(room, [createClientEvent(1)], NO_STREAM)
     await vi.waitFor(async () => expect(await raw.client.getProjectionState(name, { partition: room })).toEqual({ n: 1 }), soon)
@@ -139,7 +139,7 @@ describe.each(esdbTestServers)('projections on $name', (engine) => {
     expect(await raw.client.getProjectionState(name, { partition: room })).toEqual({ n: 5 })
   })
 
-  it('faults if a handler calls emit() while emitting is disabled', async () => {
+  it('faults the projection if a handler calls emit() while emitting is disabled', async () => {
     const { name, room } = await begin(sum, false)
     await raw.append(room, [createClientEvent(5)], NO_STREAM)
     await vi.waitFor(async () => expect(await status(name)).toBe('Faulted (Enabled)'), soon)
@@ -160,7 +160,7 @@ describe.each(esdbTestServers)('projections on $name', (engine) => {
     ])
   })
 
-  it('accepts source code that does not compile, but returns no state until it is fixed', async () => {
+  it('accepts source code that does not compile, but returns no projection state until the code is fixed', async () => {
     const { name } = await begin(() => 'fromAll().when({')
     // Up to 23.10.6, requests for its status and for the list of projections both fail (EventStore pull request 4865).
     const thrown = '2 UNKNOWN: Exception was thrown by handler.'

@@ -103,7 +103,7 @@ describe.each(esdbTestServers)('reading on $name', (engine) => {
         return read
       }, 60_000)
 
-    it("links the category's events in order, and resolves the links", async () => {
+    it("contains links to the category's events in order, which resolve to the original events", async () => {
       const stream = createUniqueStreamName()
       const other = stream.replace(/1$/, 'two-2')
       await raw.append(stream, events(2), NO_STREAM)
@@ -121,7 +121,7 @@ describe.each(esdbTestServers)('reading on $name', (engine) => {
       expect(commitPosition).toBe(link!.position!.commit)
     })
 
-    it('returns a link without an event if its target was truncated', async () => {
+    it('returns an unresolved link if the linked event was truncated', async () => {
       const stream = createUniqueStreamName()
       await raw.append(stream, events(3), NO_STREAM)
       await linked(stream, 3)
@@ -134,17 +134,20 @@ describe.each(esdbTestServers)('reading on $name', (engine) => {
       ])
     })
 
-    it.each(['deleteStream', 'tombstoneStream'] as const)('ends with a link that marks the deletion after %s', async (how) => {
-      const stream = createUniqueStreamName()
-      await raw.append(stream, events(1), NO_STREAM)
-      await linked(stream, 1)
-      await raw.client[how](stream)
-      const [, last] = await linked(stream, 2)
-      expect(last!.event?.type).toBe(how === 'deleteStream' ? '$metadata' : undefined)
-      expect(last!.link!.metadata).toMatchObject({ $deleted: -1, $o: stream })
-      expect(Buffer.from(last!.link!.data as Uint8Array).toString()).toBe(
-        how === 'deleteStream' ? `0@$$${stream}` : `9223372036854775807@${stream}`,
-      )
-    })
+    it.each(['deleteStream', 'tombstoneStream'] as const)(
+      'gets a deletion marker when a stream in the category is deleted with %s',
+      async (how) => {
+        const stream = createUniqueStreamName()
+        await raw.append(stream, events(1), NO_STREAM)
+        await linked(stream, 1)
+        await raw.client[how](stream)
+        const [, last] = await linked(stream, 2)
+        expect(last!.event?.type).toBe(how === 'deleteStream' ? '$metadata' : undefined)
+        expect(last!.link!.metadata).toMatchObject({ $deleted: -1, $o: stream })
+        expect(Buffer.from(last!.link!.data as Uint8Array).toString()).toBe(
+          how === 'deleteStream' ? `0@$$${stream}` : `9223372036854775807@${stream}`,
+        )
+      },
+    )
   })
 })

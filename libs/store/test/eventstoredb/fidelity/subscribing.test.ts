@@ -96,7 +96,7 @@ describe.each(esdbTestServers)('subscribing on $name', (engine) => {
       expect(await until(5)).toEqual(['confirmed', 0, 1, 2, 3])
     })
 
-    it('catches up on the events that $maxCount retains, and delivers all live events', async () => {
+    it('replays only the last $maxCount past events, but delivers all live events', async () => {
       const stream = await begin(5)
       await raw.client.setStreamMetadata(stream, { maxCount: 2 })
       const { until } = record(raw.client.subscribeToStream(stream))
@@ -160,7 +160,7 @@ describe.each(esdbTestServers)('subscribing on $name', (engine) => {
       expect([...names].filter((name) => name.includes('$>'))).toEqual([])
     })
 
-    it('reports checkpoints as it scans, and resumes from a checkpoint without gaps or duplicates', async () => {
+    it('reports checkpoints while scanning the log, and resumes from a checkpoint without gaps or duplicates', async () => {
       const checkpoints: Position[] = []
       const stream = createUniqueStreamName()
       const other = createUniqueStreamName()

@@ -25,7 +25,7 @@ describe.each(esdbTestServers)('deploying projections to $name', (server) => {
     ])
   })
 
-  it('reports a projection as caught up if it has no handler for the last events', async () => {
+  it('reports a projection as caught up if the only remaining events are of types that it does not handle', async () => {
     const counter = createCountingProjection()
     const instance = await bench.startInstance(counter.definition)
     const status = async () => (await instance.projections.status())[0]
@@ -53,7 +53,7 @@ describe.each(esdbTestServers)('deploying projections to $name', (server) => {
     expect(await one!.projections.status()).toMatchObject([{ status: 'Running', epoch: 1 }])
   })
 
-  it('keeps the state and output when the source changes without a new version', async () => {
+  it("keeps the projection's state and output when its source code changes but its version does not", async () => {
     const counter = createCountingProjection()
     const before = await bench.startInstance(counter.definition)
     await appendCountedEvents(before, counter, 'a', 2)
@@ -94,7 +94,7 @@ describe.each(esdbTestServers)('deploying projections to $name', (server) => {
     expect(status!.epoch).toBeGreaterThan(1)
   })
 
-  it('keeps the newer version when an older release starts', async () => {
+  it('does not downgrade a projection when an older release of the service starts', async () => {
     const counter = createCountingProjection()
     const newer = await bench.startInstance(counter.define(2, 'newer'))
     const older = await bench.startInstance(counter.definition)
@@ -104,7 +104,7 @@ describe.each(esdbTestServers)('deploying projections to $name', (server) => {
     expect(await older.projections.status()).toMatchObject([{ epoch: 1, version: 2 }])
   })
 
-  it('completes the rebuild if another instance crashed after it updated the source', async () => {
+  it('finishes the rebuild if another instance crashed right after uploading the new source code', async () => {
     const counter = createCountingProjection()
     const before = await bench.startInstance(counter.definition)
     await appendCountedEvents(before, counter, 'a', 2)

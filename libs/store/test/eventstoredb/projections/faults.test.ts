@@ -69,7 +69,7 @@ describe.each(esdbTestServers)('faulted projections on $name', (server) => {
     expect(await instance.projections.status()).toMatchObject([{ status: 'Running' }])
   })
 
-  it('does not mix old and new entries while a rebuild is running', async () => {
+  it('does not return a mix of old and new output while a projection is being rebuilt', async () => {
     const counter = createCountingProjection()
     const instance = await bench.startInstance(counter.definition)
     const rooms = Array.from({ length: 40 }, (_, room) => String(room))

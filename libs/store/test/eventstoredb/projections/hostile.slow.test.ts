@@ -38,7 +38,7 @@ const embeddedEntries = ({ name, source }: ProjectionDefinition, { id, events }:
   return run.emitted.map(({ type, data }) => ({ type, data }))
 }
 
-describe.each(esdbTestServers)('hostile event content on $name', (engine) => {
+describe.each(esdbTestServers)('projecting malicious event content on $name', (engine) => {
   const bench = useProjectionWorkbench(engine.use())
   afterAll(() => logTestedServers('hostile events'))
 

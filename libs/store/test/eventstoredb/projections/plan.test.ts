@@ -96,7 +96,7 @@ describe('planDeploymentStep', () => {
     )
   })
 
-  it('counts one epoch per reset, and restarts the count when a projection is recreated', () => {
+  it('increments the epoch count on each projection reset, and restarts the count when the projection is recreated', () => {
     expect(countEpochs([record(1), record(1, { enabled: false }), record(1, { epoch: 2 }), record(1, { epoch: 5 })])).toBe(3)
     expect(countEpochs([record(1), record(1, { epoch: 2, deleted: true }), record(1)])).toBe(1)
   })

@@ -29,13 +29,13 @@ describe('parsing the status of a projection', () => {
     expect(parseProjectionStatus(text)).toBe(status)
   })
 
-  it('extracts the last handled entry from a position', () => {
+  it('parses the revision of the last handled event from the position string', () => {
     expect(parseLastHandledRevision({ position: '$ce-room: 19' })).toBe(19)
     expect(parseLastHandledRevision({ position: '$ce-room: -1' })).toBe(-1)
     expect(parseLastHandledRevision({ position: '' })).toBe(-1)
   })
 
-  it('joins a fault report into one line, and falls back to the server status if there is no report', () => {
+  it('formats a multi-line fault reason as one line, and falls back to the status if there is no reason', () => {
     const report = 'The p projection failed to process an event.\nHandler: H\n\nMessage:\n\nbang'
     expect(formatStateReason({ status: 'Faulted (Enabled)', stateReason: report })).toBe(
       'The p projection failed to process an event. Handler: H Message: bang',
@@ -67,7 +67,7 @@ describe('a rejected projection request', () => {
     ['NotAuthorized', /EVENT_STORE_URL.*\$admins/],
     ['NotFound', /EVENT_STORE_URL.*Restart the service/],
     ['Conflict', /EVENT_STORE_URL.*Conflict/],
-  ] as const)('names the setting and the fix in the message for %s', (reason, message) => {
+  ] as const)('has an error message that names EVENT_STORE_URL and explains the reason %s', (reason, message) => {
     expect(String(new ProjectionRequestRejected(reason))).toMatch(message)
   })
 
@@ -79,7 +79,7 @@ describe('a rejected projection request', () => {
   })
 })
 
-describe('reading emitted entries', () => {
+describe('reading projection output', () => {
   const entry = (revision: number, marker: string): RecordedEvent => ({
     id: `e${revision}`,
     type: 'Entry',
@@ -112,7 +112,7 @@ describe('reading emitted entries', () => {
       { id: 'e0', type: 'Entry', data: {}, metadata: { $causedBy: 'x' }, stream: 's', revision: 0 },
     ])
   })
-  it('hides entries from before a projection reset, in both directions and with a limit', async () => {
+  it('hides entries from before a projection reset when reading forward, backward, or with a limit', async () => {
     expect(await revisions(both, 2)).toEqual([5, 6])
     expect(await revisions(both, 2, { limit: 1 })).toEqual([5])
     expect(await revisions(both, 2, { from: 4, limit: 2 })).toEqual([5, 6])
@@ -124,7 +124,7 @@ describe('reading emitted entries', () => {
     expect(await revisions(both, -1)).toEqual([3, 4])
     expect(await revisions(both, -1, { direction: 'backwards' })).toEqual([6, 5])
   })
-  it("finds the current epoch's entries for any range of source events", async () => {
+  it('returns only the entries emitted since the last reset, for any range of source events', async () => {
     const sources = [0, 1, 2, 4, 5, 9, 10]
     const stored = [...sources.slice(0, 5), ...sources].map((revision, place) => ({
       ...entry(place, place < 5 ? '6:-1:0:4' : '6:2:0:4'),

@@ -30,7 +30,7 @@ describe('starting projections on a server that is not ready for them', () => {
     await close()
   })
 
-  it('waits for $by_category to be created, and enables it once', async () => {
+  it('waits for the $by_category system projection to exist, and sends only one request to enable it', async () => {
     const states = [undefined, 'Stopped', 'Stopped', 'Running']
     const enabled: string[] = []
     const server = {
@@ -48,7 +48,7 @@ describe('starting projections on a server that is not ready for them', () => {
     await close()
   })
 
-  it('names the required group, without the password, if the user lacks permission', async () => {
+  it('names the required user group if the user lacks permission, and does not reveal the password', async () => {
     const users = { reader: { password: 'hush-hush', groups: ['$admins'] } }
     const { double, running, close } = await openOnDouble({ tls: true, users }, (double) => double.urlAs('reader', 'hush-hush'))
     double.faults.always({ kind: 'denied', on: 'projections' })
@@ -71,7 +71,7 @@ describe('starting projections on a server that is not ready for them', () => {
     await close()
   })
 
-  it('throws StoreUnavailable from status and start if the server goes down', async () => {
+  it('throws StoreUnavailable from status() and start() if the server goes down', async () => {
     const { double, running, close } = await openOnDouble({})
     await running.start()
     await double.stop()

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { project } from './run.js'
 
 describe('EventStoreDB compatibility: definition phase', () => {
-  it('removes the definition functions once the script has run', () => {
+  it('removes the functions that define a projection from the global scope once the script has run', () => {
     const run = project(`fromAll().when({ Happened: function (s, e) {
       s.types = [typeof fromAll, typeof fromStream, typeof fromStreams, typeof fromCategory, typeof fromCategories, typeof options, typeof on_event, typeof on_any]
     }})`)
@@ -10,7 +10,7 @@ describe('EventStoreDB compatibility: definition phase', () => {
     expect(run.stateOf()).toEqual({ types: Array(8).fill('undefined') })
   })
 
-  it('exposes emit, linkTo, linkStreamTo, and copyTo only inside handlers, and log everywhere', () => {
+  it('makes emit(), linkTo(), linkStreamTo(), and copyTo() available only in handlers, and log() available everywhere', () => {
     const run = project(`var before = [typeof emit, typeof linkTo, typeof linkStreamTo, typeof copyTo, typeof log]
       fromAll().when({ Happened: function (s, e) {
         s.before = before
@@ -59,13 +59,13 @@ describe('EventStoreDB compatibility: definition phase', () => {
     expect(() => project(`fromAll().when({ A: function () {}, $any: function () {} })`)).toThrow(/\$any cannot stand beside/)
   })
 
-  it('accepts $init and $created together with $any', () => {
+  it('allows the $init and $created handlers to be combined with an $any handler', () => {
     expect(() =>
       project(`fromAll().when({ $init: function () { return {} }, $created: function () {}, $any: function () {} })`),
     ).not.toThrow()
   })
 
-  it('accepts $deleted only with foreachStream', () => {
+  it('allows a $deleted handler only in a projection that uses foreachStream()', () => {
     expect(() => project(`fromAll().foreachStream().when({ A: function () {}, $deleted: function () {} })`)).not.toThrow()
     expect(() => project(`fromAll().when({ A: function () {}, $deleted: function () {} })`)).toThrow(/foreachStream/)
   })
@@ -74,7 +74,7 @@ describe('EventStoreDB compatibility: definition phase', () => {
     expect(() => project(`options({ surprise: 1 }); fromAll().when({ A: function () {} })`)).toThrow('Unrecognized option: surprise')
   })
 
-  it('accepts an option that is set to its default, ignoring the case of its name', () => {
+  it('accepts an option that is set to its default value, and treats option names as case-insensitive', () => {
     expect(() => project(`options({ $INCLUDELINKS: false, biState: false }); fromAll().when({ A: function () {} })`)).not.toThrow()
   })
 

@@ -15,7 +15,7 @@ describe('EventStoreDB compatibility: event sources', () => {
     expect(run.stateOf()).toEqual({ seen: ['A'] })
   })
 
-  it('delivers only the named streams with fromStream and fromStreams', () => {
+  it('delivers only events from the streams passed to fromStream() or fromStreams()', () => {
     const one = project(`fromStream('room-a')${counting}`)
     one.feed({ stream: 'room-a', type: 'A' }, { stream: 'room-ab', type: 'B' })
     expect(one.stateOf()).toEqual({ seen: ['A'] })
@@ -32,7 +32,7 @@ describe('EventStoreDB compatibility: event sources', () => {
     }
   })
 
-  it('delivers every stream except system streams with fromAll', () => {
+  it('delivers events from all non-system streams when the projection uses fromAll()', () => {
     const run = project(`fromAll()${counting}`)
     run.feed({ stream: 'a-1', type: 'A' }, { stream: '$settings', type: 'B' }, { stream: 'plain', type: 'C' })
     expect(run.stateOf()).toEqual({ seen: ['A', 'C'] })
@@ -70,7 +70,7 @@ describe('EventStoreDB compatibility: the event object', () => {
     })
   })
 
-  it('has a null category with multiple categories or fromAll', () => {
+  it('has a null category if the projection reads several categories or uses fromAll()', () => {
     for (const from of [`fromCategory('room', 'b')`, 'fromAll()']) {
       const run = project(`${from}.when({ A: function (s, e) { s.category = e.category } })`)
       run.feed(event)
@@ -86,7 +86,7 @@ describe('EventStoreDB compatibility: the event object', () => {
     expect(run.stateOf()).toEqual({ type: 'A', body: { x: 1 } })
   })
 
-  it("parses the body in the projection's realm, so that instanceof works", () => {
+  it("parses the body inside the projection's VM context, so that instanceof works", () => {
     const run = project(`fromAll().when({ A: function (s, e) { s.array = e.body.list instanceof Array } })`)
     run.feed({ ...event, data: { list: [1] } })
     expect(run.stateOf()).toEqual({ array: true })

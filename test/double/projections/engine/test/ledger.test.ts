@@ -5,7 +5,7 @@ import { createProjectionRunner as projectEmbedded } from '../../../../../libs/s
 import { project } from './run.js'
 
 it.each(projectionDefinitions.map(({ name, source }) => [name, source] as const))(
-  '%s is stateless and emits the same events on both projection engines, even for hostile input',
+  '%s is stateless and emits the same events on both projection engines, even for malicious input',
   (_, source) => {
     for (const { what, events } of hostileCases) {
       const [whole, embedded] = [project(source), projectEmbedded(source)]

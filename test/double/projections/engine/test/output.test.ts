@@ -24,7 +24,7 @@ describe('EventStoreDB compatibility: emitting events', () => {
     expect(() => handling(call).feed({})).toThrow(message)
   })
 
-  it('writes a $> event containing revision@stream for linkTo', () => {
+  it('linkTo() writes a link event (type "$>") with the body "revision@stream"', () => {
     const run = handling(`linkTo('out', e, { why: 'x' })`)
     run.feed({ stream: 'room-1' }, { stream: 'room-1' })
     expect(run.emitted.map(({ type, data, metadata }) => [type, data, metadata])).toEqual([
@@ -33,14 +33,14 @@ describe('EventStoreDB compatibility: emitting events', () => {
     ])
   })
 
-  it('writes a $@ event for linkStreamTo, and throws if it gets three arguments', () => {
+  it('linkStreamTo() writes a stream link event (type "$@"), and throws if called with three arguments', () => {
     const run = handling(`linkStreamTo('out', e.streamId)`)
     run.feed({ stream: 'room-1' })
     expect(run.emitted).toMatchObject([{ stream: 'out', type: '$@', data: 'room-1' }])
     expect(() => handling(`linkStreamTo('out', 'x', {})`).feed({})).toThrow(/two arguments/)
   })
 
-  it('ignores copyTo', () => {
+  it('treats copyTo() as a no-op', () => {
     const run = handling(`copyTo('out', e)`)
     run.feed({})
     expect(run.emitted).toEqual([])
@@ -52,7 +52,7 @@ describe('EventStoreDB compatibility: emitting events', () => {
     expect(run.logged).toEqual(['seen ,{"n":1}'])
   })
 
-  it('faults on emit when emitting is disabled, but still writes results', () => {
+  it('faults if emit() is called while emitting is disabled, but still allows results to be written', () => {
     expect(() => handling(`emit('out', 'Said', {})`, { emits: false }).feed({})).toThrow(/not allowed/)
     const run = project(`fromAll().when({ Happened: function (s) { s.n = 1 } }).outputState()`, { emits: false })
     run.feed({})
@@ -61,7 +61,7 @@ describe('EventStoreDB compatibility: emitting events', () => {
 })
 
 describe('EventStoreDB compatibility: results', () => {
-  it('writes a result only when it changes, after the events that the handler emitted', () => {
+  it('writes a result only when it has changed, and after any events that the handler emitted', () => {
     const run = project(`fromAll().when({ Set: function (s, e) { s.v = e.body.v; emit('out', 'Said', {}) } }).outputState()`)
     run.feed({ type: 'Set', data: { v: 1 } }, { type: 'Set', data: { v: 1 } }, { type: 'Set', data: { v: 2 } })
     expect(run.emitted.map(({ stream, type, data }) => [stream, type, data])).toEqual([
@@ -85,7 +85,7 @@ describe('EventStoreDB compatibility: results', () => {
     ])
   })
 
-  it('writes transformed results without outputState, and removes results that no longer pass the filter', () => {
+  it('writes transformed results even if outputState() is not called, and removes results that no longer pass the filter', () => {
     const run = project(`fromAll().when({ Set: function (s, e) { s.v = e.body.v } })
       .transformBy(function (s) { return { doubled: s.v * 2 } }).filterBy(function (r) { return r.doubled > 2 ? true : 'almost' })`)
     run.feed(...[1, 2, 1, 1].map((v) => ({ type: 'Set', data: { v } })))

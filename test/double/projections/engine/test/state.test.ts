@@ -6,7 +6,7 @@ const b = { stream: 'room-b' }
 const perStream = (handlers: string, options = {}) => project(`fromCategory('room').foreachStream().when(${handlers})`, options)
 
 describe('EventStoreDB compatibility: state', () => {
-  it('starts as {} without $init', () => {
+  it('starts as an empty object if there is no $init handler', () => {
     const run = perStream('{ Happened: function (s) { s.was = JSON.stringify(s) } }')
     run.feed(a)
     expect(run.stateOf('room-a')).toEqual({ was: '{}' })
@@ -30,7 +30,7 @@ describe('EventStoreDB compatibility: state', () => {
     expect(run.stateOf('room-a')).toEqual({ other: 2 })
   })
 
-  it('retains a null state until the partition changes, then reinitializes it', () => {
+  it('stays null after a handler returns null, and is reinitialized only after a partition switch', () => {
     const handlers = `{ $init: function () { return { fresh: true } }, ToNull: function () { return null }, Look: function (s) { return { saw: s } } }`
     const same = perStream(handlers)
     same.feed({ ...a, type: 'ToNull' }, { ...a, type: 'Look' })
@@ -67,7 +67,7 @@ describe('EventStoreDB compatibility: state', () => {
     expect(run.stateOf()).toEqual({ big: '12345678901234567890', later: {} })
   })
 
-  it.each(['NaN', 'Infinity', '-Infinity'])('faults on a nested %s', (value) => {
+  it.each(['NaN', 'Infinity', '-Infinity'])('faults the projection if a nested property of the state is %s', (value) => {
     const run = project(`fromAll().when({ Happened: function (s) { s.deep = [{ n: ${value} }] } })`)
     expect(() => run.feed({})).toThrow(`state holds ${value} at n`)
   })
@@ -75,12 +75,12 @@ describe('EventStoreDB compatibility: state', () => {
   it.each([
     ['function', 'function () {}'],
     ['symbol', 'Symbol()'],
-  ])('faults on a %s, which cannot be restored from JSON', (kind, value) => {
+  ])('faults the projection if the state contains a %s, which cannot be restored from JSON', (kind, value) => {
     const run = project(`fromAll().when({ Happened: function (s) { s.x = ${value} } })`)
     expect(() => run.feed({})).toThrow(`state holds a ${kind} at x`)
   })
 
-  it('keeps partitions separate when only a few are cached', () => {
+  it('stays separate for each partition, even if there are more partitions than fit in the cache', () => {
     const run = perStream('{ Happened: function (s) { s.n = (s.n || 0) + 1 } }', { hotPartitions: 2 })
     const streams = Array.from({ length: 10 }, (_, i) => ({ stream: `room-${i}` }))
     run.feed(...streams)
