@@ -4,7 +4,7 @@ export interface ConcurrencyLimits {
   readonly maxTotal?: number
   /** The maximum number of slots in use for one key. Set it below `maxTotal`, so that one key cannot lock the others out. */
   readonly maxPerKey?: number
-  /** The largest combined weight of the slots in use, such as bytes. A heavier slot is granted only when no other slot is in use. */
+  /** The maximum total weight (for example, in bytes) of the slots in use. A slot may exceed this limit only if no other slot is in use. */
   readonly maxWeight?: number
 }
 
@@ -13,7 +13,7 @@ export interface Slot {
   readonly acquired: true
   /** Frees the slot as soon as all work passed to `holdDuring` has finished. Further calls do nothing. */
   readonly release: () => void
-  /** Keeps the slot in use until `work` settles, even if it is released earlier, for example because the client disconnected. */
+  /** Keeps the slot in use until `work` settles, even if `release` is called first (for example, when the client disconnects). */
   readonly holdDuring: <Result>(work: Promise<Result>) => Promise<Result>
 }
 
@@ -70,7 +70,7 @@ export class ConcurrencyLimiter {
   }
 }
 
-/** Creates a slot that calls `free` exactly once: when it has been released and no work holds it. */
+/** Creates a slot that calls `free` exactly once, after `release` has been called and all work passed to `holdDuring` has finished. */
 const createSlot = (free: () => void): Slot => {
   let isReleased = false
   let isFreed = false

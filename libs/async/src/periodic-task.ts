@@ -1,5 +1,5 @@
 export interface PeriodicTaskOptions {
-  /** Milliseconds from the end of one run to the start of the next. A function is called before each wait. */
+  /** Milliseconds from the end of one run to the start of the next. If this is a function, it is called again after each run. */
   readonly intervalMs: number | (() => number)
   /** Performs one run. `stop()` aborts the signal, so that a long run can end early. */
   readonly run: (signal: AbortSignal) => unknown
@@ -40,7 +40,7 @@ export class PeriodicTask {
     }
   }
 
-  /** Cancels the next run and waits for the current one. A run that stops its own task must not await the result. */
+  /** Cancels the next run and waits for the current run to finish. Awaiting this method from inside a run causes a deadlock. */
   async stop(): Promise<void> {
     this.#controller?.abort()
     this.#controller = undefined

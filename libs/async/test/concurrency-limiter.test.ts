@@ -19,7 +19,7 @@ it('enforces the per-key and total limits, and reports which limit was reached',
   expect(limiter.tryAcquire({ key: 'ann' }).acquired).toBe(true)
 })
 
-it('limits the combined weight', () => {
+it('rejects work that would exceed the total weight limit', () => {
   const limiter = new ConcurrencyLimiter({ maxWeight: 10 })
   const first = acquire(limiter, { weight: 6 })
   acquire(limiter, { weight: 4 })
@@ -28,7 +28,7 @@ it('limits the combined weight', () => {
   expect(limiter.tryAcquire({ weight: 6 }).acquired).toBe(true)
 })
 
-it('grants a slot over the weight limit when no other slot is in use', () => {
+it('allows a single task to exceed the weight limit when nothing else is running', () => {
   const limiter = new ConcurrencyLimiter({ maxWeight: 10 })
   expect(limiter.tryAcquire({ weight: 50 }).acquired).toBe(true)
   expect(limiter.tryAcquire().acquired).toBe(false)
@@ -44,7 +44,7 @@ it('frees a slot only once', async () => {
   expect(limiter.inFlight).toBe(1)
 })
 
-it('keeps a released slot in use until its work has settled', async () => {
+it('does not free a slot until its task has finished, even if release() was called earlier', async () => {
   const limiter = new ConcurrencyLimiter({ maxTotal: 1 })
   const slot = acquire(limiter)
   const work = Promise.withResolvers<void>()

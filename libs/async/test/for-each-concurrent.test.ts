@@ -18,7 +18,7 @@ it('processes each item once without exceeding the concurrency limit', async () 
   expect(mostRunning).toBe(2)
 })
 
-it('throws a failure only after the other tasks have finished', async () => {
+it("waits for the running tasks to finish before throwing a task's error", async () => {
   const processed: number[] = []
   const task = async (item: number): Promise<void> => {
     if (item === 1) {

@@ -13,7 +13,7 @@ const createManualBatcher = () => {
   return { submit, batches, outcomes }
 }
 
-it("batches items that arrive while their key is busy, and returns each caller's result", async () => {
+it('batches items that arrive while a batch with the same key is running, and gives each caller its own result', async () => {
   const { submit, batches, outcomes } = createManualBatcher()
   const first = submit('a', '1')
   const others = [submit('a', '2'), submit('a', '3')]

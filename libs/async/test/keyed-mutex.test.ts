@@ -42,7 +42,7 @@ it('rejects only the failed task and runs the next one', async () => {
   ])
 })
 
-it('forgets idle keys', async () => {
+it('removes a key once all of its tasks have finished', async () => {
   const mutex = new KeyedMutex()
   const work = Array.from({ length: 100 }, (_, n) => mutex.runExclusive(`key ${n % 10}`, async () => pause(1)))
   expect(mutex.lockedKeys).toBe(10)

@@ -47,7 +47,7 @@ it('waits a full interval after a slow run instead of overlapping or catching up
   expect(startTimes).toEqual([100, 550, 1_000])
 })
 
-it('recomputes the interval before each wait, and does not run early when it exceeds the setTimeout limit', async () => {
+it('recomputes the interval before each wait, and supports intervals longer than the setTimeout limit', async () => {
   const intervals = [10, 50, 2 ** 40]
   const { startTimes } = startTask({ intervalMs: () => intervals.shift()! })
   await vi.advanceTimersByTimeAsync(1_000)

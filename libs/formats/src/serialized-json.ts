@@ -1,7 +1,10 @@
 /** JSON with at least this many characters is faster to send as a buffer, because a string is copied twice on its way to the socket. */
 const minBufferLength = 8 * 1024
 
-/** A value that is serialized once so that it can be sent in many responses. The JSON uses about a third of the memory of the value. */
+/**
+ * A value that is serialized once so that it can be sent in many responses. The JSON takes about a third as much memory as the parsed
+ * value.
+ */
 export class SerializedJson<Value> {
   /** The JSON as a string, or as UTF-8 bytes if it is long. */
   readonly text: string | Uint8Array

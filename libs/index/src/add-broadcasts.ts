@@ -63,7 +63,7 @@ const addSimpleBroadcasts = (
     if (owner !== undefined && leader[broadcast] !== owner && !splitsByOwner) {
       continue
     }
-    // Consecutive broadcasts usually fall in the same bucket, so search only if this one does not.
+    // Consecutive broadcasts usually fall in the same time bucket, so search only if this broadcast is outside the current bucket.
     if (!(latestEnd >= starts[bucket]! && latestEnd < ends[bucket]!)) {
       bucket = findBucket(latestEnd, starts)
     }
@@ -117,7 +117,7 @@ const addSplitBroadcast = ({ columns, ownersOf }: BroadcastColumns, query: Total
     }
   }
 
-  // The vendor's statistics count in the bucket in which the broadcast ended. `latestEnd` is NaN while the broadcast is live.
+  // The vendor's statistics are added to the time bucket in which the broadcast ended. `latestEnd` is NaN while the broadcast is live.
   const latestEnd = latest[broadcast]!
   if (!(latestEnd < rangeEnd) || (owner !== undefined && wholeBroadcast.account !== owner)) {
     return

@@ -31,7 +31,7 @@ const columnTypes = {
   hasTotals: Uint8Array,
   isUncertain: Uint8Array,
   recorded: Float64Array,
-  /** 1 if `ownersOf` has owner periods for the broadcast. This column is not in the table. */
+  /** 1 if the broadcast has separate ownership periods (see `ownersOf`). This column exists only in memory. */
   isShared: Uint8Array,
 } as const
 type ColumnName = keyof typeof columnTypes

@@ -44,7 +44,7 @@ const countFields = Object.keys(totalsOffsets).slice(1, totalsOffsets.last) as r
 /** The number of broadcasts to add at a time. One batch takes about 20 ms. */
 const batchSize = 250_000
 
-/** Extra rows for the rooms and accounts that first appear while a calculation is running. */
+/** The number of extra result rows to allocate for rooms and accounts that are added while the totals are being computed. */
 const spareRows = 10_000
 
 /**
@@ -58,7 +58,7 @@ export interface TotalsAccumulator {
   finish(): readonly BroadcastTotals[]
 }
 
-/** Creates the calculation behind `sumBroadcasts`. */
+/** Creates the calculator that `sumBroadcasts` uses to compute totals. */
 export const createTotalsCalculator = (broadcasts: BroadcastColumns) => {
   const { strings, findStringId, size } = broadcasts
   // The buffer is reused by the next calculation, because allocations of this size cause long garbage collection pauses.

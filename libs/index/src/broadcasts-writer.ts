@@ -11,8 +11,8 @@ import {
 import type { RoomChange } from './room-change.js'
 
 /**
- * Maintains one broadcast for each time a room is created. Every change inserts a new row into `broadcast_figures`, so that a reader can
- * load only the rows that have changed since its last read.
+ * Writes the broadcast tables. A room has one broadcast for each time it was created. Every change inserts a new row into
+ * `broadcast_figures`, so that a reader can load only the rows that have changed since its last read.
  */
 export const createBroadcastsWriter = (db: DatabaseSync) => {
   const upsertView = db.prepare(
@@ -87,8 +87,8 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
 const parseTime = (time: string | null | undefined): number | null => (time ? Date.parse(time) : null)
 
 /**
- * Returns false if the new events cannot change any broadcast: they arrived in order, did not create the room again, and have no relevant
- * event type.
+ * Returns false if the new events cannot affect any broadcast. That is the case if they arrived in order, did not re-create the room, and
+ * are all of types that broadcasts do not depend on.
  */
 const mayChangeBroadcasts = (
   { facts: previousFacts, life: previousLife, operations: previousOperations }: RoomState,

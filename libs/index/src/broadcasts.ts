@@ -19,7 +19,7 @@ export interface BroadcastFilter {
   readonly roomId?: string | undefined
   readonly status?: 'live' | 'ended' | undefined
   readonly cause?: string | undefined
-  /** The smallest `secondsAtLeast` to include. */
+  /** Matches broadcasts that are known to have lasted at least this many seconds (`secondsAtLeast`). */
   readonly minSeconds?: number | undefined
   /** Matches broadcasts that may have been changed by an event recorded at or after this time. */
   readonly recordedSince?: string | undefined
@@ -37,11 +37,11 @@ export const createBroadcastReader = (db: DatabaseSync) => {
   const selectView = db.prepare('SELECT view FROM broadcasts WHERE id = ?')
   const loadChanges = (): void => {
     while (figures.loadNextBatch()) {
-      // Each call loads one batch.
+      // The loop body is empty because the call in the condition loads the next batch.
     }
   }
 
-  /** @param now Unix milliseconds; a live broadcast counts up to this time */
+  /** @param now the current time in Unix milliseconds, used to compute the duration of broadcasts that are still live */
   const listBroadcasts = (request: BroadcastFilter & PageRequest, now = Date.now()): PageResult<Broadcast> => {
     const { limit, cursor, sort = '-startedAt', ...filter } = request
     const listName = `broadcasts:${sort}`
@@ -65,7 +65,7 @@ export const createBroadcastReader = (db: DatabaseSync) => {
 
     const matches = createMatcher(figures, filter, now)
     const size = figures.size()
-    // One extra item shows whether there is another page.
+    // Collect one extra item to find out whether there is another page.
     const topItems = createTopK(limit + 1, compare)
     let cutoff: number | undefined
     /** The sort value of `cutoff`, which is the last broadcast that can still be included in the page. */
@@ -73,7 +73,7 @@ export const createBroadcastReader = (db: DatabaseSync) => {
     for (let step = 0; step < size; step += 1) {
       // Broadcasts are numbered roughly by start time, so scanning in sort direction finds the best candidates early.
       const broadcast = isDescending ? size - 1 - step : step
-      // The sort value alone rules out most broadcasts.
+      // Most broadcasts can be skipped just by comparing their sort value with the cutoff.
       if (isDescending ? column[broadcast]! < cutoffValue : column[broadcast]! > cutoffValue) {
         continue
       }
@@ -140,7 +140,7 @@ const createMatcher = (
   const { status, minSeconds } = filter
   // A missing time becomes NaN. Every comparison with NaN is false, so the negated comparisons below then pass.
   const [from, to, since] = [filter.from, filter.to, filter.recordedSince].map((time) => (time === undefined ? NaN : Date.parse(time)))
-  // A string that no broadcast uses becomes -1, which matches nothing.
+  // If a filter value does not occur in any broadcast, its string ID is -1, which matches nothing.
   const [roomId, owner, causeId] = [filter.roomId, filter.owner, filter.cause].map((text) =>
     text === undefined ? undefined : (findStringId(text) ?? -1),
   )

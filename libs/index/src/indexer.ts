@@ -62,7 +62,8 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
         writeCheckpoint(checkpoint)
       }
     })
-    // Cache only incrementally updated rooms. Rooms that a rebuild writes are mostly inactive, so caching them would waste memory.
+    // Cache only the rooms that are updated incrementally. Most rooms written during a rebuild are inactive, so caching them wastes
+    // memory.
     if (checkpoint) {
       builder.cache(compacted)
     }

@@ -49,7 +49,7 @@ export const openIndexReader = (projector: Projector, options: ReadModelFileOpti
       return
     }
     repairing.add(roomId)
-    // The room ID is not logged: an erasure can cause the mismatch, and the ID may contain the erased account.
+    // Do not log the room ID. Erasing an account's data can cause this mismatch, and the room ID may contain that account's ID.
     logger?.warn('The snapshot of a room does not match its events. Rebuilding it from the event log')
     void projector
       .rewrite({ streams: [toRoomStreamName(roomId)], ids: [] })

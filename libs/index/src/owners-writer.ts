@@ -3,15 +3,15 @@ import { getRoomOwnerships, getReportedOwners, type RecordedFact, type RoomState
 import type { TableWriter } from './room-change.js'
 
 /**
- * An account that at least one event mentions as a room's owner. The account may be absent from the current ownership history, but a query
- * with an earlier `knownAt` may still show it as the owner.
+ * An account that at least one event mentions as a room's owner. The account may be missing from the current ownership history, yet still
+ * appear as the owner in a query for what was known at an earlier time (`knownAt`).
  */
 interface NamedOwner {
   /** When the first event that mentions the account was recorded. */
   knownAt: string
   /** The earliest time at which the account may have owned the room: `''` if the start is unknown, `null` if it never did. */
   since: string | null
-  /** The latest time at which its ownership may have ended: `null` if it still owns the room, or never did. */
+  /** The latest time at which the account's ownership may have ended. It is `null` if the account still owns the room or never owned it. */
   until: string | null
 }
 

@@ -49,7 +49,7 @@ export const readPage = <Item>(db: DatabaseSync, { limit, cursor }: PageRequest,
     return { refused: 'bad-cursor' }
   }
   const { sql, values } = buildPageSql({ view: 'view', ...query }, after)
-  // One extra row shows whether there is another page.
+  // Fetch one extra row to find out whether there is another page.
   const rowsWithExtra = db.prepare(sql).all(...values, limit + 1)
   const rows = rowsWithExtra.slice(0, limit)
   const last = rows.at(-1)

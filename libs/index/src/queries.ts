@@ -17,7 +17,10 @@ export const roomIdsSql = `
 
 export const activeRoomsSql = `SELECT room_id FROM rooms WHERE status = 'active' AND room_id > ? ORDER BY room_id LIMIT ?`
 
-/** The stored start and end of an ownership may come from an event recorded after `knownAt`. If `knownAt` is set, do not pass `at`. */
+/**
+ * Selects the rooms that an account may have owned. Do not pass `at` together with `knownAt`, because the stored ownership times may come
+ * from events that were recorded after `knownAt`.
+ */
 export const roomsPossiblyOwnedSql = `
   SELECT room_id FROM named_owners
   WHERE account = :account AND room_id >= :from
@@ -82,11 +85,13 @@ export const createIndexQueries = (db: DatabaseSync) => {
     roomsToReconcile: ({ limit, after = '' }: RoomIdsRequest) => toRoomIds(selectRoomsToReconcile.all(after, limit)),
     /** Lists the IDs of all rooms that have a vendor-reported event or an operation. */
     roomIds: ({ limit, after = '' }: RoomIdsRequest) => toRoomIds(selectRoomIds.all({ after, limit })),
-    /** Counts the unreported changes that were found after `since` (RFC 3339, UTC, with milliseconds). */
+    /**
+     * Counts the changes that reconciliation found after `since` and that no callback reported. `since` is RFC 3339 UTC with milliseconds.
+     */
     summarizeUnreported: (since: string): UnreportedChangeSummary => ({
       ...(selectUnreportedSummary.get(since) as unknown as UnreportedChangeSummary),
     }),
-    /** Lists the unreported changes that were found after `since`, newest first. */
+    /** Lists the changes that reconciliation found after `since` and that no callback reported, newest first. */
     listUnreported: (since: string, limit: number) => selectUnreportedChanges.all(since, limit) as unknown as readonly UnreportedChange[],
     /** Lists the rooms that are active according to the ledger. */
     activeRooms: ({ limit, after = '' }: RoomIdsRequest) => toRoomIds(selectActiveRooms.all(after, limit)),
@@ -95,7 +100,7 @@ export const createIndexQueries = (db: DatabaseSync) => {
     /** Returns a random active room, or undefined if there is none. */
     randomActiveRoom: (): string | undefined =>
       toRoomIds(selectActiveAtOffset.all(Math.floor(Math.random() * Number(countAllActive.get()?.['n']))))[0],
-    /** Lists an account's ownerships by `since`, newest first. Ownerships with an unknown start come last. */
+    /** Lists the periods in which an account owned a room, newest first. Periods with an unknown start time come last. */
     ownerships: (account: string, page: PageRequest) =>
       readPage<Ownership>(db, page, { table: 'ownerships', where: [['account = ?', account]], ...ownershipOrder }),
     /**

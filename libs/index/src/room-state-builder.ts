@@ -73,7 +73,8 @@ export const createRoomStateBuilder = (
     return events.length > 0 ? applyEvents(stream, events, cached.state).state : cached.state
   }
   /**
-   * Folds a stream from its first event, which is not revision 0 if the stream was truncated. Returns undefined if no event is included.
+   * Builds a room's state from the first available event of its stream, which may be later than revision 0 if the stream was truncated.
+   * Returns undefined if `shouldInclude` accepts no events.
    */
   const foldWhile = async (stream: string, shouldInclude: (event: RecordedEvent) => boolean): Promise<VersionedRoomChange | undefined> => {
     let folded: VersionedRoomChange | undefined

@@ -10,8 +10,8 @@ const filterColumns = 'owner, activity_status, is_public_visible, categories, fo
 export const isUncertainOwnershipSql = `instr(view, 'Within":{') > 0`
 
 /**
- * Every index of `rooms` starts with the status, so the same index serves both statuses. A list of all rooms merges the two ranges. The
- * numeric columns have no declared type, so that an unexpected value from the vendor cannot stop the indexer.
+ * Every index on `rooms` starts with the status column, so one index serves both active and destroyed rooms. Listing all rooms merges the
+ * two index ranges. The numeric columns have no declared type, so that an unexpected value from the vendor cannot stop the indexer.
  */
 const tables = `
   CREATE TABLE rooms (
@@ -104,5 +104,5 @@ export const perRoomTables = [
 /** Increment `formatVersion` whenever the tables above or their contents change. */
 export const roomIndexSchema: ReadModelSchema = { formatVersion: 19, tables }
 
-/** Selects the newest `recorded_at`. The indexer gives every later event at least this time. */
+/** Selects the newest `recorded_at`. The indexer never stores an earlier time for a subsequent event. */
 export const newestRecordedAtSql = 'SELECT max(recorded_at) AS recorded_at FROM room_views'

@@ -88,7 +88,9 @@ export const createSplitPointReader = (db: DatabaseSync) => {
       to: findFirstValid(roomId, after[by].iterate(roomId, lastRevision, before)),
     }),
     lastFactRevisionOf: (roomId: string): number => Number(selectFactRevision.get(roomId)?.['revision'] ?? -1),
-    /** Returns the numbers of the room's broadcasts in which an ownership has no exact start or end, in ascending order. */
+    /**
+     * Returns the numbers of the room's broadcasts in which the exact start or end of an ownership period is unknown, in ascending order.
+     */
     uncertainLives: (roomId: string): readonly number[] => selectUncertainLives.all(roomId).map(({ life }) => Number(life)),
   }
 }

@@ -7,7 +7,9 @@ export const createTopK = (k: number, compare: (a: number, b: number) => number)
   let candidates: number[] = []
   let cutoff: number | undefined
   return {
-    /** Returns the current cutoff: any item that sorts after it can be skipped. It is undefined until the first trim. */
+    /**
+     * Adds a candidate and returns the cutoff: any item that sorts after it can be skipped. Returns undefined if there is no cutoff yet.
+     */
     add: (item: number): number | undefined => {
       candidates.push(item)
       if (candidates.length >= sortThreshold) {

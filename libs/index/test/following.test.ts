@@ -24,7 +24,7 @@ describe('subscribing to the event log', () => {
     expect(await early).toBe(true)
   })
 
-  it('advances its position past events of other streams', async () => {
+  it('advances its position past events that are not in a room stream', async () => {
     const store = await openTempStore()
     await recordRoom(store, 'r1')
     await store.append('callbackKept-x', [roomEvent(updated('x', {}), 0)], 'any')
@@ -104,7 +104,7 @@ describe('subscribing to the event log', () => {
     expect(signals.slice(0, 2).map((signal) => signal?.aborted)).toEqual([true, true])
   })
 
-  it('stops and resolves pending waits to false after the store was closed', async () => {
+  it('stops when the event store is closed, and resolves pending waitFor calls to false', async () => {
     const store = createMemoryStore()
     const roomIndex = await startTestIndex(store)
     await waitUntilCaughtUp(roomIndex)

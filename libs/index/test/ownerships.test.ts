@@ -15,7 +15,7 @@ const setUp = async (rooms: Record<string, EventToAppend[]>) => {
   return { store, roomIndex, of }
 }
 
-describe("an account's ownerships", () => {
+describe("an account's ownership periods", () => {
   it('lists ownership periods across all rooms and broadcasts, newest first', async () => {
     const { roomIndex, of } = await setUp({
       r1: [
@@ -40,7 +40,7 @@ describe("an account's ownerships", () => {
     expect(paged.map(({ roomId, since }) => [roomId, since])).toEqual(annas.map(([roomId, , since]) => [roomId, since]))
   })
 
-  it("reports a null start for the previous owner when the room's creation was not seen", async () => {
+  it("reports a null start time for the previous owner if the room's creation was never recorded", async () => {
     const change = roomEvent(ownerChanged('r1', 'anna', 'berta'), 10, { id: idOf('change') })
     const { roomIndex, of } = await setUp({ r1: [roomEvent(updated('r1', { roomName: 'x' }), 5), change] })
     expect(itemsOf(roomIndex.ownerships('anna', { limit: 9 }))).toEqual([
@@ -58,7 +58,7 @@ describe("an account's ownerships", () => {
     expect(of('berta')).toEqual([['r1', 1, at(10), null]])
   })
 
-  it('infers an ownership from an owner change, and completes it when the missing change arrives', async () => {
+  it('lists a previous owner with an unknown start time, and fills in the time when the missing callback arrives', async () => {
     const { store, roomIndex, of } = await setUp({
       r1: [roomEvent(created('r1', 'anna'), 0), roomEvent(ownerChanged('r1', 'berta', 'carla'), 20)],
     })
@@ -70,7 +70,7 @@ describe("an account's ownerships", () => {
     expect(of('anna')).toEqual([['r1', 1, at(0), at(10)]])
   })
 
-  it('does not list an ownership twice when a late callback contradicts a reconciled owner change', async () => {
+  it('does not list a period twice when a late callback contradicts an owner change found by reconciliation', async () => {
     const inferred = { source: 'reconciliation', timeSource: 'observed' } as const
     const { of } = await setUp({
       r1: [
@@ -82,7 +82,7 @@ describe("an account's ownerships", () => {
     expect(of('anna')).toEqual([['r1', 1, at(0), at(10)]])
   })
 
-  it('sorts an ownership with an unknown start last', async () => {
+  it('sorts a period with an unknown start time last', async () => {
     const { of } = await setUp({ r1: [roomEvent(observed('r1', 'anna'), 10)], r2: [roomEvent(created('r2', 'anna'), 0)] })
     expect(of('anna')).toEqual([
       ['r2', 1, at(0), null],
@@ -90,14 +90,14 @@ describe("an account's ownerships", () => {
     ])
   })
 
-  it('renumbers broadcasts when a late event reveals an earlier one', async () => {
+  it("renumbers a room's broadcasts when a late event reveals an earlier broadcast", async () => {
     const { store, roomIndex, of } = await setUp({ r1: [roomEvent(created('r1', 'anna'), 10)] })
     await record(store, 'r1', roomEvent(updated('r1', { roomName: 'x' }), 5, { recordedAt: at(20) }))
     await waitUntilCaughtUp(roomIndex)
     expect(of('anna')).toEqual([['r1', 2, at(10), null]])
   })
 
-  it("uses the earliest recording time as an account's first mention, even if a late event occurred earlier", async () => {
+  it("finds the account's room with a knownAt filter as soon as any event that mentions the account was recorded", async () => {
     const { roomIndex } = await setUp({
       r1: [roomEvent(ownerChanged('r1', 'anna', 'berta'), 10), roomEvent(created('r1', 'anna'), 0, { recordedAt: at(30) })],
     })
@@ -105,7 +105,7 @@ describe("an account's ownerships", () => {
     expect([rooms(9), rooms(10)]).toEqual([[], ['r1']])
   })
 
-  it('omits candidate rooms that the account cannot have owned at the requested time', async () => {
+  it('omits rooms that the account could not have owned at the requested time', async () => {
     const { roomIndex } = await setUp({
       ended: [roomEvent(created('ended', 'anna'), 0), roomEvent(destroyed('ended'), 5), roomEvent(ownerChanged('ended', 'anna', 'zoe'), 6)],
       held: [roomEvent(created('held', 'anna'), 3, { recordedAt: at(30) })],

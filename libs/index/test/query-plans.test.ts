@@ -124,7 +124,7 @@ describe('query plans', () => {
     ])
   })
 
-  it("finds an account's candidate rooms by primary key, without sorting", () => {
+  it('finds the rooms that an account may have owned by primary key, without sorting', () => {
     const parameters = { account: 'anna', from: '', at: 'x', knownAt: null, limit: 9 }
     const plan = db.prepare(`EXPLAIN QUERY PLAN ${roomsPossiblyOwnedSql}`).all(parameters)
     expect(plan.map(({ detail }) => String(detail))).toEqual(['SEARCH named_owners USING PRIMARY KEY (account=? AND room_id>?)'])

@@ -78,7 +78,7 @@ describe('reopening the index', () => {
     ['longer', ['q1', 'q2', 'q3', 'q4', 'q5']],
     ['made up of the same rooms in a different order', ['r3', 'r2', 'r1', 'r4']],
     ['made up of the same rooms in the same order', ['r1', 'r2', 'r3', 'r4']],
-  ])('rebuilds the index when it is opened over a different ledger that is %s', async (_, ids) => {
+  ])('rebuilds the index if it was built from a different event log (%s)', async (_, ids) => {
     const { file } = await buildIndex()
     const roomIndex = await startTestIndex(await otherStore(ids), { file })
     expect(roomIndex.messages.join()).toContain('another log')

@@ -37,7 +37,7 @@ describe('rooms that need a reconciliation check', () => {
     await reopened.stop()
   })
 
-  it('lists a room that the vendor reported as not found until it is reconciled', async () => {
+  it('lists a room after the vendor responds with "room not found", until the room is reconciled', async () => {
     const store = await openTempStore()
     const roomIndex = await startTestIndex(store, { isRoomNotFound: ({ errorCode }) => errorCode === 100004 })
     const refused = { type: 'RequestRejected', data: { operationId: 'op', vendor: { errorCode: 100004 } } } as const

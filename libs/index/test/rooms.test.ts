@@ -40,7 +40,7 @@ it('uses the latest recordedAt for a broadcast when two simultaneous events are 
 })
 
 describe('listed rooms', () => {
-  it('includes the full state of a room that was used and then destroyed on request', async () => {
+  it('includes the full state of a room that was updated and then destroyed by a command', async () => {
     const roomIndex = await setUp((store) =>
       record(
         store,
@@ -108,7 +108,7 @@ describe('listed rooms', () => {
     })
   })
 
-  it('does not list a requested room until the vendor first reports it', async () => {
+  it('does not list a room that has only a request and no events from the vendor', async () => {
     const roomIndex = await setUp((store) => record(store, 'r1', roomEvent(updateRequested('r1', 'op'), 0)))
     expect(allOf(roomIndex)).toEqual([])
     expect(roomIndex.findOperation('op')).toEqual({ roomId: 'r1' })
@@ -186,7 +186,7 @@ describe('filtering and searching rooms', () => {
     }
   })
 
-  it('searches IDs, names, and owners, and ranks exact matches first and active rooms next', async () => {
+  it('searches IDs, names, and owners, and ranks exact matches first, followed by active rooms', async () => {
     const roomIndex = await rooms()
     const found = (text: string, limit = 8) => {
       const { rooms, accounts } = roomIndex.search(text, limit)
@@ -237,7 +237,7 @@ describe('filtering and searching rooms', () => {
     expect(idsOf(allOf(rebuilt, { recordedSince: at(103) }))).toEqual([])
   })
 
-  it("stops matching a room's old values after it changes", async () => {
+  it('no longer finds a room by its old values after it is updated', async () => {
     const roomIndex = await rooms()
     await record(roomIndex.store, 'r1', roomEvent(updated('r1', { roomName: 'Night', category: [], isPublicVisible: false }), 50))
     await waitUntilCaughtUp(roomIndex)

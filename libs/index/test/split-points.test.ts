@@ -13,7 +13,7 @@ const facts: readonly RecordedFact[] = Array.from({ length: 100 }, (_, revision)
 })
 const middle = { by: 'revision', first: 45, last: 45, before: '~' } as const
 
-describe("split points in a room's stream", () => {
+describe("splitting a room's stream between broadcasts", () => {
   let db: ReturnType<typeof createReadModelFile>
   const segmentAround = (request: Parameters<ReturnType<typeof createSplitPointReader>['findSegment']>[1] = middle) => {
     const { from, to } = createSplitPointReader(db).findSegment('r', request)
@@ -31,7 +31,7 @@ describe("split points in a room's stream", () => {
     expect(segmentAround({ ...middle, before: facts[60]!.metadata.occurredAt })).toEqual([30, undefined])
   })
 
-  it('ignores a split point that was modified in the file', () => {
+  it('ignores a stored split point that has been tampered with', () => {
     db.exec('UPDATE room_cuts SET life = life + 1 WHERE revision = 30')
     expect(segmentAround()).toEqual([undefined, 60])
   })

@@ -8,7 +8,7 @@ import { createTempDirectory, startTestIndex, openTempStore } from './support/op
 const anHour = 3_600_000
 
 describe('stopping the index', () => {
-  it('resolves pending waits to false immediately', async () => {
+  it('immediately resolves pending waitFor calls to false', async () => {
     const store = await openTempStore()
     const roomIndex = await startTestIndex(store)
     const waiting = roomIndex.waitFor((await store.head()) + 9n, anHour)
@@ -16,14 +16,14 @@ describe('stopping the index', () => {
     expect(await waiting).toBe(false)
   })
 
-  it('resolves new waits to false immediately once stopped', async () => {
+  it('immediately resolves later waitFor calls to false', async () => {
     const store = await openTempStore()
     const roomIndex = await startTestIndex(store)
     await roomIndex.stop()
     expect(await roomIndex.waitFor((await store.head()) + 9n, anHour)).toBe(false)
   })
 
-  it('releases waiters without waiting for a hanging read from the store', async () => {
+  it('resolves pending waitFor calls even if a read from the event store hangs', async () => {
     const store = await openTempStore()
     let release = (): void => {}
     const hanging = new Promise<readonly never[]>((resolve) => (release = () => resolve([])))

@@ -32,7 +32,7 @@ const overMessagePort = async (store: EventLog) => {
 it.each([
   ['in this thread', inThisThread],
   ['in another thread', overMessagePort],
-])('wakes a projector %s when a caller waits for a position', async (_, open) => {
+])('makes a projector running %s read new events as soon as waitFor is called', async (_, open) => {
   const store = await openTempStore()
   const projector = await open(withManualWakeUp(store))
   onTestFinished(() => projector.stop())

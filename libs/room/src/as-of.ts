@@ -1,6 +1,6 @@
 /**
- * Reconstructs a room at a point in time. Events that report a value are converted to time spans. If no callback reported a change, only a
- * lower and an upper bound for its time are known.
+ * Reconstructs a room's state at a point in time. Each field's history is modeled as a series of intervals with one value each. If no
+ * callback reported a change, only the earliest and latest possible times of that change are known.
  */
 import type { RecordedFact, RoomInfo } from './events.js'
 import { isSameValue } from './evidence.js'
@@ -84,7 +84,7 @@ export const getRoomStateAsOf = (state: RoomState, asOf: AsOf): RoomStateAsOf =>
   return { state: { ...earlierState, life: { ...life, owner } }, uncertain }
 }
 
-/** The events of one room life (creation to destruction), with what is known about its start and end. */
+/** The events of one broadcast, from the room's creation to its destruction, and what is known about its start and end times. */
 export interface RoomLifeSpan<T> {
   readonly life: number
   /** The events that took effect, in the order they occurred. */
@@ -97,7 +97,7 @@ export interface RoomLifeSpan<T> {
 /** The end of a span: an exact time, bounds, or undefined if the span is ongoing. */
 type SpanEnd = { readonly until: string } | { readonly untilWithin: TimeBounds } | undefined
 
-/** Groups ordered events by room life (creation to destruction), and determines when each life began and ended. */
+/** Groups sorted events by broadcast (from the room's creation to its destruction), and determines when each broadcast began and ended. */
 export const groupByRoomLife = <T>(placed: readonly RoomTimelineEntry<T>[]): readonly RoomLifeSpan<T>[] => {
   const lives: RoomLifeSpan<T>[] = []
   let lastAbsentAt: string | null = null
@@ -132,7 +132,10 @@ const getLifeEnd = <T>(effective: readonly RoomTimelineEntry<T>[]): SpanEnd => {
   return { untilWithin: { after: previous ? getChangeLowerBound(summary, previous.at) : null, by: at } }
 }
 
-/** The half-open interval `[since, until)`. If an endpoint is `null`, `sinceWithin` or `untilWithin` gives its bounds, if there are any. */
+/**
+ * The half-open interval `[since, until)`. If the exact start or end is unknown, it is `null`, and `sinceWithin` or `untilWithin` may give
+ * the range in which it falls.
+ */
 export interface TimeInterval {
   readonly since: string | null
   readonly sinceWithin?: TimeBounds
@@ -144,7 +147,8 @@ export interface TimeInterval {
 export interface ValueSpan<V, T> extends TimeInterval {
   readonly value: V
   /**
-   * The previous value according to the event, or else the value of the previous span. It is `null` if no callback reported the change.
+   * The field's previous value, as reported by the event or else taken from the previous span. It is `null` if no callback reported the
+   * change.
    */
   readonly from: V | null
   /**
@@ -167,7 +171,7 @@ const buildValueSpans = <V, T>(
   getValue: (placed: RoomTimelineEntry<T>) => V | undefined,
 ): readonly ValueSpan<V, T>[] => {
   const spans: ValueSpan<V, T>[] = []
-  /** The last time at which the field was known to still have the latest span's value. */
+  /** The last time at which the field's most recent value was confirmed. */
   let lastKnownAt = earliestStart
   for (const reportedBy of placed) {
     const value = getValue(reportedBy)
@@ -176,7 +180,8 @@ const buildValueSpans = <V, T>(
     }
     const { summary, at } = reportedBy
     const isChange = reportsChange(summary)
-    // Only owner changes report a previous value. If reconciliation recorded the change, `from` is the ledger's assumption, so ignore it.
+    // Only owner changes include a previous value. Ignore it for changes found by reconciliation, where it is assumed rather than
+    // reported.
     const reportedFrom = isChange ? (summary.from as V | undefined) : undefined
     const latest = spans.at(-1)
     if (latest && !isChange && isSameValue(value, latest.value)) {
@@ -253,8 +258,8 @@ const reportsChange = ({ type, source }: FactSummary): boolean =>
   type !== 'RoomDestroyed' && type !== 'RoomObserved' && source !== 'reconciliation'
 
 /**
- * True if reconciliation recorded this event as a change from `value`. The comparison is needed because a late callback may since have
- * inserted a different owner before the change.
+ * True if this event is a change found by reconciliation and its previous value is `value`. The values can differ if a late callback has
+ * since revealed another owner in between.
  */
 const isReconciledChangeFrom = ({ type, source, from }: FactSummary, value: unknown): boolean =>
   source === 'reconciliation' && (type === 'RoomUpdated' || (type === 'OwnerChanged' && from === value))
@@ -280,7 +285,7 @@ const setSpanEnd = (span: { until: string | null; untilWithin?: TimeBounds }, en
   span.untilWithin = 'until' in end ? undefined : end.untilWithin
 }
 
-/** True if a time is strictly between the bounds. The state is known at each bound, but not in between. */
+/** True if `at` is strictly between the bounds. The bounds are excluded because the room's state is known at those two times. */
 export const isWithinBounds = (at: string, { after, by }: TimeBounds): boolean => (after === null || after < at) && at < by
 
 /** Returns the owner at the given time during a broadcast, or `null` if the owner is unknown. */
@@ -330,8 +335,8 @@ const findUncertainStatus = (span: RoomLifeSpan<RecordedFact>): readonly Uncerta
 const isReusedWithoutCreate = ({ life, placed }: RoomLifeSpan<unknown>): boolean => life > 1 && placed[0]!.summary.type !== 'RoomCreated'
 
 /**
- * Handles a room that was re-created without a `RoomCreated` event. Until the new room's first event, either the old or the new owner may
- * have owned it.
+ * Returns the period in which the owner is uncertain because the room was re-created without a `RoomCreated` event. Until the first event
+ * of the new room, the owner could be either the old owner or the new owner.
  */
 const findUncertainOwnerBetweenLives = (lives: Lives, { life, owner }: Life): readonly UncertainField[] => {
   const next = lives.find((span) => span.life === life + 1)

@@ -4,7 +4,7 @@
  */
 export const isBeforeHookCommand = (command: unknown): boolean => typeof command === 'string' && /\.CallbackBefore/i.test(command)
 
-/** A cheap prefilter that avoids parsing most bodies. In JSON, the command name must appear either literally or with `\u` escapes. */
+/** A quick test that avoids parsing most request bodies. It matches the command name, or any `\u` escape that could be hiding the name. */
 const mayNameBeforeHook = /\.CallbackBefore|\\u00[2-7]/i
 
 /**

@@ -46,7 +46,7 @@ export const buildBroadcasts = (
   const relevantFacts = findRelevantFacts(placed)
   // A late event may renumber all later broadcasts, so a broadcast's `recordedAt` also covers the events of all earlier broadcasts.
   let recordedAt = snapshot ? getSnapshotRecordedAt(snapshot, facts) : ''
-  // Skip the broadcast that precedes the snapshot's broadcast. Compaction retains only its final events, so it cannot be rebuilt.
+  // Skip any broadcast before the snapshot's latest broadcast. Compaction has removed most of its events, so it cannot be rebuilt.
   const spans = groupByRoomLife(placed).filter(({ life }) => life >= (snapshot?.life?.life ?? 0))
   return spans.map((span, index) => {
     const lifeFacts = factsByLife.get(span.life)!
@@ -88,7 +88,7 @@ const broadcastFactTypes = new Set<RecordedFact['type']>(['RoomCreated', 'RoomUp
  */
 export const affectsBroadcasts = ({ type }: RecordedFact): boolean => broadcastFactTypes.has(type)
 
-/** Returns the events that may have changed a broadcast. An event qualifies if it starts a broadcast, has a relevant type, or was late. */
+/** Returns the events that may have changed a broadcast: those that start a broadcast, arrived late, or pass `affectsBroadcasts`. */
 const findRelevantFacts = (placed: readonly RoomTimelineEntry<RecordedFact>[]): ReadonlySet<RecordedFact> => {
   const relevant = new Set<RecordedFact>()
   let lowestLaterRevision = Infinity
@@ -121,7 +121,7 @@ const getSnapshotRecordedAt = ({ until, last, toldAt }: RoomSnapshot, facts: rea
     ? maxTimestamp(toldAt, last.heardAt)
     : toldAt
 
-/** Returns the latest recording time of the events that affect broadcasts, or `previous` if that is later. */
+/** Returns the time at which the last event that affects a broadcast was recorded, or `previous` if that is later. */
 export const getBroadcastsRecordedAt = (placed: readonly RoomTimelineEntry<RecordedFact>[], previous = ''): string => {
   // A reconciliation check of a room that never existed does not belong to any broadcast.
   const relevantFacts = findRelevantFacts(placed.filter(({ life }) => life > 0))
@@ -165,7 +165,7 @@ const buildOwnerTimes = (
     }
     const from = isKnownFromFirstFact ? since : knownSince
     coveredUntil = getLastKnownTime(owner)
-    // If the room ended at an unknown time, list its last owner even if that owner's known period is empty.
+    // If the room ended at an unknown time, always list its last owner, even if that owner's confirmed time is zero.
     addPeriod(value, from, coveredUntil, untilWithin !== undefined && owner === owners.at(-1))
   }
   if (owners.length === 0 && includeLastOwner) {

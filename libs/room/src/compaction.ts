@@ -98,7 +98,7 @@ export const compactRoom = (state: RoomState, { min, max } = defaultLimits): Roo
 
 const getSecond = ({ metadata }: RecordedFact): string => metadata.occurredAt.slice(0, 'yyyy-mm-ddThh:mm:ss'.length)
 
-/** Returns the highest index in `(first, last]` at which an event falls in a later second than the previous event. */
+/** Returns the highest index in `(first, last]` at which the timestamp, truncated to seconds, is later than that of the previous event. */
 const findSecondBoundary = (facts: readonly RecordedFact[], first: number, last: number): number | undefined => {
   for (let index = last; index > first; index -= 1) {
     if (getSecond(facts[index - 1]!) < getSecond(facts[index]!)) {
@@ -186,8 +186,8 @@ const getLifecycleBefore = ({ life, beginsLife, afterDestroy }: RoomTimelineEntr
 })
 
 /**
- * Finds the first operation that is still needed, because it may change or because the room's view uses it. Returns that operation and all
- * later ones, since a later operation may explain its result.
+ * Returns the operations that compaction must keep. An operation is needed if it may still change or if the room's API representation uses
+ * it. All operations after the first needed one are also kept, because they may explain its result.
  */
 const findOperationsToRetain = ({ operations, life }: RoomState, recentFacts: readonly RecordedFact[]): readonly Operation[] => {
   const firstRecentRevision = recentFacts.reduce((lowest, { revision }) => Math.min(lowest, revision), Infinity)

@@ -19,7 +19,7 @@ import { compareFacts, getFactSortKey, buildRoomTimeline, summarizeFact, type Fa
 /** The metadata fields that are filled in when an event is appended. */
 type AppendTimeField = 'schema' | 'occurredAt' | 'recordedAt' | 'salt' | 'sdkAppId' | 'life'
 
-/** An event that a decision has produced and that has not been appended yet. */
+/** A new event that is ready to be appended to the room's stream. */
 export interface DecidedEvent {
   /** The ID is deterministic, so repeating the decision after a crash produces the same ID. */
   readonly id: string
@@ -110,8 +110,8 @@ export const decideFacts = (state: RoomState, batch: readonly IncomingFact[]): r
 }
 
 /**
- * Returns the broadcast number (`life`) of each event that is about to be appended, or undefined for requests and outcomes. A late event
- * may renumber the broadcasts afterward, but a stored event keeps its original number.
+ * Returns the broadcast number (`life`) for each event that is about to be appended. Command requests and their outcomes get undefined. A
+ * late event may later cause broadcasts to be renumbered, but the number stored with an event never changes.
  */
 export const assignLifeNumbers = (state: RoomState, events: readonly DecidedEvent[]): readonly (number | undefined)[] => {
   const facts = events.filter(({ event }) => isFact(event)).map(toProvisionalFact)
@@ -145,7 +145,8 @@ const isDuplicate = (
     }
     throw new FullHistoryRequired()
   }
-  // A duplicate has the same `occurredAt`, so binary search finds it. A receipt time differs on each retry, so scan all events instead.
+  // A duplicate normally has the same `occurredAt` and is found by binary search. If `occurredAt` is only the time the callback was
+  // received, it differs on each retry, so scan all events instead.
   if (timeSource === 'received') {
     return facts.some(hasSameId)
   }
@@ -240,7 +241,7 @@ export const decideRequest = (state: RoomState, command: OperationCommand): Requ
   if (state.operations.some((operation) => operation.operationId === operationId)) {
     return { ok: true, events: [] }
   }
-  // A reconciliation check that found no room still has a revision. Ignore that revision, because the room is still unknown.
+  // A reconciliation check that found no room is also stored with a revision. Ignore that revision, because the room has never existed.
   const revision = state.life ? state.factRevision : -1
   if (ifMatch && !(revision >= 0 && ifMatch.some((match) => match === '*' || match === revision))) {
     return { ok: false, refusal: 'precondition-failed', revision }
@@ -266,7 +267,7 @@ export const decideOutcome = (state: RoomState, id: string, outcome: Outcome): r
   if (!operation || operation.status === 'rejected') {
     return []
   }
-  // An unresolved operation may already have an ambiguous vendor response. A later acceptance is allowed to replace that response.
+  // If the vendor's first response was ambiguous, the operation is still unresolved, and a later success response may replace it.
   if (outcome.type === 'RequestAccepted' && operation.vendor !== null && operation.status !== 'unresolved') {
     return []
   }

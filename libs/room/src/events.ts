@@ -174,7 +174,7 @@ export type Outcome =
       }
     }
 
-/** An event about the ledger's own records. It does not change the room. */
+/** A notification about the stored data itself, such as an erasure. It does not change the room's state. */
 export type Notice = {
   /** An account was erased from some of this room's events. Delete any copies that you hold of those events. */
   readonly type: 'SubjectErased'
@@ -268,11 +268,11 @@ export type RoomEvent = (Fact | Request | Outcome | Notice) & {
   readonly id: string
   readonly revision: number
   readonly metadata: RoomEventMetadata
-  /** Set by `toInMemoryFact` if the event was deduplicated by its callback's raw bytes rather than by the parsed content. */
+  /** True if duplicates of this event were detected by the callback's raw bytes instead of its parsed content. Set by `toInMemoryFact`. */
   readonly knownByBytes?: boolean
   /** Set by `toInMemoryFact` if the callback was imported or replayed from quarantine. `receivedAt` is the original receipt time, if known. */
   readonly backfilled?: { readonly receivedAt?: string }
-  /** Set by `readRoomEvents` on a rejection in which the vendor says that the room does not exist. */
+  /** True if the vendor rejected the request because the room does not exist. Set by `readRoomEvents`. */
   readonly deniesRoom?: boolean
 }
 export type RecordedFact = RoomEvent & Fact

@@ -22,8 +22,8 @@ export const getRequestedFields = ({ kind, parameters }: RequestedChange): reado
   kind === 'destroy-room' ? ['destroyed'] : Object.keys(parameters).filter((field) => field !== 'seatTemplate')
 
 /**
- * Returns the parameters that the vendor's room must match. The vendor documents `maxSeatCount` only for audio templates, so a different
- * seat count in a video room does not mean that creating the room failed.
+ * Returns the requested parameters that the room must have for the command to count as successful. The vendor documents `maxSeatCount`
+ * only for audio templates, so a different seat count in a video room does not mean that creating the room failed.
  */
 export const getParametersThatMustMatch = (parameters: OperationParameters): OperationParameters => {
   const { maxSeatCount: _, ...withoutSeatCount } = parameters
@@ -58,11 +58,12 @@ export const isSameValue = (a: unknown, b: unknown): boolean =>
   Array.isArray(a) && Array.isArray(b) ? a.length === b.length && a.every((value, i) => value === b[i]) : a === b
 
 /**
- * One piece of evidence about an operation.
- * - `as-asked`: `field` had the requested value. The field is a requested field, `created`, or `destroyed`.
+ * One piece of evidence about whether a command took effect.
+ * - `as-asked`: `field` had the value that the command requested. For create and destroy commands, `field` can also be the pseudo-field
+ *   `created` or `destroyed`.
  * - `former-value`: the vendor reported `value` as the previous value of `field`.
- * - `life-ended`: the room that the operation applied to no longer exists. Not used for destroy commands.
- * - `end-reported`: a callback reported that this room ended.
+ * - `life-ended`: the room that the command targeted no longer exists. Not used for destroy commands.
+ * - `end-reported`: a callback reported that the targeted room had ended.
  */
 interface Finding {
   readonly kind: 'as-asked' | 'former-value' | 'life-ended' | 'end-reported'
@@ -71,8 +72,8 @@ interface Finding {
 }
 
 /**
- * Findings from events that are not attributed to the operation. Each finding has the earliest time (RFC 3339) at which it was true after
- * the request. The list is sorted, so it does not depend on the order in which the events arrived.
+ * Evidence about an operation, taken from room events that are not linked to it. `at` is the earliest time after the request (RFC 3339) at
+ * which the finding was true. The list is sorted, so it does not depend on the order in which the events arrived.
  */
 export type OperationEvidence = readonly (Finding & { readonly at: string })[]
 
@@ -100,8 +101,8 @@ export const addEvidenceFromFact = <Operation extends PendingOperation>(operatio
 }
 
 /**
- * Adds evidence from the vendor's acceptance of a later command. The vendor changes or destroys a room only if it exists, and creates a
- * room only if its ID is free.
+ * Adds the evidence that follows from the vendor accepting a later command. A successful update or destroy command proves that the room
+ * existed, and a successful create command proves that it did not.
  * @param at when the acceptance was recorded (RFC 3339)
  */
 export const addEvidenceFromAcceptance = <Operation extends PendingOperation>(
@@ -211,9 +212,9 @@ const getMismatchedFields = (operation: PendingOperation, { exists, owner, info 
 }
 
 /**
- * True if a mismatched field does not prove that the operation failed. Either one of our later commands requested the observed value, or
- * the room has since been destroyed or re-created. The mismatch still counts if the vendor has reported a previous value that no later
- * command explains.
+ * True if a later change explains why a field does not have the requested value, so the operation may still have succeeded. Either a later
+ * command requested the observed value, or the room has since been destroyed or re-created. Returns false if the vendor has reported a
+ * previous value of the field that no later command explains.
  * @param laterCommands the commands that were requested after the operation and not rejected
  */
 export const isFieldSuperseded = (
@@ -242,7 +243,7 @@ const hasUnexplainedPreviousValue = (operation: PendingOperation, field: string,
     .filter((finding) => finding.kind === 'former-value' && finding.field === field && isDuringTargetLife(operation, finding.at))
     .some(({ value }) => !laterCommands.some((command) => isSameValue(getValueSetBy(command, field), value)))
 
-/** True if the given time is no later than the end of the room that the operation applies to. For a destroy command, any time counts. */
+/** True if the operation's target room had not yet ended before `at`. For a destroy command, any defined time qualifies. */
 const isDuringTargetLife = (operation: PendingOperation, at: string | undefined): boolean => {
   const end = getFindingTime(operation, lifeEnded)
   return at !== undefined && (operation.kind === 'destroy-room' || end === undefined || at <= end)

@@ -9,8 +9,8 @@ import { findReconciledOwnerChanges, wasOwnerChangeRequested } from './unreporte
 export type RoomFlag = 'gap' | 'late' | 'uncertain' | 'anomaly'
 
 /**
- * Computes the flags that depend only on vendor-reported events. Each change in `foundOwners` is also an anomaly, unless one of our
- * operations explains it. The running time is proportional to the number of events in the state.
+ * Computes the warning flags that depend only on vendor-reported events. `foundOwners` lists the owner changes that reconciliation found;
+ * each is an anomaly unless it was requested through this service. The running time is proportional to the number of events in the state.
  */
 export const computeFactFlags = ({ facts, snapshot }: Pick<RoomState, 'facts' | 'snapshot'>) => {
   const placed = buildRoomTimeline(facts, summarizeFact, snapshot?.from)

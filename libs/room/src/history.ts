@@ -39,7 +39,7 @@ export interface FieldChange {
   readonly applied: boolean
 }
 
-/** An event in a room's history, interpreted in the context of all other known events. */
+/** An entry in a room's history. Its fields, such as the previous values, are computed using all of the room's known events. */
 export interface HistoryEntry extends Omit<HistoryFact, 'from' | 'to' | 'exists' | 'values'> {
   /**
    * The number of the room's life (creation to destruction) that the event belongs to. It is 0 for a reconciliation check of a room that

@@ -1,7 +1,7 @@
-/** Computes the parts of a broadcast that are known for certain. Broadcast summaries count only this time. */
+/** Computes the periods in which a broadcast is known to have been live. Only these periods count toward broadcast summaries. */
 import type { Broadcast, StoredBroadcast } from './broadcasts.js'
 
-/** The part of an owner's period that is known for certain, in Unix milliseconds. */
+/** A period in which a broadcast is known to have been live under one owner. Times are Unix milliseconds. */
 export interface KnownOwnerPeriod {
   /** `null` if the owner is unknown. */
   readonly account: string | null
@@ -23,8 +23,8 @@ export const getEarliestBroadcastEnd = (broadcast: StoredBroadcast): number | nu
 }
 
 /**
- * Returns the broadcast with `secondsAtLeast`, which is how long the room is known to have been open.
- * @param now Unix milliseconds; a live broadcast counts up to this time
+ * Adds `secondsAtLeast` to a broadcast: the number of seconds for which the room is known to have been open.
+ * @param now the current time in Unix milliseconds, used to compute the duration of a broadcast that is still live
  */
 export const withMinimumDuration = (broadcast: StoredBroadcast, now: number): Broadcast => {
   const openMs = (getEarliestBroadcastEnd(broadcast) ?? now) - getLatestBroadcastStart(broadcast)

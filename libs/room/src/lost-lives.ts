@@ -25,9 +25,9 @@ export const provesRoomWasRecreated = ({ type, source, timeSource, occurredAt }:
 type SortedFacts = readonly { readonly summary: LifeEvidence }[]
 
 /**
- * Finds the first event of a re-created room whose existence is proven only by its destroy callback.
+ * Finds the first event of a room that was re-created without a create callback. A second destroy callback reveals such a re-creation.
  * @param start the index of the first event after the room was previously destroyed
- * @returns the event's index, or undefined if there is no such callback before the room is next created or found by reconciliation
+ * @returns the event's index, or undefined if no second destroy callback occurs before the room is next created or found by reconciliation
  */
 export const findUnreportedRecreationIndex = (sorted: SortedFacts, start: number, endedAt: string | undefined): number | undefined => {
   for (let index = start; index < sorted.length; index += 1) {
@@ -48,7 +48,8 @@ const findFirstFact = (sorted: SortedFacts, start: number, destroyIndex: number)
   let first = destroyIndex
   for (let index = destroyIndex - 1; index >= start; index -= 1) {
     const { type, exists, occurredAt } = sorted[index]!.summary
-    // Skip a reconciliation check that found no room just before the callback. It saw the same destruction, but was timed by our clock.
+    // Skip a reconciliation check that found no room just before the destroy callback. Both describe the same destruction, and their
+    // timestamps come from different clocks.
     if (type === 'RoomDestroyed' || (exists === false && isMuchLater(destroyedAt, occurredAt))) {
       break
     }

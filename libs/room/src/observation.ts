@@ -115,7 +115,10 @@ const deriveFacts = (state: RoomState, observation: Observation, concurrentFacts
   ]
 }
 
-/** True if reconciliation returned a field whose value was unknown. This is not necessarily a change, so only `RoomObserved` is stored. */
+/**
+ * True if the vendor returned a value for a field that had no known value. The field may not have changed, so only `RoomObserved` is
+ * stored.
+ */
 const revealsUnknownValue = (life: Life, { owner, info = {} }: Observation): boolean =>
   (owner !== undefined && life.owner === null) || getSharedFields(info, info).some((field) => life.info[field] === undefined)
 
@@ -143,7 +146,7 @@ const findMissedChanges = (
   return facts
 }
 
-/** Returns the last time, up to `time`, at which all the values that an event replaces were known to be current. */
+/** Returns the earliest possible time of a change: the last time, no later than `time`, at which all the old values were confirmed. */
 const computeOccurredAfter = (
   { facts, life }: RoomState,
   fact: Fact,
@@ -192,7 +195,7 @@ export const isAsRequested = (operation: Operation, observed: ObservedRoom): boo
   return getRequestedFields(operation).some((field) => reported[field] !== undefined || operation.seen.includes(field))
 }
 
-/** True if the observed room cannot be the result of the event. */
+/** True if the room state that the vendor returned is inconsistent with the event. */
 const contradicts = ({ exists, owner, info = {} }: ObservedRoom, fact: Fact): boolean => {
   switch (fact.type) {
     case 'RoomDestroyed':
@@ -209,8 +212,8 @@ const contradicts = ({ exists, owner, info = {} }: ObservedRoom, fact: Fact): bo
 }
 
 /**
- * True if an earlier reconciliation check overrides a newly recorded event, although the event may actually be newer. Their timestamps
- * come from different clocks, so only another check can determine the room's state.
+ * True if the room must be reconciled again, because a new event conflicts with a recent reconciliation check and sorts just before it.
+ * Their timestamps come from different clocks, so the event may actually be the newer of the two.
  */
 export const needsRepeatReconciliation = ({ life, facts }: Pick<RoomState, 'life' | 'facts'>, factId: string): boolean => {
   const fact = facts.find(({ id }) => id === factId)
@@ -240,8 +243,8 @@ const hasChangedAfterDestroy = ({ facts }: RoomState, { destroyedBy }: Life): bo
 }
 
 /**
- * True if the vendor rejected a command with "room not found" and the mismatch is still unresolved. A later reconciliation check resolves
- * it, as does creating the room after the request.
+ * True if the vendor rejected a command with "room not found" although the ledger shows the room as active. This stops being true once the
+ * room is reconciled, or if it was created after the request.
  */
 const isMissingAtVendor = ({ calls, operations, facts }: RoomState): boolean => {
   const rejection = calls.findLast((call): call is RoomEvent & Outcome => call.deniesRoom === true)

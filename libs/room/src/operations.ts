@@ -120,8 +120,8 @@ export const buildOperations = (events: readonly RoomEvent[]): readonly Operatio
   eventsByOperationId.delete(undefined)
   return [...eventsByOperationId].flatMap(([id, ownEvents]) => {
     const foldedAlone = ownEvents.reduce(evolveOperations, [])
-    // An operation's own events are enough unless it was, or may still be, resolved by reconciliation. That result also depends on the
-    // room's other events.
+    // An operation can normally be built from its own events alone. The exception is an operation that is still pending or was resolved by
+    // reconciliation, because its result also depends on the room's other events.
     if (!foldedAlone.some(isOperationOpen) && !ownEvents.some(({ type }) => type === 'RoomObserved')) {
       return foldedAlone
     }
@@ -223,7 +223,8 @@ const createOptions: ReadonlySet<string> = new Set(['maxSeatCount', 'isUnlimited
 const applyAttributedFact = (operation: Operation, event: RecordedFact, operations: readonly Operation[]): Operation => {
   const { source, occurredAt, recordedAt, attribution = 'unique' } = event.metadata
   const isCheck = event.type === 'RoomObserved'
-  // Earlier releases attributed a reconciliation check to the operation even if it showed a failure. Those events are still stored.
+  // Earlier releases linked a reconciliation check to the operation even if the check showed that it had failed. Stored data may still
+  // contain such events.
   if (isCheck && isOperationContradicted(operation, event.data, operations)) {
     return operation.status === 'accepted'
       ? { ...operation, status: 'rejected', answeredAt: recordedAt, confirmation: null, cause: acceptedButNotDoneCause }

@@ -43,7 +43,7 @@ export const findOwnerAt = (facts: readonly RecordedFact[], { at, knownAt }: AsO
   return explainMissingOwner(buildRoomTimeline(known, summarizeFact), items, at)
 }
 
-/** Builds the result for a time at which an unreported change may or may not have happened yet. */
+/** Builds the lookup result for a time at which the owner is uncertain, because the exact time of an owner change is unknown. */
 const describePossibleOwners = (
   possibleOwners: readonly OwnerTrailItem[],
   trail: readonly OwnerTrailItem[],
@@ -68,7 +68,7 @@ const describePossibleOwners = (
 
 type PlacedRecordedFact = RoomTimelineEntry<RecordedFact>
 
-/** Builds the result for a time that no ownership period covers. */
+/** Builds the lookup result for a time that is outside all known ownership periods. */
 const explainMissingOwner = (
   placedFacts: readonly PlacedRecordedFact[],
   trail: readonly OwnerTrailItem[],
@@ -98,8 +98,8 @@ const explainMissingOwner = (
 }
 
 /**
- * Returns the events directly before and after `at` that suggest a destroyed room existed again, which would mean that a create callback
- * was lost. The room counts as gone again after another `RoomDestroyed` event, or after a reconciliation check that does not find it.
+ * Finds signs that a destroyed room was re-created without a create callback, and returns the nearest such events before and after `at`.
+ * The room counts as destroyed again after another `RoomDestroyed` event, or after a reconciliation check that does not find it.
  */
 const findActivityAfterDestroy = (at: string, placed: readonly PlacedRecordedFact[], endedLife: number): readonly PlacedRecordedFact[] => {
   const lifeFacts = placed.filter(({ life }) => life === endedLife)

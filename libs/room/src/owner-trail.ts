@@ -68,7 +68,7 @@ export interface OwnerGap {
   readonly life: number
   readonly expected: string
   readonly found: string
-  /** The event that reports `found`. */
+  /** The ID of the event that revealed the unexpected owner (`found`). */
   readonly eventId: string
 }
 
@@ -79,15 +79,16 @@ export interface OwnerTrail {
 }
 
 /**
- * Builds the owner trail in event-time order, whatever the recording order was. The same code serves every event store.
- * @param asOf with `at`, the trail has only the periods that had or may have begun by then, and a period that had not ended is left open
+ * Builds a room's ownership history in chronological order, regardless of the order in which the events were recorded. It is used with
+ * every event store.
+ * @param asOf if `at` is set, only periods that may have begun by that time are included, and a period still ongoing then has no end
  * @param initial the lifecycle state before the first entry
  */
 export const readOwnerTrail = (entries: Iterable<OwnerTrailEntry>, asOf: AsOf = {}, initial?: LifecycleState): OwnerTrail => {
   const known = [...entries].filter(({ recordedAt }) => matchesKnownAtFilter(recordedAt, asOf)).map(withPlausibleTime)
   const allItems = groupByRoomLife(buildRoomTimeline(known, (entry) => entry, initial)).flatMap((life) => {
     const spans = getOwnerSpans(life)
-    // An event that occurred after `at` cannot make an earlier event late.
+    // Ignore events that occurred after the requested time when deciding which events arrived late.
     const occurred = life.placed.filter(({ at }) => matchesOccurredAtFilter(at, asOf))
     const lateChanges = findLateChanges(occurred, new Set(spans.map(({ reportedBy }) => reportedBy)))
     return spans.map((span) => toTrailItem(life.life, span, lateChanges.has(span.reportedBy)))
@@ -143,7 +144,7 @@ const findLateChanges = <T extends OwnerTrailEntry>(
   return late
 }
 
-/** The actor for an inferred owner. The event only mentions the account, and does not say who made it the owner. */
+/** The placeholder actor for an owner that an event only mentions. Such an event does not say who made the account the owner. */
 const unknownActor: Actor = { kind: 'system', id: 'unknown' }
 
 const toTrailItem = (life: number, span: ValueSpan<string, OwnerTrailEntry>, isLate: boolean): OwnerTrailItem => {
@@ -187,7 +188,7 @@ type Verdict = 'yes' | 'no' | 'maybe'
 const hasBegun = ({ since, sinceWithin }: TimeInterval, at: string): Verdict => hasPassed(since, sinceWithin, at) ?? 'yes'
 const hasEnded = ({ until, untilWithin }: TimeInterval, at: string): Verdict => hasPassed(until, untilWithin, at) ?? 'no'
 
-/** Checks whether a time had passed by `at`. The time may be exact or given as a range. Returns undefined if both are missing. */
+/** Checks whether an exact `time`, or a time known only within `bounds`, had passed by `at`. Returns undefined if neither is given. */
 const hasPassed = (time: string | null, bounds: TimeBounds | undefined, at: string): Verdict | undefined => {
   if (time !== null) {
     return time <= at ? 'yes' : 'no'

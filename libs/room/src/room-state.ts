@@ -12,7 +12,7 @@ export interface TimeBounds {
   readonly by: string
 }
 
-/** The state of a room during one life, from creation to destruction. A `null` value is unknown. */
+/** The state of a room during one broadcast, from its creation to its destruction. `null` means that a value is unknown. */
 export interface Life {
   readonly life: number
   readonly status: 'active' | 'destroyed'
@@ -47,9 +47,9 @@ export interface OwnerTime {
 
 /** The accounts and credentials that have made changes to a room, and the accounts that the room's events mention. */
 export interface RoomActors {
-  /** When the first action was recorded. Omitted if there has been no action yet. */
+  /** When the first change by an account or credential was recorded. Omitted if there has been no such change. */
   readonly firstRecordedAt?: string
-  /** The key of each actor, from `getActorKey`. */
+  /** The accounts and credentials that have made changes to the room, as keys from `getActorKey`. */
   readonly acted: readonly string[]
   /** The accounts that an event has listed as an owner or administrator. */
   readonly named: readonly string[]
@@ -62,11 +62,11 @@ export interface RoomActors {
 export interface RoomSnapshot {
   /** The snapshot covers all events that occurred at or before this time (RFC 3339). */
   readonly until: string
-  /** The lifecycle state before the first retained event. */
+  /** The room's broadcast number and whether it was open, just before the first event that compaction retained. */
   readonly from: LifecycleState
   /** The state of the room's most recent broadcast as of `until`. */
   readonly life: Life | undefined
-  /** The highest revision among the latest broadcast's events. If a newer event has a lower revision, an event arrived out of order. */
+  /** The highest stream revision among the events of the most recent broadcast. It is used to detect events that arrived out of order. */
   readonly lifeRevision: number
   /** The revision and recording time of the last recorded event that the snapshot covers. */
   readonly last: Pick<RoomState, 'factRevision' | 'heardAt'>
@@ -79,7 +79,7 @@ export interface RoomSnapshot {
   readonly flags: { readonly gap: boolean; readonly late: boolean; readonly anomaly: boolean }
   /** All owners of the most recent broadcast except the last one. */
   readonly owners: readonly OwnerTime[]
-  /** The latest recording time among the snapshot's events that affect the room's broadcasts. */
+  /** When the last event that affects the room's broadcasts was recorded, among the events that the snapshot covers. */
   readonly toldAt: string
   readonly actors: RoomActors
 }
@@ -95,7 +95,7 @@ export interface RoomState {
   readonly snapshot?: RoomSnapshot
   /** The vendor-reported events, without duplicates, sorted by `compareFacts`. */
   readonly facts: readonly RecordedFact[]
-  /** The state of the room's most recent life (creation to destruction), or undefined if no event shows that the room ever existed. */
+  /** The state of the room's current or most recent broadcast, or undefined if no event shows that the room ever existed. */
   readonly life: Life | undefined
   readonly operations: readonly Operation[]
   /** The request and outcome events, in recording order. They are needed to rebuild the operations as of an earlier time. */

@@ -35,7 +35,7 @@ import {
  */
 export const evolveRoom = (state: RoomState, events: readonly RoomEvent[]): RoomState => {
   const facts = events.filter(isFact).map(toInMemoryFact)
-  // Most batches contain only vendor-reported events, so the three scans below can be skipped.
+  // The three scans below ignore facts (events reported by the vendor). Most batches contain only facts, so there is nothing to scan.
   const eventsToScan = facts.length === events.length ? [] : events
   const calls = eventsToScan.filter(isRequestOrOutcome)
   const reviews = eventsToScan.flatMap(extractReviews)
@@ -153,7 +153,10 @@ const sortAndDeduplicate = (facts: readonly RecordedFact[]): readonly RecordedFa
   return sorted.filter((fact) => !duplicates.has(fact))
 }
 
-/** Returns a key that is equal for events with the same content. It detects duplicates of `knownByBytes` events, whose IDs may differ. */
+/**
+ * Returns a key that is the same for events with the same content. It is needed for older events whose IDs were derived from the
+ * callback's raw bytes, because their duplicates can have different IDs.
+ */
 export const getFactContentKey = ({
   type,
   data,
@@ -301,7 +304,7 @@ export const toRoomView = (roomId: string, state: RoomState) => {
     ...view,
     ...getLifeStatistics(life, operations),
     revision: factRevision,
-    /** The number of erasures that have replaced an account in this room's events. Omitted if there have been none. */
+    /** How many times an account's data has been erased from this room's events. Omitted if there have been no erasures. */
     ...(erasures !== undefined && { erasures }),
     /** When the last event from a callback or a reconciliation check was recorded. A check that finds nothing new does not update it. */
     vendorHeardAt: heardAt,

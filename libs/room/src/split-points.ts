@@ -20,7 +20,7 @@ export const getLifecycleAtSplit = ({ life }: Pick<SplitPoint, 'life'>): Lifecyc
 /** Returns the split points among the events in a room's state, in stream order. */
 export const findSplitPoints = ({ facts, snapshot }: Pick<RoomState, 'facts' | 'snapshot'>): readonly SplitPoint[] => {
   const placed = buildRoomTimeline(facts, summarizeFact, snapshot?.from)
-  /** For each index, the lowest revision among the event at that index and all newer events. */
+  /** Element `i` is the lowest stream revision among the events from index `i` onward. */
   const lowestRevisionFrom = placed.map(({ fact }) => fact.revision)
   for (let index = placed.length - 2; index >= 0; index -= 1) {
     lowestRevisionFrom[index] = Math.min(lowestRevisionFrom[index]!, lowestRevisionFrom[index + 1]!)

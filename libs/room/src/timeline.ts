@@ -1,6 +1,6 @@
 /**
- * Sorts events by the time they occurred and assigns each one to a room life (creation to destruction). The result depends only on the set
- * of events, never on the order in which they arrived.
+ * Sorts a room's events by the time they occurred and assigns each one to a broadcast (from the room's creation to its destruction). The
+ * result depends only on the set of events, never on the order in which they arrived.
  */
 import type { Fact, RecordedFact, RoomEvent, RoomEventMetadata, RoomInfo } from './events.js'
 import { findUnreportedRecreationIndex } from './lost-lives.js'
@@ -28,8 +28,8 @@ export interface RoomTimelineEntry<T> {
   readonly fact: T
   readonly summary: FactSummary
   /**
-   * When the event takes effect. This is normally its own timestamp. If a `RoomCreated` event was moved after a `RoomDestroyed` event, it
-   * uses that event's timestamp.
+   * When the event takes effect. This is normally the event's own timestamp. A `RoomCreated` event that was reordered to follow a
+   * `RoomDestroyed` event uses the `RoomDestroyed` timestamp instead.
    */
   readonly at: string
   /** The broadcast number, starting at 1. It is 0 for a reconciliation check of a room that never existed. */
@@ -198,7 +198,7 @@ export const buildRoomTimeline = <T>(
   return placed
 }
 
-/** True for a `RoomCreated` event whose time was rounded down to a whole second. A millisecond timestamp ends in `.000` only by chance. */
+/** True for a `RoomCreated` event whose timestamp has only one-second precision. A precise timestamp rarely ends in `.000`. */
 export const isSecondPrecisionCreateEvent = ({ type, timeSource, occurredAt }: FactSummary): boolean =>
   type === 'RoomCreated' && timeSource === 'createTime' && occurredAt.endsWith('.000Z')
 
@@ -233,7 +233,10 @@ const isDestroyedWithinSecond = <T>(sorted: readonly Entry<T>[], index: number, 
   return false
 }
 
-/** If several owner changes in the same millisecond start at `index`, reorders them in place to form a chain. */
+/**
+ * Reorders simultaneous owner changes starting at `index`, in place, so that each change's previous owner is the preceding change's new
+ * owner.
+ */
 const reorderTiedOwnerChanges = <T>(
   sorted: Entry<T>[],
   index: number,
@@ -287,7 +290,9 @@ const findExpectedFinalOwners = <T>(sorted: readonly Entry<T>[], start: number, 
   return owners
 }
 
-/** The maximum number of simultaneous owner changes for which every order is tried. The vendor produces fewer in one millisecond. */
+/**
+ * The maximum number of simultaneous owner changes for which all permutations are tried. In practice, the vendor never reaches this limit.
+ */
 const maxExhaustiveChainLength = 8
 
 interface Chain {
@@ -347,5 +352,5 @@ const orderAsChainGreedily = <T>(tied: readonly Entry<T>[], owner: string | unde
   return ordered
 }
 
-/** A change that does not report the previous owner can follow any owner. */
+/** True if a change reports a previous owner other than the known owner. If either is unknown, there is no gap. */
 const isGap = (owner: string | undefined, from: string | undefined): boolean => owner !== undefined && from !== undefined && owner !== from

@@ -14,11 +14,11 @@ export interface ReconciledOwnerChange {
   readonly found: string
   /** The period in which the owner changed, possibly more than once. */
   readonly within: TimeBounds
-  /** The event that reported `expected`, and the event that the reconciliation check stored. */
+  /** The IDs of two events: the event that reported the last known owner, and the reconciliation event that found a different owner. */
   readonly eventIds: readonly [string, string]
   readonly occurredAt: string
   readonly recordedAt: string
-  /** The later of the two events' recording times. */
+  /** The time by which both events in `eventIds` had been recorded. */
   readonly knownAt: string
 }
 
@@ -62,7 +62,7 @@ export const wasOwnerChangeRequested = (
 
 /** A change that a reconciliation check found, and whose callback has not arrived. */
 export interface UnreportedChange {
-  /** The event that the reconciliation check stored. */
+  /** The ID of the reconciliation event that recorded the change. */
   readonly eventId: string
   readonly recordedAt: string
   /** Whether this is an owner change that was not requested through this service. Such a change is an anomaly. */
@@ -90,7 +90,7 @@ export const findUnreportedChanges = ({
     if (!isFromReconciliation(fact)) {
       return false
     }
-    // A room that reconciliation discovers for the first time may predate the ledger, so expect a callback only if we created the room.
+    // A room first seen by reconciliation may be older than the ledger, so expect a create callback only if this service created the room.
     if (fact.type === 'RoomObserved') {
       return beginsLife && (life > 1 || isCreatedByUs(operations, fact))
     }
@@ -143,7 +143,7 @@ const reportsSameChange = (report: RoomTimelineEntry<RecordedFact>, finding: Roo
   if (occurredAfter === undefined || at >= occurredAfter) {
     return true
   }
-  // The lower bound may come from a reconciliation check, which uses our clock. Allow for the vendor's clock being behind.
+  // The earliest possible time of the change may come from our own clock, so allow for the vendor's clock being behind.
   const arrivedLater = report.life === finding.life && callback.revision > found.revision
   return arrivedLater && Date.parse(occurredAfter) - Date.parse(at) <= clockToleranceMs
 }

@@ -17,20 +17,20 @@ describe('changes after a room is destroyed', () => {
     ['a change after its destruction', [start, end, after], true],
     ['a change that occurred after its destruction but arrived first', [start, after, end], true],
     ['a late change from before its destruction', [start, end, [updated({ roomName: 'a' }), 500]], false],
-    ['a repeated destroy', [start, end, [destroyed('DestroyBySystem'), 1500]], false],
-    ['a fact between two destroys', [start, end, after, [destroyed('DestroyBySystem'), 3000]], true],
+    ['a repeated destroy callback', [start, end, [destroyed('DestroyBySystem'), 1500]], false],
+    ['a change between two destroy callbacks', [start, end, after, [destroyed('DestroyBySystem'), 3000]], true],
     ['a change after its destruction, then a check that found no room', [start, end, after, [observed(false), 3000]], false],
-    ['a check that found no room, then a newer fact', [start, end, [observed(false), 1500], after], true],
+    ['a check that found no room, then a newer change', [start, end, [observed(false), 1500], after], true],
     ['a later check that found the room', [start, end, after, [observed(true, 'ben'), 3000]], false],
-    ['a create that explains the newer fact', [start, end, after, [created('ben'), 1500]], false],
+    ['a create callback that explains the later change', [start, end, after, [created('ben'), 1500]], false],
     ['a change after an earlier broadcast ended', [start, end, after, [created('eva'), 5000], [destroyed(), 6000]], false],
-    ['no destroy', [start, after], false],
-    ['no facts', [], false],
+    ['no destroy callback', [start, after], false],
+    ['no events', [], false],
   ])('decides whether reconciliation is needed for a room with %s', (_, facts, expected) => {
     expect(needsReconciliation(given(...recorded(...facts)).state)).toBe(expected)
   })
 
-  it('needs no further reconciliation once a check confirms that the room is gone', () => {
+  it('no longer requires reconciliation once the vendor confirms that the room does not exist', () => {
     const before = given(...recorded(start, end, after))
     const room = before.when(decideCheck({ exists: false })).records(observed(false))
     expect(needsReconciliation(room.state)).toBe(false)

@@ -53,8 +53,11 @@ const cases: [Request['type'], object, string, Observation, boolean][] = [
 ]
 
 describe('isAsRequested', () => {
-  it.each(cases)('checks whether %s with parameters %j took effect when the room %s', (type, parameters, _, observation, expected) => {
-    const [operation] = foldRoom([requested(type, 'op', parameters, 0)]).operations
-    expect(isAsRequested(operation!, observation)).toBe(expected)
-  })
+  it.each(cases)(
+    'determines whether a command took effect (command: %s, parameters: %j, the room %s)',
+    (type, parameters, _, observation, expected) => {
+      const [operation] = foldRoom([requested(type, 'op', parameters, 0)]).operations
+      expect(isAsRequested(operation!, observation)).toBe(expected)
+    },
+  )
 })

@@ -42,13 +42,13 @@ describe('a callback that arrives while a reconciliation check is in flight', ()
     ['the response already shows the new owner', 'ben', 'ben'],
     ['the response still shows the old owner', 'anna', 'ben'],
     ['the response shows an unreported third owner', 'carla', 'ben'],
-  ])('keeps the owner from the callback if %s', (_, seen, now) => {
+  ])('takes precedence over the owner that the check returned if %s', (_, seen, now) => {
     const change = receivedFact(ownerChanged('anna', 'ben'), 1050, 1090)
     expect(decide([room, change], { owner: seen }, asked)).toEqual([])
     expect(foldRoom([room, change]).life?.owner).toBe(now)
   })
 
-  it('still records changes to fields that the callback did not report', () => {
+  it('does not prevent the check from recording changes to other fields', () => {
     const update = receivedFact(updated({ roomName: 'b' }), 1050, 1090)
     const decided = decide([room, update], { owner: 'ben', info: { roomName: 'a', category: [2] } }, asked)
     expect(toEvents(decided).slice(0, 2)).toEqual([updated({ category: [2] }), ownerChanged('anna', 'ben')])
@@ -63,11 +63,11 @@ describe('a callback that arrives while a reconciliation check is in flight', ()
       { exists: true, owner: 'anna' },
     ],
     ['another check', [room, receivedFact(observed(true, 'anna'), 1050, 1090)], { exists: false }],
-  ])('discards the check if %s is recorded first', (_, events, response) => {
+  ])("causes the check's result to be discarded if %s is recorded before the check finishes", (_, events, response) => {
     expect(decide(events, response, asked)).toEqual([])
   })
 
-  it('stores only RoomObserved, timestamped at the start of the check, if an operation is waiting for it', () => {
+  it('is not overridden by a check that confirms a pending operation', () => {
     const request = requested('OwnerChangeRequested', 'op', { newOwner: 'ben' }, 500)
     const events = [room, request, accepted('op', 600), receivedFact(ownerChanged('ben', 'carla'), 1050, 1090)]
     const decided = decide(events, { owner: 'ben', operationId: 'op' }, asked)
@@ -82,7 +82,7 @@ describe("a reconciliation check when the vendor's clock is ahead", () => {
   const ahead = 2000
   const room = receivedFact(created('anna', { roomName: 'a' }), ahead, 10)
 
-  it("sorts after a room's recent creation and does not start a new broadcast", () => {
+  it("is ordered after the room's recent creation, so it does not start a new broadcast", () => {
     const decided = decide([room], { owner: 'anna', info: { roomName: 'a', notice: 'n' } }, 100)
     expect(decided.map(({ metadata }) => metadata.occurredAt)).toEqual([at(ahead + 1)])
     expect(append(foldRoom([room]), decided, 200).life).toMatchObject({ life: 1, origin: 'created', info: { roomName: 'a', notice: 'n' } })
@@ -96,19 +96,19 @@ describe("a reconciliation check when the vendor's clock is ahead", () => {
     expect(decideObservation(after, buildObservation({ owner: 'carla' }, 300))).toEqual([])
   })
 
-  it('marks a room as destroyed if it is missing right after its creation', () => {
+  it('marks a newly created room as destroyed if the vendor no longer has it', () => {
     const state = append(foldRoom([room]), decide([room], { exists: false }, 100), 200)
     expect(state.life).toMatchObject({ life: 1, status: 'destroyed', destroyCause: null })
   })
 
-  it('keeps its own timestamp if an event is too far in the future to be clock skew', () => {
+  it('uses the local time if a stored event is too far in the future to be explained by clock skew', () => {
     const [event] = decide([receivedFact(created('anna'), 3_600_000, 10)], { owner: 'ben' }, 100)
     expect(event?.metadata.occurredAt).toBe(at(100))
   })
 })
 
-describe('a reconciliation check after any sequence of events', () => {
-  it('updates the room to match the vendor, and stores nothing when repeated', () => {
+describe('reconciling a room with a random history', () => {
+  it('updates the room to match the vendor, and stores nothing on a second run', () => {
     const responses = fc.oneof(
       fc.constant({ exists: false }),
       fc.record({
@@ -139,7 +139,7 @@ describe('a reconciliation check after any sequence of events', () => {
   })
 })
 
-describe('statistics that are only in the response to the destroy command', () => {
+describe("statistics from the vendor's response to a destroy command", () => {
   const statistics = { totalViewers: 7 }
   const asked = [receivedFact(created('anna'), 0, 10), requested('RoomDestructionRequested', 'op', {}, 20), accepted('op', 30, statistics)]
   const getStatistics = (events: readonly RoomEvent[]) => {
@@ -156,7 +156,7 @@ describe('statistics that are only in the response to the destroy command', () =
     expect(getStatistics([...asked, found, receivedFact(destroyed(), ms, 700)])).toEqual({ statistics, statisticsSource: 'command' })
   })
 
-  it('are shown when reconciliation confirms the operation instead of the callback', () => {
+  it('are returned when the command is confirmed by reconciliation rather than by a callback', () => {
     const gone = recorded(observed(false), { occurredAt: at(500), source: 'reconciliation', operationId: 'op' })
     expect(getStatistics([...asked, receivedFact(destroyed(), 25, 40), gone])).toEqual({ statistics, statisticsSource: 'command' })
     expect(foldRoom([...asked, receivedFact(destroyed(), 25, 40), gone]).life?.updatedAt).toBe(at(25))

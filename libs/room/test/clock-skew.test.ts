@@ -26,7 +26,7 @@ describe("reconciliation checks when the vendor's clock is behind", () => {
     expect(needsRepeatReconciliation(foldRoom([...room(), receivedFact(event, ms, 10_600, 'told')]), 'told')).toBe(expected)
   })
 
-  it('does not check again if the callback was recorded before the check', () => {
+  it('does not require a second check if the callback was recorded before the first check', () => {
     const [begun, seen] = [receivedFact(created('anna'), 0, 10), receivedFact(ownerChanged('anna', 'ben'), 9500, 9600, 'told')]
     expect(needsRepeatReconciliation(foldRoom([begun, seen, receivedFact(observed(true, 'carla'), 10_000, 10_050)]), 'told')).toBe(false)
     expect(needsRepeatReconciliation(foldRoom([begun]), 'unheard of')).toBe(false)
@@ -36,7 +36,7 @@ describe("reconciliation checks when the vendor's clock is behind", () => {
     ['a different owner', ownerChanged('anna', 'ben'), { owner: 'anna' }],
     ['a different field value', updated({ roomName: 'b' }), { owner: 'anna', info: { roomName: 'a' } }],
     ['a destroy', destroyed(), { owner: 'anna' }],
-  ])('does not resolve an operation if a callback reports %s while the check is in flight', (_, event, response) => {
+  ])('leaves the operation pending if a callback reports %s while the check is in flight', (_, event, response) => {
     const events = [
       receivedFact(created('anna', { roomName: 'a' }), 0, 10),
       requested('RoomUpdateRequested', 'op', { notice: 'n' }, 500),

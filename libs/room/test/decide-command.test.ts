@@ -60,7 +60,7 @@ describe('decideRequest', () => {
     ['* for a room that has only a request', ['*'], [requestOf('op-0', 0)], -1],
     ['-1 for an unknown room', [-1], [], -1],
   ]
-  it.each(matches)('evaluates If-Match with %s', (_, ifMatch, events, expected) => {
+  it.each(matches)('evaluates the If-Match precondition (%s)', (_, ifMatch, events, expected) => {
     const decision = decideRequest(foldRoom(events), command({ ifMatch: ifMatch! }))
     expect(decision.ok ? 'written' : decision.revision).toBe(expected)
   })
@@ -78,7 +78,7 @@ const confirmedBy = ownerChanged('anna', 'ben').at(1000, { operationId: 'op-1' }
 const recordedOutcome = (outcome: Outcome): RoomEvent => recorded(outcome, { source: 'command', recordedAt: at(500) })
 
 describe('decideOutcome', () => {
-  it("records the vendor's response with the request as its cause", () => {
+  it("records the vendor's response and sets its causation ID to the request", () => {
     expect(decideOutcome(foldRoom([request]), 'outcome-1', outcomes.accepted)).toEqual([
       {
         id: 'outcome-1',

@@ -50,7 +50,7 @@ const incomingOf = ({ id, type, data, metadata }: RecordedFact): IncomingFact =>
 const asWritten = ({ id, event, metadata }: DecidedEvent, revision: number): RoomEvent =>
   recorded(event, { ...metadata, recordedAt: at(10_000 + revision) } as Partial<RecordedFact['metadata']>, { id, revision })
 
-it('produces the same events for a batch of callbacks, including duplicates, as for one callback at a time', () => {
+it('produces the same events whether callbacks, including duplicates, are processed in a batch or one at a time', () => {
   fc.assert(
     fc.property(
       requests,

@@ -44,21 +44,21 @@ describe('attributing an event to an operation', () => {
     })
   })
 
-  it("uses the event's own ID as the correlation ID and retains the callback if no operation matches", () => {
+  it('stores the callback with its own event ID as the correlation ID if no operation matches', () => {
     const evidence = { command: 'c', receivedFrom: '10.0.0.1', bodySha256: 'hash', body: '{}' }
     const [event] = decideFact(foldRoom([]), callback(change, 2000, { callback: evidence, occurredAfter: at(1) }))
     expect(event?.metadata).toMatchObject({ $correlationId: 'callback at 2000', callback: evidence, occurredAfter: at(1) })
     expect(Object.keys(event!.metadata)).not.toEqual(expect.arrayContaining(['operationId']))
   })
 
-  it('picks the oldest of two matching operations and marks the attribution as ambiguous', () => {
+  it('picks the older of two matching operations and marks the attribution as ambiguous', () => {
     expect(getAttribution([toBen('op-1', 1000), toBen('op-2', 1500)], callback(change, 2000))).toEqual({
       operationId: 'op-1',
       attribution: 'ambiguous',
     })
   })
 
-  it('attributes a second callback uniquely to the remaining operation', () => {
+  it('attributes a second callback to the one matching operation that is still pending', () => {
     const confirmed = fact(change, 2000, { operationId: 'op-1' })
     expect(getAttribution([toBen('op-1', 1000), toBen('op-2', 1500), confirmed], callback(change, 3000))).toEqual({
       operationId: 'op-2',
@@ -71,9 +71,9 @@ describe('attributing an event to an operation', () => {
   })
 
   it.each([
-    ['up to 5 s after the fact', 7000, 'op-1'],
-    ['more than 5 s after the fact', 7001, undefined],
-  ])('allows 5 s of clock skew for a request recorded %s', (_, requestedMs, operationId) => {
+    ['up to 5 s after the event', 7000, 'op-1'],
+    ['more than 5 s after the event', 7001, undefined],
+  ])('tolerates at most 5 s of clock skew (request recorded %s)', (_, requestedMs, operationId) => {
     expect(getAttribution([toBen('op-1', requestedMs)], callback(change, 2000)).operationId).toBe(operationId)
   })
 
@@ -118,7 +118,7 @@ describe('attributing an event to an operation', () => {
     ['a destroy by a user', requested('RoomDestructionRequested', 'op', {}, 0), destroyed('DestroyByUser'), true],
     ["a destroy by the vendor's system", requested('RoomDestructionRequested', 'op', {}, 0), destroyed('DestroyBySystem'), false],
   ]
-  it.each(matchCases)('decides whether the request is fulfilled by %s', (_, request, event, isMatch) => {
+  it.each(matchCases)('links the event only if it matches the request (%s)', (_, request, event, isMatch) => {
     expect(getAttribution([request], callback(event, 1000)).operationId).toBe(isMatch ? 'op' : undefined)
   })
 })
@@ -127,13 +127,13 @@ describe('an update whose fields arrive in separate callbacks', () => {
   const updateRequest = requested('RoomUpdateRequested', 'op-1', { roomName: 'x', category: [1] }, 0)
   const first = updated({ roomName: 'x' }).at(1000, { operationId: 'op-1' })
 
-  it('attributes the second field to the same operation', () => {
+  it('attributes the second callback to the same operation as the first', () => {
     expect(getAttribution([updateRequest, first], callback(updated({ category: [1] }), 2000)).operationId).toBe('op-1')
   })
-  it('does not attribute a field that was already confirmed for the operation', () => {
+  it('does not attribute a callback that repeats an already confirmed field', () => {
     expect(getAttribution([updateRequest, first], callback(updated({ roomName: 'x' }), 2000))).toEqual(none)
   })
-  it('attributes a repeated field to another operation that requested it', () => {
+  it('attributes a callback that repeats a confirmed field to another operation that requested the same value', () => {
     const other = requested('RoomUpdateRequested', 'op-2', { roomName: 'x' }, 500)
     expect(getAttribution([updateRequest, first, other], callback(updated({ roomName: 'x' }), 2000))).toEqual({
       operationId: 'op-2',

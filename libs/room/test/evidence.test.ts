@@ -65,20 +65,23 @@ const evidenceCases: [string, RequestType, Fact, Fact, readonly string[] | null]
   ['the same update by someone else', 'RoomUpdateRequested', updated({ roomName: 'a', category: [1] }), renamed, ['roomName', 'category']],
 ]
 
-describe('resolving an operation using later events', () => {
-  it.each(evidenceCases)('takes %s into account when reconciliation contradicts %s', (_, kind, told, observation, unverified) => {
-    const events = [...acceptedOperationEvents(kind), fact(told, 20_000), recordedCheck(observation)]
-    const { status, confirmation, cause } = foldOperation(events)
-    expect([status, cause, confirmation?.unverified]).toEqual(
-      unverified ? ['confirmed', null, unverified] : ['rejected', 'accepted-but-not-done', undefined],
-    )
-  })
+describe('confirming or rejecting an operation based on later events', () => {
+  it.each(evidenceCases)(
+    'overrides a contradicting reconciliation check only if the event proves success (event: %s, request: %s)',
+    (_, kind, told, observation, unverified) => {
+      const events = [...acceptedOperationEvents(kind), fact(told, 20_000), recordedCheck(observation)]
+      const { status, confirmation, cause } = foldOperation(events)
+      expect([status, cause, confirmation?.unverified]).toEqual(
+        unverified ? ['confirmed', null, unverified] : ['rejected', 'accepted-but-not-done', undefined],
+      )
+    },
+  )
 
   it.each([
     ['occurred before the request', 5000, {}],
     ['has only a receipt time', 20_000, { timeSource: 'received' }],
     ['has an implausible timestamp', 3_600_000, { recordedAt: at(20_000) }],
-  ] as const)('does not treat a create that %s as proof of a destroy', (_, ms, metadata) => {
+  ] as const)('rejects a destroy command if the only evidence of success is a RoomCreated event that %s', (_, ms, metadata) => {
     const events = [
       ...acceptedOperationEvents('RoomDestructionRequested'),
       created('anna').at(ms, metadata),
@@ -99,7 +102,7 @@ describe('resolving an operation using later events', () => {
     ['OwnerChangeRequested', observed(true, 'ben'), observedPresent, ['newOwner']],
     ['OwnerChangeRequested', observedMissing, observedMissing, null],
   ])(
-    'ignores events inferred by an earlier reconciliation check when resolving %s (earlier: %j, latest: %j)',
+    'does not count events inferred by reconciliation as proof of success (request: %s, earlier event: %j, latest check: %j)',
     (kind, reported, observation, unverified) => {
       const { status, confirmation } = foldOperation([
         ...acceptedOperationEvents(kind),
@@ -110,7 +113,7 @@ describe('resolving an operation using later events', () => {
     },
   )
 
-  it('does not confirm an owner change if the requested owner only takes over a re-created room', () => {
+  it('rejects an owner change if the requested account becomes the owner only after the room is re-created', () => {
     const later = [
       ownerChanged('anna', 'eva').at(15_000),
       destroyed().at(20_000),
@@ -140,7 +143,7 @@ describe('resolving an operation using later events', () => {
     ['OwnerChangeRequested', 'RoomDestructionRequested', observedMissing, { errorCode: 0 }, 'confirmed'],
     ['OwnerChangeRequested', 'RoomDestructionRequested', observedPresent, { errorCode: 0 }, 'rejected'],
   ] as const)(
-    'resolves %s after a later %s is accepted (observed: %j, response: %j, expected: %s)',
+    'takes a later accepted command into account (first: %s, second: %s, observed: %j, response: %j, expected: %s)',
     (first, second, observation, vendor, status) => {
       const events = [...acceptedOperationEvents(first), ...buildSecondCommand(second, vendor), recordedCheck(observation)]
       expect(foldOperation(events).status).toBe(status)
@@ -152,7 +155,7 @@ describe('resolving an operation using later events', () => {
   )
 })
 
-describe('resolving an operation using later commands', () => {
+describe('confirming or rejecting an operation based on later commands', () => {
   /** Builds two commands of the same kind, and the outcome of the second. */
   const buildTwoCommands = (
     kind: RequestType,
@@ -202,10 +205,13 @@ describe('resolving an operation using later commands', () => {
       ['newOwner'],
     ],
     ['the owner from a third command, preceded by an unrelated owner', changes(third, told('eva', 'dora')), observed(true, 'dora'), null],
-  ])('resolves the first command when reconciliation finds %s', (_, events, observation, unverified) => {
-    const { status, confirmation } = foldOperation([...events, recordedCheck(observation)])
-    expect([status, confirmation?.unverified]).toEqual(unverified ? ['confirmed', unverified] : ['rejected', undefined])
-  })
+  ])(
+    'confirms the first command only if a later command explains the current value (reconciliation finds %s)',
+    (_, events, observation, unverified) => {
+      const { status, confirmation } = foldOperation([...events, recordedCheck(observation)])
+      expect([status, confirmation?.unverified]).toEqual(unverified ? ['confirmed', unverified] : ['rejected', undefined])
+    },
+  )
 
   it("confirms a create command if a later rename or destroy command explains the room's state", () => {
     const rename = requested('RoomUpdateRequested', 'second', { roomName: 'c' }, 20_000)
@@ -217,7 +223,7 @@ describe('resolving an operation using later commands', () => {
     expect(foldOperation([...create, rename, recordedCheck(observedMissing)]).status).toBe('rejected')
   })
 
-  it('does not let an earlier command explain the observed value', () => {
+  it("rejects an operation if the room's current value was requested by an earlier command", () => {
     const [first, second, ...rest] = [
       requested('OwnerChangeRequested', 'second', { newOwner: 'carla' }, 9000),
       ...acceptedOperationEvents('OwnerChangeRequested'),
@@ -237,9 +243,12 @@ describe('resolving an operation using later commands', () => {
     ['RoomDestructionRequested', created('eva'), observedPresent, true],
     ['RoomDestructionRequested', updated({ roomName: 'x' }), observedPresent, false],
     ['OwnerChangeRequested', ownerChanged('ben', 'eva'), observed(true, 'eva'), true],
-  ] as const)('evaluates %s without a vendor response after the fact %j and the check %j as %j', (kind, reported, observation, proven) => {
-    const [before, request] = acceptedOperationEvents(kind)
-    const state = foldRoom([before!, request!, fact(reported, 20_000)])
-    expect(isAsRequested(getOperation(state, 'op'), toObservation(observation))).toBe(proven)
-  })
+  ] as const)(
+    'uses later events to tell whether a command with no response succeeded (request: %s, event: %j, check: %j, expected: %j)',
+    (kind, reported, observation, proven) => {
+      const [before, request] = acceptedOperationEvents(kind)
+      const state = foldRoom([before!, request!, fact(reported, 20_000)])
+      expect(isAsRequested(getOperation(state, 'op'), toObservation(observation))).toBe(proven)
+    },
+  )
 })

@@ -75,7 +75,7 @@ describe('folding events into room state', () => {
     )
   })
 
-  it('orders RoomCreated after a late-arriving RoomDestroyed in the same second', () => {
+  it('orders RoomCreated after a RoomDestroyed event from the same second, even if RoomDestroyed arrives later', () => {
     const loose = { timeSource: 'createTime' } as const
     const all = [created('anna').at(0), created('ben').at(1000, loose), metadataSet({}).at(1100), destroyed().at(1300)]
     expect(foldRoom(all).life).toMatchObject({ life: 2, status: 'active', owner: 'ben' })

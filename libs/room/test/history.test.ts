@@ -79,13 +79,13 @@ describe('late events in the room history', () => {
     expect(late).toMatchObject({ late: true, changes: [change('roomName', null, 'B', false)] })
   })
 
-  it('does not apply a late change if a newer event repeated the old value', () => {
+  it('does not apply a late change if a newer event has already set the field, even to its existing value', () => {
     expect(changesIn([created('ann', { roomName: 'A' }).at(1), renamed('A', 10), renamed('B', 5)])[2]).toEqual([
       change('roomName', null, 'B', false),
     ])
   })
 
-  it('updates the previous value of the following change', () => {
+  it('updates the `before` value of the next change when a late event is inserted', () => {
     const facts = [created('ann').at(1), ownerChange('bob', 'cid', 9), ownerChange('ann', 'bob', 5)]
     expect(changesIn(facts).slice(1)).toEqual([[change('owner', 'bob', 'cid')], [change('owner', null, 'bob', false)]])
     expect(readHistory(facts.slice(0, 2).map(historyFact))[1]!.changes).toEqual([change('owner', 'ann', 'cid')])
@@ -135,13 +135,13 @@ describe('late events in the room history', () => {
 })
 
 describe('times in the room history', () => {
-  it('gives RoomCreated the timestamp of RoomDestroyed when the room is re-created in the same second', () => {
+  it("dates a room's re-creation at the time of its destruction if both happen in the same second", () => {
     const again = created('bob').at(5000, { timeSource: 'createTime' })
     const [, , entry] = historyOf(created('ann').at(0), destroyed().at(5300), again)
     expect(entry).toMatchObject({ life: 2, occurredAt: at(5300) })
   })
 
-  it('orders two creations in the same second correctly whether the room is destroyed once or twice', () => {
+  it('correctly orders two RoomCreated events in the same second, with either one or two RoomDestroyed events', () => {
     const creates = ['bob', 'cid'].map((owner) => created(owner).at(5000, { timeSource: 'createTime' }))
     const getLivesAndTimes = (...facts: RecordedFact[]) => historyOf(...facts).map(({ life, occurredAt }) => [life, occurredAt])
     const [first, second] = [destroyed().at(5300), destroyed().at(5600)]

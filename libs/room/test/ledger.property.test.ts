@@ -31,7 +31,7 @@ const keysSorted = (_key: string, value: unknown): unknown =>
     ? Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1)))
     : value
 
-describe('historical queries on any ledger', () => {
+describe('historical queries on randomly generated events', () => {
   it('returns the same room and uncertain fields as the reference implementation', () => {
     fc.assert(
       fc.property(cases, ({ all, read, at, knownAt }) => {
@@ -64,7 +64,7 @@ describe('historical queries on any ledger', () => {
     )
   })
 
-  it('returns the same owner trail, gaps, and bounds as the reference implementation', () => {
+  it('returns the same ownership history, including gaps and time bounds, as the reference implementation', () => {
     fc.assert(
       fc.property(cases, ({ all, read, at, knownAt }) => {
         const trail = readOwnerTrail(new Set(read.map(trailEntry)).values().toArray().filter(onceById()), { at, knownAt })
@@ -88,7 +88,7 @@ describe('historical queries on any ledger', () => {
     )
   })
 
-  it('reports an ownership as certain only if the reference implementation does', () => {
+  it('reports an owner as certain only if the reference implementation agrees', () => {
     fc.assert(
       fc.property(cases, fc.constantFrom('anna', 'ben', 'carla', 'dora'), ({ all, at: moment, knownAt }, account) => {
         const at = moment ?? all[0]!.metadata.occurredAt
@@ -126,7 +126,7 @@ describe('historical queries on any ledger', () => {
     )
   })
 
-  it('shows the same owner changes in the history and the owner trail', () => {
+  it('shows the same owner changes in the room history and the ownership history', () => {
     fc.assert(
       fc.property(cases, ({ all, at, knownAt }) => {
         const entries = new Map(readHistory(all.map(historyFact), { at, knownAt }).map((entry) => [entry.eventId, entry]))

@@ -32,8 +32,8 @@ const decisions = fc
     return batches
   })
 
-describe('assignLifeNumbers', () => {
-  it("numbers each event's broadcast based on all events stored so far, for any order and batch size", () => {
+describe('assigning broadcast numbers to new events', () => {
+  it('takes all previously stored events into account, for any event order and batch size', () => {
     fc.assert(
       fc.property(decisions, (batches) => {
         let state: RoomState = initialRoom
@@ -55,12 +55,12 @@ describe('assignLifeNumbers', () => {
     expect(assignLifeNumbers(initialRoom, [decided(observed(false).at(0))])).toEqual([0])
   })
 
-  it('assigns the events to the ended broadcast when reconciliation finds that the room is gone', () => {
+  it('gives reconciliation events that report a missing room the number of its last broadcast', () => {
     const state = evolveRoom(initialRoom, [created('anna').at(0), destroyed().at(10), created('ben').at(20)])
     expect(assignLifeNumbers(state, [decided(destroyed(null).at(30)), decided(observed(false).at(30))])).toEqual([2, 2])
   })
 
-  it('returns undefined for requests and outcomes', () => {
+  it('returns undefined for command requests and vendor responses', () => {
     const metadata = { timeSource: 'received', source: 'command', actor: { kind: 'apiClient', id: 'dashboard' } } as const
     const state = evolveRoom(initialRoom, [created('anna').at(0)])
     const events: DecidedEvent[] = [

@@ -21,8 +21,8 @@ const factsThatBeginNoLife = fc.oneof(
   fc.constant(destroyed('DestroyBySystem')),
 )
 
-describe('room lives (creation to destruction)', () => {
-  it('numbers broadcasts consecutively, starts each one once, and never interleaves them', () => {
+describe('creating, destroying, and re-creating a room', () => {
+  it('produces consecutively numbered broadcasts that start exactly once and never overlap', () => {
     fc.assert(
       fc.property(arbitraryFacts(), (all) => {
         const placed = buildRoomTimeline(all, summarizeFact)

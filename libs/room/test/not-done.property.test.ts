@@ -15,7 +15,7 @@ import {
 import { append, at, created, fact, observed, getOperation, ownerChanged, updated } from './fixtures.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
-describe('resolving any operation after any sequence of events', () => {
+describe('confirming or rejecting randomly generated operations', () => {
   const info = fc.record({ roomName: fc.constantFrom('a', 'b'), category: fc.constantFrom([1], [2]) }, { requiredKeys: [] })
   const owner = fc.constantFrom('anna', 'ben', 'eva')
   const callbackFact: fc.Arbitrary<Fact> = fc.oneof(
@@ -31,7 +31,7 @@ describe('resolving any operation after any sequence of events', () => {
   const kinds = fc.constantFrom(...(Object.keys(defaultParameters) as RequestType[]))
   const facts = fc.array(fc.tuple(callbackFact, fc.integer({ min: 0, max: 50_000 })), { maxLength: 4 })
 
-  it('confirms an operation that reconciliation contradicts only if a later event proves it succeeded', () => {
+  it('confirms an operation despite a contradicting reconciliation check only if a later event proves that it succeeded', () => {
     fc.assert(
       fc.property(kinds, facts, checkResult, (kind, others, observation) => {
         const events = [

@@ -36,16 +36,19 @@ const agreements: [string, RequestType, Fact, readonly string[] | undefined][] =
 ]
 
 describe('an operation that the vendor accepted but did not carry out', () => {
-  it.each(Object.keys(defaultParameters) as RequestType[])("rejects %s but keeps the vendor's response and statistics", (kind) => {
-    expect(foldOperation([...acceptedOperationEvents(kind), rejectedBy()])).toMatchObject({
-      status: 'rejected',
-      cause: 'accepted-but-not-done',
-      confirmation: null,
-      vendor: { errorCode: 0, statistics },
-    })
-  })
+  it.each(Object.keys(defaultParameters) as RequestType[])(
+    "is marked as rejected but retains the vendor's response and statistics (%s)",
+    (kind) => {
+      expect(foldOperation([...acceptedOperationEvents(kind), rejectedBy()])).toMatchObject({
+        status: 'rejected',
+        cause: 'accepted-but-not-done',
+        confirmation: null,
+        vendor: { errorCode: 0, statistics },
+      })
+    },
+  )
 
-  it.each(contradictions)('rejects %s (%s) when reconciliation returns %j', (_, kind, observation) => {
+  it.each(contradictions)('is rejected if reconciliation contradicts it (%s, request: %s, observed: %j)', (_, kind, observation) => {
     expect(contradicts(acceptedOperationEvents(kind), observation)).toBe(true)
     const stored = recordedCheck(observation)
     expect(foldOperation([...acceptedOperationEvents(kind), stored])).toMatchObject({
@@ -58,11 +61,14 @@ describe('an operation that the vendor accepted but did not carry out', () => {
     })
   })
 
-  it.each(agreements)('confirms %s (%s) when reconciliation returns %j, leaving %j unverified', (_, kind, observation, unverified) => {
-    expect(contradicts(acceptedOperationEvents(kind), observation)).toBe(false)
-    const { status, confirmation } = foldOperation([...acceptedOperationEvents(kind), recordedCheck(observation)])
-    expect([status, confirmation?.unverified]).toEqual(['confirmed', unverified])
-  })
+  it.each(agreements)(
+    'is confirmed after all if reconciliation does not contradict it (%s, request: %s, observed: %j, unverified: %j)',
+    (_, kind, observation, unverified) => {
+      expect(contradicts(acceptedOperationEvents(kind), observation)).toBe(false)
+      const { status, confirmation } = foldOperation([...acceptedOperationEvents(kind), recordedCheck(observation)])
+      expect([status, confirmation?.unverified]).toEqual(['confirmed', unverified])
+    },
+  )
 
   it('leaves an operation pending if reconciliation contradicts it but the vendor never accepted it', () => {
     const [before, request] = acceptedOperationEvents('OwnerChangeRequested')
@@ -73,7 +79,7 @@ describe('an operation that the vendor accepted but did not carry out', () => {
     })
   })
 
-  it('ignores later changes to a field that a callback has already confirmed', () => {
+  it('is not rejected because of a field that changed again after a callback had confirmed it', () => {
     const callback = updated({ roomName: 'a' }).at(12_000, { operationId: 'op' })
     const events = [...acceptedOperationEvents('RoomUpdateRequested'), callback]
     expect(contradicts(events, observed(true, 'anna', { roomName: 'c', category: [1] }))).toBe(false)

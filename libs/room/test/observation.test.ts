@@ -24,7 +24,7 @@ describe('decideObservation', () => {
     known.when(missing).records()
   })
 
-  it('records the changed fields and owner, followed by the observation', () => {
+  it('records events for the changed fields and the new owner, followed by RoomObserved', () => {
     const info = { roomName: 'b', category: [1], notice: 'n' }
     const check = room.when(decideCheck({ owner: 'ben', info }))
     const after = check.records(updated({ roomName: 'b' }), ownerChanged('anna', 'ben'), observed(true, 'ben', info))
@@ -45,7 +45,7 @@ describe('decideObservation', () => {
     ['an owner', { owner: 'ben' }],
     ['a field', { info: { roomName: 'a', notice: 'n' } }],
     ['an owner and a field', { owner: 'ben', info: { notice: 'n' } }],
-  ])('records only the observation when it is the first to report %s', (_, response) => {
+  ])('records only RoomObserved if the response contains a previously unknown value (%s)', (_, response) => {
     const after = given(updated({ roomName: 'a' }).at(0))
       .when(decideCheck(response))
       .records(observed(true, response.owner, response.info))
@@ -76,7 +76,7 @@ describe('decideObservation', () => {
   })
 })
 
-describe('occurredAfter of a change found by reconciliation', () => {
+describe('the lower time bound (occurredAfter) of a change found by reconciliation', () => {
   const getLowerBounds = (response: Parameters<typeof decideCheck>[0], ...events: readonly RoomEvent[]) =>
     Object.fromEntries(
       room
@@ -97,7 +97,7 @@ describe('occurredAfter of a change found by reconciliation', () => {
     expect(getLowerBounds({ info: { category: [2] } }, ...others).RoomUpdated).toBe(at(0))
     expect(getLowerBounds({ info: { roomName: 'c' } }, ...others).RoomUpdated).toBe(at(4000))
   })
-  it('is a time at which all changed fields were known', () => {
+  it("is the earliest of the fields' lower bounds if several fields changed", () => {
     expect(getLowerBounds({ info: { roomName: 'c', category: [2], notice: 'n' } }, renamed).RoomUpdated).toBe(at(0))
   })
   it('is omitted if the room was unknown', () => {
@@ -122,7 +122,7 @@ describe('a reconciliation check that resolves an operation', () => {
     return { decided: check.decided.map(({ event, metadata }) => [event.type, metadata.operationId]), operation: operations[0]!, life }
   }
 
-  it('attributes both the change and the observation to an update that triggers no callback', () => {
+  it('links both RoomUpdated and RoomObserved to an update command for which the vendor sends no callback', () => {
     const noticed = observed(true, 'anna', { notice: 'before' }).at(500)
     const { decided, operation } = resolveOperation([noticed, buildRequest('RoomUpdateRequested', { notice: 'n' }), accepted('op')], {
       owner: 'ben',

@@ -123,7 +123,7 @@ describe('the lifecycle of an operation', () => {
 describe('an update of several fields', () => {
   const update = requested('RoomUpdateRequested', 'op', { roomName: 'x', category: [1], notice: 'n' }, 10)
 
-  it('stays open and lists the confirmed fields if only some were reported', () => {
+  it('stays pending and lists the confirmed fields if only some fields were reported', () => {
     const operation = operationOf([
       update,
       accepted('op', 20),
@@ -131,7 +131,7 @@ describe('an update of several fields', () => {
     ])
     expect(operation).toMatchObject({ status: 'accepted', seen: ['roomName', 'category'], confirmation: null })
   })
-  it('is confirmed by the event that reports its last field', () => {
+  it('is confirmed once the last remaining field is reported', () => {
     const last = attributedFact(updated({ notice: 'n' }), 40)
     expect(operationOf([update, attributedFact(updated({ roomName: 'x', category: [1] }), 30), last])).toMatchObject({
       status: 'confirmed',
@@ -173,7 +173,7 @@ describe('confirming create and destroy commands', () => {
   })
 })
 
-describe('getLifeStatistics', () => {
+describe('the statistics of a broadcast', () => {
   const statistics = { totalViewers: 7 }
   const destroy = requested('RoomDestructionRequested', 'op', {}, 10)
   const acceptance = outcome({ type: 'RequestAccepted', data: { operationId: 'op', vendor: {}, statistics } }, 20)
@@ -183,7 +183,7 @@ describe('getLifeStatistics', () => {
     return getLifeStatistics(life!, operations)
   }
 
-  it("prefers the callback's statistics to those in the command response", () => {
+  it("come from the destroy callback in preference to the destroy command's response", () => {
     const callback = attributedFact({ type: 'RoomDestroyed', data: { roomId: 'r', cause: 'x', statistics: { totalViewers: 8 } } }, 30)
     expect(getStatistics([created('anna').at(0), destroy, acceptance, callback])).toEqual({
       statistics: { totalViewers: 8 },
@@ -193,15 +193,15 @@ describe('getLifeStatistics', () => {
   it.each([
     ['before', [acceptance, end]],
     ['after', [end, acceptance]],
-  ])('falls back to a command response that arrives %s a callback without statistics', (_, events) => {
+  ])("come from the destroy command's response if the callback has none (response arrives %s the callback)", (_, events) => {
     expect(getStatistics([created('anna').at(0), destroy, ...events])).toEqual({ statistics, statisticsSource: 'command' })
   })
-  it('returns no statistics if someone else destroyed the room or its ID was reused', () => {
+  it('are absent if someone else destroyed the room or its ID was reused', () => {
     const nothing = { statistics: null, statisticsSource: null }
     expect(getStatistics([created('anna').at(0), destroy, acceptance, destroyed().at(30)])).toEqual(nothing)
     expect(getStatistics([created('anna').at(0), destroy, acceptance, end, created('anna').at(40)])).toEqual(nothing)
   })
-  it('adds the cause and statistics from a callback that arrives after reconciliation found the room gone', () => {
+  it('are filled in, along with the cause, by a destroy callback that arrives after reconciliation found the room missing', () => {
     const found = reconciled(destroyed(null), 30)
     const callback = fact({ type: 'RoomDestroyed', data: { roomId: 'r', cause: 'DestroyBySystem', statistics } }, 40)
     const events = [created('anna').at(0), found, callback]

@@ -31,7 +31,7 @@ const chain = fc.uniqueArray(fc.stringMatching(/^[a-z]{1,3}$/), { minLength: 2, 
   }),
 )
 
-describe('the owner trail for any sequence of events', () => {
+describe('the ownership history for any sequence of events', () => {
   it('has the same items in any recording order, apart from the `revision` and `late` fields', () => {
     fc.assert(
       fc.property(inAnyOrder, ({ all, again }) => {
@@ -97,7 +97,7 @@ describe('the owner trail for any sequence of events', () => {
     )
   })
 
-  it('has one gap when an intermediate owner change is lost, and closes it when the change arrives', () => {
+  it('has one gap while an owner-change callback is missing, and none after the callback arrives', () => {
     fc.assert(
       fc.property(chain, fc.nat(), (all, pick) => {
         fc.pre(all.length > 2)

@@ -12,12 +12,12 @@ const annaAt = (ms: number) => created('anna').at(ms)
 const annaToBenAt = (ms: number) => ownerChanged('anna', 'ben').at(ms)
 const benToCarlaAt = (ms: number) => ownerChanged('ben', 'carla').at(ms)
 
-describe('the owner trail', () => {
-  it('is empty and continuous if there are no events', () => {
+describe("a room's ownership history", () => {
+  it('is empty and has no gaps if there are no events', () => {
     expect(trailOf()).toEqual({ items: [], continuous: true, gaps: [] })
   })
 
-  it('is continuous if each change starts from the previous owner', () => {
+  it('has no gaps if each change reports the expected previous owner', () => {
     const trail = trailOf(annaAt(0), annaToBenAt(10), updated({ roomName: 'x' }).at(15), benToCarlaAt(20))
     expect(rows(trail)).toEqual([
       [1, null, 'anna', at(0), at(10), 'first', false],
@@ -27,7 +27,7 @@ describe('the owner trail', () => {
     expect(trail).toMatchObject({ continuous: true, gaps: [] })
   })
 
-  it('has a gap that names both owners if a change reports a different previous owner', () => {
+  it('has a gap, with the expected and the reported owner, if a change reports an unexpected previous owner', () => {
     const [first, change] = [annaAt(0), benToCarlaAt(20)]
     const trail = trailOf(first, change)
     expect(rows(trail)).toEqual([
@@ -50,7 +50,7 @@ describe('the owner trail', () => {
     expect(trail.continuous).toBe(true)
   })
 
-  it('has gaps before and after a late change that does not fit the chain', () => {
+  it('has gaps before and after a late change whose owners do not match the neighboring changes', () => {
     const next = benToCarlaAt(20)
     const late = ownerChanged('dora', 'eva').at(15)
     const { gaps, continuous } = trailOf(annaAt(0), annaToBenAt(10), next, late)
@@ -70,7 +70,7 @@ describe('the owner trail', () => {
     expect(trail).toMatchObject({ continuous: true, gaps: [], items: [{ sinceWithin: { after: null, by: at(10) } }, {}] })
   })
 
-  it('stays continuous if a change does not report the previous owner', () => {
+  it('has no gap if an owner change omits the previous owner', () => {
     const bare = fact({ type: 'OwnerChanged', data: { roomId: 'r', to: 'ben' } }, 10)
     expect(rows(trailOf(annaAt(0), bare))[1]).toEqual([1, 'anna', 'ben', at(10), null, 'continuous', false])
   })
@@ -104,7 +104,7 @@ describe('the owner trail', () => {
   })
 })
 
-describe('the owner trail of a room that is destroyed and re-created', () => {
+describe('the ownership history of a room that is destroyed and re-created', () => {
   it('ends the last period when the room is destroyed, and ignores later changes', () => {
     const trail = trailOf(annaAt(0), annaToBenAt(10), destroyed().at(30), benToCarlaAt(40), destroyed().at(50))
     expect(rows(trail)).toEqual([
@@ -114,14 +114,14 @@ describe('the owner trail of a room that is destroyed and re-created', () => {
     expect(trail.continuous).toBe(true)
   })
 
-  it('starts a new chain when the room ID is reused', () => {
+  it('starts a new sequence of owners when the room ID is reused', () => {
     expect(rows(trailOf(annaAt(0), destroyed().at(30), created('eva').at(40)))).toEqual([
       [1, null, 'anna', at(0), at(30), 'first', false],
       [2, null, 'eva', at(40), null, 'first', false],
     ])
   })
 
-  it("uses the next creation as the upper bound of a broadcast's end until its destroy callback arrives", () => {
+  it("shows that a broadcast ended no later than the room's re-creation if its destroy callback has not arrived", () => {
     const facts = [annaAt(0), created('eva').at(40)]
     expect(trailOf(...facts).items[0]).toMatchObject({ to: 'anna', since: at(0), until: null, untilWithin: { after: at(0), by: at(40) } })
     expect(rows(trailOf(...facts, destroyed().at(30)))[0]).toEqual([1, null, 'anna', at(0), at(30), 'first', false])
@@ -158,16 +158,16 @@ describe('owners found by reconciliation checks', () => {
     expect(rows(trailOf(reconciled(observed(true, 'anna'), 10), annaAt(0)))).toEqual([[1, null, 'anna', at(0), null, 'first', false]])
   })
 
-  it('leaves the start unknown for an owner found in a room with no known owner', () => {
+  it("leaves the start time unknown if the room's owner was previously unknown", () => {
     const found = reconciled({ type: 'OwnerChanged', data: { roomId: 'r', to: 'ben' } }, 20)
     expect(rows(trailOf(updated({ roomName: 'x' }).at(0), found))).toEqual([[1, null, 'ben', null, null, 'first', false]])
   })
 
-  it('adds no item if a check finds the known owner', () => {
+  it('adds no history entry if the owner is unchanged', () => {
     expect(trailOf(annaAt(0), reconciled(observed(true, 'anna'), 10)).items).toHaveLength(1)
   })
 
-  it('gives time bounds for a change that only a check found', () => {
+  it('gives an earliest and a latest time for an owner change that had no callback', () => {
     const { items, gaps, continuous } = trailOf(annaAt(0), reconciled(ownerChanged('anna', 'ben'), 20, { occurredAfter: at(5) }))
     const within = { after: at(5), by: at(20) }
     expect(items[0]).toMatchObject({ to: 'anna', until: null, untilWithin: within })
@@ -184,7 +184,7 @@ describe('owners found by reconciliation checks', () => {
     expect(gaps).toMatchObject([{ expected: 'anna', found: 'ben' }])
   })
 
-  it('replaces a discovered owner change when its callback arrives late', () => {
+  it('replaces the change found by reconciliation with the reported change when the callback arrives late', () => {
     const { items, continuous } = trailOf(annaAt(0), reconciled(ownerChanged('anna', 'ben'), 20), annaToBenAt(10))
     expect(items.map(({ to, since, source, late }) => [to, since, source, late])).toEqual([
       ['anna', at(0), 'callback', false],
@@ -193,7 +193,7 @@ describe('owners found by reconciliation checks', () => {
     expect(continuous).toBe(true)
   })
 
-  it('lists a change once if its callback is dated after the check because of clock skew', () => {
+  it('lists an owner change only once if clock skew dates its callback after the reconciliation check', () => {
     const trail = trailOf(annaAt(0), reconciled(ownerChanged('anna', 'ben'), 20), annaToBenAt(21), benToCarlaAt(30))
     expect(rows(trail)).toEqual([
       [1, null, 'anna', at(0), at(21), 'first', false],
@@ -202,7 +202,7 @@ describe('owners found by reconciliation checks', () => {
     ])
   })
 
-  it('keeps the gap if a late callback reports only an earlier change', () => {
+  it('still shows a gap if a late callback reports only the first of two missed owner changes', () => {
     const { items, continuous } = trailOf(annaAt(0), reconciled(ownerChanged('anna', 'carla'), 20), annaToBenAt(10))
     expect(items.map(({ from, to, link }) => [from, to, link])).toEqual([
       [null, 'anna', 'first'],
@@ -212,7 +212,7 @@ describe('owners found by reconciliation checks', () => {
     expect(continuous).toBe(false)
   })
 
-  it('adds an item if a check finds that a previous owner has returned', () => {
+  it('adds a history entry if a former owner owns the room again', () => {
     const trail = trailOf(annaAt(0), annaToBenAt(10), reconciled(observed(true, 'anna'), 20))
     expect(rows(trail)[2]).toEqual([1, null, 'anna', null, null, 'gap', false])
     expect(trail.items[2]).toMatchObject({ sinceWithin: { after: at(10), by: at(20) } })

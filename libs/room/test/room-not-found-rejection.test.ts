@@ -35,7 +35,7 @@ describe('a "room not found" rejection for a known room', () => {
   it.each([
     ['finds the room unchanged', { exists: true, owner: 'anna', info: {} }, [observed(true, 'anna', {})]],
     ['finds no room', { exists: false }, [destroyed(null), observed(false)]],
-  ])('needs no further reconciliation after one check that %s', (_, response, expected) => {
+  ])('no longer requires reconciliation once a reconciliation check %s', (_, response, expected) => {
     const room = given(...notFoundEvents())
       .when(decideCheck(response))
       .records(...expected)

@@ -53,7 +53,7 @@ describe('owner changes in the same millisecond', () => {
       'ann cid ann bob',
       1,
     ],
-  ])('chains %s regardless of event IDs', (_, ledger, owners, gaps) => {
+  ])('are ordered by their previous and new owners rather than by event ID (%s)', (_, ledger, owners, gaps) => {
     expect(new Set(buildTrails(ledger).map((trail) => JSON.stringify(trail)))).toEqual(new Set([JSON.stringify({ owners, gaps })]))
   })
 

@@ -25,7 +25,7 @@ const readParts = (events: readonly RoomEvent[], splitPoints: readonly SplitPoin
     return { history: readHistory(facts.map(historyFact), {}, from), owners: readOwnerTrail(facts.map(toOwnerTrailEntry), {}, from) }
   })
 
-it('splits a stream into segments that together have the same history, owners, and gaps as the whole stream', () => {
+it('returns the same history, owners, and gaps whether a stream is read whole or in segments', () => {
   let found = 0
   fc.assert(
     fc.property(longRooms, fc.nat(60), fc.boolean(), (events, known, isCompacted) => {

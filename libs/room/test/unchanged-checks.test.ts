@@ -17,31 +17,31 @@ const check = (room: RoomState, response: Parameters<typeof buildObservation>[0]
 const lowerBoundOf = ({ facts: sorted }: RoomState, type: string): string | undefined =>
   sorted.findLast((fact) => fact.type === type)?.metadata.occurredAfter
 
-describe('a change found after an earlier reconciliation check saw no change', () => {
+describe('a change that happened between two reconciliation checks', () => {
   it.each([
     ['RoomDestroyed', { exists: false }],
     ['OwnerChanged', { owner: 'ben' }],
     ['RoomUpdated', { info: { roomName: 'Second' } }],
-  ])('uses the earlier check as the lower time bound of %s', (type, response) => {
+  ])('uses the time of the first check as the earliest possible time of the %s event', (type, response) => {
     expect(lowerBoundOf(check(createRoom(), response), type)).toBe(at(50_000))
   })
 
-  it('ignores the earlier check if its response did not include the field', () => {
+  it('does not use the first check as a time bound if its response omitted the field', () => {
     expect(lowerBoundOf(check(createRoom(), { info: { notice: 'Bye' } }), 'RoomUpdated')).toBe(at(0))
   })
 
-  it('ignores the earlier check if the old value was stored after the check ran', () => {
+  it('does not use the first check as a time bound if the old value was recorded after that check', () => {
     const room = evolveRoom(createRoom(), [ownerChanged('ann', 'cid').at(40_000, { recordedAt: at(55_000) })])
     expect(lowerBoundOf(check(room, { owner: 'ben' }), 'OwnerChanged')).toBe(at(40_000))
   })
 
-  it('does not use the earlier check to extend an ownership that a late callback revealed', () => {
+  it('does not treat the first check as confirming an owner whose callback arrived after that check', () => {
     const found = check(createRoom(), { owner: 'ben' })
     const { facts: sorted } = evolveRoom(found, [ownerChanged('ann', 'cid').at(40_000, { recordedAt: at(70_000) })])
     expect(readOwnerTrail(sorted.map(toOwnerTrailEntry)).items[1]).toMatchObject({ to: 'cid', untilWithin: { after: at(40_000) } })
   })
 
-  it('counts the change as reported if clock skew puts its callback just before the earlier check', () => {
+  it('matches a late callback even if clock skew dates the callback just before the first check', () => {
     const found = check(createRoom(), { exists: false })
     expect(findUnreportedChanges(found)).toHaveLength(1)
     expect(findUnreportedChanges(evolveRoom(found, [destroyed().at(49_000, { recordedAt: at(70_000) })]))).toEqual([])

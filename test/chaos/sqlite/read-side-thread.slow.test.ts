@@ -9,7 +9,7 @@ import { eventually } from '../../support/eventually.js'
 import { serve, urlOf, type Program } from '../../support/program.js'
 import { callWith, settingsFor, writeKey } from '../../support/settings-for.js'
 
-/** Preloaded in every thread. It crashes the read-side thread with an uncaught error whenever a file named `crash` exists. */
+/** Preloaded in every thread. It crashes the read-model worker thread with an uncaught error whenever a file named `crash` exists. */
 const planted = `
   import { existsSync, rmSync } from 'node:fs'
   import { workerData } from 'node:worker_threads'
@@ -36,7 +36,7 @@ afterEach(async () => {
   await rm(folder, { recursive: true })
 })
 
-it('restarts the read-side thread after repeated crashes without missing an event', async () => {
+it('restarts the read-model worker thread after repeated crashes without missing an event', async () => {
   const call = callWith((await writeKey(folder)).secret)
   await writeFile(join(folder, 'planted.mjs'), planted)
   program = serve(folder, { ...settingsFor(folder), NODE_OPTIONS: `--import ${pathToFileURL(join(folder, 'planted.mjs')).href}` })
@@ -54,7 +54,9 @@ it('restarts the read-side thread after repeated crashes without missing an even
     await writeFile(crash, '')
     // The file disappears only when a running thread has picked it up.
     await eventually(() => !existsSync(crash))
-    await eventually(() => program.output().split(/"message":"planted".*The read-side thread stopped unexpectedly/).length > round + 1)
+    await eventually(
+      () => program.output().split(/"message":"planted".*The read-model worker thread stopped unexpectedly/).length > round + 1,
+    )
     expect((await call(`${url}/health/ready`, 'GET')).status).toBe(200)
     await send()
     await eventually(async () => (await call(`${url}/health/ready`, 'GET')).body.info.directory.caughtUp)

@@ -54,9 +54,9 @@ export const openReadModelFile = async (options: ReadModelFileOptions, schema: R
       }
       db = createReadModelFile(file, schema)
     },
-    /** @param isTrusted if false, the next start runs a full integrity check */
+    /** @param isTrusted pass false to force a full integrity check the next time the file is opened */
     close: (isTrusted: boolean): void => {
-      // The database is already closed if a replacement failed.
+      // If `replace` failed, the database is already closed.
       if (db.isOpen) {
         db.close()
         if (isTrusted) {
@@ -112,7 +112,7 @@ const openIfUsable = async ({ file, store, logger }: ReadModelFileOptions, schem
 /** Returns the reason why the file must be rebuilt, or undefined if it is usable. */
 const findRebuildReason = async (db: DatabaseSync, file: string, { formatVersion, tables }: ReadModelSchema, store: EventLog) => {
   const pragma = (name: string): unknown => Object.values(db.prepare(`PRAGMA ${name}`).get() ?? {})[0]
-  // The caller must hold the lock, because the shutdown marker of an open file belongs to the process that opened it.
+  // The caller must hold the file lock. Otherwise, this could read the clean-shutdown marker of a file that another process has open.
   const version = pragma('user_version')
   const marker = consumeCleanShutdownMarker(file)
   if (marker === 'altered') {

@@ -22,7 +22,7 @@ const walCheckpointPages = { following: 1_000, catchingUp: 15_000 }
 export interface ReadModelWriter {
   /** Applies the events and saves the last one as the checkpoint, in one transaction. */
   writeBatch(events: readonly RecordedEvent[]): void | Promise<void>
-  /** See `Projector.rewrite`. When this is called, every event up to the checkpoint has been applied. */
+  /** Implements `Projector.rewrite`. It is called only after every event up to the checkpoint has been applied. */
   rewrite(change: RewriteSummary): void | Promise<void>
   /** Removes the rows of streams that were deleted from the store. Without this method, the rows are kept. */
   remove?(streams: readonly string[]): void
@@ -195,7 +195,7 @@ export const openProjector = async (
         }
       }),
     stop: () => {
-      // Release the waiters first, because they would otherwise hold up the shutdown.
+      // Resolve pending `waitFor` calls first, because they would otherwise delay the shutdown.
       tracker.endWaits()
       return withFollowingPaused(() => {
         isClosed = true
@@ -228,7 +228,7 @@ export const openProjector = async (
         })
       }),
     compact: async () => {
-      // The checkpoint may still contain the old name of a rewritten stream. Catch up, so that a later event replaces it.
+      // If a stream was renamed, the checkpoint may still contain its old name. Catch up first, so that a newer checkpoint overwrites it.
       await tracker.waitFor(await store.head(), compactionCatchUpTimeoutMs)
       await withFollowingPaused(async () => {
         file.db.exec('VACUUM')

@@ -32,7 +32,7 @@ export const createPositionTracker = (position: bigint, onWait?: () => void) => 
         waiters.delete(waiter)
       }
     },
-    /** Resolves all pending waits to false. Call this when the projector stops. */
+    /** Resolves all pending `waitFor` calls to false. Call this when the projector stops. */
     endWaits: (): void => {
       for (const { resolve } of waiters) {
         resolve(false)

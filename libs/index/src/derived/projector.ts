@@ -13,12 +13,12 @@ export interface ProjectorStatus {
 export interface Projector {
   /** Starts following the log from the last checkpoint. If the store is unavailable, retries until it responds. */
   start(): Promise<void>
-  /** Finishes the current batch, closes the file, and resolves all pending waits. */
+  /** Finishes the current batch, closes the file, and resolves all pending `waitFor` calls. */
   stop(): Promise<void>
   status(): ProjectorStatus
   /** Waits until the log is processed up to `position`. Returns false on timeout, or immediately if the projector is stopped. */
   waitFor(position: bigint, timeoutMs?: number): Promise<boolean>
-  /** Recomputes the rows of rewritten events. After this resolves, no query returns data from the old events. */
+  /** Updates the read model after stored events were modified. Once this resolves, no query returns data from the original events. */
   rewrite(change: RewriteSummary): Promise<void>
   /** Removes deleted and overwritten data from the disk. */
   compact(): Promise<void>

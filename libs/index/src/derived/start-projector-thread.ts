@@ -7,7 +7,9 @@ import type { ProjectorStatus, Projector } from './projector.js'
 import { createPositionTracker } from './position-tracker.js'
 import type { ProjectorRequest, ProjectorThreadMessage } from './serve-projectors.js'
 
-/** Projectors are woken at most this often, however many callers wait. Otherwise, their transactions would become too small. */
+/**
+ * The minimum time between two requests for the projectors to read new events. More frequent requests would cause many tiny transactions.
+ */
 const minWakeIntervalMs = 20
 
 /** A worker thread that runs `serveProjectors`, or an in-process substitute for one. */
@@ -18,7 +20,7 @@ export interface ProjectorThread {
   end(): Promise<unknown>
 }
 
-/** Logs a line from the thread's logger again, so that the main logger's level, bindings, and destination apply. */
+/** Forwards a log line from the worker thread to the main logger, so that the main logger's level, bindings, and destination apply. */
 const relayLogLine = (line: string, logger: Logger): void => {
   const {
     level,
@@ -54,13 +56,13 @@ export const startProjectorThread = async (spawn: () => ProjectorThread, logger:
   const waitForResponse = (id: number): Promise<void> => pending.set(id, Promise.withResolvers()).get(id)!.promise
   const sendRequest = async (request: ProjectorRequest): Promise<void> => {
     if (!isOpen) {
-      throw new Error('The read-side thread is restarting.')
+      throw new Error('The read-model worker thread is restarting.')
     }
     lastRequestId += 1
     thread.port.postMessage({ ...request, id: lastRequestId })
     return waitForResponse(lastRequestId)
   }
-  // A failure is harmless, because a thread that is restarting catches up anyway.
+  // A failed wake-up request can be ignored, because the worker thread reads all new events when it restarts.
   const wakeProjectors = createThrottle(
     () => void sendRequest({ method: 'hurry' }).catch(() => undefined),
     new Backoff({ initialMs: minWakeIntervalMs, maxMs: minWakeIntervalMs }),
@@ -91,7 +93,7 @@ export const startProjectorThread = async (spawn: () => ProjectorThread, logger:
     try {
       await Promise.race([
         waitForResponse(0),
-        ended.then((error) => Promise.reject(error ?? new Error('The read-side thread exited during startup.'))),
+        ended.then((error) => Promise.reject(error ?? new Error('The read-model worker thread exited during startup.'))),
       ])
     } catch (error) {
       await end()
@@ -101,8 +103,8 @@ export const startProjectorThread = async (spawn: () => ProjectorThread, logger:
     void ended.then((error) => (isStopping ? undefined : restart(error)))
   }
   const restart = async (cause: Error | undefined): Promise<void> => {
-    logger.error({ err: cause }, 'The read-side thread stopped unexpectedly and will restart')
-    const message = `The read-side thread stopped (${cause?.message ?? 'no reason given'}) and will restart.`
+    logger.error({ err: cause }, 'The read-model worker thread stopped unexpectedly and will restart')
+    const message = `The read-model worker thread stopped (${cause?.message ?? 'no reason given'}) and will restart.`
     isOpen = false
     for (const { reject } of pending.values()) {
       reject(new Error(message))
@@ -111,7 +113,7 @@ export const startProjectorThread = async (spawn: () => ProjectorThread, logger:
     for (const projector of projectors.values()) {
       projector.status = { ...projector.status, caughtUp: false }
     }
-    const logFailure = (err: unknown) => logger.error({ err }, 'Could not restart the read-side thread')
+    const logFailure = (err: unknown) => logger.error({ err }, 'Could not restart the read-model worker thread')
     for (const backoff = new Backoff({ initialMs: 200, maxMs: 10_000 }); ;) {
       await sleep(backoff.next())
       if (isStopping) {
@@ -124,7 +126,7 @@ export const startProjectorThread = async (spawn: () => ProjectorThread, logger:
     }
     // If the thread crashes again during this call, `open` has already arranged the next restart.
     await Promise.all([...started].map((name) => sendRequest({ name, method: 'start' }))).catch((err: unknown) =>
-      logger.error({ err }, 'Could not resume the read models after the read-side thread restarted'),
+      logger.error({ err }, 'Could not resume the read models after the read-model worker thread restarted'),
     )
   }
 
@@ -136,7 +138,7 @@ export const startProjectorThread = async (spawn: () => ProjectorThread, logger:
       return {
         start: async () => {
           started.add(name)
-          // If the thread is restarting, `restart` starts the projector.
+          // If the thread is currently restarting, do nothing here. `restart` will start the projector.
           if (isOpen) {
             await sendRequest({ name, method: 'start' })
           }

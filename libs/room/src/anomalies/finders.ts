@@ -129,7 +129,10 @@ const findMissingEvents = ({ placed, calls, firstRevision: missing }: AnomalySea
   return first ? [{ ...getAnomalyTimes(first), missing, eventIds: [first.id] }] : []
 }
 
-/** The finder for each anomaly kind. In each result, `eventIds` lists the evidence in event-time order, ending with the anomalous event. */
+/**
+ * Maps each anomaly kind to the function that detects it. In each result, `eventIds` lists the supporting events in the order they
+ * occurred, ending with the anomalous event.
+ */
 export const anomalyFinders = {
   'owner-change-unreported': findUnreportedOwners,
   'owner-gap': findOwnerGaps,

@@ -58,8 +58,9 @@ export const findNewAnomalies = (
 }
 
 /**
- * True if the event's actor also caused an earlier event. Events that resulted from one of our operations do not count.
- * @param snapshotActors the keys of the actors in the room's snapshot
+ * True if the actor of this event also caused an earlier event in the room. Events caused by commands sent through this service are
+ * ignored.
+ * @param snapshotActors the actors from the room's compacted history, as keys from `getActorKey`
  */
 const hasActedBefore = (
   earlierEvents: readonly RoomEvent[],

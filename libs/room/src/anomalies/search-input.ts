@@ -2,7 +2,7 @@ import type { RecordedFact, RoomEvent } from '../events.js'
 import type { RoomState } from '../room-state.js'
 import { maxTimestamp, buildRoomTimeline, summarizeFact, type RoomTimelineEntry } from '../timeline.js'
 
-/** A room's state, prepared once for all anomaly finders. */
+/** The input shared by all anomaly detectors. It is computed once from the room's state. */
 export interface AnomalySearchInput extends Pick<RoomState, 'facts' | 'operations' | 'calls' | 'firstRevision' | 'snapshot'> {
   /** The vendor-reported events in the order they occurred, each with its broadcast number. */
   readonly placed: readonly RoomTimelineEntry<RecordedFact>[]

@@ -22,7 +22,7 @@ const reordered = arbitraryFactsWithActors.chain((facts) =>
     .map(([order, twice]) => ({ facts, order, twice })),
 )
 
-describe('anomalies for any room', () => {
+describe('anomaly detection on randomly generated rooms', () => {
   it('finds the same anomalies regardless of input order and duplicates', () => {
     fc.assert(
       fc.property(reordered, ({ facts, order, twice }) => {
@@ -60,7 +60,7 @@ describe('anomalies for any room', () => {
     )
   })
 
-  it('reports every actor except the first as a new operator, exactly once', () => {
+  it("reports each actor's first change to the room exactly once, except for the room's first actor", () => {
     fc.assert(
       fc.property(arbitraryFactsWithActors, (facts) => {
         const acted = buildRoomTimeline(facts, summarizeFact)

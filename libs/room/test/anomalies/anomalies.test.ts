@@ -3,14 +3,14 @@ import { accepted, adminsChanged, at, created, destroyed, fact, observed, ownerC
 import { findRoomAnomalies, foldRoom, type RoomEvent } from '../../src/index.js'
 import { account, apiClient, findAnomaliesOfKind, addMilliseconds, system } from './fixtures.js'
 
-describe('owner-gap', () => {
+describe('the owner-gap anomaly', () => {
   const chain = [
     fact(created('anna'), 0, {}, { id: 'create' }),
     fact(ownerChanged('anna', 'ben'), 1000, {}, { id: 'to-ben' }),
     fact(ownerChanged('carla', 'dora'), 3000, { recordedAt: at(3100) }, { id: 'to-dora' }),
   ]
 
-  it('reports an owner change with an unexpected previous owner, and cites the last two owner events', () => {
+  it('is reported when an owner change has an unexpected previous owner, with the last two owner events as evidence', () => {
     expect(findAnomaliesOfKind('owner-gap', chain)).toEqual([
       {
         kind: 'owner-gap',
@@ -26,7 +26,7 @@ describe('owner-gap', () => {
     ])
   })
 
-  it('reports nothing once the missing change has arrived', () => {
+  it('is no longer reported once the missing owner change arrives', () => {
     expect(findAnomaliesOfKind('owner-gap', [...chain, fact(ownerChanged('ben', 'carla'), 2000)])).toEqual([])
   })
 
@@ -35,7 +35,7 @@ describe('owner-gap', () => {
   })
 })
 
-describe('late-callback', () => {
+describe('the late-callback anomaly', () => {
   const delayedUpdate = (delayMs: number, more: object = {}) =>
     fact(updated({ roomName: 'x' }), 0, { recordedAt: addMilliseconds(at(0), delayMs), ...more })
 
@@ -44,7 +44,7 @@ describe('late-callback', () => {
     [60_001, 60_000, 1],
     [1, 0, 1],
     [-2000, 0, 0],
-  ])('compares a delay of %i ms with a threshold of %i ms and finds %i anomalies', (delayMs, bound, count) => {
+  ])('given a delay of %i ms and a threshold of %i ms, is reported %i time(s)', (delayMs, bound, count) => {
     expect(findAnomaliesOfKind('late-callback', [delayedUpdate(delayMs)], bound)).toMatchObject(
       count === 0 ? [] : [{ delayMs, type: 'RoomUpdated' }],
     )
@@ -58,7 +58,7 @@ describe('late-callback', () => {
     ['one second after the event', addMilliseconds(at(0), 1000), []],
     ['two minutes after the event', addMilliseconds(at(0), 120_000), [{ delayMs: 120_000 }]],
     ['at an unknown time', undefined, []],
-  ])('ignores the import delay for a callback that was received %s', (_when, receivedAt, expected) => {
+  ])('is based on the original receipt time for an imported callback (received %s)', (_when, receivedAt, expected) => {
     expect(findAnomaliesOfKind('late-callback', [delayedUpdate(month, imported(receivedAt))])).toMatchObject(expected)
   })
 
@@ -67,10 +67,10 @@ describe('late-callback', () => {
   })
 })
 
-describe('changed-after-destroy', () => {
+describe('the changed-after-destroy anomaly', () => {
   const ended = [fact(created('anna'), 0), fact(destroyed(), 1000, {}, { id: 'end' })]
 
-  it('reports an update to a destroyed room and cites both events', () => {
+  it('is reported when a destroyed room is updated, with both events as evidence', () => {
     const events = [...ended, fact(updated({ roomName: 'x' }), 2000, { actor: account('ben') }, { id: 'odd' })]
     expect(findAnomaliesOfKind('changed-after-destroy', events)).toEqual([
       {
@@ -88,7 +88,7 @@ describe('changed-after-destroy', () => {
     ])
   })
 
-  it('reports a destroyed room that reconciliation finds still exists', () => {
+  it('is reported when reconciliation finds that a destroyed room still exists', () => {
     const events = [...ended, fact(observed(true, 'anna'), 2000, { actor: system, source: 'reconciliation' }, { id: 'seen' })]
     expect(findAnomaliesOfKind('changed-after-destroy', events)).toMatchObject([
       { life: 1, type: 'RoomObserved', eventIds: ['end', 'seen'] },
@@ -96,16 +96,16 @@ describe('changed-after-destroy', () => {
   })
 
   it.each([
-    ['a repeated destroy', [fact(destroyed('DestroyBySystem'), 2000)]],
+    ['a repeated destroy callback', [fact(destroyed('DestroyBySystem'), 2000)]],
     ['a check that finds no room', [fact(observed(false), 2000)]],
     ['changes to a re-created room', [fact(created('anna'), 2000), fact(updated({ roomName: 'y' }), 3000)]],
     ['a late change that occurred before the room was destroyed', [fact(updated({ roomName: 'y' }), 500)]],
-  ])('ignores %s', (_, more) => {
+  ])('is not reported for %s', (_, more) => {
     expect(findAnomaliesOfKind('changed-after-destroy', [...ended, ...more])).toEqual([])
   })
 })
 
-describe('confirmed-by-reconciliation', () => {
+describe('the confirmed-by-reconciliation anomaly', () => {
   const request = requested('OwnerChangeRequested', 'op', { newOwner: 'ben' }, 1000)
   const ended = (source: 'callback' | 'reconciliation'): RoomEvent[] => [
     fact(created('anna'), 0),
@@ -114,7 +114,7 @@ describe('confirmed-by-reconciliation', () => {
     fact(ownerChanged('anna', 'ben'), 9000, { source, operationId: 'op' }, { id: 'confirms' }),
   ]
 
-  it('cites the request and the reconciliation event', () => {
+  it('lists the request and the reconciliation event as evidence', () => {
     expect(findAnomaliesOfKind('confirmed-by-reconciliation', ended('reconciliation'))).toEqual([
       {
         kind: 'confirmed-by-reconciliation',
@@ -144,7 +144,7 @@ describe('confirmed-by-reconciliation', () => {
   })
 })
 
-describe('operator-new-to-room', () => {
+describe('the operator-new-to-room anomaly', () => {
   const by = (who: string, ms: number, id = who) => fact(updated({ roomName: id }), ms, { actor: account(who) }, { id })
 
   it("reports each new actor once, except for the room's first actor", () => {
@@ -178,7 +178,7 @@ describe('operator-new-to-room', () => {
     ['became the owner', ownerChanged('anna', 'ben')],
     ['became an administrator', adminsChanged('add', 'ben')],
     ['was observed as the owner', observed(true, 'ben')],
-  ])('sets namedBefore for an account that previously %s', (_, naming) => {
+  ])('sets namedBefore to true if an earlier event mentions the account (the account %s)', (_, naming) => {
     const events = [fact(created('anna'), 0), fact(naming, 1000), by('ben', 2000)]
     expect(findAnomaliesOfKind('operator-new-to-room', events)).toMatchObject([{ actor: account('ben'), namedBefore: true }])
   })
@@ -187,7 +187,7 @@ describe('operator-new-to-room', () => {
     expect(findAnomaliesOfKind('operator-new-to-room', [fact(created('anna'), 0), fact(destroyed(), 1000, { actor: system })])).toEqual([])
   })
 
-  it('attributes an event that confirms our request to the requester', () => {
+  it('treats the requester as the actor of an event that confirms a request', () => {
     const asked = requested('RoomCreationRequested', 'op', { owner: 'anna' }, 1000)
     const who = { actor: apiClient('dashboard') }
     const request = { ...asked, metadata: { ...asked.metadata, ...who } } as RoomEvent

@@ -5,7 +5,7 @@ import { findAnomaliesOfKind, addMilliseconds } from './fixtures.js'
 const updateDatedAt = (claimedAt: string, more: object = {}) =>
   fact(updated({ roomName: 'x' }), 1000, { recordedAt: at(1000), occurredAt: claimedAt, ...more }, { id: 'odd' })
 
-describe('implausible-time', () => {
+describe('the implausible-time anomaly', () => {
   it("reports both the vendor's timestamp and the time that was used instead", () => {
     const change = fact(
       ownerChanged('anna', 'ben'),
@@ -34,7 +34,7 @@ describe('implausible-time', () => {
     ['in the year 9999', '9999-12-31T23:59:59.999Z'],
     ['in 1970', '1970-01-01T00:00:00.001Z'],
     ['at the end of 2014', '2014-12-31T23:59:59.999Z'],
-  ])('reports an event stored by an earlier release with a timestamp %s, and does not flag it as late', (_, claimedAt) => {
+  ])('is reported instead of late-callback for an event from an earlier release whose timestamp is %s', (_, claimedAt) => {
     for (const timeSource of ['eventTime', 'createTime'] as const) {
       expect(findAnomaliesOfKind('implausible-time', [updateDatedAt(claimedAt, { timeSource })])).toMatchObject([
         { claimedAt, occurredAt: at(1000), recordedAt: at(1000), eventIds: ['odd'] },

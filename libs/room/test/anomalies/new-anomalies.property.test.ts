@@ -6,7 +6,7 @@ import { casesOf } from '../../../../test/support/random-cases.js'
 
 const lateMs = 60_000
 describe('findNewAnomalies', () => {
-  it('finds the same anomalies incrementally as a full search of the room', () => {
+  it("returns the same anomalies as a search of the room's full history", () => {
     let incrementalSearches = 0
     fc.assert(
       fc.property(recordedRooms, fc.integer({ min: 1, max: 3 }), (events, batchSize) => {

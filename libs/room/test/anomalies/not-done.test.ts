@@ -3,7 +3,7 @@ import type { RoomEvent } from '../../src/index.js'
 import { accepted, at, created, fact, observed, ownerChanged, recorded, requested } from '../fixtures.js'
 import { findAnomaliesOfKind } from './fixtures.js'
 
-describe('accepted-but-not-done', () => {
+describe('the accepted-but-not-done anomaly', () => {
   const request = requested('OwnerChangeRequested', 'op', { newOwner: 'ben' }, 1000)
   const begin = [fact(created('anna'), 0), request, accepted('op', 1100)]
   const rejection = (cause: string): RoomEvent =>
@@ -27,13 +27,13 @@ describe('accepted-but-not-done', () => {
     eventIds: [request.id, 'rejection'],
   }
 
-  it('cites the request and its rejection, and does not report a confirmation', () => {
+  it('lists the request and its rejection as evidence, and the operation is not also reported as confirmed', () => {
     const events = [...begin, rejection('accepted-but-not-done')]
     expect(findAnomaliesOfKind('accepted-but-not-done', events)).toEqual([found])
     expect(findAnomaliesOfKind('confirmed-by-reconciliation', events)).toEqual([])
   })
 
-  it('cites the reconciliation check if an earlier release wrongly confirmed the operation', () => {
+  it('lists the reconciliation check as evidence if an earlier release wrongly confirmed the operation', () => {
     const events = [...begin, check('anna')]
     expect(findAnomaliesOfKind('accepted-but-not-done', events)).toEqual([
       { ...found, occurredAt: at(8000), eventIds: [request.id, 'check'] },
@@ -41,7 +41,7 @@ describe('accepted-but-not-done', () => {
     expect(findAnomaliesOfKind('confirmed-by-reconciliation', events)).toEqual([])
   })
 
-  it('is unaffected by a reconciliation check after the rejection', () => {
+  it('does not change if the room is reconciled again after the operation was rejected', () => {
     const events = [...begin, rejection('accepted-but-not-done'), check('ben')]
     expect(findAnomaliesOfKind('accepted-but-not-done', events)).toEqual([found])
   })

@@ -15,10 +15,10 @@ const unreported = (events: readonly RoomEvent[]) =>
   findAnomaliesOfKind('owner-change-unreported', events).map(({ expected, found, within }) => [expected, found, within.after, within.by])
 const gaps = (events: readonly RoomEvent[]) => findAnomaliesOfKind('owner-gap', events).map(({ expected, found }) => [expected, found])
 
-describe('owner-change-unreported', () => {
+describe('the owner-change-unreported anomaly', () => {
   const ben = created('ben').at(0)
 
-  it('reports an owner change that only reconciliation found, and flags the room', () => {
+  it('is reported, and the room is flagged, when reconciliation finds an owner change that had no callback', () => {
     const events = withCheck([ben], 'noah', 60 * second)
     const change = events.find(({ type }) => type === 'OwnerChanged')!
     const within = { after: at(0), by: at(60 * second) }
@@ -39,7 +39,7 @@ describe('owner-change-unreported', () => {
     expect(gaps(events)).toEqual([])
   })
 
-  it('updates the anomaly as each of two lost callbacks arrives', () => {
+  it('is updated when one of two missing callbacks arrives, and is cleared when both have arrived', () => {
     const found = withCheck([ben], 'noah', 60 * second)
     const toMia = ownerChanged('ben', 'mia').at(10 * second)
     const toNoah = ownerChanged('mia', 'noah').at(20 * second)
@@ -61,14 +61,14 @@ describe('owner-change-unreported', () => {
   const ownerChangeRequest = (operationId: string, newOwner: string, ms: number) =>
     requested('OwnerChangeRequested', operationId, { newOwner }, ms)
 
-  it('ignores an owner change that we requested, but reports any other', () => {
+  it('is not reported if the new owner was requested through this service, but is reported for any other new owner', () => {
     const ours = [ben, ownerChangeRequest('o', 'noah', 10 * second), accepted('o', 11 * second)]
     expect(unreported(withCheck(ours, 'noah', 60 * second))).toEqual([])
     expect(computeRoomFlags(foldRoom(withCheck(ours, 'noah', 60 * second)))).toEqual(['gap', 'anomaly'])
     expect(unreported(withCheck(ours, 'zoe', 60 * second))).toHaveLength(1)
   })
 
-  it('reports a later change to the same owner after our request has completed', () => {
+  it('is reported even if an earlier, completed request asked for the same owner', () => {
     const done = [
       ben,
       ownerChangeRequest('o', 'noah', 10 * second),
@@ -82,11 +82,11 @@ describe('owner-change-unreported', () => {
   it.each([
     ['a room that a check discovers for the first time', [observed(true, 'ben').at(0)]],
     ['a re-created room that has a different owner', [ben, destroyed().at(second), observed(true, 'mia').at(2 * second)]],
-  ])('ignores %s', (_, events) => {
+  ])('is not reported for %s', (_, events) => {
     expect(unreported(events)).toEqual([])
   })
 
-  it('reports an owner-gap instead if only the destroy callback mentions the new owner', () => {
+  it('is replaced by an owner-gap anomaly if the new owner appears only in the destroy callback', () => {
     const end = { type: 'RoomDestroyed', data: { roomId: 'r', cause: 'DestroyByUser', lastInfo: { owner: 'mia' } } } as const
     const events = [ben, { ...destroyed().at(5 * second), ...end }]
     expect([unreported(events), gaps(events)]).toEqual([[], [['ben', 'mia']]])
