@@ -94,7 +94,7 @@ describe('export and verify', () => {
     expect(await run(['verify', pathTo('all.ndjson'), '--key', vkey, '--rotations', pathTo('public-keys.json')])).toMatchObject(verified)
     const continued = await run(['verify', pathTo('all.ndjson'), '--key', pathTo('key.pem'), '--checkpoint', pathTo('old.txt')])
     expect(continued).toMatchObject(verified)
-    expect(continued.stdout).toMatch(/extends the older checkpoint of \d+ events/)
+    expect(continued.stdout).toMatch(/is consistent with the older checkpoint, which covers \d+ events/)
     expect(continued.stderr).toMatch(/Verifying: \d+ of \d+ kB/)
     const pem = ['verify', pathTo('all.ndjson'), '--key', pathTo('key.pem'), '--origin']
     expect(await run([...pem, 'other.example'])).toMatchObject({

@@ -3,7 +3,10 @@ import { createNonRoomEvent, type EventStore, type JsonObject } from '#store'
 
 const eventIdNamespace = '5d0a4f52-6a2b-5f0e-8f67-2f1b0f6c3a90'
 
-/** The event ID is derived from `identity`, so a retried append is idempotent and different records for one revision get different IDs. */
+/**
+ * The event ID is derived from `identity`, which makes retries idempotent. Two records that compete for the same revision get different
+ * IDs.
+ */
 type AuditRecord = Readonly<{ type: string; data: JsonObject; recordedAt: string; identity: string }>
 
 /**

@@ -39,7 +39,7 @@ export const toCanonicalJsonIteratively = (value: unknown): string => {
   return text
 }
 
-/** Either finished output or a value that still has to be serialized. */
+/** A string that is ready to be written, or a value that still has to be serialized. */
 type Token = string | { readonly value: unknown }
 
 const tokenize = (value: object): Token[] => {

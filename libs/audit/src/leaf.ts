@@ -4,11 +4,11 @@ import { decodeStrictBase64 } from './base64.js'
 import { toCanonicalJson } from './canonical-json.js'
 import { hashSize } from './merkle/tree.js'
 
-/** The `metadata.erasure` field of an erased event. It preserves the commitment to the original content. */
+/** The `metadata.erasure` field of an erased event. It preserves the salted hash (commitment) of the original content. */
 export interface ErasureMarker {
   /** The ID of the most recent erasure that affected the event. */
   readonly id: string
-  /** The commitment from the original event's leaf, in base64. */
+  /** The salted hash of the original content, in base64, copied from the event's Merkle leaf. */
   readonly commitment: string
 }
 
@@ -17,9 +17,11 @@ export interface MerkleLeaf {
   readonly leaf: string
   /** The event's salt in base64, or an empty string if it has none. */
   readonly salt: string
-  /** The event without its salt, as canonical JSON. The leaf commits to this content. */
+  /** The event without its salt, as canonical JSON. The leaf contains a salted hash of this content. */
   readonly content: string
-  /** The erasure ID, if the event was erased. The leaf is then the original event's leaf and does not commit to `content`. */
+  /**
+   * The erasure ID, if the event was erased. An erased event keeps its original leaf, so the hash in the leaf does not match `content`.
+   */
   readonly erasure?: string
 }
 
@@ -43,7 +45,7 @@ export const toMerkleLeaf = ({ id, stream, revision, type, data, metadata }: Omi
   return { leaf: JSON.stringify({ commitment, recordedAt, v: 1 }), salt: salt ?? '', content, ...(erasure && { erasure: erasure.id }) }
 }
 
-/** Returns undefined unless the value is a well-formed marker. Other programs can write anything to `metadata.erasure`. */
+/** Parses the `metadata.erasure` field, or returns undefined if it is malformed. Other programs can write anything to that field. */
 const parseErasureMarker = (value: unknown): ErasureMarker | undefined => {
   const { id, commitment } = (value ?? {}) as Partial<Record<keyof ErasureMarker, unknown>>
   if (typeof id !== 'string' || typeof commitment !== 'string') {

@@ -127,7 +127,7 @@ describe('proof verification', () => {
     )
   })
 
-  it('rejects a proof of the wrong length, even if the roots were computed from it', () => {
+  it('rejects a proof of the wrong length, even if its hashes produce the claimed root', () => {
     const [a, b, c, d, e] = ['a', 'b', 'c', 'd', 'e'].map((leaf) => hashLeaf(leaf)) as [Buffer, Buffer, Buffer, Buffer, Buffer]
     const ab = hashNode(a, b)
     const [three, four] = [hashNode(ab, c), hashNode(ab, hashNode(c, d))]
@@ -141,7 +141,7 @@ describe('proof verification', () => {
     expect(verifyInclusion({ index: 1, size: 2, leafHash: b, root: hashNode(c, ab), proof: [a, c] })).toBe(false)
   })
 
-  it('rejects every consistency proof from a log that was rewritten before the checkpoint', () => {
+  it('rejects every consistency proof if events covered by the earlier checkpoint were rewritten', () => {
     fc.assert(
       fc.property(trees, ({ size, from, place }) => {
         const leaves = all.slice(0, size)

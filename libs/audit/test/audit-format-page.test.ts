@@ -28,7 +28,7 @@ describe('the examples in audit-format.md', () => {
     verifier = read.verifier
   })
 
-  it('show the correct leaf and leaf hash for the content and salt', () => {
+  it('show the Merkle leaf and leaf hash that the example event produces', () => {
     const [content, leaf] = [examples('content')[0]!.trim(), examples('leaf')[0]!.trim()]
     const salt = /salt `([^`]+)`/.exec(page)![1]!
     expect(toCanonicalJson(JSON.parse(content))).toBe(content)
@@ -38,7 +38,7 @@ describe('the examples in audit-format.md', () => {
     expect(page).toContain(`\`${createHash('sha256').update(Buffer.of(0)).update(leaf).digest('hex')}\``)
   })
 
-  it('show an unchanged leaf and the correct content hash for an erased event', () => {
+  it('show that an erased event keeps its Merkle leaf, and give its correct content hash', () => {
     const content = examples('erased')[0]!.trim()
     const event = JSON.parse(content) as RecordedEvent
     expect(toMerkleLeaf(event)).toMatchObject({
@@ -57,7 +57,7 @@ describe('the examples in audit-format.md', () => {
     })
   })
 
-  it('show a valid rotation statement', () => {
+  it('show a valid key rotation statement', () => {
     expect(verifyRotation(examples('note')[1]!, verifier)).toMatchObject({
       ok: true,
       rotation: { origin: verifier.name, from: verifier.vkey },

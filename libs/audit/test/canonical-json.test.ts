@@ -118,11 +118,11 @@ describe('canonical JSON', () => {
     expect(toCanonicalJson({ '\udead': '\ud800' })).toBe(String.raw`{"\udead":"\ud800"}`)
   })
 
-  it('writes null for a number that overflows a double, as the store does', () => {
+  it('serializes a number that overflows a double as null, matching the event store', () => {
     expect(toCanonicalJson(parse('[1e999]'))).toBe('[null]')
   })
 
-  it('matches the reference implementation, with and without recursion', () => {
+  it('matches the reference implementation in both the recursive and iterative versions', () => {
     fc.assert(
       fc.property(json, (value) => {
         expect(toCanonicalJson(value)).toBe(referenceCanonicalJson(value))

@@ -21,7 +21,7 @@ describe('a checkpoint signer with external checkpoint storage (a sink)', () => 
   const filesIn = (directory: string): string[] => readdirSync(directory).toSorted()
   const latestIn = (directory: string): string => readFileSync(join(directory, 'latest.txt'), 'utf8')
 
-  it('writes each checkpoint to a file named after its size, and updates latest.txt', async () => {
+  it('writes each checkpoint to a file named after its tree size, and updates latest.txt', async () => {
     const { store, key, directory, sink } = await setUp()
     const signer = await createTestSigner(store, key, { sink })
     await signer.checkpointNow()
@@ -56,7 +56,7 @@ describe('a checkpoint signer with external checkpoint storage (a sink)', () => 
     expect([signer.status().refused, signer.messages.at(-1)]).toEqual([undefined, 'Checkpoint signing has resumed'])
   })
 
-  it('refuses to sign, even at shutdown, if the sink has a different root for the same size', async () => {
+  it("refuses to sign, even at shutdown, if the sink's checkpoint has a conflicting root hash", async () => {
     const { store, key, directory, sink } = await setUp()
     mkdirSync(directory)
     writeFileSync(join(directory, 'latest.txt'), noteOf(key, 2, Buffer.alloc(32, 7)))
@@ -96,7 +96,7 @@ describe('a checkpoint signer with external checkpoint storage (a sink)', () => 
     expect(filesIn(directory)).toEqual(['checkpoint-4.txt', 'latest.txt'])
   })
 
-  it('waits for the sink at startup, then tolerates outages and backfills missed checkpoints', async () => {
+  it('requires the sink for the first checkpoint, but keeps signing during later outages and uploads afterward', async () => {
     const { store, key } = await setUp()
     let away = true
     const storedNotes = new Map<number | 'latest', string>()
@@ -128,7 +128,7 @@ describe('a checkpoint signer with external checkpoint storage (a sink)', () => 
     await signer.checkpointNow()
     await signer.checkpointNow()
     expect([await readCheckpointSizes(store), signer.status().sinkFailure]).toEqual([[3], 'disk full'])
-    expect(signer.messages).toEqual(['Could not use the checkpoint sink: disk full'])
+    expect(signer.messages).toEqual(['Could not read from or write to the checkpoint sink: disk full'])
   })
 
   it('logs only once when it repeatedly refuses to sign', async () => {
@@ -166,7 +166,7 @@ describe('a Merkle tree that does not match an earlier checkpoint', () => {
     expect(signer.messages.join('\n')).toContain('rebuilt')
   })
 
-  it('is rebuilt, and signing continues, if only the tree file is corrupt', async () => {
+  it('is rebuilt without suspending signing if its file is corrupt but the events are intact', async () => {
     const store = createMemoryStore()
     const key = await adoptTestKey(store)
     await appendToStreams(store, 'room-a', 'room-b', 'room-c')

@@ -134,7 +134,7 @@ describe('the checkpoint signer', () => {
 })
 
 describe('key rotation', () => {
-  it('makes an instance with the old key refuse to sign', async () => {
+  it('stops an instance that still has the old key from signing checkpoints', async () => {
     const store = createMemoryStore()
     const old = await adoptTestKey(store)
     const signer = await createTestSigner(store, old)

@@ -83,7 +83,7 @@ describe('registering a signing key', () => {
     expect(await readAdoptedKeys(store)).toMatchObject([{ verifier: { vkey: key.verifier.vkey }, statement: null, adoptedAt: at }])
   })
 
-  it('requires a rotation statement from the previous key for any later key', async () => {
+  it('accepts a replacement key only with a rotation statement signed by the previous key', async () => {
     const store = createMemoryStore()
     const [old, next, foreign] = [newKey(), newKey(), newKey()]
     await adopt(store, old)
@@ -100,7 +100,7 @@ describe('registering a signing key', () => {
     expect(await adopt(store, old)).toMatchObject({ ok: false, problem: 'other-key' })
   })
 
-  it('follows a chain of rotation statements, even if they are unordered or mixed with unrelated ones', async () => {
+  it('follows a chain of key rotations, even if the statements are out of order or some are unrelated', async () => {
     const store = createMemoryStore()
     const [a, b, c, d] = [newKey(), newKey(), newKey(), newKey()]
     await adopt(store, a)

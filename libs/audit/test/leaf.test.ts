@@ -24,7 +24,7 @@ const sha256 = (...parts: readonly (string | Uint8Array)[]): Buffer => {
 }
 
 describe("an event's Merkle leaf", () => {
-  it('is the canonical JSON of the version, recording time, and salted commitment', () => {
+  it('is canonical JSON that contains the format version, the recording time, and a salted content hash', () => {
     const canonical =
       '{"data":{"from":"alice","roomId":"r1","to":"bob"},"id":"6f8f57c4-6ad2-5b21-8f0a-1d1d3f2b9d11",' +
       '"metadata":{"actor":{"id":"alice","kind":"account"},"recordedAt":"2026-03-26T17:29:16.123Z","schema":1},' +
@@ -76,7 +76,7 @@ describe("an event's Merkle leaf", () => {
     ['not base64', { salt: 'not base64!' }],
     ['base64 with stray bits', { salt: `${salt.slice(0, -2)}9=` }],
     ['base64url', { salt: '-_-_' }],
-  ])('uses an empty salt and hashes all metadata if the salt is %s', (_, other) => {
+  ])('falls back to an empty salt and hashes all metadata if the salt field is %s', (_, other) => {
     const { leaf, salt, content } = toMerkleLeaf({ ...event, metadata: other })
     expect(salt).toBe('')
     expect(JSON.parse(content).metadata).toEqual(other)
@@ -111,7 +111,7 @@ describe("an event's Merkle leaf", () => {
     ['no commitment', { erasure: { id: erasureId } }, ''],
     ['a commitment of the wrong length', { erasure: { id: erasureId, commitment: 'AAAA' } }, ''],
     ['a null erasure field', { erasure: null }, ''],
-  ])('treats an event as not erased if it has an erasure field and %s', (_, odd, expected) => {
+  ])('ignores the erasure marker if the event has %s', (_, odd, expected) => {
     const found = toMerkleLeaf({ ...event, metadata: { erasure: { id: erasureId, commitment: salt }, ...odd } })
     expect(found).toMatchObject({ salt: expected })
     expect(found).not.toHaveProperty('erasure')

@@ -28,7 +28,7 @@ const enoch = {
 const note = `${peter.text}\n${peter.line}`
 
 describe('compatibility with other signed note implementations', () => {
-  it('reproduces the verifier string and signature of the Go example byte for byte', () => {
+  it('produces the same encoded public key and signature as the Go reference example', () => {
     const privateKey = privateKeyOf(peter.seed)
     expect(createNoteVerifier('PeterNeumann', createPublicKey(privateKey)).vkey).toBe(peter.vkey)
     expect(signNote(peter.text, { name: 'PeterNeumann', privateKey })).toBe(note)
@@ -46,7 +46,7 @@ describe('compatibility with other signed note implementations', () => {
     expect(verifyNote(note + line(key), [parseVerifier(peter.vkey)])).toEqual({ ok: false, problem: 'malformed' })
   })
 
-  it('verifies a note with two signatures using either key or both', () => {
+  it('verifies a note with two signatures if one or both keys are trusted', () => {
     const both = note + enoch.line
     for (const verifiers of [
       [parseVerifier(enoch.vkey)],

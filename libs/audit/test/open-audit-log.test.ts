@@ -51,7 +51,7 @@ describe('the audit log', () => {
     expect((await computeExpectedLeafHashes(store)).every((hash, index) => hash.equals(auditLog.leafHash(index)))).toBe(true)
   })
 
-  it('builds valid proofs for every size up to 40, and rejects out-of-range arguments', async () => {
+  it('builds valid proofs for every tree size up to 40, and rejects out-of-range arguments', async () => {
     const store = createMemoryStore()
     const auditLog = await startAuditLog(store)
     await appendToStreams(store, ...Array.from({ length: 40 }, (_, n) => `room-${n % 3}`))
@@ -102,7 +102,7 @@ describe('a reopened audit log', () => {
     return { store, file }
   }
 
-  it('serves queries from the existing file before catching up, then keeps growing', async () => {
+  it('serves queries from its existing file immediately, and then indexes new events', async () => {
     const { store, file } = await setUp()
     const before = await computeExpectedRoot(store)
     const auditLog = await startAuditLog(store, { file })
@@ -126,7 +126,7 @@ describe('a reopened audit log', () => {
     ['has another format version', (file) => alter(file, 'PRAGMA user_version = 99')],
     ['has an altered node', (file) => alter(file, 'UPDATE nodes SET hashes = zeroblob(4096) WHERE chunk = 1')],
     ['has the wrong size', (file) => alter(file, 'UPDATE tree SET size = 299')],
-  ])('rebuilds the same root if its file %s', async (_, damage) => {
+  ])('is rebuilt with the same root hash if its file %s', async (_, damage) => {
     const { store, file } = await setUp()
     damage(file)
     const auditLog = await startAuditLog(store, { file })
@@ -144,7 +144,7 @@ describe('a reopened audit log', () => {
     expect([auditLog.status().size, auditLog.root(2)]).toEqual([2, (await computeExpectedRoot(store)).root])
   })
 
-  it('has the correct root after any sequence of batches, stops, crashes, and rebuilds', async () => {
+  it('has the correct root hash after any sequence of batches, stops, crashes, and rebuilds', async () => {
     const step = fc.oneof(
       {
         weight: 6,

@@ -12,7 +12,7 @@ import { openCheckpointSink } from '../src/index.js'
 import { createTestDirectory } from './support/ledger.js'
 
 describe('checkpoint storage in a directory', () => {
-  it('stores each checkpoint in a file named after its size, and returns the latest checkpoint', async () => {
+  it('stores each checkpoint in a file named after its tree size, and returns the latest checkpoint', async () => {
     const directory = join(createTestDirectory(), 'deep', 'sink')
     const sink = openCheckpointSink(directory)
     expect(await sink.latest(false)).toBeUndefined()

@@ -10,7 +10,7 @@ import { buildEvent } from './support/ledger.js'
 const event = (n: number): RecordedEvent => ({ ...buildEvent(n), stream: 'room-a', revision: n, position: BigInt(n) })
 const rootOf = ({ readNode }: ReturnType<typeof createStoredTreeReader>, size: number): Buffer => computeRoot(size, readNode)
 
-it('rolls back a batch that fails midway, and appends the next batch correctly', () => {
+it('rolls back the Merkle tree if a batch of events fails midway, and appends the next batch correctly', () => {
   const db = createReadModelFile(':memory:', auditTables)
   const { writeBatch } = createStoredTreeWriter(db, ['room-'])
   const tree = createStoredTreeReader(db)

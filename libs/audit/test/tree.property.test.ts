@@ -16,7 +16,7 @@ const trees = leaves.chain((leaves) =>
 )
 
 describe('the incremental Merkle tree', () => {
-  it('matches the reference root and nodes at every size up to 300', () => {
+  it('matches the reference implementation for every tree size up to 300', () => {
     const all = leafNames(300)
     const { readNode, nodes } = buildTree(all)
     const again = createIncrementalTree()
@@ -34,7 +34,7 @@ describe('the incremental Merkle tree', () => {
     }
   })
 
-  it('matches the reference root at random larger sizes', () => {
+  it('has the same root hash as the reference implementation for large random trees', () => {
     const all = leafNames(6000)
     const { readNode } = buildTree(all)
     fc.assert(
@@ -45,7 +45,7 @@ describe('the incremental Merkle tree', () => {
     )
   })
 
-  it('produces the same nodes after a restart at any size', () => {
+  it('produces the same nodes when it is reloaded partway through', () => {
     fc.assert(
       fc.property(leaves, leaves, (before, after) => {
         const stored = buildTree(before)

@@ -6,7 +6,7 @@ import { parseNoteVerifier, signNote, verifyNote, createNoteVerifier } from '../
 const vkey = 'PeterNeumann+c74f20a3+ARpc2QcUPDhMQegwxbzhKqiBfsVkmqq/LDE4izWy10TW'
 const pem = (key: KeyObject): string => key.export({ format: 'pem', type: key.type === 'private' ? 'pkcs8' : 'spki' }).toString()
 
-describe('a public key in verifier string format', () => {
+describe('a public key in the one-line signed note format', () => {
   it('round-trips the published example', () => {
     const read = parseNoteVerifier(`${vkey}\n`)
     expect(read).toMatchObject({ ok: true, verifier: { name: 'PeterNeumann', keyId: 'c74f20a3', vkey } })
@@ -49,7 +49,7 @@ describe('a public key in verifier string format', () => {
 describe('a PEM public key', () => {
   const { publicKey, privateKey } = generateKeyPairSync('ed25519')
 
-  it('is equivalent to the verifier string when it is given a name', () => {
+  it('produces the same key as the one-line format when a key name is provided', () => {
     const name = 'room-ledger.example/1'
     const read = parseNoteVerifier(pem(publicKey), name)
     expect(read).toMatchObject({ ok: true, verifier: { vkey: createNoteVerifier(name, publicKey).vkey } })

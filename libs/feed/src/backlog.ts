@@ -6,9 +6,9 @@ import { readUnfilteredEventsAfter, type FeedFilter } from './filter.js'
 import type { LogTail } from './log-tail.js'
 import type { RingBuffer } from './ring-buffer.js'
 
-/** Counting stops here. A larger backlog is reported as "at least" this many events. */
+/** The maximum number of pending events to count. A larger backlog is reported as "at least" this many events. */
 const maxCounted = 10_000
-/** The number of events that may be scanned for each reader, even after the budget is used up. */
+/** Up to this many events are scanned for each reader, even if the shared scan budget has been used up. */
 const minScanned = 100
 
 /** Limits the total cost of counting pending events for all readers. If the budget runs out, the count is marked `isAtLeast`. */
@@ -58,7 +58,7 @@ export const createBacklogCounter = (store: EventStore, tail: LogTail) => {
     }
   }
 
-  /** Counts from the room's own stream, to avoid reading the events of other rooms. */
+  /** Counts the pending events of a single-room reader. It reads only that room's stream, to avoid scanning other rooms' events. */
   const countInRoom = async (reader: FeedReader, maxScanned: number) => {
     const { from, types = roomEventTypes } = reader
     const limit = Math.min(maxScanned, maxCounted + 1)

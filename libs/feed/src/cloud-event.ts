@@ -42,8 +42,8 @@ export interface CloudEvent {
   /** The room ID. */
   readonly subject: string
   /**
-   * When the event happened (`occurredAt`). For requests and outcomes, this is when the event was recorded. The feed is in recording
-   * order, so an event can have an earlier `time` than the event before it.
+   * When the event happened (`occurredAt`). For command requests and their outcomes, this is when the event was recorded. The feed is in
+   * recording order, so an event can have an earlier `time` than the event before it.
    * @format date-time
    */
   readonly time: string
@@ -72,8 +72,9 @@ export interface CloudEvent {
    */
   readonly revision: number
   /**
-   * Numbers the room's incarnations (each runs from creation to destruction), as known when the event was recorded. Only facts have this
-   * number. It is 0 for a reconciliation check on a room that never existed, and is omitted if the stored event has no number.
+   * The number of the room's incarnation, as known when the event was recorded. A new incarnation starts each time the room is created.
+   * Only events that report the room's state (facts) have this number. It is 0 for a reconciliation check on a room that never existed,
+   * and is omitted if the stored event has no number.
    * @asType integer
    */
   readonly life?: number
@@ -93,7 +94,10 @@ export interface CloudEvent {
   readonly authid: string
   /** The room ID. Use it as the partition key to keep each room's events in order. */
   readonly partitionkey: string
-  /** The operation ID, shared by a request, its outcomes, and the event that confirms it. Other room events use their own event ID. */
+  /**
+   * Groups related events. A command's request, outcomes, and confirming event all use the operation ID. Other room events use their own
+   * event ID.
+   */
   readonly correlationid?: string
   /** The ID of the event that caused this event. */
   readonly causationid?: string

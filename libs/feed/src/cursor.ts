@@ -22,7 +22,10 @@ interface Cursor {
   readonly revision: number
   /** Unix time in milliseconds. */
   readonly recordedAt?: number | undefined
-  /** Legacy cursors have two event ID prefixes instead of a time. They identify the ledger's first room event and the cursor's event. */
+  /**
+   * Set only in legacy cursors, which have no timestamp: the ID prefixes of the ledger's first room event and of the event that the cursor
+   * points to.
+   */
   readonly ids?: readonly [first: string, event: string] | undefined
 }
 
@@ -51,7 +54,9 @@ const parseCursor = (text: string): Cursor | undefined => {
   return time === undefined ? { ...common, ids: [firstIdPrefix!, eventIdPrefix!] } : { ...common, recordedAt: Number(time) }
 }
 
-/** Decodes a cursor issued by any ledger that is open in this process. Returns undefined for any other string. */
+/**
+ * Decodes a cursor, or returns undefined if the string is not a cursor. It accepts cursors from every ledger that this process has opened.
+ */
 export const decodeFeedCursor = (text: string): Cursor | undefined => parseCursor(decryptCursor(text) ?? '')
 
 /** A point in the log, directly after the event that the cursor identifies. */
@@ -74,13 +79,13 @@ export type LocateCursorResult =
 const isErased = ({ metadata }: RecordedEvent): boolean => metadata['erasure'] !== undefined
 
 /**
- * Compares an event's ID with a cursor's ID prefix. An erasure changes event IDs and replaces stored prefixes with dashes, so erased
- * events and dashed prefixes always match.
+ * Returns true if an event's ID starts with the ID prefix from a cursor. An erasure changes event IDs and overwrites stored prefixes with
+ * dashes. The comparison therefore always succeeds if the event was erased or the prefix consists of dashes.
  */
 const matchesIdPrefix = (prefix: string, event: RecordedEvent): boolean =>
   prefix.startsWith('-') || isErased(event) || event.id.toLowerCase().startsWith(prefix)
 
-/** Retention moves the events of expired rooms to streams with this prefix. The events keep their positions in the log. */
+/** The retention policy moves the events of expired rooms to streams with this prefix. The events keep their positions in the log. */
 const emptiedPrefix = 'emptied-'
 
 /**
@@ -91,8 +96,8 @@ const emptiedPrefix = 'emptied-'
 export const createCursorResolver = (store: EventStore, timeIndexStream: string | undefined) => {
   const readEvent = async (stream: string, from: number) => (await Array.fromAsync(store.readStream(stream, { from, limit: 1 })))[0]
   /**
-   * Returns the revision of the last time marker that is safely before the given time, allowing for clock skew. Returns -1 if there is
-   * none.
+   * Returns the revision of the last event in the time index stream that precedes the given time, allowing for clock skew. Returns -1 if
+   * there is no such event.
    */
   const findMarkerBefore = async (time: number): Promise<number> => {
     if (timeIndexStream === undefined) {
@@ -128,7 +133,7 @@ export const createCursorResolver = (store: EventStore, timeIndexStream: string 
   const matchesEvent = ({ revision, recordedAt, ids }: Cursor, event: RecordedEvent): boolean =>
     event.revision === revision && (ids ? matchesIdPrefix(ids[1], event) : getRecordedAtMs(event) === recordedAt)
 
-  /** Searches for an event whose room was renamed by an erasure. */
+  /** Finds a cursor's event by its recording time. This is needed when an erasure has changed the room's ID. */
   const locateErasedEvent = async (cursor: Cursor): Promise<FeedLocation | undefined> => {
     const { recordedAt } = cursor
     // A legacy cursor has no time to search by. If there has been an erasure, replay the whole feed to guarantee at-least-once delivery.

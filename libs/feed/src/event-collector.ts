@@ -38,7 +38,7 @@ export const createCollectorFactory = (store: EventStore, cursors: CursorResolve
     return {
       serializedEvents,
       isFull,
-      /** Scans the in-memory buffer that live readers share. */
+      /** Scans the in-memory buffer of recent events, which all connected readers share. */
       readBuffer: (buffer: RingBuffer, from: FeedLocation): ScanResult => {
         let place = from
         let scanned = 0
@@ -65,7 +65,8 @@ export const createCollectorFactory = (store: EventStore, cursors: CursorResolve
         let lastEvent: RecordedEvent | undefined
         let scanned = 0
         for await (const event of await readUnfilteredEventsAfter(store, from, filter, maxScanned)) {
-          // Load the encoder only after an event has been read, because the ledger's first event may have been written a moment ago.
+          // Load the cursor encoder only after an event has been read. The encoder depends on the ledger's first event, which may have
+          // been written a moment ago.
           encodeCursor ??= await cursors.getEncoder()
           lastEvent = event
           scanned += 1

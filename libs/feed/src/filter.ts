@@ -3,7 +3,7 @@ import { bisectStream, type RecordedEvent, type EventStore } from '#store'
 import { decodeFeedCursor, type FeedLocation } from './cursor.js'
 
 export interface FeedFilter {
-  /** Short event type names, such as `OwnerChanged`. Defaults to all types. */
+  /** Event type names without the `room-ledger.` prefix, such as `OwnerChanged`. Defaults to all types. */
   readonly types?: readonly string[] | undefined
   readonly roomId?: string | undefined
 }
@@ -15,7 +15,7 @@ export const createEventMatcher = ({ types, roomId }: FeedFilter): ((event: Reco
   return (event) => matchingTypes.has(event.type) && (stream === undefined || event.stream === stream)
 }
 
-/** The cursor is optional. Without it, reading a single room needs a binary search to find the starting revision. */
+/** Where a read starts. The cursor is optional, but without it, a single-room read needs a binary search to find its first revision. */
 type StartLocation = Pick<FeedLocation, 'position'> & Partial<FeedLocation>
 
 /**

@@ -1,4 +1,5 @@
-// Publishes room events as a feed of CloudEvents: in pages, as server-sent events, and to named consumers whose progress the ledger stores.
+// Publishes room events as a feed of CloudEvents. Clients can read pages, subscribe to server-sent events, or register a named consumer
+// whose progress the ledger stores.
 // Start reading at `feed.ts`. `deliveries/` pushes events to webhooks, and `../generate/` builds the published schemas.
 export type { CloudEvent } from './cloud-event.js'
 export { feedStart, decodeFeedCursor, nowCursor, type LocateCursorResult, type FeedLocation } from './cursor.js'

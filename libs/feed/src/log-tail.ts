@@ -27,7 +27,10 @@ export const createLogTail = (
   let buffer: Promise<RingBuffer> | undefined
   const waiters = new Set<() => void>()
 
-  /** Wakes all readers, then sleeps for as long as waking them took (up to 250 ms). Events that arrive meanwhile are batched. */
+  /**
+   * Wakes all waiting readers. It then pauses for as long as that took (up to 250 ms), so that events arriving in the meantime are
+   * batched.
+   */
   const wakeAll = async (): Promise<void> => {
     const startedAt = performance.now()
     for (const [index, wake] of [...waiters].entries()) {
@@ -92,8 +95,8 @@ export const createLogTail = (
           if (signal.aborted) {
             return
           }
-          // The next reader starts a new subscription. Wake the waiting readers so that they query the store and receive the error
-          // themselves.
+          // The subscription has failed, and the next reader will start a new one. Wake the waiting readers so that they query the store
+          // directly and see the error.
           buffer = undefined
           logger?.error({ err: error }, 'The feed lost its subscription to the event log')
           scheduleWake()

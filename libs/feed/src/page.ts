@@ -35,7 +35,7 @@ export const readFeedPage = async (
   const limits = { maxScanned: maxScannedPerRead, maxEvents: limit, maxChars: maxPageChars }
   const { serializedEvents: events, isFull, readBuffer, readStore } = createCollector(filter, limits, JSON.stringify)
   let place = from
-  // The buffer lags slightly behind the store. Confirm the end of the log against the store once, so that clients see their own writes.
+  // The buffer lags slightly behind the store. Check the store once for newer events, so that clients can read their own writes.
   let isEndConfirmed = false
   for (let scanned = 0; scanned < maxScannedPerPage;) {
     const buffer = await tail.getBuffer()

@@ -8,7 +8,7 @@ import type { RingBuffer } from './ring-buffer.js'
 /** How long a client should wait before it reconnects. */
 const retryMs = 2_000
 
-/** `JSON.stringify` does not escape these characters, and a client that splits lines by Unicode rules would cut an event in two. */
+/** Unicode line separators that `JSON.stringify` does not escape. Some clients treat them as line breaks, which would split an event. */
 const unicodeLineSeparators = /[\u0085\u2028\u2029]/g
 const escapeChar = (char: string): string => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`
 
@@ -47,7 +47,9 @@ export interface SseStreamOptions {
  * @param heartbeatMs The interval between heartbeats on an idle stream.
  */
 export const createSseStreamer = (tail: LogTail, createCollector: CollectorFactory, heartbeatMs: number) => {
-  /** Batches read from the ring buffer, by start position and filter. They are valid until the buffer grows. */
+  /**
+   * Caches the batches read from the ring buffer, keyed by start position and filter. The cache is valid until a new event is buffered.
+   */
   let cache = { buffer: undefined as RingBuffer | undefined, upTo: -1n, batches: new Map<string, Batch>() }
   const readFromBuffer = (buffer: RingBuffer, place: FeedLocation, filter: FeedFilter, filterKey: string): Batch => {
     const upTo = buffer.last().position

@@ -13,7 +13,7 @@ const written = (type: string, n: number) => {
 }
 
 describe('the backlog count', () => {
-  it('is exact for any cursor and filter, regardless of what is buffered', async () => {
+  it('is exact for any cursor and filter, whether or not the events are buffered in memory', async () => {
     const where = fc.record({
       types: fc.option(fc.subarray(types, { minLength: 1 }), { nil: undefined }),
       at: fc.nat({ max: 40 }),
@@ -102,7 +102,7 @@ describe('the backlog count', () => {
     feed.stop()
   })
 
-  it('is marked as a lower bound when the scan budget runs out', async () => {
+  it('is reported as a lower bound when the scan limit is reached', async () => {
     const store = createMemoryStore()
     const feed = createFeed({ store })
     await store.append(

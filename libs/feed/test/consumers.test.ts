@@ -51,7 +51,7 @@ describe('the consumer registry', () => {
     })
   })
 
-  it('rejects new consumers once the global limit is reached, until one is removed', async () => {
+  it('rejects new consumers at the global limit, and accepts them again after a consumer is removed', async () => {
     const by = (n: number) => ({ kind: 'apiKey', id: String(n % 10) })
     for (let n = 0; n < maxConsumers; n += 1) {
       expect(await consumers.register({ ...request, name: `n${n}`, createdBy: by(n) })).toBe('new')
@@ -74,7 +74,7 @@ describe('the consumer registry', () => {
     expect(await consumers.register({ ...request, name: 'next' })).toBe('new')
   })
 
-  it('lets only one of two instances register the same name concurrently', async () => {
+  it('accepts only one registration when two instances register the same name concurrently', async () => {
     const both = await Promise.all(
       [consumers, openConsumers(store)].map((one, at) => one.register({ ...request, from: ['start', 'now'][at]! })),
     )
@@ -85,12 +85,12 @@ describe('the consumer registry', () => {
 describe("a consumer's progress", () => {
   beforeEach(() => consumers.register(request))
 
-  it('rejects acknowledgments beyond the starting cursor until an event is delivered', async () => {
+  it('rejects an acknowledgment of an event that has not been delivered yet', async () => {
     expect(await consumers.acknowledge(name, await place(1))).toEqual({ ok: false, problem: 'beyond-delivery' })
     expect(await consumers.acknowledge(name, await locateOrThrow(feed, 'start'))).toEqual({ ok: true, acked: 'start', delivered: 'start' })
   })
 
-  it('accepts an acknowledgment of any delivered event, and rejects moving backward', async () => {
+  it('accepts an acknowledgment of any delivered event, unless it would move the cursor backward', async () => {
     const [first, second] = [await cursorOf(1), await cursorOf(2)]
     await consumers.markDelivered(name, await place(2))
     await consumers.markDelivered(name, await place(1))
@@ -101,7 +101,7 @@ describe("a consumer's progress", () => {
     expect((await openConsumers(store).find(name))?.progress).toEqual({ acked: second, delivered: second })
   })
 
-  it('is not written when nothing changes', async () => {
+  it('is not saved again if it has not changed', async () => {
     await consumers.markDelivered(name, await place(2))
     await consumers.acknowledge(name, await place(1))
     const head = await store.head()
@@ -164,7 +164,7 @@ describe("a consumer's progress", () => {
     expect((await consumers.find(name))?.progress).toEqual({ acked: await cursorOf(2), delivered: await cursorOf(3) })
   })
 
-  it('redelivers events after a rewind, and rejects acknowledgments of earlier deliveries', async () => {
+  it('requires events to be redelivered after a rewind before they can be acknowledged', async () => {
     await consumers.markDelivered(name, await place(3))
     await consumers.acknowledge(name, await place(2))
     const first = await cursorOf(1)
@@ -180,7 +180,7 @@ describe("a consumer's progress", () => {
     expect(await consumers.acknowledge(name, await place(2))).toMatchObject({ ok: true })
   })
 
-  it('is not advanced by a page that was requested before a rewind', async () => {
+  it('does not advance if the consumer is rewound while a page of events is being read', async () => {
     await consumers.markDelivered(name, await place(2))
     await consumers.acknowledge(name, await place(2))
     const slower = openConsumers(interrupted(async () => consumers.seek(name, await locateOrThrow(feed, 'start'))))
@@ -188,7 +188,7 @@ describe("a consumer's progress", () => {
     expect((await consumers.find(name))?.progress).toEqual({ acked: 'start', delivered: 'start' })
   })
 
-  it('is reported as unknown after the consumer is removed', async () => {
+  it('is no longer available after the consumer is removed', async () => {
     await consumers.remove(name, null)
     expect(await consumers.find(name)).toBeUndefined()
     for (const moved of [await consumers.markDelivered(name, await place(1)), await consumers.acknowledge(name, await place(1))]) {
@@ -217,7 +217,7 @@ describe("a consumer's progress", () => {
     expect(readCount).toBe(1)
   })
 
-  it('requires a seek if its cursor points to an event that no longer exists', async () => {
+  it('must be reset with seek() if its cursor points to an event that no longer exists', async () => {
     await consumers.markDelivered(name, await place(3))
     await consumers.acknowledge(name, await place(3))
     const lost = createMemoryStore()

@@ -45,7 +45,7 @@ describe('a feed cursor', () => {
     }
   })
 
-  it('resumes after its event, even in another store with the same events', async () => {
+  it('resumes at the next event, even in a different store that contains the same events', async () => {
     const events = [buildEvent(), buildEvent(), buildEvent()]
     const stores = [createMemoryStore(), createMemoryStore()] as const
     // This extra event makes the log positions differ between the two stores.
@@ -98,7 +98,7 @@ describe('a feed cursor', () => {
     }
   })
 
-  it('reports why it cannot be resolved', async () => {
+  it('is rejected with a specific reason if it is malformed, is from another ledger, or points to a missing event', async () => {
     const { store, feed } = await ledgerOf(['a', 1], ['b', 2])
     const other = await ledgerOf(['a', 1], ['b', 2])
     const problemOf = async (text: string, { locate } = feed) => (await locate(text)) as { problem?: string }

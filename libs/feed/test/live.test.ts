@@ -52,7 +52,7 @@ describe('live feed readers', () => {
     expect(other).toBe(one)
   })
 
-  it('receive operation attributes only on events that were caused by an operation', async () => {
+  it('receive operation attributes, such as operationid, only on events that a command caused', async () => {
     const { store, feed } = await createFixture('RoomCreated')
     const event = buildEvent()
     const more = { operationId: 'o1', attribution: 'ambiguous', $correlationId: 'o1', $causationId: 'r1' }

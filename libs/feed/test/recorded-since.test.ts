@@ -33,7 +33,7 @@ it('returns exactly the events recorded at or after a given time', async () => {
   )
 })
 
-it('uses the time index to avoid scanning the whole log', async () => {
+it('finds events by recording time without scanning the whole log', async () => {
   const store = createMemoryStore()
   for (let minute = 0; minute < 500; minute += 1) {
     for (const stream of ['room-a', 'marks']) {

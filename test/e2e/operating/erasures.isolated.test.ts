@@ -222,7 +222,7 @@ describe('erasing an account', () => {
     const size = old.split('\n')[1]
     const { body } = await world.api('get', `/v1/audit/export?size=${size}`).expect(400)
     expect(body.errors.size.join()).toContain('before the last erasure')
-    expect(await exported(`?size=${size}&format=csv`)).toContain('Erased by the erasure')
+    expect(await exported(`?size=${size}&format=csv`)).toContain('Personal data was removed by erasure')
   })
 })
 

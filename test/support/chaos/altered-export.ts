@@ -72,7 +72,7 @@ export const runAlteredExportScenario = async ({
       violations.push(`the untouched export is not verified: ${whole.output.slice(0, 1000)}`)
     }
     const older = await verify(at('whole.ndjson'), '--checkpoint', at('old.txt'))
-    if (older.code !== 0 || !older.stdout.includes('continues')) {
+    if (older.code !== 0 || !older.stdout.includes('is consistent with the older checkpoint')) {
       violations.push(`with an older checkpoint: ${older.output.slice(0, 1000)}`)
     }
     const file = openExportFile(at('whole.ndjson'))

@@ -33,7 +33,7 @@ const maxAttempts = 10
 
 type SigningMode = 'if-due' | 'now'
 
-/** Signs checkpoints of the Merkle tree, and saves them to the event store and to the external sink. */
+/** Signs checkpoints of the Merkle tree, and saves them to the event store and to external storage (the sink). */
 export type CheckpointSigner = ReturnType<typeof createCheckpointSigner>
 
 /** The signer does nothing until `start` or `checkpointNow` is called. */
@@ -45,7 +45,8 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
   const assertContinuity = createContinuityCheck(auditLog, logger)
   let last: SignedCheckpoint | undefined
   /**
-   * The largest checkpoint that this process has seen. It is used to detect that the store was replaced with an older copy at run time.
+   * The largest checkpoint that this process has seen. It reveals whether the store was replaced with an older copy while the process was
+   * running.
    */
   let largest: SignedCheckpoint | undefined
   let sinkReachedAt: string | undefined
@@ -154,10 +155,10 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
       }
     },
     /**
-     * Each field is undefined if it does not apply.
+     * Returns the signer's status. Each field is undefined if it does not apply.
      * - `last`: the most recent checkpoint that this process has seen.
-     * - `refused`: why the last attempt refused to sign.
-     * - `sinkFailure`: why checkpoints are not reaching the sink.
+     * - `refused`: why the signer refused to sign on its last attempt.
+     * - `sinkFailure`: why checkpoints are not reaching external storage (the sink).
      * - `sinkReachedAt`: when the sink was last up to date.
      */
     status: () => ({ last, refused, sinkFailure: sink?.failure(), sinkReachedAt }),

@@ -4,14 +4,14 @@ import type { Checkpoint } from '../notes/checkpoint.js'
 
 /**
  * The reasons for refusing to sign a checkpoint:
- * - `inconsistent`: the log does not extend an earlier checkpoint, because the store was restored from a backup or altered.
- * - `sink-away`: the latest checkpoint could not be read from the sink.
- * - `key-replaced`: another signing key was adopted while this process was running.
+ * - `inconsistent`: the log conflicts with an earlier checkpoint, because the store was restored from a backup or altered.
+ * - `sink-away`: the latest checkpoint could not be read from external storage (the sink).
+ * - `key-replaced`: the ledger switched to another signing key while this process was running.
  * - `behind`: the Merkle tree did not catch up with the log in time.
  */
 export type SigningRefusalReason = 'inconsistent' | 'sink-away' | 'key-replaced' | 'behind'
 
-/** The message is shown to operators, so it must not contain secrets. */
+/** Thrown when the signer refuses to sign a checkpoint. The message is shown to operators, so it must not contain secrets. */
 export class CheckpointRefused extends Error {
   override readonly name = 'CheckpointRefused'
   constructor(
@@ -30,9 +30,9 @@ type TreeHeadsBySource = Readonly<Record<string, TreeHead | undefined>>
 const catchUpTimeoutMs = 10_000
 
 /**
- * Returns a function that asserts that the log extends earlier checkpoints: every signed event is still present and in its original
- * position. On a mismatch, it first rebuilds the tree once, in case only the tree's file is corrupt. The function throws
- * `CheckpointRefused` or `StoreUnavailable`.
+ * Creates a function that checks the log against earlier checkpoints. Every signed event must still be present and in its original
+ * position. On a mismatch, the function rebuilds the Merkle tree once, in case only the tree's file is corrupt. It throws
+ * `CheckpointRefused` if the mismatch remains, and can also throw `StoreUnavailable`.
  */
 export const createContinuityCheck = (auditLog: AuditLog, logger: Logger) => {
   let hasRebuilt = false
@@ -67,7 +67,7 @@ export const createContinuityCheck = (auditLog: AuditLog, logger: Logger) => {
       mismatch = await findMismatch(heads)
     }
     if (mismatch !== undefined) {
-      throw new CheckpointRefused('inconsistent', `${mismatch}; the store is a restored backup or was altered`)
+      throw new CheckpointRefused('inconsistent', `${mismatch}; the store is either a restored backup or has been altered`)
     }
     hasRebuilt = false
   }

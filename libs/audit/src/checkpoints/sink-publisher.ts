@@ -6,10 +6,10 @@ import type { CheckpointSink } from './sink.js'
 import { CheckpointRefused, type TreeHead } from './continuity.js'
 import type { CheckpointStream, SignedCheckpoint } from './checkpoint-stream.js'
 
-/** If the sink has missed more checkpoints than this, only the newest are published. */
+/** The maximum number of missed checkpoints to upload after an outage. Older checkpoints are skipped. */
 const maxBackfill = 500
 
-/** Publishes checkpoints to the sink, and tracks the newest checkpoint that the sink is known to have. */
+/** Publishes checkpoints to external storage (the sink), and tracks the newest checkpoint known to be stored there. */
 export const createSinkPublisher = (sink: CheckpointSink, checkpoints: CheckpointStream, origin: string, logger: Logger) => {
   let hasResponded = false
   let latest: TreeHead | undefined
@@ -18,7 +18,7 @@ export const createSinkPublisher = (sink: CheckpointSink, checkpoints: Checkpoin
   const recordFailure = (error: unknown): void => {
     const message = errorMessageOf(error)
     if (message !== failure) {
-      logger.warn({ err: error }, 'Could not use the checkpoint sink')
+      logger.warn({ err: error }, 'Could not read from or write to the checkpoint sink')
     }
     failure = message
   }

@@ -72,8 +72,9 @@ const timeoutMs = 10_000
 const maxNoteBytes = 64 * 1024
 
 /**
- * Writes with `PUT {url}/checkpoint-{size}.txt` and `PUT {url}/latest.txt`, and reads with `GET {url}/latest.txt`. A user name and
- * password in the URL are sent as Basic authentication. The URL's query string is sent with every request.
+ * Stores checkpoints on an HTTPS server. It writes them with `PUT {url}/checkpoint-{size}.txt` and `PUT {url}/latest.txt`, and reads them
+ * with `GET {url}/latest.txt`. A user name and password in the URL are sent as Basic authentication. The URL's query string is sent with
+ * every request.
  */
 const createHttpsSink = (sinkUrl: string): CheckpointSink => {
   const { username, password, host, pathname, search } = new URL(sinkUrl)

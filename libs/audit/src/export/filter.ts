@@ -19,7 +19,7 @@ type EventContent = Pick<RecordedEvent, 'stream' | 'type' | 'data' | 'metadata'>
 
 export const hasExportFilter = (filter: ExportFilter): boolean => Object.values(filter).some((value) => value !== undefined)
 
-/** Returns true if `roomId` is the only filter. Such an export must contain the room's revisions without gaps. */
+/** Returns true if `roomId` is the only filter. In that case, the export must contain the room's revisions without gaps. */
 export const isRoomOnlyFilter = ({ roomId, ...others }: ExportFilter): boolean => roomId !== undefined && !hasExportFilter(others)
 
 /** Tests an event against the filter. An event without `occurredAt` never matches a filter that has a time range. */
@@ -58,8 +58,8 @@ export const getFieldAtPath = (value: unknown, path: string): unknown =>
   path.split('.').reduce((inner, name) => (inner as Readonly<Record<string, unknown>> | null | undefined)?.[name], value)
 
 /**
- * Parses an erasure record (docs/reference/audit-format.md), or returns undefined for any other event. `remains` lists the base64 SHA-256
- * hash of each erased event's remaining content.
+ * Parses the record that documents an erasure (see docs/reference/audit-format.md). Returns undefined for any other event. In the result,
+ * `remains` has one base64 SHA-256 hash per erased event, computed from the content that was left after the erasure.
  */
 export const parseErasureRecord = ({ data, metadata }: Pick<EventContent, 'data' | 'metadata'>) => {
   const [erasureId, remains] = [getFieldAtPath(data, 'erasureId'), getFieldAtPath(metadata, 'remains')]
@@ -72,7 +72,7 @@ export const parseErasureRecord = ({ data, metadata }: Pick<EventContent, 'data'
  * tampering.
  */
 export const createExportSelector = (filter: ExportFilter) => {
-  /** Maps the ID of each erasure that affected a selected event to whether a record of that erasure has been selected too. */
+  /** For each erasure that affected a selected event, tracks whether the erasure's own record is also selected. */
   const hasRecordByErasureId = new Map<unknown, boolean>()
   const isRequiredErasureRecord = (event: EventContent): boolean => {
     const record = parseErasureRecord(event)

@@ -5,7 +5,7 @@ import type { ExportFilter } from './filter.js'
 
 // The line formats of an NDJSON export, as specified in docs/reference/export-format.md.
 
-/** The format versions that the verifier supports. Version 2 can contain erased events. A ledger without erasures writes version 1. */
+/** The format versions that the verifier supports. Exports use version 2 if the ledger has had an erasure, and version 1 otherwise. */
 export const supportedExportVersions: readonly number[] = [1, 2]
 
 /** The first line of an export. It describes the format version and the filter. */
@@ -15,11 +15,13 @@ export interface ExportHeader {
   readonly filter: ExportFilter
   /** The number of leaves in the tree at the time of the export. It equals the size of the export's checkpoint. */
   readonly size?: number
-  /** The ledger's origin, which is its name in checkpoints. */
+  /** The name that identifies this ledger in its checkpoints. */
   readonly origin?: string
-  /** True if the last line has a seal (a signature over the whole export). This makes it possible to detect a removed seal. */
+  /**
+   * True if the last line must contain a seal (a signature over the whole export). The verifier uses this flag to detect a removed seal.
+   */
   readonly sealed?: boolean
-  /** Describes any periods in which the room's changes were not reported. Only single-room exports have notes. */
+  /** Describes any periods in which the vendor did not report changes to the room. Only single-room exports have notes. */
   readonly notes?: readonly string[]
 }
 
@@ -43,7 +45,9 @@ export interface ExportFooter {
   readonly checkpoint: string
   /** The number of events before this line. */
   readonly events: number
-  /** The first four bytes of each leaf hash, concatenated and in base64. They are used only to locate an alteration, not as proof. */
+  /**
+   * The first four bytes of each leaf hash, concatenated and encoded in base64. They help locate an altered event, but are not a proof.
+   */
   readonly leaves?: string
   /** A signature over all preceding lines, in the signed note format. See `formatSealBody`. */
   readonly seal?: string
@@ -74,10 +78,10 @@ export const formatSealBody = (
 
 export const formatLeafDigestLine = (hints: Uint8Array): string => `leaves ${toBase64(sha256(hints))}\n`
 
-/** The length in bytes of a hint, which is a truncated leaf hash. The last line of an export lists one hint per event. */
+/** The length in bytes of a truncated leaf hash (a "hint"). The last line of an export lists one for each event. */
 const hintSize = 4
 
-/** Collects the truncated hash (hint) of each leaf. The list needs only four bytes of memory per event. */
+/** Collects the first four bytes of each leaf hash, so memory use is only four bytes per event. */
 export const createLeafHashPrefixList = () => {
   let buffer = new Uint8Array(1024 * hintSize)
   let length = 0

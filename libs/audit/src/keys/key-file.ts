@@ -85,7 +85,7 @@ export const rotateKeyFile = async ({ file, origin, at, removeOld }: RotationReq
   if (oldPrivateFile !== undefined) {
     await replaceFileAtomically(oldPrivateFile, toPem(oldKey.privateKey))
   }
-  // Keep the statements from earlier rotations, because their keys may not have been adopted yet.
+  // Keep the statements from earlier rotations, because the ledger may not have registered those keys yet.
   const earlierStatements = existsSync(rotationFile) ? readFileSync(rotationFile, 'utf8') : ''
   const statement = signRotationStatement({ origin, from: from.vkey, to: to.vkey, at }, { name: origin, privateKey: oldKey.privateKey })
   await replaceFileAtomically(rotationFile, earlierStatements + statement)

@@ -63,16 +63,19 @@ export const adoptKey = async ({ store, verifier, statements, now }: AdoptKeyOpt
     }
     const { vkey } = next.verifier
     const data = { vkey, statement: next.statement ?? null }
-    // A conflict needs no handling here. The next iteration reads the adopted key, whichever instance wrote it.
+    // Write conflicts can be ignored here. The next iteration reads the stored key, regardless of which instance wrote it.
     await appendAuditRecord(store, keyStream, keys.length, { type: 'AuditKeyAdopted', data, recordedAt: now(), identity: vkey })
   }
-  throw new Error(`Could not adopt the signing key: the ${keyStream} stream kept changing during ${maxAttempts} attempts`)
+  throw new Error(`Could not register the signing key: all ${maxAttempts} attempts conflicted with other writes to the ${keyStream} stream`)
 }
 
 /** Matches the start of each statement in a rotation file. */
 const statementStart = /^(?=room-ledger key rotation v1$)/m
 
-/** Returns the key after `current` in the chain of rotations that leads to `target`, or undefined if there is no such chain. */
+/**
+ * Follows the chain of key rotations from `current` toward `target`, and returns the next key. Returns undefined if no chain connects the
+ * two keys.
+ */
 const findNextKeyInChain = (current: NoteVerifier, target: NoteVerifier, statements: string): TrustedKey | undefined => {
   let key = collectTrustedKeys(current, statements.split(statementStart)).find(({ verifier }) => verifier.vkey === target.vkey)
   while (key?.by?.by) {

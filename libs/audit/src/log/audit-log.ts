@@ -4,7 +4,7 @@ import { computeRoot, getStoredNodeIndex } from '../merkle/tree.js'
 import { auditTables, createStoredTreeWriter, createStoredTreeReader } from './stored-tree.js'
 
 export interface AuditLogOptions extends ProjectorOptions {
-  /** The streams whose events become leaves. A name that ends in `-` is a prefix. */
+  /** The streams whose events are added to the Merkle tree. A name that ends in `-` is treated as a prefix. */
   readonly streams: readonly string[]
 }
 

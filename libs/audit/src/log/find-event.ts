@@ -21,7 +21,8 @@ export const findEventById = async ({ store, log, checkpoints }: FindEventDeps, 
     return undefined
   }
   const isBeforeTarget = ({ id }: RecordedEvent): boolean => (log.indexOf(id) ?? Infinity) < index
-  // An event recorded during signing appears before the checkpoint in the log. If the scan misses it, retry from an earlier checkpoint.
+  // An event that was recorded while a checkpoint was being signed precedes that checkpoint in the log, so the scan can miss it. In that
+  // case, retry from an earlier checkpoint.
   for (let revision = (await checkpoints.atMost(index))?.revision ?? -1, step = 1; ; revision -= step, step *= 2) {
     const after = revision < 0 ? -1n : await checkpoints.positionOf(revision)
     for await (const event of store.readAll({ after, prefixes: log.streams })) {

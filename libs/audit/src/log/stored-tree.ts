@@ -18,7 +18,9 @@ export const auditTables: ReadModelSchema = {
 /** Each row stores a 4 KiB chunk of hashes, so that a proof reads few rows and an append writes little data. */
 const nodesPerRow = 128
 
-/** Reads the tree from its SQLite file. Nodes never change, so a size that was read earlier stays valid as the tree grows. */
+/**
+ * Reads the Merkle tree from its SQLite file. Stored nodes never change, so the tree can still be read at an earlier size after it grows.
+ */
 export const createStoredTreeReader = (db: DatabaseSync) => {
   const findSize = db.prepare('SELECT size FROM tree')
   const findRow = db.prepare('SELECT hashes FROM nodes WHERE chunk = ?')
@@ -115,7 +117,7 @@ export const createStoredTreeWriter = (db: DatabaseSync, streams: readonly strin
   }
   return {
     writeBatch: appendEvents,
-    /** Updates the IDs of rewritten events. Their leaves do not change. */
+    /** Updates the IDs of events that an erasure has rewritten. Their leaf hashes do not change. */
     rewrite: ({ ids }: RewriteSummary): void =>
       inTransaction(db, () => {
         for (const [oldId, newId] of ids) {

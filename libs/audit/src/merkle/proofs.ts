@@ -94,7 +94,10 @@ export const verifyConsistencyProof = ({ from, to, fromRoot, toRoot, proof }: Co
   if (from === 0) {
     return proof.length === 0 && areBytesEqual(fromRoot, emptyRoot) && (to > 0 || areBytesEqual(toRoot, emptyRoot))
   }
-  /** Computes a subtree's earlier and later root. `isLeftmost` is true if the subtree starts at the first leaf of the whole tree. */
+  /**
+   * Computes a subtree's root hash in both the earlier and the later tree. `isLeftmost` is true if the subtree starts at the first leaf of
+   * the whole tree.
+   */
   const computeSubtreeRoots = (from: number, to: number, depth: number, isLeftmost: boolean): readonly [Bytes, Bytes] | undefined => {
     if (from === to) {
       const shared = isLeftmost ? fromRoot : proof[0]

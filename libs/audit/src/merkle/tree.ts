@@ -15,8 +15,8 @@ export const hashLeaf = (leaf: string | Uint8Array): Bytes => sha256(typeof leaf
 export const hashNode = (left: Uint8Array, right: Uint8Array): Bytes => sha256(joinBytes([nodePrefix, left, right]))
 
 /**
- * Reads the 32-byte hash of a stored node. Nodes are stored in the order in which they become final: each leaf, followed by the parents
- * that it completes, from the bottom up. The tree is therefore an append-only list.
+ * Reads the 32-byte hash of a stored node. Each leaf is stored first, followed by the root of every subtree that the leaf fills, from the
+ * bottom up. In this order, the tree is an append-only list.
  */
 export type MerkleNodeReader = (storedIndex: number) => Bytes
 
@@ -34,7 +34,10 @@ export const getStoredNodeIndex = (level: number, n: number): number => countSto
 export const computeRoot = (size: number, readNode: MerkleNodeReader): Bytes =>
   size === 0 ? emptyRoot : computeRangeRoot(0, size, readNode)
 
-/** Computes the root of the leaves in [start, end). `start` must be a multiple of the range's size, rounded up to a power of two. */
+/**
+ * Computes the root hash of the leaves in [start, end). `start` must be a multiple of the smallest power of two that is at least `end -
+ * start`.
+ */
 export const computeRangeRoot = (start: number, end: number, readNode: MerkleNodeReader): Bytes => {
   const size = end - start
   const split = getSplitPoint(size)
@@ -63,7 +66,7 @@ export const createIncrementalTree = (size = 0, readNode?: MerkleNodeReader) => 
   const peaks = getPeakIndexes(size).map((index) => readNode!(index))
   return {
     size: (): number => size,
-    /** Returns the nodes that this leaf completes, in storage order: the leaf, then each parent. */
+    /** Appends a leaf and returns the new nodes in storage order: the leaf, followed by the root of each subtree that it fills. */
     append: (leafHash: Bytes): readonly Bytes[] => {
       const nodes = [leafHash]
       for (let rest = size; rest % 2 === 1; rest = (rest - 1) / 2) {
@@ -77,7 +80,10 @@ export const createIncrementalTree = (size = 0, readNode?: MerkleNodeReader) => 
   }
 }
 
-/** Returns the stored indexes of a tree's peaks, largest subtree first. There is one peak for each 1 bit in the size. */
+/**
+ * Returns the storage indexes of the roots of the complete subtrees ("peaks"), largest first. There is one peak for each set bit in
+ * `size`.
+ */
 const getPeakIndexes = (size: number): number[] => {
   const indexes: number[] = []
   for (let level = 0, rest = size; rest > 0; level += 1, rest = Math.floor(rest / 2)) {

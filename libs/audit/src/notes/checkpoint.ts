@@ -4,7 +4,7 @@ import { hashSize } from '../merkle/tree.js'
 import { verifyNote } from './note.js'
 import type { NoteVerifier } from './verifier.js'
 
-/** The state of the log at one point: its number of leaves and their root hash. */
+/** A snapshot of the log's Merkle tree: the number of leaves and the root hash. */
 export interface Checkpoint {
   /** The name of the log, as a URL without a scheme. */
   readonly origin: string

@@ -46,7 +46,8 @@ export const parseRotation = (body: string): { rotation: KeyRotation; to: NoteVe
 }
 
 /**
- * A trusted key. `statement` is the rotation statement that authorized it, and `by` is the key that signed it. The first key has neither.
+ * A trusted key. `statement` is the rotation statement that authorized the key, and `by` is the key that signed that statement. Both
+ * fields are omitted for the first key.
  */
 export interface TrustedKey {
   readonly verifier: NoteVerifier

@@ -1,7 +1,7 @@
 import { areBytesEqual, encodeUtf8, joinBytes, importPublicKey, exportRawPublicKey, sha256, toBase64, type PublicKey } from '#audit/crypto'
 import { decodeStrictBase64 } from '../base64.js'
 
-/** A named public key for verifying the signatures on notes. */
+/** A named public key for verifying signed notes (the C2SP text format that checkpoints use). */
 export interface NoteVerifier {
   readonly name: string
   /** The first 4 bytes of SHA-256(name ‖ newline ‖ 0x01 ‖ public key), as 8 hex digits. */

@@ -64,7 +64,7 @@ describe('a signed, filtered export that was tampered with', () => {
     ['an event is duplicated', ({ rows }) => void rows.splice(3, 0, rows[3]!)],
     ['the seal is empty', ({ end }) => void Object.assign(end, { seal: '' })],
     ['the seal is replaced with the checkpoint', ({ end }) => void Object.assign(end, { seal: end.checkpoint })],
-  ])('fails verification, even with allowUnsealed, if %s', async (_, change) => {
+  ])('fails verification if %s, even when unsigned exports are allowed', async (_, change) => {
     for (const allowUnsealed of [false, true]) {
       expect((await ledger.verify(alter(room, change), { allowUnsealed })).ok).toBe(false)
     }
@@ -85,7 +85,7 @@ describe('a signed, filtered export that was tampered with', () => {
     }
   })
 
-  it('passes with a warning when allowUnsealed is set, even if the newest events were removed', async () => {
+  it('passes with a warning when unsigned exports are allowed, even if the newest events were removed', async () => {
     const bare = alter(room, (parts) => (parts.rows.splice(5), tidy(parts)))
     const { ok, events, notes } = await ledger.verify(bare, { allowUnsealed: true })
     expect([ok, events, notes[0]]).toEqual([true, 5, { code: 'unsealed-filtered' }])
@@ -105,7 +105,7 @@ describe('export detection', () => {
     '[]',
     '\n',
     'ledger.example/1\n30\nAAAA\n\n— ledger.example/1 AAAA\n',
-  ])('does not treat %j as an altered export', async (text) => {
+  ])('reports that the input %j is not an export', async (text) => {
     expect(await ledger.verify(text)).toMatchObject({ ok: false, isExport: false })
   })
   it('recognizes a fragment of an export file', async () => {

@@ -9,7 +9,7 @@ const csvOf = async (data: object, bom = false): Promise<string> => {
 }
 
 describe('a CSV export', () => {
-  it('keeps numeric IDs as text in spreadsheets, and writes real numbers as numbers', async () => {
+  it('formats numeric IDs so that spreadsheets treat them as text, but leaves other numbers unchanged', async () => {
     const [head, row] = (await csvOf({ owner: '0042' })).split('\r\n').map((line) => line.split(','))
     expect([row![head!.indexOf('owner')], row![head!.indexOf('index')]]).toEqual(['"=""0042"""', '0'])
   })

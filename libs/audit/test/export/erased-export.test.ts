@@ -65,14 +65,14 @@ describe('an export of a ledger with erased events', () => {
     ['account', { account: 'erased:1' }],
     ['time', { to: '2024-01-01T00:00:00.000Z' }],
     ['room and type', { roomId: 'r1', types: ['OwnerChanged'] }],
-  ])('includes the required erasure records when filtered by %s', async (_, filter) => {
+  ])('includes the records that document the erasure when filtered by %s', async (_, filter) => {
     const text = await ledger.export(filter)
     expect(typesIn(text)).toContain('SubjectErased')
     expect(await ledger.verify(text)).toMatchObject({ ok: true, findings: [] })
     expect((await readVerdictLines(ledger, filter)).join()).toMatch(/\d+ events were erased on 2026-03-01/)
   })
 
-  it('omits the erasure records if the filter matches no erased event', async () => {
+  it('omits the records that document the erasure if no erased event matches the filter', async () => {
     const filter = { account: 'account-4' }
     expect(typesIn(await ledger.export(filter))).not.toContain('SubjectErased')
     expect((await readVerdictLines(ledger, filter)).join()).not.toMatch('erased')
@@ -88,7 +88,7 @@ describe('an export of a ledger with erased events', () => {
     expect((await readVerdictLines(createFakeLedger(again, signer), narrow))[0]).toMatch(/^Verified/)
   })
 
-  it('reports separate erasure counts for the ten most recent days with erasures', async () => {
+  it('reports daily counts of erased events for only the ten most recent erasure dates', async () => {
     let many: readonly RecordedEvent[] = buildEvents(36)
     for (let n = 1; n <= 12; n += 1) {
       many = withErasure(
@@ -106,7 +106,7 @@ describe('an export of a ledger with erased events', () => {
     ])
   })
 
-  it('reports the line of a redacted event that has no erasure record', async () => {
+  it('reports the line number of a redacted event if no erasure was recorded for it', async () => {
     const forged = createFakeLedger(events.with(3, redactEvent(events[3]!, buildNumberedEvent(-1, '', 0).id)), signer)
     for (const filter of [{}, { roomId: 'r0' }, { types: ['OwnerChanged'] }]) {
       const { findings } = await forged.verify(await forged.export(filter))
@@ -117,7 +117,7 @@ describe('an export of a ledger with erased events', () => {
     }
   })
 
-  it('fails if its events were erased after its checkpoint', async () => {
+  it('fails if the events were erased after the checkpoint was signed', async () => {
     for (const filter of [{}, { roomId: 'r1' }, { types: ['OwnerChanged'] }]) {
       await expect(ledger.export(filter, { size: before.length })).rejects.toThrow(ErasedAfterCheckpoint)
     }
@@ -147,7 +147,7 @@ describe('an export of a ledger with erased events', () => {
     }
   })
 
-  it('matches thousands of erased events to their erasure records, and lists unmatched lines in order', () => {
+  it('lists the erased events that lack an erasure record in line order, even among thousands of events', () => {
     const lines = createErasedEventIndex()
     const hashes = Array.from({ length: 5_000 }, (_, n) => hash('sha256', String(n), 'buffer'))
     for (const [n, hash] of hashes.entries()) {
@@ -175,6 +175,8 @@ describe('an export of a ledger with erased events', () => {
     const request = { filter: { types: ['OwnerChanged'] }, checkpoint: { size: events.length, origin, note: '' } }
     const lines = (await Array.fromAsync(writeCsv(ledger, request))).join('').trimEnd().split('\r\n')
     expect(lines).toHaveLength(1 + before.length)
-    expect(lines.filter((line) => line.includes(`Erased by the erasure ${buildNumberedEvent(-1, '', 0).id}.`))).toHaveLength(12)
+    expect(lines.filter((line) => line.includes(`Personal data was removed by erasure ${buildNumberedEvent(-1, '', 0).id}.`))).toHaveLength(
+      12,
+    )
   })
 })

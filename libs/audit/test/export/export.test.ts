@@ -119,7 +119,7 @@ describe('an export', () => {
     expect(lines.join('')).toBe(await ledger.export({}, { sealed: false }))
   })
 
-  it('can be resumed after an event, producing the rest of the same file', async () => {
+  it('returns the rest of the same file when it is resumed after a given event', async () => {
     const ledger = createFakeLedger(buildEvents(12))
     for (const filter of [{}, { roomId: 'r2' }]) {
       const whole = await ledger.export(filter)

@@ -145,7 +145,7 @@ const erasures: Readonly<Record<string, (row: ExportRow, n: number) => string | 
   },
 }
 
-describe('verification of an unsigned export that has erased events and no leaf hash list', () => {
+describe('verifying an unsigned export with erased events and no leaf hashes in its footer', () => {
   const bare = filters.map(async (filter) => {
     const [head, ...rows] = (await erased.export(filter, { sealed: false })).trimEnd().split('\n')
     const { checkpoint, events } = JSON.parse(rows.pop()!) as ExportFooter
@@ -168,7 +168,7 @@ describe('verification of an unsigned export that has erased events and no leaf 
     )
   })
 
-  it('identifies the erased events whose erasure record was removed', async () => {
+  it('identifies the affected events if the record of their erasure was removed from the file', async () => {
     for (const text of bare) {
       const { head, rows, end } = await text
       expect(await verify([head, ...rows, end(0)])).toMatchObject({ ok: true })

@@ -59,7 +59,7 @@ describe('export verification', () => {
     ])
   })
 
-  it('detects an altered event even if the list of leaf hashes was updated to match', async () => {
+  it("detects an altered event even if the footer's leaf hashes were updated to match", async () => {
     const event = buildNumberedEvent(5, 'room-r2', 1, { data: { to: 'mallory' } })
     const text = alterEnd(
       alter(whole, (lines) => void (lines[7] = formatExportRow(toMerkleLeaf(event)))),
@@ -75,7 +75,7 @@ describe('export verification', () => {
     ])
   })
 
-  it('reports the position and missing revision of a removed line', async () => {
+  it('reports where an event was removed and which stream revision is missing', async () => {
     const findings = (await ledger.verify(alter(whole, (lines) => void lines.splice(9, 1)))).findings
     expect(findings).toMatchObject([
       { kind: 'removed', line: 9, message: 'An event was removed before line 9 (event 8 of the export).' },
@@ -96,7 +96,7 @@ describe('export verification', () => {
     expect(await getFindings(text)).toContainEqual(['moved', 5])
   })
 
-  it('detects alterations in an unsigned export that has no list of leaf hashes', async () => {
+  it('detects alterations in an unsigned export whose footer has no leaf hashes', async () => {
     const bare = alter(await ledger.export({}, { sealed: false }), (lines) => {
       const { checkpoint, events } = JSON.parse(lines.at(-1)!)
       lines[lines.length - 1] = JSON.stringify({ checkpoint, events })
@@ -175,7 +175,7 @@ describe('export verification', () => {
     expect(await getFindings(resigned)).toEqual([['key', 32]])
   })
 
-  it("uses the export's origin as the name of a PEM key", async () => {
+  it('accepts a PEM key for any ledger unless a different ledger name is specified', async () => {
     const pem = createPublicKey(ledger.signer.privateKey).export({ type: 'spki', format: 'pem' }) as string
     const trustIn = (name?: string) => {
       const read = createTrustedKeyLookup(pem, [], name)
@@ -190,7 +190,7 @@ describe('export verification', () => {
     expect(createTrustedKeyLookup('-----BEGIN nonsense').ok).toBe(false)
   })
 
-  it('trusts a new key if a trusted old key signed its rotation statement', async () => {
+  it('trusts a new key if the key rotation was signed with a trusted key', async () => {
     const keys = [createSigner(generateKey()), createSigner(generateKey()), ledger.signer]
     const at = '2026-01-01T00:00:00.000Z'
     const statements = [1, 0].map((n) =>
@@ -218,7 +218,7 @@ describe('export verification', () => {
     expect(await getFindings(whole, { old: createFakeLedger(buildEvents(30)).checkpoint(4) })).toEqual([['key', undefined]])
   })
 
-  it('explains what a filtered export does not prove', async () => {
+  it('notes that a filtered export cannot be proven complete', async () => {
     const { notes } = await ledger.verify(room, { old: ledger.checkpoint(4) })
     expect(notes.map((note) => formatVerifierMessage(note)).join('\n')).toMatch(
       /no proof that all matching events are included[^]*from 0 to 9 without gaps[^]*sealed[^]*cannot prove/,

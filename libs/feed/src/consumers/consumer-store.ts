@@ -12,7 +12,7 @@ import {
 /** The names of the streams for one kind of consumer, such as webhooks. Consumers of different kinds may have the same name. */
 interface ConsumerStreams {
   readonly registry: string
-  /** Each consumer's progress stream is named with this prefix plus the consumer's name. Its last event holds the current progress. */
+  /** The name prefix of the progress streams. Each consumer has its own stream, whose last event contains the current progress. */
   readonly progress: string
 }
 const feedStreams: ConsumerStreams = { registry: 'feedConsumers', progress: 'feedConsumer-' }
@@ -37,11 +37,12 @@ interface Progress<Location = string> {
 }
 
 /**
- * Why a consumer's cursor could not be moved. `unknown` means that no consumer has this name. Cursor errors refer to its stored cursors.
+ * The reason why a consumer's cursor could not be moved. `unknown` means that no consumer has this name. The cursor lookup errors mean
+ * that one of the consumer's stored cursors could not be resolved.
  */
 type MoveProblem = 'unknown' | 'backwards' | 'beyond-delivery' | Extract<LocateCursorResult, { ok: false }>['problem']
 export type ConsumerProgressResult = ({ readonly ok: true } & Progress) | { readonly ok: false; readonly problem: MoveProblem }
-/** The consumer's new progress, the reason why it cannot move, or undefined if nothing changes. */
+/** The result of deciding on a cursor update: the new progress, the reason for rejecting the update, or undefined if nothing changes. */
 type MoveDecision = Progress | MoveProblem | undefined
 
 export interface ConsumerRecord {
@@ -61,7 +62,7 @@ const maxAttempts = 20
 export const createConsumerStore = ({ store, locate, now, streams = feedStreams }: ConsumerStoreOptions) => {
   const registry = new AggregateStore<ConsumerRegistry>({ store, initialState: () => new Map(), evolve: evolveConsumerRegistry })
   const mutex = new KeyedMutex()
-  /** Consumer events are bookkeeping, so audit proofs do not cover them. */
+  /** Creates an event for internal bookkeeping. These events are not part of the audit log's Merkle tree. */
   const createEvent = (type: string, data: JsonObject) => createNonRoomEvent(type, data, now())
   const readNewestEvents = (name: string, limit: number) =>
     Array.fromAsync(store.readStream(streams.progress + name, { direction: 'backwards', limit }))
@@ -115,7 +116,9 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
           return { ok: true, ...next }
         }
       }
-      throw new ConcurrencyExhausted(`Could not move consumer ${name}: all ${maxAttempts} attempts conflicted with other writers`)
+      throw new ConcurrencyExhausted(
+        `Could not update the cursor of consumer ${name}: all ${maxAttempts} attempts conflicted with other writers`,
+      )
     })
 
   /** Like `move`, but first resolves the consumer's cursors to log positions. */
@@ -151,7 +154,7 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
     saveProgress,
     /**
      * Registers a consumer. An existing consumer with the same name is left unchanged.
-     * @param request Its `types` may be in any order. Its `cursor` is the cursor that `from` currently resolves to.
+     * @param request `request.types` may be in any order. `request.cursor` must be the cursor that `request.from` currently resolves to.
      * @throws StoreUnavailable
      */
     register: async (request: RegistrationRequest) => {

@@ -7,7 +7,7 @@ export const maxConsumers = 1_000
 /** The maximum number of consumers per credential. It prevents one credential from using up the global limit. */
 export const maxConsumersPerOwner = 100
 
-/** A registered consumer. It is independent of any removed consumer that had the same name. */
+/** A registered consumer. It inherits nothing from a deleted consumer that had the same name. */
 export interface ConsumerRegistration {
   /** The ID of the registration event. It distinguishes this consumer from earlier consumers with the same name. */
   readonly id: string
@@ -16,7 +16,7 @@ export interface ConsumerRegistration {
   readonly from: string
   /** The cursor that `from` resolved to at registration, or `start`. */
   readonly cursor: string
-  /** Short event type names, sorted and without duplicates. Undefined means all types. */
+  /** The event types to receive, without the `room-ledger.` prefix, sorted and deduplicated. Undefined means all types. */
   readonly types: readonly string[] | undefined
   readonly createdAt: string
   /** The credential that registered the consumer. */
@@ -29,7 +29,7 @@ export interface ConsumerRegistration {
 
 export type ConsumerRegistry = ReadonlyMap<string, ConsumerRegistration>
 
-/** A registration that has not been recorded yet. The recorded event supplies `id` and `createdAt`. */
+/** A request to register a consumer. `id` and `createdAt` are assigned when the registration is stored. */
 export type RegistrationRequest = Omit<ConsumerRegistration, 'id' | 'createdAt'>
 
 export const evolveConsumerRegistry = (registry: ConsumerRegistry, events: readonly RecordedEvent[]): ConsumerRegistry => {
@@ -50,7 +50,9 @@ export const evolveConsumerRegistry = (registry: ConsumerRegistry, events: reado
   return next
 }
 
-/** Returns a key for the credential that registered a consumer. The person on whose behalf the credential was used is ignored. */
+/**
+ * Returns a key that identifies the credential that registered a consumer. The key is the same no matter which person used the credential.
+ */
 export const getConsumerOwner = ({ createdBy }: Pick<ConsumerRegistration, 'createdBy'>): string => {
   const { kind, id } = (createdBy ?? {}) as { readonly kind?: Json; readonly id?: Json }
   return JSON.stringify([kind, id])

@@ -29,8 +29,8 @@ interface Target {
 }
 
 /**
- * Relays before-hooks (callbacks in which the vendor asks for approval of an action) to every forwarding target. It never retries, because
- * the target may already have charged the user.
+ * Relays the vendor's approval requests ("before-hooks") to every forwarding target. It never retries, because a target may charge the
+ * user when it approves an action, such as sending a gift.
  */
 export class BeforeHookRelay {
   private readonly targets: readonly Target[]
@@ -40,7 +40,7 @@ export class BeforeHookRelay {
     urls: readonly string[],
     private readonly onAttempt?: (target: string, result: ForwardResult) => void,
   ) {
-    // Each target gets a dedicated connection pool, so that a hanging target or a backlog of other callbacks cannot delay a hook.
+    // Each target gets its own connection pool, so that an unresponsive target or other queued callbacks cannot delay an approval request.
     this.targets = [...new Set(urls)].map((url) => ({
       url,
       name: getForwardTargetName(url),

@@ -5,7 +5,7 @@ import { isSuccessResponse, type PostResult } from './delivery-client.js'
 /** The start time of each attempt, relative to the first. An attempt times out when the next one is due. */
 const attemptOffsetsMs = [0, 3_000, 6_500]
 const totalTimeoutMs = 10_000
-/** Limits the pending callbacks, so that a target that is down cannot exhaust memory. */
+/** The memory limit for pending callbacks. It prevents an unavailable target from exhausting memory. */
 const maxPendingBytes = 16 * 1024 * 1024
 /** The estimated memory that a pending callback uses in addition to its body. */
 const overheadBytes = 4 * 1024
@@ -14,7 +14,8 @@ const overheadBytes = 4 * 1024
 export type ForwardResult = 'taken' | 'failed' | 'lost'
 
 /**
- * Forwards callbacks that the ledger does not store to one target. A callback is dropped after three attempts or ten seconds.
+ * Forwards callbacks to one target on a best-effort basis. It is used for the callbacks that the ledger does not store. A callback is
+ * dropped after three attempts or ten seconds.
  * @param shutdownSignal After this signal aborts, callbacks are no longer retried.
  */
 export const createBestEffortForwarder = (

@@ -18,7 +18,7 @@ import { getForwardTargetName, appendQueryString } from './forward-target.js'
 import { SharedPause } from './shared-pause.js'
 import { skipDelivery, type SkipFailureReason } from './skip.js'
 
-/** The streams that store the progress of the targets in LIVE_CALLBACK_FORWARD_URL. */
+/** The event streams that store the delivery progress of each URL in LIVE_CALLBACK_FORWARD_URL. */
 export const forwardStreams = { registry: 'forwards', progress: 'forward-' }
 
 interface CallbackForwarderOptions extends CallbackSourceDeps {
@@ -32,7 +32,9 @@ interface CallbackForwarderOptions extends CallbackSourceDeps {
 
 const retryDelays = { first: 1_000, max: 60_000 }
 
-/** Forwards vendor callbacks to other backends, typically those that received the callbacks before the ledger was installed. */
+/**
+ * Forwards vendor callbacks to other backends. Typically, these backends received the callbacks directly before the ledger was installed.
+ */
 export const createCallbackForwarder = ({ urls, consumers, instanceId, logger, onAttempt, ...sourceDeps }: CallbackForwarderOptions) => {
   const { store, prefixes } = sourceDeps
   const shutdown = new AbortController()
@@ -118,7 +120,7 @@ export const createCallbackForwarder = ({ urls, consumers, instanceId, logger, o
         } else {
           logger.warn(
             { target: name },
-            `Too many forwarding targets have been registered, so ${name} receives only the callbacks that are not recorded`,
+            `Too many forwarding targets are registered. Callbacks that the ledger stores will not be forwarded to ${name}`,
           )
         }
       }
@@ -130,8 +132,8 @@ export const createCallbackForwarder = ({ urls, consumers, instanceId, logger, o
       }
     },
     /**
-     * Pauses forwarding while the task runs. Each target's progress is reloaded afterward, because the task may have renamed rooms. If
-     * calls overlap, forwarding resumes when the last task finishes.
+     * Pauses forwarding while the task runs. Each target's progress is reloaded afterward, because a task such as an erasure can change
+     * room IDs. If calls overlap, forwarding resumes when the last task finishes.
      */
     pauseDuring: (task: () => Promise<void>): Promise<void> => pause.run(task),
     /** Forwards a callback that the ledger does not store. Does not wait for the result. */
@@ -168,8 +170,8 @@ export const createCallbackForwarder = ({ urls, consumers, instanceId, logger, o
           /** The next callback to forward, or null if there is none. The streams in `waiting` are retried separately. */
           next: await findNextCallback(state.place),
           /**
-           * The streams whose next callback keeps failing, starting with the oldest failure. Each stream holds the callbacks of one room
-           * or one callback command. Other streams are not affected.
+           * The streams whose next callback keeps failing, oldest failure first. A stream contains the callbacks for one room or for one
+           * callback type. A failing stream does not delay the others.
            */
           waiting,
           lastAnswers: attempts

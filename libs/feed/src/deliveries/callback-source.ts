@@ -8,7 +8,10 @@ export interface ForwardedCallback extends Pick<CallbackRequest, 'query' | 'head
   readonly body: string | Uint8Array
 }
 
-/** The cursor includes the recording time as a fallback, because erasure and retention move a room's events to a different stream. */
+/**
+ * Builds the cursor for a stored callback. The cursor includes the recording time as a fallback, because an erasure or the retention
+ * policy can move a room's events to a different stream.
+ */
 export const toCallbackCursor = ({ stream, revision, metadata }: Pick<RecordedEvent, 'stream' | 'revision' | 'metadata'>): string =>
   `${Date.parse(String(metadata['recordedAt']))}.${revision}@${stream}`
 
@@ -31,7 +34,7 @@ export interface CallbackSourceDeps {
   readonly store: EventStore
   /** The prefixes of the streams that contain callbacks. */
   readonly prefixes: readonly string[]
-  /** Finds a log position before all events recorded at or after an RFC 3339 time. */
+  /** Returns a log position from which a read includes every event recorded at or after the given RFC 3339 time. */
   readonly since: (time: string) => Promise<{ readonly position: bigint }>
 }
 
@@ -71,7 +74,7 @@ export const createCallbackSource = (deps: CallbackSourceDeps): DeliverySource<F
     }
     return position
   }
-  /** Returns the revision of the first event after the cursor in the stream named by `lane`. */
+  /** Returns the revision of the first event after the cursor. `lane` is the name of the stream to search. */
   const findNextRevision = async (lane: string, after: string): Promise<number> => {
     const { stream, revision } = parseCursor(after) ?? {}
     if (stream === lane) {
@@ -122,13 +125,14 @@ export const createCallbackSource = (deps: CallbackSourceDeps): DeliverySource<F
   }
 }
 
-/** Returns one item, or an empty array if the event has no callback to forward. */
+/** Converts an event to an array with one delivery item, or to an empty array if the event has no callback to forward. */
 const toItems = (event: RecordedEvent): readonly DeliveryItem<ForwardedCallback>[] => {
   const { request, body, command } = (event.metadata['callback'] ?? {}) as Partial<CallbackEvidence>
   if (!request || body === undefined || command === undefined) {
     return []
   }
-  // Earlier releases also stored before-hooks (approval requests). Never resend them, because a user could be charged twice for a gift.
+  // The log may contain approval requests (before-hooks) stored by earlier releases. Never resend them, because the target could charge a
+  // user twice for the same gift.
   if (isBeforeHook(command, body)) {
     return []
   }

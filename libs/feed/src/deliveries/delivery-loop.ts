@@ -45,15 +45,18 @@ interface DeliveryOptions<Payload> extends Omit<PusherOptions<Payload>, 'saveSta
   readonly send: (items: readonly DeliveryItem<Payload>[]) => Promise<PostResult>
   /** Returns the ID that identifies an item in the stored attempts. */
   readonly idOf: (item: DeliveryItem<Payload>) => string
-  /** How many of the most recent attempts to store with each write of the state. */
+  /** The maximum number of recent delivery attempts to include each time the delivery state is saved. */
   readonly maxStoredAttempts: number
   readonly onAttempt: (isSuccess: boolean) => void
   readonly logger: Logger
 }
 
-/** How often to check whether any instance has changed the consumer. */
+/** How often to poll the store for changes that other instances have made to the consumer. */
 const pollIntervalMs = 1_000
-/** Another instance takes over if deliveries are due but no state is saved for this long. A healthy instance saves every two seconds. */
+/**
+ * The failover timeout. If deliveries are pending and the active instance saves no state for this long, another instance takes over. A
+ * healthy instance saves its state every two seconds.
+ */
 const takeoverTimeoutMs = 6_000
 
 /** The delivery state as it is stored, including the attempts made since the previous write. */
@@ -72,7 +75,9 @@ const saveDeliveryState = (
   revision: number,
 ) => consumers.saveProgress(registration, { acked: place, delivered: place, standing: state as unknown as JsonObject }, revision)
 
-/** How many times to try an update that conflicts with the delivering instance's own writes. */
+/**
+ * The maximum number of attempts to update the delivery state. An attempt can conflict with a write by the instance that is delivering.
+ */
 const maxUpdateAttempts = 20
 
 /**
@@ -109,7 +114,7 @@ export const updateDeliveryState = async <Reason extends string = never>(
 export const runDeliveryLoop = async <Payload>(signal: AbortSignal, options: DeliveryOptions<Payload>): Promise<void> => {
   const { consumers, registration, instanceId, source, idOf, maxStoredAttempts, onAttempt, logger } = options
   const backoff = new Backoff({ initialMs: 250, maxMs: 10_000 })
-  /** The attempts made since the last write. They are stored with the next write of the state. */
+  /** The delivery attempts that have not been saved yet. They are included the next time the delivery state is saved. */
   let attempts: DeliveryAttempt[] = []
 
   const send = async (items: readonly DeliveryItem<Payload>[]): Promise<DeliveryOutcome> => {
@@ -135,8 +140,9 @@ export const runDeliveryLoop = async <Payload>(signal: AbortSignal, options: Del
     return (await source.read({ after: state.place, limit: 1, waitMs: 0, signal })).items.length > 0
   }
   /**
-   * Waits until no other instance owns the deliveries, or until the owner stops saving its state while deliveries are due. This approach
-   * does not compare clocks between instances, and an idle owner does not have to write heartbeats.
+   * Waits until this instance may take over a consumer's deliveries. That is the case when no other instance owns them, or when the owner
+   * has stopped saving its state although deliveries are pending. This approach does not compare clocks between instances, and an idle
+   * owner does not have to write heartbeats.
    * @returns The consumer, or undefined if it no longer exists or the signal has aborted.
    */
   const waitForOwnership = async (): Promise<ConsumerRecord | undefined> => {

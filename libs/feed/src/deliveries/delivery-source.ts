@@ -1,5 +1,5 @@
 export interface DeliveryItem<Payload> {
-  /** The stream that the item belongs to, such as a room's stream. Items in the same lane are delivered in order. */
+  /** The name of the stream that the item belongs to, such as a room's stream. Items from the same stream are delivered in order. */
   readonly lane: string
   /** The item's position in its stream. Later items have higher revisions. */
   readonly revision: number

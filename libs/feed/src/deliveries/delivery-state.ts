@@ -11,8 +11,9 @@ export interface FailureStreak {
 }
 
 /**
- * A lane is the ordered delivery queue of one stream. A lane is waiting when it has fallen behind, usually after a failed delivery. The
- * main cursor moves on without it, and the skipped items form the lane's backlog, which is read again later.
+ * The retry state of a stream whose deliveries have fallen behind, usually after a failure. Each stream has its own ordered delivery
+ * queue, called a lane. The target's overall cursor continues past the lane's undelivered items. Those items form the lane's backlog, and
+ * are read again later.
  */
 export interface WaitingDeliveryLane extends FailureStreak {
   /** The cursor up to which this stream's items have been delivered. */
@@ -25,10 +26,13 @@ export interface WaitingDeliveryLane extends FailureStreak {
 
 /** The progress of deliveries to one target. It contains everything that must survive a crash. */
 export interface DeliveryState {
-  /** The main cursor. Every item up to it has been delivered, except for the backlogs tracked in `lanes`. */
+  /**
+   * The main cursor, which covers all streams. Every item up to this cursor has been delivered, except for the per-stream backlogs in
+   * `lanes`.
+   */
   readonly place: string
   readonly lanes: Readonly<Record<string, WaitingDeliveryLane>>
-  /** The ID of the instance that owns the deliveries. If it is null, any instance may take ownership. */
+  /** The ID of the service instance that currently delivers to this target. If it is null, any instance may take over. */
   readonly by: string | null
   /** No requests are sent until this RFC 3339 time, because the target responded with `Retry-After`. */
   readonly restsUntil?: string
@@ -39,9 +43,9 @@ export const isTargetThrottled = ({ restsUntil = '' }: DeliveryState, now: strin
 export const createDeliveryState = (place: string): DeliveryState => ({ place, lanes: {}, by: null })
 
 /**
- * Returns the lanes (per-stream delivery queues) that have undelivered items behind the main cursor. Other lanes can be dropped, because
- * their items will be read again from the main cursor. Retaining them could stall deliveries: their items may be far ahead, and reading
- * pauses while too many lanes are waiting.
+ * Returns the per-stream delivery queues (lanes) that have undelivered items before the main cursor. The other lanes can be dropped,
+ * because their items will be read again from the main cursor. Keeping those lanes could stall deliveries: reading pauses while too many
+ * lanes are waiting, so their items might never be reached.
  */
 export const getDeliveryLanesWithBacklog = ({ lanes }: DeliveryState): DeliveryState['lanes'] =>
   Object.fromEntries(Object.entries(lanes).filter(([, { waiting }]) => waiting > 0))

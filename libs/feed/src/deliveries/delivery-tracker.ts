@@ -16,10 +16,13 @@ import {
 export const createDeliveryTracker = <Payload>(initialState: DeliveryState, onChange: (state: DeliveryState) => void) => {
   let state: DeliveryState = { ...initialState, lanes: getDeliveryLanesWithBacklog(initialState) }
   let readCursor = initialState.place
-  /** Maps each pending item to the cursor before it, in recording order. */
+  /** The undelivered items in recording order. Each item maps to the cursor that directly precedes it. */
   const pending = new Map<DeliveryItem<Payload>, string>()
 
-  /** Advances the main cursor to the oldest pending item. Items of delayed streams are moved to their backlog, to be read again later. */
+  /**
+   * Advances the main cursor up to the oldest pending item. If an item's stream has fallen behind, the item is moved to that stream's
+   * backlog and read again later.
+   */
   const advance = (updatedLanes: DeliveryState['lanes']): void => {
     let lanes = updatedLanes
     for (const item of pending.keys()) {
@@ -93,7 +96,7 @@ export const createDeliveryTracker = <Payload>(initialState: DeliveryState, onCh
     },
     /** Returns the stream name of the oldest pending item. */
     oldestLane: (): string | undefined => pending.keys().next().value?.lane,
-    /** Marks the stream of the oldest pending item as delayed, so that the main cursor can move past that item. */
+    /** Defers the stream that has the oldest pending item, so that the item no longer blocks the cursor shared by all streams. */
     deferOldestLane: (now: string): void => {
       const [oldest] = pending.entries()
       if (oldest) {
@@ -103,7 +106,7 @@ export const createDeliveryTracker = <Payload>(initialState: DeliveryState, onCh
     },
     /** Removes a stream's retry state once its backlog has been delivered. */
     markCaughtUp: (lane: string): void => advance(withoutLane(lane)),
-    /** Advances a delayed stream's cursor past a range that contains none of its items. */
+    /** Advances the cursor of a stream that is catching up. Call this when a read found no items for that stream. */
     advanceLane: (lane: string, after: string): void => advance({ ...state.lanes, [lane]: { ...state.lanes[lane]!, after } }),
   }
 }

@@ -10,8 +10,8 @@ export interface SerializedFeedEvent {
 }
 
 /**
- * Reads the feed events that match a filter, for delivery. Each room has its own ordered queue (lane). A lane uses the room's stream name
- * instead of the room ID, because it is used as an object key and a room ID could be `constructor`.
+ * Creates a delivery source for the feed events that match a filter. Each room has its own ordered queue (lane). Lanes are stored in a
+ * plain object, so they are keyed by stream name: a room ID such as `constructor` would be an unsafe key.
  *
  * Reading throws if the consumer's cursor is not in this ledger. The consumer must then be moved to a valid cursor.
  */

@@ -20,8 +20,8 @@ export interface PusherOptions<Payload> {
   /** Sends one delivery. The items may come from several streams if `batch` is greater than 1. It must not throw. */
   readonly send: (items: readonly DeliveryItem<Payload>[]) => Promise<DeliveryOutcome>
   /**
-   * Called once, and awaited, when the target responds with 410 or a stream's deliveries have been failing for `giveUpMs`. Without this
-   * callback, 410 is treated as an ordinary failure.
+   * Called when the target responds with 410 Gone, or when a stream's deliveries have been failing for `giveUpMs`. It is called only once,
+   * and its result is awaited. If it is omitted, 410 is treated as an ordinary failure.
    */
   readonly onEnd?: (reason: 'gone' | 'failed') => void | Promise<void>
   /** The maximum number of items per delivery. Defaults to 1. */
@@ -35,12 +35,17 @@ export interface PusherOptions<Payload> {
 const pageSize = 500
 /** The maximum number of streams that can have a delivery in flight at the same time. */
 const maxConcurrentLanes = 32
-/** When this many streams are behind, no new items are sent until some of them catch up. This bounds the size of the stored state. */
+/**
+ * If this many streams have fallen behind, no new items are sent until some streams catch up. This limits the size of the stored
+ * state.
+ */
 const maxWaitingLanes = 100
 export const hasTooManyWaitingLanes = ({ lanes }: DeliveryState): boolean => Object.keys(lanes).length >= maxWaitingLanes
 /** How often to check whether a retry is due. */
 const tickIntervalMs = 250
-/** The longest interval between saves while deliveries are in flight. Other instances take over if the saves stop. */
+/**
+ * The maximum interval between saves of the delivery state while deliveries are in flight. If the saves stop, another instance takes over.
+ */
 const maxSaveIntervalMs = 2_000
 
 /**
@@ -77,7 +82,10 @@ export const runPusher = async <Payload>(
     }
     controller.abort()
   }
-  /** The Unix time, in milliseconds, of the first failure since the last success. It is 0 until the first delivery succeeds. */
+  /**
+   * When the current run of failures began, as Unix time in milliseconds. It is 0 until the first delivery succeeds, and undefined while
+   * deliveries are succeeding.
+   */
   let failingSince: number | undefined = 0
   const handleSuccess = (items: readonly DeliveryItem<Payload>[]): void => {
     const downSince = failingSince
@@ -126,7 +134,7 @@ export const runPusher = async <Payload>(
     }
     return outcome.ok
   }
-  /** Delivers a delayed stream's backlog, which consists of the undelivered items behind the main cursor. */
+  /** Delivers the backlog of a stream that has fallen behind. The backlog consists of the undelivered items before the main cursor. */
   const catchUp = async (lane: string): Promise<void> => {
     const { after, upTo } = tracker.state().lanes[lane]!
     const page = await source.read({ after, lane, limit: pageSize, waitMs: 0, signal })
@@ -197,7 +205,7 @@ export const runPusher = async <Payload>(
       return
     }
     const waitingLanes = Object.entries(tracker.state().lanes)
-    // Retries go first, but may use only half of the concurrency slots, because all of them could hang.
+    // Retries have priority, but may use only half of the concurrency slots, so that hanging retries cannot block new deliveries.
     let retrySlots = maxConcurrentLanes / 2 - waitingLanes.filter(([lane]) => busyLanes.has(lane)).length
     for (const [lane, waitingLane] of waitingLanes) {
       if (retrySlots <= 0 || busyLanes.size >= maxConcurrentLanes) {

@@ -4,7 +4,9 @@ interface Pausable {
   readonly resume: () => void | Promise<void>
 }
 
-/** A reference-counted pause for nested or concurrent tasks. Deliveries stop when the first task starts and resume when the last ends. */
+/**
+ * Pauses deliveries while at least one task is running. Tasks may be nested or concurrent, and deliveries resume when the last task ends.
+ */
 export class SharedPause {
   readonly #deliveries: Pausable
   #tasks = 0

@@ -17,15 +17,21 @@ interface SkipOptions {
   readonly now: string
 }
 
-/** Limits how many other streams a skip may move past. Each of them needs its own stored cursor so that its events are still delivered. */
+/**
+ * The maximum number of other streams that may have undelivered events before a skipped event. Each of those streams needs its own stored
+ * cursor, so that its events are still delivered.
+ */
 export const maxStreamsDeferredPerSkip = 200
 
-/** `lost` means that the main cursor cannot be resolved. `too-far` means that the skip would move past too many other streams. */
+/**
+ * `lost` means that the target's saved cursor cannot be resolved. `too-far` means that too many other streams have undelivered events
+ * before the skipped event.
+ */
 export type SkipFailureReason = 'lost' | 'too-far'
 
 /**
- * Skips the delivery of an event. If the event is ahead of the main cursor, the cursor moves to it. Events of other streams in between are
- * added to those streams' backlogs, so they are still delivered.
+ * Skips the delivery of an event. If the event is ahead of the target's cursor, the cursor moves to that event. Any events from other
+ * streams that the cursor passes are added to those streams' backlogs, so they are still delivered.
  * @returns The new state, or the same object if the event is no longer pending.
  */
 export const skipDelivery = async (

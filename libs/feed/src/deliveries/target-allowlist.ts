@@ -63,7 +63,7 @@ export const validateTargetUrl = (targetUrl: string, allowlist: DeliveryAllowlis
 const privateAddressError = new Error('the host resolves to a private address')
 
 /**
- * Checks a host that is an IP address, because connecting to it bypasses the DNS lookup.
+ * Checks the host against the allowlist if it is an IP address. Such hosts need no DNS lookup, so they bypass the check in the lookup.
  * @throws Error if the address is private and not in the allowlist.
  */
 export const assertHostAllowed = (hostname: string, allowlist: DeliveryAllowlist): void => {

@@ -5,12 +5,13 @@ const excludesErasures = ({ types }: ConsumerRegistration): boolean => types !==
 interface UnerasedCopiesDeps {
   readonly consumers: Pick<ConsumerStore, 'list'>
   readonly webhooks: Pick<ConsumerStore, 'list'>
-  /** True if the store keeps the original events on disk until it is migrated. */
+  /** True if the original, unerased events stay on disk until the data is migrated to a new store. */
   readonly keepsOriginals: boolean
 }
 
 /**
- * Returns instructions that tell the operator how to delete the copies of an account's data that an erasure cannot remove.
+ * Returns the manual steps that the operator must take after an erasure. They cover the copies of the account's data that the service
+ * cannot delete itself.
  * @throws StoreUnavailable
  */
 export const listManualErasureSteps = async ({ consumers, webhooks, keepsOriginals }: UnerasedCopiesDeps): Promise<readonly string[]> => {
@@ -20,15 +21,17 @@ export const listManualErasureSteps = async ({ consumers, webhooks, keepsOrigina
     ...allWebhooks.filter(excludesErasures).map(({ name }) => `webhook ${name}`),
   ]
   const instructions = [
-    'Backups made before the erasure still contain the account. Delete them, or erase the account again after a restore.',
+    "Backups made before the erasure still contain the account's data. Delete them, or erase the account again after restoring a backup.",
   ]
   if (keepsOriginals) {
     instructions.push(
-      'EventStoreDB still has the account on disk. To remove it, run `room-ledger migrate` into a new store, then delete the old store.',
+      "EventStoreDB still has the account's data on disk. To remove it, move to a new store with `room-ledger migrate`, then delete the old store.",
     )
   }
   for (const reader of unnotifiedReaders) {
-    instructions.push(`The ${reader} is not notified, because its types exclude SubjectErased. Delete its copies manually.`)
+    instructions.push(
+      `The ${reader} is not notified of the erasure, because it does not subscribe to SubjectErased events. Delete its copies of the data manually.`,
+    )
   }
   return instructions
 }

@@ -9,7 +9,10 @@ import { createFeedSource, type SerializedFeedEvent } from './feed-source.js'
 import { SharedPause } from './shared-pause.js'
 import { createSignatureHeaders } from './signature.js'
 
-/** `url`, `roomId`, and `batch` are fixed at registration and stored in `target`. The other fields can change and are stored in `push`. */
+/**
+ * A webhook's settings. `url`, `roomId`, and `batch` cannot change, and are stored in the registration's `target` field. The other
+ * settings can change, and are stored in its `push` field.
+ */
 type WebhookSettings = {
   readonly url: string
   readonly roomId?: string
@@ -191,8 +194,8 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
       return sync()
     },
     /**
-     * Pauses deliveries while the task runs. Each webhook and its progress are reloaded afterward, because the task may have renamed
-     * rooms. If calls overlap, deliveries resume when the last task finishes.
+     * Pauses deliveries while the task runs. Each webhook and its progress are reloaded afterward, because a task such as an erasure can
+     * change room IDs. If calls overlap, deliveries resume when the last task finishes.
      */
     pauseDuring: (task: () => Promise<void>): Promise<void> => pause.run(task),
     /** Sends a test event to check that the receiver is reachable and accepts the signature. The event is not recorded in the ledger. */

@@ -94,7 +94,7 @@ describe('target address checks', () => {
   })
 })
 
-describe('missing and endless responses', () => {
+describe('unresponsive or misbehaving delivery targets', () => {
   const trickle = (socket: Socket, begin: string, more: string): void => {
     socket.write(begin)
     const timer = setInterval(() => socket.write(more), 20)
@@ -129,7 +129,7 @@ describe('missing and endless responses', () => {
     expect(await answer).toEqual({ status: 200 })
   })
 
-  it('stops reading endless headers', async () => {
+  it('stops reading when the response headers never end', async () => {
     const { url } = await target((socket) => {
       socket.write('HTTP/1.1 200 OK\r\n')
       writeEndlessly(socket, `X-More: ${'x'.repeat(1_000)}\r\n`)
@@ -137,7 +137,7 @@ describe('missing and endless responses', () => {
     expect(await createTestClient()(url)).toEqual({ failure: 'UND_ERR_HEADERS_OVERFLOW' })
   })
 
-  it('returns the status and stops reading an endless body', async () => {
+  it('returns the status code and stops reading when the response body never ends', async () => {
     let socketOf: Socket | undefined
     const { url } = await target((socket) => {
       socketOf = socket
@@ -175,7 +175,7 @@ describe('Retry-After (RFC 9110, section 10.2.3)', () => {
     ['503 Busy', 'Retry-After: soon', undefined],
     ['503 Busy', 'Retry-After: -5', undefined],
     ['500 Broken', 'Retry-After: 120', undefined],
-  ])('parses status %s with headers %j as a delay of %s ms', async (status, headers, retryAfter) => {
+  ])('given status %s and headers %j, returns a retry delay of %s ms', async (status, headers, retryAfter) => {
     const { url } = await target((socket) => socket.end(`HTTP/1.1 ${status}\r\n${headers}\r\nContent-Length: 0\r\n\r\n`))
     expect(await createTestClient()(url)).toEqual({ status: Number(status.slice(0, 3)), retryAfter })
   })

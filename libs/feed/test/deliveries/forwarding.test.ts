@@ -75,7 +75,7 @@ describe('callback forwarding', () => {
     await expect.poll(forwarding.measureLag).toMatchObject([{ seconds: 0 }])
   })
 
-  it('blocks only the affected room until a failing callback is skipped', async () => {
+  it('blocks only the room with a failing callback, and resumes when that callback is skipped', async () => {
     const { delivered, forwarding, record, name } = await createFixture((body) => (body === 'bad' ? 500 : 200))
     await record('a', 'bad', 1)
     await record('b', 'good', 2)
@@ -101,7 +101,7 @@ describe('callback forwarding', () => {
     expect(requestTimes[1]! - requestTimes[0]!).toBeGreaterThanOrEqual(1_990)
   })
 
-  it("resumes from the cursor's timestamp when retention has removed the cursor's room", async () => {
+  it('resumes by timestamp if the saved cursor points to a room that the retention policy removed', async () => {
     const { delivered, consumers, forwarding, record, name } = await createFixture(() => 200)
     await record('a', 'one', 1)
     await expect.poll(() => delivered).toHaveLength(1)
@@ -119,7 +119,7 @@ describe('callback forwarding', () => {
     await expect.poll(() => delivered.at(-1)).toMatch('a member entered')
   })
 
-  it('never forwards a stored before-hook callback, even if its command appears only in the body', async () => {
+  it('never forwards a stored approval request (before-hook), even if only its body identifies the callback type', async () => {
     const { delivered, record } = await createFixture(() => 200)
     await record('a', '{"CallbackCommand":"Live.CallbackBeforeSendGift"}', 1)
     await record('a', '{"CallbackCommand":"Live.Pk.Callback\\u0042eforeInvite"}', 2)

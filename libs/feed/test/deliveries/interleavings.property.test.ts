@@ -75,7 +75,7 @@ describe('deliveries in simulated time', () => {
     )
   })
 
-  it('throttles state writes when 300 rooms are waiting, without triggering a failover', async () => {
+  it('saves the delivery state less often when 300 rooms are awaiting retries, without triggering a failover', async () => {
     const rooms = Array.from({ length: 300 }, (_, number) => `room ${number}`)
     const { source } = createGrowingLog({ rooms: [...rooms, ...rooms], every: 0, looksAt: 1_000 })
     const now = new Date().toISOString()

@@ -148,7 +148,7 @@ describe('push delivery', () => {
     expect(tried).toEqual(['0,1,2'])
   })
 
-  it('continues delivering events for other rooms during a slow response, without resending the slow event', async () => {
+  it('keeps delivering events for other rooms while one request is slow, and does not resend that request', async () => {
     const log = createLog(['slow', 'well'])
     const source = { read: (query: Parameters<typeof log.read>[0]) => log.read({ ...query, limit: 1 }) }
     const stopping = new AbortController()
@@ -274,7 +274,7 @@ describe('push delivery', () => {
     await runPusher(state, { source, send, saveState: async () => true, onEnd: () => undefined, retryDelays }, signal)
     expect(arrived.size).toBe(101)
   })
-  it('delivers events for a healthy room while retries for many other rooms hang', async () => {
+  it("keeps delivering one room's events while retries for many other rooms hang", async () => {
     const hanging = Array.from({ length: 60 }, (_, number) => `hanging ${number}`)
     const now = new Date().toISOString()
     const waitingLane = { after: '0', upTo: 0, waiting: 1, failures: 1, since: now, retryAt: now, why: '500' }
@@ -298,7 +298,7 @@ describe('push delivery', () => {
     expect(unanswered).toEqual([])
   })
 
-  it('does not retry a failed event early while an older event is still in flight', async () => {
+  it('respects the retry delay of a failed event while an older event is still in flight', async () => {
     const stopping = new AbortController()
     const sent: string[] = []
     const send = async ([item]: readonly DeliveryItem<number>[]) => {

@@ -31,7 +31,7 @@ const failing = { failures: 3, since: '2026-03-26T17:00:00.000Z', retryAt: '2026
 describe('skipping the delivery of an event', () => {
   const log = createLog(['a', 'b', 'a', 'c', 'a', 'b'])
 
-  it("moves the cursor to the skipped event, and queues other rooms' earlier events for delivery", async () => {
+  it('moves the cursor to the skipped event without dropping undelivered events from other rooms', async () => {
     expect(await log.skip(createDeliveryState('start'), 4)).toEqual({
       ...createDeliveryState('4'),
       lanes: { b: { ...fresh, after: 'start', upTo: 0, waiting: 1 }, c: { ...fresh, after: 'start', upTo: 0, waiting: 1 } },
@@ -53,7 +53,7 @@ describe('skipping the delivery of an event', () => {
     expect(await log.skip(state, 0)).toBe(state)
   })
 
-  it('fails if the cursor cannot be resolved or the skip would pass too many other rooms', async () => {
+  it('fails if the cursor is invalid or too many other rooms have undelivered events before the skipped event', async () => {
     expect(await log.skip(createDeliveryState('99'), 1)).toBe('lost')
     const wide = createLog(Array.from({ length: maxStreamsDeferredPerSkip + 2 }, (_, n) => `room-${n}`))
     expect(await wide.skip(createDeliveryState('start'), maxStreamsDeferredPerSkip + 1)).toBe('too-far')

@@ -51,7 +51,7 @@ describe('a failing webhook', () => {
   let stop: () => Promise<void>
   afterEach(() => stop())
 
-  it('honors Retry-After despite new events and a restart', async () => {
+  it('waits for the Retry-After delay, even if new events arrive or the service restarts', async () => {
     const store = createMemoryStore()
     const requestTimes: number[] = []
     const busyAtFirst = () => (requestTimes.push(performance.now()) === 1 ? 503 : 204)
@@ -87,7 +87,7 @@ describe('a failing webhook', () => {
     await expect.poll(() => one.delivered).toEqual(ids)
   })
 
-  it('is marked as failed if one event keeps failing, even while other rooms succeed', async () => {
+  it('is marked as failed if one event is repeatedly rejected, even if events from other rooms are delivered', async () => {
     const store = createMemoryStore()
     const one = await createFixture(store, (id) => (id === ids[0] ? 500 : 204))
     stop = one.stop
@@ -124,7 +124,7 @@ describe('webhook delivery loops', () => {
     expect(loopStarts).toHaveBeenCalledOnce()
   })
 
-  it('stay stopped if a pause ends after the shutdown', async () => {
+  it('do not restart if a pause ends after the dispatcher has shut down', async () => {
     const { webhooks, loopStarts } = await setUp()
     await webhooks.syncNow()
     await webhooks.pauseDuring(async () => {
@@ -144,7 +144,7 @@ describe('webhook delivery loops', () => {
     expect(task).toHaveBeenCalledOnce()
   })
 
-  it('do not queue more reloads or delay shutdown when reloading the webhook list hangs', { timeout: 10_000 }, async () => {
+  it('do not delay shutdown or start extra reloads while a reload of the webhook list hangs', { timeout: 10_000 }, async () => {
     const { webhooks, consumers } = await setUp()
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
     onTestFinished(() => void vi.useRealTimers())

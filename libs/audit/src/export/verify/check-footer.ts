@@ -41,7 +41,7 @@ export const checkExportFooter = (
   if (!head?.filtered && !areBytesEqual(scan.root, checkpoint.root)) {
     findings.add('root', { code: 'other-root' })
   }
-  // Proofs cannot be checked against the wrong tree size. A size mismatch has already been reported for line 1.
+  // Skip the proofs if the header and the checkpoint disagree on the tree size. That mismatch has already been reported.
   const unproven = head?.filtered && head.size === checkpoint.size && scan.proofs.findFirstUnproven(checkpoint.root)
   if (unproven && !findings.hasLine(unproven.line)) {
     findings.addLine('proof', unproven.line, 'proof-altered', {}, unproven.eventId)

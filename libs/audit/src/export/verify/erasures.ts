@@ -3,10 +3,13 @@ import { parseErasureRecord } from '../filter.js'
 import type { ExportRow } from '../format.js'
 import type { VerifierMessage } from './messages.js'
 
-/** The maximum number of days for which erasures are reported separately. Older erasures are reported as one total. */
+/** Erasure counts are reported per day for at most this many days. Older erasures are combined into one total. */
 const maxDays = 10
 
-/** Matches each erased event to its erasure record, which comes later in the log and contains a hash of the event's remaining content. */
+/**
+ * Matches each erased event to the record of its erasure. That record comes later in the log, and contains a hash of the event's redacted
+ * content.
+ */
 export const createErasureTracker = () => {
   const lines = createErasedEventIndex()
   /** The number of erased events, by the day on which the erasure was recorded. */

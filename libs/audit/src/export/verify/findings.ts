@@ -1,7 +1,10 @@
 import { formatVerifierMessage, type VerifierMessageCode, type VerifierMessage } from './messages.js'
 
 export type ExportFindingKind =
-  /** Problems with one line. `filter`: the event does not match the filter. `proof`: its proof does not match the signed root. */
+  /**
+   * Problems with one line. `filter` means that the event does not match the filter, and `proof` means that its inclusion proof does not
+   * match the signed root hash.
+   */
   | 'altered'
   | 'removed'
   | 'inserted'
@@ -30,7 +33,7 @@ export interface ExportFinding {
   readonly line?: number | undefined
   readonly eventId?: string | undefined
   readonly sentence: VerifierMessage
-  /** `sentence`, formatted in English. */
+  /** The English text of the message in `sentence`. */
   readonly message: string
 }
 

@@ -35,7 +35,10 @@ export async function* readExportLines(chunks: AsyncIterable<Uint8Array>): Async
 }
 
 const [tab, lineFeed, carriageReturn, space] = [0x09, 0x0a, 0x0d, 0x20]
-/** Limits the consecutive blank lines buffered in memory. Dropping the rest is safe, because one blank line already fails verification. */
+/**
+ * The maximum number of consecutive blank lines to buffer. Any further blank lines can be dropped safely, because a single blank line
+ * inside the file already fails verification.
+ */
 const maxBlankLines = 1_000
 
 /** Removes a byte order mark, and converts the content to UTF-8 if the mark indicates UTF-16. */

@@ -3,7 +3,7 @@
  * every placeholder.
  */
 export const englishMessages = {
-  // Subjects for the `{where}` and `{what}` placeholders.
+  // Phrases that are substituted for the `{where}` and `{what}` placeholders.
   line: 'Line {line}',
   'line-of-event': 'Line {line} (event {eventId})',
   'checkpoint-in-line': 'The checkpoint on line {line}',
@@ -60,18 +60,18 @@ export const englishMessages = {
   'verified-filtered': 'Verified: {events} events from the ledger {origin}, which had {size} events at the time of the export.',
   root: 'Root hash: {root}',
   filter: 'Filter: {filter}',
-  unsealed: 'Warning: the export is not sealed. The root hash still proves its events.',
+  unsealed: 'Warning: the export is not sealed. Its events were still verified against the signed root hash.',
   'unsealed-filtered': 'Warning: the export is not sealed. Its filter may have been changed, and events may have been removed.',
   filtered:
     'The export is filtered. Each event is proven to be in the ledger, but there is no proof that all matching events are included.',
   'whole-room': "The room's revisions run from 0 to {last} without gaps. There is no proof that the room has no later revisions.",
-  sealed: 'The export is sealed: the ledger attests that these are all the events that it found for this filter.',
+  sealed: 'The export is sealed: the ledger has signed a statement that it found no other events matching this filter.',
   'of-this-room': 'Note about this room: {note}',
   erased: '{count} events were erased on {date}.',
   'erased-before': '{count} events were erased before {date}.',
-  continues: 'The export extends the older checkpoint of {older} events.',
+  continues: 'The export is consistent with the older checkpoint, which covers {older} events.',
   'continuation-open':
-    'A filtered export cannot prove that the ledger extends the older checkpoint. Request a consistency proof to check this.',
+    'A filtered export cannot prove that the ledger is consistent with the older checkpoint. Request a consistency proof to check this.',
 
   // Summary lines for a failed verification, and reasons why verification could not run.
   'one-wrong': 'NOT VERIFIED: 1 problem was found.',

@@ -7,7 +7,9 @@ import type { VerifierMessageCode, VerifierMessage } from './messages.js'
 
 export type ParsedExportLine =
   | { readonly is: 'head'; readonly head: ExportHeader }
-  /** `content` is the event as canonical JSON. `flaw` describes how the line differs from what the ledger would write for this event. */
+  /**
+   * `content` is the event as canonical JSON. `flaw` is set if the line differs from the line that the ledger would write for this event.
+   */
   | { readonly is: 'row'; readonly row: ExportRow; readonly content: string; readonly flaw: VerifierMessageCode | undefined }
   | { readonly is: 'end'; readonly end: ExportFooter }
   | { readonly is: 'unreadable'; readonly why: VerifierMessage }
@@ -40,7 +42,7 @@ export const parseExportLine = (bytes: Uint8Array): ParsedExportLine => {
 
 const linePrefixes = ['{"roomLedgerExport":', '{"leaf":', '{"checkpoint":']
 
-/** Returns true if the line starts with a known export line prefix, or is a truncated part of such a prefix. */
+/** Returns true if the line starts like a line of an export, even if it is cut off within the first few characters. */
 export const looksLikeExportLine = (bytes: Uint8Array): boolean => {
   const text = String.fromCharCode(...bytes.subarray(0, 20))
   return text !== '' && linePrefixes.some((prefix) => text.startsWith(prefix) || prefix.startsWith(text))

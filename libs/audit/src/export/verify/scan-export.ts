@@ -13,7 +13,7 @@ export type ScannedExport = Awaited<ReturnType<typeof scanExport>>
 
 /**
  * Reads every line once, and reports the problems that can be detected in a single line.
- * @param olderSize The size of the older checkpoint, if one was provided.
+ * @param olderSize The tree size of an earlier checkpoint, if the user provided one to compare the export with.
  */
 export const scanExport = async (lines: AsyncIterable<RawLine>, findings: FindingCollector, olderSize?: number) => {
   const hasher = createSha256Hasher()
@@ -115,8 +115,8 @@ const checkHeader = (line: Exclude<ParsedExportLine, { is: 'end' }>, findings: F
 const placeholderLeafHash = asBytes(new Uint8Array(hashSize).fill(0xff))
 
 /**
- * Tracks the inclusion proofs of a filtered export. The trusted root is not known until the last line. Until then, it is enough to
- * remember the first event, and the first event whose proof yields a different root.
+ * Tracks the inclusion proofs of a filtered export. The trusted root hash is not known until the last line has been read. The tracker
+ * therefore remembers two events: the first event in the file, and the first event whose proof leads to a different root.
  */
 const createProofTracker = () => {
   let first: { readonly line: number; readonly eventId: string; readonly root: Bytes | undefined } | undefined

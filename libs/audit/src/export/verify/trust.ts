@@ -4,7 +4,7 @@ import { collectTrustedKeys, verifyCheckpoint, parseCheckpoint, parseNoteVerifie
 import { isObject } from './parse-line.js'
 import type { VerifierMessageCode, VerifierMessage } from './messages.js'
 
-/** Returns the keys that are trusted for the ledger with this origin. */
+/** Returns the trusted keys for a ledger. `origin` is the name that identifies the ledger in its checkpoints. */
 export type TrustedKeyLookup = (origin: string) => readonly NoteVerifier[]
 
 /**

@@ -67,7 +67,7 @@ const checkContinuation = (
   if (current.size < size) {
     return findings.add('inconsistent', { code: 'events-lost', values: { older: size, size: current.size } })
   }
-  // The earlier root cannot be recomputed from a filtered export, so that comparison is skipped.
+  // A filtered export lacks the events needed to recompute the older checkpoint's root hash, so that comparison is skipped.
   const rootAtOlderSize = current.size === size ? current.root : head?.filtered ? root : olderRoot
   if (!rootAtOlderSize || !areBytesEqual(rootAtOlderSize, root)) {
     findings.add('inconsistent', { code: 'events-rewritten', values: { older: size } })

@@ -3,7 +3,10 @@ import { parseRoomStreamName, roomStreamPrefix } from '#room'
 import { getFieldAtPath } from '../filter.js'
 import { selectLeaves, type ExportRequest, type ExportSource } from './select-leaves.js'
 
-/** Each column is read from the first of these paths that exists; docs/reference/export-format.md explains the columns. */
+/**
+ * Maps each CSV column to a list of event field paths. The first path that exists supplies the value. See docs/reference/export-format.md
+ * for the meaning of each column.
+ */
 const columns: Readonly<Record<string, readonly string[]>> = {
   index: ['index'],
   eventId: ['event.id'],
@@ -40,7 +43,7 @@ export async function* writeCsv(source: ExportSource, request: ExportRequest, bo
   for await (const { index, event, leaf, leafHash } of selectLeaves(source, request, false)) {
     const texts = notes.get(event.id)?.map(({ text }) => text) ?? []
     if (leaf.erasure !== undefined) {
-      texts.push(`Erased by the erasure ${leaf.erasure}.`)
+      texts.push(`Personal data was removed by erasure ${leaf.erasure}.`)
     }
     const roomId = event.stream.startsWith(roomStreamPrefix) ? parseRoomStreamName(event.stream) : undefined
     const fields = { index, event, leafHash: leafHash.toString('base64'), note: texts.join(' ') || undefined, roomId }

@@ -15,7 +15,10 @@ export interface ExportRequest {
   readonly checkpoint: { readonly size: number; readonly note: string; readonly origin: string }
   /** The key that signs (seals) the export. Without a seal, changes to the filter cannot be detected. */
   readonly signer?: NoteSigner | undefined
-  /** Describes the periods in which the room's changes were not reported. `eventId` is the event that revealed the missing change. */
+  /**
+   * Describes the periods in which the vendor did not report changes to the room. `eventId` identifies the event that revealed a missed
+   * change.
+   */
   readonly notes?: readonly { readonly eventId: string; readonly text: string }[] | undefined
   /** Resumes an export after the event with this ID. The header and all earlier events are omitted. */
   readonly after?: string | undefined
@@ -26,7 +29,10 @@ export class LedgerAltered extends Error {
   override readonly name = 'LedgerAltered'
 }
 
-/** Thrown if exported events were erased after the checkpoint was signed, so the erasure record cannot be included. Retry the export. */
+/**
+ * Thrown if exported events were erased after the checkpoint was signed. The export cannot include the record of that erasure, so the
+ * caller must retry with a newer checkpoint.
+ */
 export class ErasedAfterCheckpoint extends Error {
   override readonly name = 'ErasedAfterCheckpoint'
   constructor() {
@@ -61,11 +67,11 @@ export async function* selectLeaves(
       continue
     }
     const index = stream === undefined ? scanned : log.indexOf(event.id)
-    // While an erasure is in progress, the tree does not know the new event IDs yet.
+    // An erasure changes event IDs. While it is in progress, the Merkle tree does not contain the new IDs yet.
     if (index === undefined && getFieldAtPath(event.metadata, 'erasure') !== undefined) {
       throw new ErasedAfterCheckpoint()
     }
-    // Otherwise, an event that is missing from the tree was recorded after the checkpoint, so the export ends here.
+    // Any other event that is missing from the tree was recorded after the checkpoint, so the export ends here.
     if (index === undefined || index >= size) {
       break
     }
@@ -89,7 +95,8 @@ export async function* selectLeaves(
         throw new ErasedAfterCheckpoint()
       }
     }
-    // Detect an erasure in progress. It is written to this stream before any event changes, but its records are written afterward.
+    // Detect an erasure in progress. An erasure is announced in this stream before it changes any event, but its erasure records are
+    // written only afterward.
     for await (const { data } of store.readStream('erasing')) {
       if (selector.lacksRecordOf(data['erasureId'])) {
         throw new ErasedAfterCheckpoint()

@@ -4,7 +4,7 @@ import { hasExportFilter, type ExportFilter } from '../filter.js'
 import { formatExportRow, formatSealBody, createLeafHashPrefixList, type ExportFooter, type ExportHeader } from '../format.js'
 import { selectLeaves, type ExportRequest, type ExportSource } from './select-leaves.js'
 
-/** The event named by `after` is not in the export. */
+/** Thrown if the client asks to resume after an event that is not in the export. */
 export class ResumePointNotFound extends Error {
   override readonly name = 'ResumePointNotFound'
 }
@@ -26,7 +26,7 @@ export async function* writeNdjson(source: ExportSource, request: ExportRequest)
     return `${line}\n`
   }
 
-  // Every erasure starts with an event in this stream.
+  // Check whether the ledger has had an erasure. Every erasure begins by appending an event to this stream.
   const [erasure] = await Array.fromAsync(source.store.readStream('erasures', { limit: 1 }))
   const head: ExportHeader = {
     roomLedgerExport: erasure && (source.log.indexOf(erasure.id) ?? size) < size ? 2 : 1,
@@ -42,7 +42,7 @@ export async function* writeNdjson(source: ExportSource, request: ExportRequest)
   if (isPastResumePoint) {
     yield headerLine
   }
-  // When resuming, the lines that the client already has are still generated and hashed, because the last line covers all of them.
+  // When resuming, still generate and hash the lines that the client already has, because the footer's signature covers every line.
   for await (const { index, event, leaf, leafHash } of selectLeaves(source, request, true)) {
     const proof = head.filtered && { index, proof: source.log.inclusion(index, size).map((node) => node.toString('base64')) }
     const line = hashAndTerminate(formatExportRow({ ...leaf, ...proof }))
@@ -54,7 +54,7 @@ export async function* writeNdjson(source: ExportSource, request: ExportRequest)
     }
   }
   if (!isPastResumePoint) {
-    throw new ResumePointNotFound('The event to resume after is not in this export')
+    throw new ResumePointNotFound('Cannot resume the export, because it does not contain the event specified by `after`')
   }
 
   const events = hints.count()
