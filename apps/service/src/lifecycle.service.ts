@@ -28,7 +28,7 @@ export interface HttpServer {
 }
 
 // The service promises to exit within 10 s of SIGTERM. These two timeouts leave time for the final checkpoint.
-/** Vendor calls and deliveries still pending after this time are abandoned. They are resolved or retried after the next start. */
+/** At shutdown, vendor calls and deliveries are abandoned after this timeout. They are resolved or retried after the next startup. */
 const outboundTimeoutMs = 5_000
 const requestsTimeoutMs = 7_000
 
@@ -94,7 +94,7 @@ export class LifecycleService {
     // 1. Finish the requests in flight while the background jobs wind down.
     await Promise.all([http.close(requestsTimeoutMs), this.stopBackgroundWork()])
 
-    // 2. Store the before-hook callbacks that have been answered but are not on disk yet.
+    // 2. Store any permission callbacks (before-hooks) that received a response but have not been written to disk yet.
     await this.beforeHooks.close()
 
     // 3. Sign a final checkpoint, now that nothing else is written.
@@ -104,7 +104,7 @@ export class LifecycleService {
     await this.closeResources()
   }
 
-  /** Also ends streams and long polls, so that they do not keep the HTTP server open. */
+  /** Stops the background jobs. It also ends event streams and long polls, which would otherwise keep the HTTP server open. */
   private async stopBackgroundWork(): Promise<void> {
     this.shutdownSignal.abort()
     this.erasureSync.stop()

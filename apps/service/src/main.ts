@@ -1,9 +1,9 @@
-// The entry point of `nest start`. It runs `room-ledger serve`, so that the service starts the same way everywhere,
-// with a sandbox if no vendor is set. The service itself starts in `startup/run.ts`.
+// The entry point for `nest start`. It delegates to `room-ledger serve`, so that startup is the same everywhere. That command starts
+// a sandbox if no vendor is configured. The startup code is in `startup/run.ts`.
 
 import { fileURLToPath } from 'node:url'
 
-// Apps do not import each other, so the command line is loaded by path.
+// Load the CLI by file path, because apps are not allowed to import each other.
 const commandLineEntry = new URL('../../cli/src/main.js', import.meta.url)
 
 process.argv.splice(1, 1, fileURLToPath(commandLineEntry), 'serve')

@@ -13,7 +13,7 @@ describe('the OpenAPI document', () => {
 
   it('matches the code (run `npm run schemas` to update it)', () => expect(text).toMatchFileSnapshot(`../../../${file}`))
 
-  it("matches the console's API types (run `npm run schemas` to update them)", async () => {
+  it('matches the TypeScript types generated for the console (run `npm run schemas` to update them)', async () => {
     const types = 'apps/console/src/api/schema.d.ts'
     const generated = COMMENT_HEADER + astToString(await openapiTS(text))
     await expect(await formatGeneratedFile(types, generated)).toMatchFileSnapshot(`../../../${types}`)

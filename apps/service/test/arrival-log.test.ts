@@ -24,7 +24,7 @@ describe('ArrivalLog', () => {
     rmSync(directory, { recursive: true })
   })
 
-  it('reports the counts and the longest known delay for each minute', () => {
+  it('reports the number of callbacks and the maximum delay for each minute', () => {
     const log = open()
     for (const delayMs of [20, 700, 30]) {
       log.add(arrival('17:28:10', delayMs))

@@ -24,8 +24,8 @@ const setUp = (wrapAppend: (append: () => ReturnType<EventStore['append']>) => R
   return { service, errors, readEvents: () => Array.fromAsync(memory.readAll()) }
 }
 
-describe('before-hook callbacks during a store outage', () => {
-  it('responds without waiting for a hung write, and stores the hook before closing', async () => {
+describe('permission callbacks (before-hooks) during a store outage', () => {
+  it('responds while the write is still pending, and finishes the write before shutting down', async () => {
     const storeResumed = Promise.withResolvers<void>()
     const { service, readEvents } = setUp((append) => storeResumed.promise.then(append))
     expect(await service.handle(request)).toEqual({ result: 'kept', response: decline })
@@ -35,7 +35,7 @@ describe('before-hook callbacks during a store outage', () => {
     expect(await readEvents()).toHaveLength(1)
   })
 
-  it.each([false, true])('stores the hook exactly once after the store recovers (failed write was persisted: %s)', async (wasStored) => {
+  it.each([false, true])('stores the callback exactly once when a failed write is retried (first write saved: %s)', async (wasStored) => {
     let attempts = 0
     const { service, errors, readEvents } = setUp(async (append) => {
       attempts += 1
@@ -54,7 +54,7 @@ describe('before-hook callbacks during a store outage', () => {
     expect(errors).toEqual([])
   })
 
-  it('logs the hooks that are lost at shutdown', async () => {
+  it('logs how many callbacks could not be stored before shutdown', async () => {
     const { service, errors } = setUp(() => Promise.reject(new StoreUnavailable('down')))
     await service.handle(request)
     await service.handle(request)
@@ -64,7 +64,7 @@ describe('before-hook callbacks during a store outage', () => {
     ])
   })
 
-  it('logs the hooks that are dropped when the queue is full', async () => {
+  it('logs how many callbacks were dropped because the write queue was full', async () => {
     const { service, errors, readEvents } = setUp((append) => append())
     const largeBody = JSON.stringify({ CallbackCommand: command, Padding: 'x'.repeat(250_000) })
     const largeRequest = { ...request, callback: { ...request.callback, body: largeBody } }

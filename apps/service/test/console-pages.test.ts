@@ -110,7 +110,7 @@ describe("the console's pages and assets", () => {
     })
   })
 
-  it('explains how to build the console if the build is missing, and still serves the cached 404 page', async () => {
+  it('shows build instructions if index.html is missing, but keeps serving an already cached 404 page', async () => {
     expect((await get('/romos', browser)).body).toBe(page)
     rmSync(join(directory, 'index.html'))
     expect((await get('/romos', browser)).body).toBe(page)

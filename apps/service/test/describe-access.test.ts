@@ -43,7 +43,7 @@ describe('describeAccess', () => {
     expect(describeAccess(createRequest({ cursor: 'c'.repeat(500) }))).not.toHaveProperty('cut')
   })
 
-  it('truncates an oversized request, flags it as truncated, and keeps it JSON-safe', () => {
+  it('truncates an oversized request, marks it as truncated, and returns a result that survives a JSON round trip', () => {
     const strings = fc.string({ unit: 'binary', maxLength: 1500 })
     fc.assert(
       fc.property(fc.dictionary(fc.string({ unit: 'binary', maxLength: 300 }), strings, { maxKeys: 80 }), strings, (query, path) => {

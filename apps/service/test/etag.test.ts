@@ -7,10 +7,10 @@ import { presentRoom } from '../src/common/room.presenter.js'
 const ended = presentRoom('r', foldRoom([created('anna').at(0, {}, { revision: 0 }), destroyed().at(1, {}, { revision: 1 })]))!
 const statistics = { totalViewers: 3 }
 
-it('uses the revision as the ETag if the statistics came from a callback', () => {
+it("uses the plain revision as a room's ETag if its viewer statistics came from a callback", () => {
   expect(roomEtag({ ...ended, statistics, statisticsSource: 'callback' })).toBe('"1"')
 })
 
-it("changes the ETag if the statistics came from a command's response instead of a callback", () => {
+it("adds a hash to a room's ETag if its viewer statistics came from a command response", () => {
   expect(roomEtag({ ...ended, statistics, statisticsSource: 'command' })).toMatch(/^"1\.p[\da-f]{8}"$/)
 })

@@ -107,7 +107,7 @@ describe('EventStreamSender', () => {
   it.each([
     [{ maxTotal: 1 }, 503],
     [{ maxPerCredential: 1 }, 429],
-  ])('rejects a stream over the limit %o with status %i', async (limits, status) => {
+  ])('with the concurrency limit %o, rejects a second stream with status %i', async (limits, status) => {
     const { url } = await serve({ ...limits, maxChunks: 1 })
     const client = await openSse(url)
     expect((await fetch(url)).status).toBe(status)

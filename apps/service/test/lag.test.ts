@@ -10,15 +10,15 @@ describe('calculateLag', () => {
     // The last events in the log may be irrelevant to this reader.
     [{ position: 3n, head: 7n, caughtUp: true }, 0],
     [{ position: 9n, head: 7n, caughtUp: false }, 0],
-  ])('calculates the lag of %o as %i', (state, lag) => expect(calculateLag(state)).toBe(lag))
+  ])('given the progress %o, returns a lag of %i', (state, lag) => expect(calculateLag(state)).toBe(lag))
 })
 
-describe('the index lag in responses', () => {
+describe('the indexLag field of list responses', () => {
   it.each([
     ['is up to date', { position: 7n, caughtUp: true }, {}],
     ["is missing this instance's writes", { position: 5n, caughtUp: true }, { indexLag: 4 }],
     ['is being rebuilt', { position: -1n, caughtUp: false }, { indexLag: 10 }],
-  ])('reports the lag when the index %s (status %o, expected %o)', async (_, status, expected) => {
+  ])('has the correct value when the room index %s (status %o, expected %o)', async (_, status, expected) => {
     const [store, ledger, roomIndex] = [{ head: async () => 9n }, { lastWrittenPosition: () => 7n }, { status: () => status }] as never[]
     expect(await new ReadConsistencyService(store!, ledger!, roomIndex!).indexLag()).toEqual(expected)
   })

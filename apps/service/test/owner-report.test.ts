@@ -124,9 +124,9 @@ describe('the owner report', () => {
   })
 
   it.each([
-    ['a complete life', completeLife],
-    ['gaps and account names that look like markup or timestamps', livesWithGaps],
-  ])('is valid, accessible HTML for %s', async (_, events) => {
+    ['a room from creation to destruction', completeLife],
+    ['a room with missing events and account names that look like HTML or timestamps', livesWithGaps],
+  ])('renders valid, accessible HTML for %s', async (_, events) => {
     const { page } = await getReport(events, { zone: 'Asia/Kolkata' })
     const { results } = await new HtmlValidate({ extends: ['html-validate:recommended', 'html-validate:a11y'] }).validateString(page)
     expect(results.flatMap(({ messages }) => messages)).toEqual([])

@@ -46,7 +46,7 @@ const scrape = async (status: () => Promise<ProjectionStatus[]>, head: () => Pro
 }
 
 describe('read model metrics', () => {
-  it('reports lagging, faulted, and stopped projections from a single status call', async () => {
+  it('reports gauges for lagging, faulted, and stopped projections, and fetches their status only once', async () => {
     const states = [state('a', { position: 4n, caughtUp: false }), state('b', { status: 'Faulted' }), state('c', { status: 'Stopped' })]
     const { samples, statusCalls } = await scrape(
       async () => states,
@@ -70,7 +70,7 @@ describe('read model metrics', () => {
   it.each([
     ['fails', () => Promise.reject(new Error('away'))],
     ['hangs', () => new Promise<never>(() => undefined)],
-  ])('still serves the other metrics promptly if the store %s', async (_, unavailable) => {
+  ])('omits its gauges instead of blocking the scrape if the store %s', async (_, unavailable) => {
     const { samples, ms } = await scrape(unavailable, unavailable)
     expect(samples).toEqual([])
     expect(ms).toBeLessThan(10_000)

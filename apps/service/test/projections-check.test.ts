@@ -21,7 +21,7 @@ describe('ProjectionsHealthCheck', () => {
   beforeEach(() => void vi.useFakeTimers())
   afterEach(() => void vi.useRealTimers())
 
-  it('fails once a projection has been faulted for a while, and passes when it runs again', async () => {
+  it('fails after a projection has been faulted for 10 seconds, and passes once it is running again', async () => {
     let status: ProjectionStatus['status'] = 'Faulted'
     const health = createCheck(async () => [createStatus(status)])
     expect(await health.check()).toMatchObject({ ok: true, detail: { 'room-history': { status: 'Faulted' } } })
@@ -33,7 +33,7 @@ describe('ProjectionsHealthCheck', () => {
     expect(await health.check()).toMatchObject({ ok: true, detail: { 'room-history': { status: 'Running', lag: 0 } } })
   })
 
-  it('passes within its timeout if the server never responds', async () => {
+  it('times out and reports healthy with an unknown state if the event store never responds', async () => {
     const result = createCheck(() => new Promise(() => undefined)).check()
     await vi.advanceTimersByTimeAsync(2_000)
     expect(await result).toMatchObject({ ok: true, detail: { state: 'unknown' } })

@@ -22,17 +22,20 @@ describe.runIf(process.platform === 'linux')('file permission checks at startup'
     ['EVENT_STORE_URL', 'room-ledger.db-lock', unwritable],
     ['AUDIT_SIGNING_KEY_FILE', 'key.pem', unreadable],
     ['API_KEYS_FILE', 'keys.json', unreadable],
-  ])('reports %s and suggests a fix if %s is inaccessible', async (variable, name, inaccessibleFile) => {
-    const { file } = await writeKey(directory)
-    if (name === 'keys.json') {
-      await rm(file)
-    }
-    await mkdir(dirname(join(directory, name)), { recursive: true })
-    await symlink(inaccessibleFile, join(directory, name))
-    const settings = { ...settingsFor(directory), ...(name === 'key.pem' && { AUDIT_SIGNING_KEY_FILE: join(directory, name) }) }
-    const problem = { variable, message: expect.stringMatching(/\(EACCES\): .*Run ch(mod|own) -R /) }
-    await expect(loadAndVerifySettings(settings)).rejects.toMatchObject({ problems: [problem] })
-  })
+  ])(
+    'reports an error for the setting %s, with a suggested fix, if the file %s is inaccessible',
+    async (variable, name, inaccessibleFile) => {
+      const { file } = await writeKey(directory)
+      if (name === 'keys.json') {
+        await rm(file)
+      }
+      await mkdir(dirname(join(directory, name)), { recursive: true })
+      await symlink(inaccessibleFile, join(directory, name))
+      const settings = { ...settingsFor(directory), ...(name === 'key.pem' && { AUDIT_SIGNING_KEY_FILE: join(directory, name) }) }
+      const problem = { variable, message: expect.stringMatching(/\(EACCES\): .*Run ch(mod|own) -R /) }
+      await expect(loadAndVerifySettings(settings)).rejects.toMatchObject({ problems: [problem] })
+    },
+  )
 
   it('reports no problem if all files are accessible', async () => {
     await writeKey(directory)

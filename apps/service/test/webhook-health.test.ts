@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { findFailingWebhooks } from '../src/deliveries/webhook-status.js'
 
-it('lists failing and failed webhooks, longest wait first', () => {
+it('lists the webhooks with delivery failures, ordered by their oldest undelivered event', () => {
   const states = [
     { name: 'working', state: 'active', lag: 0, since: undefined } as const,
     { name: 'billing', state: 'failing', lag: 1, since: '2026-03-26T17:00:00.000Z' } as const,

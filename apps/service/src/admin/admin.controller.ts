@@ -22,7 +22,7 @@ export class AdminController {
   @ApiOperation({
     summary: 'Get the status of the store, read models, vendor, audit log, and subscribers',
     description:
-      'Describes the instance that responds. `checklist` lists the production requirements that the service can check. Each item that is not `ok` says what to do.',
+      'Describes the instance that handled the request. `checklist` lists the production requirements that the service can check. Each failed item explains how to fix the problem.',
   })
   getStatus(): Promise<ServiceStatus> {
     return this.status.get()

@@ -71,29 +71,29 @@ export class StatusService {
       startedAt: this.startedAt,
       store,
       projections,
-      /** The room index. The lag is in events on SQLite and in bytes on EventStoreDB. */
+      /** The progress of the room index. Its lag is measured in events on SQLite and in bytes on EventStoreDB. */
       directory: describeProgress(this.roomIndex.status(), head),
-      /** The progress of the Merkle tree. The lag is in events on SQLite and in bytes on EventStoreDB. */
+      /** The progress of the Merkle tree. Its lag is measured in events on SQLite and in bytes on EventStoreDB. */
       tree: describeProgress(this.auditLog.status(), head),
       vendor,
       drift: drift.state,
-      /** `refused` says why this instance is not signing checkpoints, or is null if it is. */
+      /** The latest signed checkpoint. If this instance has stopped signing, `refused` gives the reason. Otherwise, it is null. */
       checkpoint: this.checkpointStatus(),
-      /** The external location that checkpoints are copied to. `reachedAt` is when it was last up to date. */
+      /** The external location that checkpoints are copied to. `reachedAt` is when that copy was last up to date. */
       sink: this.sinkStatus(),
-      /** Named consumers. The reported lag is capped at 10,000 events. */
+      /** The number of registered feed consumers, and the largest lag among them. The lag is capped at 10,000 events. */
       consumers,
       /**
-       * Webhook counts by state. `failing` webhooks are still being retried, and `failed` ones are not. `notTaken` lists both kinds, with
-       * the time when their oldest undelivered event started waiting.
+       * The number of webhooks in each state. `failing` webhooks are still being retried, and `failed` ones are not. `notTaken` lists
+       * the webhooks in either state, and shows when each one's oldest undelivered event started waiting.
        */
       deliveries,
-      /** The backends that callbacks are forwarded to. `behind` counts those with a callback that has been pending for over a minute. */
+      /** The backends that callbacks are forwarded to. `behind` counts the backends where a callback has waited for over a minute. */
       forwards,
-      /** The data of a room is redacted `days` days after the room ends. Null if data is retained permanently. */
+      /** The retention policy. `days` is how long a room's data is kept after the room ends. Null if data is retained permanently. */
       retention: this.retention.status(),
       callbacks: { lastReceived: this.callbackMonitor.lastReceived, unreportedChanges: this.missingCallbacks.summarize() },
-      /** The production checklist. */
+      /** The production-readiness checks and their results. */
       checklist: this.checklist,
     }
   }

@@ -20,9 +20,9 @@ export class AccessLogController {
 
   @Get()
   @ApiOperation({
-    summary: 'List requests that needed audit:read or admin, newest first',
+    summary: 'List requests that required the audit:read or admin scope, newest first',
     description:
-      'Each request was recorded before its response was sent, or before it changed anything. One page scans at most 20,000 entries, so it may have few items or none and still have a `nextCursor`. Continue until `nextCursor` is null.',
+      'Each request was recorded before its response was sent, or before it changed anything. At most 20,000 entries are scanned per page, so a page may be short or empty even if more results exist. Continue until `nextCursor` is null.',
   })
   async listAccesses(@Query() query: ListAccessesDto, @Req() request: AuthenticatedRequest, @Res() reply: FastifyReply): Promise<void> {
     const { format, limit, cursor, ...filter } = query

@@ -30,7 +30,7 @@ const consolePageRoutes = [
   '/v1/quarantine',
 ]
 
-/** Writes every request that needs `audit:read` or `admin` to the access log. The route guard calls it. */
+/** Writes an access log entry for every request that requires the `audit:read` or `admin` scope. Called by the route guard. */
 @Injectable()
 export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog']> {
   readonly scopes: readonly Scope[] = ['audit:read', 'admin']
@@ -46,7 +46,7 @@ export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog
       onTooMany: (credential) =>
         logger.warn(
           { credential },
-          'A credential keeps calling routes outside its scopes. Further attempts in this minute are not recorded',
+          'A client keeps calling routes without the required scope. Further attempts will not be logged for the rest of this minute',
         ),
     })
   }
@@ -62,7 +62,7 @@ export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog
       return
     }
     const requester = request.requester ?? request.identified!
-    // Stop logging rejections once the limit is reached. `recordFailure` signals this by returning a different problem.
+    // Stop logging rejections once the rate limit is reached. At that point, `recordFailure` returns its own error instead of ours.
     if (rejection && this.rejectedAttempts.recordFailure(`${requester.kind} ${requester.id}`, rejection) !== rejection) {
       return
     }

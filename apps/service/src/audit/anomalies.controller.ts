@@ -24,9 +24,9 @@ export class AnomaliesController {
 
   @Get()
   @ApiOperation({
-    summary: 'List anomalies, with the IDs of the events that show them',
+    summary: 'List anomalies and the IDs of the events involved',
     description:
-      'An anomaly is something in the record that needs an explanation. Items are sorted by `knownAt`, newest first, and `total` counts all matches. If `lateMs` is not 60000 and there is no `roomId`, rooms are scanned one by one in ID order. In that case there is no `total`, and a page may have few items or none and still have a `nextCursor`. Continue until `nextCursor` is null.',
+      'An anomaly is an irregularity in the history of a room, such as a late callback. Items are sorted by `knownAt`, newest first, and `total` counts all matches. If you set a custom `lateMs` (other than 60000) without a `roomId`, rooms are scanned one by one in ID order. In that case there is no `total`, and a page may be short or empty even if more results exist. Continue until `nextCursor` is null.',
   })
   async listAnomalies(@Query() query: ListAnomaliesDto): Promise<AnomalyListPage & IndexLag> {
     return unwrapOrThrow(await this.queryBus.execute(new ListAnomaliesQuery(query)))
@@ -34,8 +34,8 @@ export class AnomaliesController {
 
   @Get('open')
   @ApiOperation({
-    summary: 'Count the anomalies that have no review',
-    description: 'Intended for a badge in a menu. This request is not recorded in the access log.',
+    summary: 'Count unreviewed anomalies',
+    description: 'Use this to show a count badge in a user interface. This request is not recorded in the access log.',
   })
   countOpenAnomalies(): Promise<OpenAnomalies> {
     return this.queryBus.execute(new CountOpenAnomaliesQuery())
@@ -56,7 +56,7 @@ export class AnomaliesController {
   @ApiOperation({
     summary: 'Review an anomaly',
     description:
-      "Records that the anomaly was investigated, and what was found. Identify the anomaly by the last of its `eventIds`. The review is stored permanently as `AnomalyReviewed` in the room's stream, and appears in the list of anomalies.",
+      "Records that the anomaly was investigated, and what was found. To identify the anomaly, use the last ID in its `eventIds` array. The review is stored permanently as `AnomalyReviewed` in the room's stream, and appears in the list of anomalies.",
   })
   async reviewAnomaly(
     @Param('eventId') eventId: string,

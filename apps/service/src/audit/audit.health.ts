@@ -8,7 +8,7 @@ import { CHECKPOINT_SIGNER } from './tokens.js'
 @Injectable()
 export class AuditHealthCheck implements HealthCheck {
   readonly name = 'audit'
-  /** The instance can still serve rooms when this check fails, so it stays in service. */
+  /** A failure does not mark the instance as unready, because the instance can still handle room requests. */
   readonly informational = true
 
   constructor(

@@ -28,7 +28,7 @@ export class AuditMetrics implements OnModuleInit {
     )
     registerGauge(
       'room_ledger_audit_checkpoint_age_seconds',
-      'Age of the latest checkpoint that this instance knows of, whichever instance signed it. Absent before the first checkpoint',
+      'Age of the latest known checkpoint, signed by any instance. Absent until the first checkpoint is signed',
       () => this.checkpointAgeSeconds(),
     )
     registerGauge(

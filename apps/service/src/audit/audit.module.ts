@@ -32,7 +32,7 @@ import { RecordedEventsController } from './recorded-events.controller.js'
 import { CHECKPOINT_SIGNER } from './tokens.js'
 import { VerifierController } from './verifier.controller.js'
 
-/** Serves compliance teams: signed checkpoints, proofs, exports, owner reports, anomalies, and the access log. */
+/** Provides the compliance features: signed checkpoints, proofs, exports, owner reports, anomalies, and the access log. */
 @Module({
   imports: [ErasureModule],
   controllers: [

@@ -38,7 +38,7 @@ export class CheckpointsService {
     return (await this.checkpointStream.last()) ?? this.signNow()
   }
 
-  /** Returns the size of the latest checkpoint if it includes the leaf. Otherwise, signs a new checkpoint and returns its size. */
+  /** Returns the size of a checkpoint that includes the leaf. Signs a new checkpoint if the latest one does not include it. */
   async findSizeIncluding(leafIndex: number): Promise<number | ApiErrorResult> {
     const latest = await this.checkpointStream.last()
     if (latest && latest.size > leafIndex) {

@@ -1,6 +1,6 @@
 import type { AuthenticatedRequest } from '#platform'
 
-/** A request as the access log stores it. */
+/** The details of an HTTP request that are stored in the access log. */
 export interface AccessDescription {
   readonly method: string
   /** The path template, such as `/v1/rooms/{roomId}`. */
@@ -12,7 +12,7 @@ export interface AccessDescription {
   readonly cut?: boolean
 }
 
-/** The query parameters that name a room or an account. */
+/** The query parameters that contain a room ID or an account ID. */
 export const roomAndAccountParameters: readonly string[] = ['account', 'roomId']
 
 /** Length limits in characters. Valid requests stay far below them, and longer values are truncated. */
@@ -22,7 +22,7 @@ const maxParameters = 30
 const redactedPlaceholder = '[redacted]'
 const erasedPlaceholder = '[unknown]'
 
-/** Parameter names that suggest a secret. Their values are redacted, because clients may send one by mistake and the log is permanent. */
+/** Matches parameter names that look like secrets. Their values are redacted, because the access log is permanent. */
 const secretParameterPattern = /token|secret|passw|authorization|credential|api[-_]?key|usersig|^(key|sign|signature)$/i
 
 /** Describes a request for the access log, with a bounded size and without secrets. */

@@ -9,7 +9,7 @@ import { CHECKPOINT_STREAM } from './tokens.js'
 /** How long to wait for the Merkle tree to include the newest events. */
 const catchUpTimeoutMs = 5_000
 
-/** Finds events by ID, including events that were appended a moment ago. The store has no index of IDs, but the Merkle tree does. */
+/** Finds events by ID, including ones that were just appended. It uses the Merkle tree, because the store does not index event IDs. */
 @Injectable()
 export class EventLookupService {
   constructor(

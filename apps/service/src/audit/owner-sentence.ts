@@ -5,15 +5,15 @@ export type Language = 'en' | 'zh'
 
 interface OwnerLookup {
   readonly roomId: string
-  /** Default: now. */
+  /** The point in time to describe. Defaults to now. */
   readonly at?: string | undefined
-  /** The sentence states what the ledger knew at this time. Default: now. */
+  /** Only events recorded by this time are considered. Defaults to now. */
   readonly knownAt?: string | undefined
 }
 
 type IntervalEnd = Pick<TimeInterval, 'until' | 'untilWithin'>
 
-/** Describes who owned a room, in one or two sentences. The text states only known facts, because some changes may be unreported. */
+/** Describes who owned a room, in one or two sentences. If an owner change went unreported, the text says so instead of guessing. */
 export const describeOwner = (
   ownership: OwnerLookupResult,
   lookup: OwnerLookup,

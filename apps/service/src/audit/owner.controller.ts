@@ -14,11 +14,11 @@ export class OwnerController {
 
   @Get()
   @Header('Vary', 'Accept-Language')
-  @ApiHeader({ name: 'Accept-Language', required: false, description: 'The language of the sentences: `en` (default) or `zh`.' })
+  @ApiHeader({ name: 'Accept-Language', required: false, description: 'The language of the summary text: `en` (default) or `zh`.' })
   @ApiOperation({
     summary: 'Find who owned a room at a point in time',
     description:
-      'Returns the owner, a sentence that states the result, and the events that support it. The result uses everything known now, so it includes the end of the ownership even if that came after `at`. An unknown room gets a normal response, not an error.',
+      'Returns the owner, a sentence that states the result, and the events that support it. The result shows when the ownership ended, even if that was after `at`. An unknown room gets a normal response, not an error.',
   })
   async findOwner(@Query() query: OwnerLookupDto, @Headers('accept-language') acceptLanguage = ''): Promise<OwnerAtTime> {
     const language = /^\s*zh\b/i.test(acceptLanguage) ? 'zh' : 'en'

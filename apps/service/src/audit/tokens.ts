@@ -6,7 +6,7 @@ export const CHECKPOINT_SIGNER = Symbol('CHECKPOINT_SIGNER')
 /** `CheckpointStream`: reads the checkpoints that any instance has signed. */
 export const CHECKPOINT_STREAM = Symbol('CHECKPOINT_STREAM')
 
-/** `AccessLog`: the permanent record of requests that needed `audit:read` or `admin`. */
+/** `AccessLog`: the permanent log of requests that require the `audit:read` or `admin` scope. */
 export const ACCESS_LOG = Symbol('ACCESS_LOG')
 
 /** `AnomalyLister`: a function that lists anomalies. */

@@ -21,7 +21,7 @@ export const checkTimeRange = ({
 interface TreeSizeLimits {
   readonly min: number
   readonly max: number
-  /** Added to the message if the size is below `min`. */
+  /** Explains why the minimum applies. It is appended to the error message if the tree size is too small. */
   readonly reasonForMin: string
 }
 

@@ -22,7 +22,7 @@ export class VerifierController {
   @Get('verify.html')
   @ApiOperation({
     summary: 'Download the page that verifies exports',
-    description: 'A single file that opens from disk in any browser and needs no network.',
+    description: 'A standalone HTML file that works offline in any browser.',
   })
   async getVerifyPage(@Res() reply: FastifyReply): Promise<void> {
     const { text, policy } = this.page

@@ -23,7 +23,7 @@ import { CREDENTIAL_RESOLVER, OIDC_SIGN_IN, SESSION_MANAGER } from './tokens.js'
 
 export interface OidcSignIn {
   readonly flow: CodeFlow
-  /** Holds the state of a sign-in while the browser is at the issuer. `to` is the path to open afterward. */
+  /** Stores the sign-in state while the user is at the identity provider. `to` is the path to open after signing in. */
   readonly pendingCookie: SealedCookie<CodeFlowSecrets & { readonly to: string }>
 }
 
@@ -62,7 +62,7 @@ export const authProviders: Provider[] = [
       const { createCodeFlow } = await loadCodeFlow()
       return {
         flow: createCodeFlow({ ...oidc, client: oidcClient }),
-        // Lax, because the browser must send this cookie when it returns from the issuer's site.
+        // Use SameSite=Lax, because the browser must send this cookie when the identity provider redirects back.
         pendingCookie: createSealedCookie({ name: 'room-ledger-sign-in', sameSite: 'Lax', secret: cookieSecret(signingKey), publicUrl }),
       }
     },

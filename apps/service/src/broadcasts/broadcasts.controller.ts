@@ -22,7 +22,7 @@ export class BroadcastsController {
 
   @Get()
   @ApiOperation({
-    summary: "List broadcasts with their duration, their owners, and the vendor's totals",
+    summary: 'List broadcasts with their duration, their owners, and audience statistics',
     description: '`seconds` is null while a broadcast is live, and if its start or end is known only within bounds.',
   })
   async listBroadcasts(
@@ -44,7 +44,7 @@ export class BroadcastsController {
   @ApiOperation({
     summary: 'Summarize broadcasts by owner, day, or room',
     description:
-      "Time counts for the day on which it passed and for the account that owned the room then. The vendor's totals count for the day on which the broadcast ended and for its longest owner.",
+      "A broadcast's duration is split across the days it spans and the accounts that owned the room. The vendor's audience statistics are attributed to the day the broadcast ended and to the account that owned the room the longest.",
   })
   async sumBroadcasts(@Query() options: SummarizeBroadcastsDto): Promise<BroadcastSummary> {
     return unwrapOrThrow(await this.queryBus.execute(new SummarizeBroadcastsQuery(options)))

@@ -10,7 +10,7 @@ const maxClockChangeMs = 4 * 3_600_000
  * @returns One period per day, with a date such as `2026-03-29` as its key, or undefined if there are more than `maxDays`.
  */
 export const splitIntoDays = (from: number, to: number, zone: string, maxDays: number): readonly TimeBucket[] | undefined => {
-  // The Swedish locale formats dates as ISO 8601 does.
+  // The Swedish locale formats dates as YYYY-MM-DD.
   const dateFormat = new Intl.DateTimeFormat('sv', { year: 'numeric', month: '2-digit', day: '2-digit', timeZone: zone })
   const days: TimeBucket[] = []
   let start = from
@@ -27,7 +27,7 @@ export const splitIntoDays = (from: number, to: number, zone: string, maxDays: n
 }
 
 const findStartOfNextDay = (start: number, isSameDay: (time: number) => boolean): number => {
-  // Most periods start at midnight and last 24 hours, so the binary search is rarely needed.
+  // Fast path: most days last exactly 24 hours, so the binary search below is rarely needed.
   if (isSameDay(start + dayMs - 1) && !isSameDay(start + dayMs)) {
     return start + dayMs
   }

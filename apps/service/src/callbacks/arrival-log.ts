@@ -2,14 +2,14 @@ import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { PeriodicTask } from '#async'
 
-/** A callback from a verified sender. It omits room and account IDs, because erasing an account does not update the arrival log file. */
+/** A log entry for an authenticated callback. It has no room or account IDs, because erasing personal data does not update this log. */
 export interface Arrival {
   readonly at: string
   readonly command: string | null
   /** The sender's IP address, taking `TRUSTED_PROXIES` into account. */
   readonly sender: string
   readonly result: string
-  /** The delay between the vendor's event time and receipt. Null if the callback produced no new event or had no event time. */
+  /** The time from when the event occurred until its callback arrived. Null if the callback had no timestamp or produced no new event. */
   readonly delayMs: number | null
 }
 
@@ -34,7 +34,7 @@ const maxRecent = 50
 /** How often the log is saved to disk. Entries added since the last save are lost in a crash. */
 const saveIntervalMs = 5_000
 
-/** Keeps per-minute counts for the last hour and the last 50 callbacks. Both are saved to a file, so they survive a restart. */
+/** Tracks the 50 most recent callbacks, and callback counts per minute for the last hour. The data is saved to disk to survive restarts. */
 export class ArrivalLog {
   private minutes: MinuteCounts[]
   private readonly recent: Arrival[]

@@ -38,7 +38,7 @@ export interface BeforeHookOutcome {
   readonly response: HookResponse
 }
 
-/** Responds to before-hooks, the callbacks in which the vendor asks for permission. The response never depends on the event store. */
+/** Handles before-hooks: callbacks in which the vendor asks whether to allow an action. It responds even if the event store is down. */
 export class BeforeHookService {
   private readonly inFlight = new Set<Promise<unknown>>()
 
@@ -56,7 +56,7 @@ export class BeforeHookService {
     return outcome
   }
 
-  /** Waits for in-flight hooks and stores them. Call it after closing the HTTP server and before closing the store. */
+  /** Waits until all in-flight callbacks are handled and stored. Call it after closing the HTTP server and before closing the store. */
   async close(): Promise<void> {
     await Promise.allSettled(this.inFlight)
     await Promise.all([this.relay.close(), this.recorder.close(flushTimeoutMs)])
@@ -85,7 +85,10 @@ const toResponse = (problem: Problem, requestId: string): HookResponse => ({
   body: Buffer.from(JSON.stringify(problem.toBody(callbackPath, requestId))),
 })
 
-/** Returns an empty string if the body cannot be decompressed. Storing the raw bytes could hide personal data from an erasure. */
+/**
+ * Returns the response body as text, or an empty string if it cannot be decompressed. Compressed bytes are never stored, because any
+ * personal data in them could not be found and erased later.
+ */
 const decodeBody = async ({ headers, body }: HookResponse): Promise<string> => {
   const decompressed = await decompressBody(body, headers['content-encoding']).catch(() => '')
   return decompressed.toString()

@@ -9,7 +9,7 @@ import { ImportCallbacksCommand } from './commands/import-callbacks.handler.js'
 import { ImportCallbacksDto } from './dto/import-callbacks.dto.js'
 import { MissingCallbacksService } from './missing-callbacks.service.js'
 
-/** Endpoints for administrators. The vendor's callbacks themselves arrive in `VendorCallbackController`. */
+/** Admin endpoints for monitoring and importing callbacks. The callbacks themselves are received by `VendorCallbackController`. */
 @ApiTags('operating')
 @RequireScopes('admin')
 @Controller('v1/callbacks')
@@ -33,7 +33,7 @@ export class CallbackAdminController {
 
   @Get('missing')
   @ApiOperation({
-    summary: 'List changes that no callback reported',
+    summary: 'List room changes for which no callback was received',
     description:
       'Returns up to 100 changes that reconciliation found in the last hour, newest first. `eventId` identifies the event that the reconciliation check recorded.',
   })
@@ -45,7 +45,7 @@ export class CallbackAdminController {
   @HttpCode(200)
   @ApiOperation({
     summary: 'Import past callbacks',
-    description: 'Responds with the result of each line, after all lines are on disk.',
+    description: 'Returns one result per input line, after all callbacks have been stored.',
   })
   async importCallbacks(@Body() { lines, lineNumbers }: ImportCallbacksDto): Promise<{ readonly results: readonly ImportResult[] }> {
     return { results: await this.commandBus.execute(new ImportCallbacksCommand(lines, lineNumbers)) }

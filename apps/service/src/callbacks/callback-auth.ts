@@ -41,7 +41,7 @@ export interface IncomingCallback {
   readonly readQueryAndHeaders: () => QueryAndHeaders
 }
 
-/** Marks a route as the vendor's webhook. It needs no API key, gets its body as bytes, and has its own in-flight limit. */
+/** Marks a route as the vendor's webhook endpoint. The route needs no API key, receives the raw body, and has its own concurrency limit. */
 export const CallbackRoute = (): ClassDecorator => RouteFlags({ access: 'public', rawBody: true, unbounded: true })
 
 /** Injects the `IncomingCallback`. */
@@ -75,9 +75,9 @@ export class CallbackAuth {
    * callbacks arrive faster than the disk can write them, until every callback timed out.
    */
   private readonly callbackLimiter = new ConcurrencyLimiter({ maxTotal: 500, maxWeight: 32 * mebibyte })
-  /** Before-hooks (permission requests) do not wait for the store. They have their own limit, so that a slow store cannot block them. */
+  /** Callbacks that ask permission for an action have a separate limit, so that callbacks waiting for a slow store cannot block them. */
   private readonly beforeHookLimiter = new ConcurrencyLimiter({ maxTotal: 2_000, maxWeight: 64 * mebibyte })
-  /** Rate-limits clients that keep sending a wrong `Sign` or path secret. */
+  /** Rate-limits clients that keep sending an invalid signature or the wrong secret in the URL path. */
   private readonly failedAttempts: FailedAuthLimiter
   private readonly verifySender: SenderVerifier
 
@@ -116,14 +116,14 @@ export class CallbackAuth {
       void sendProblem(reply, isAuthFailure ? this.failedAttempts.recordFailure(request.ip, error) : error, callbackPath)
       return
     }
-    // A URL with a trailing slash has an empty path secret, and Nest responds with 404 to any empty path parameter.
+    // A trailing slash produces an empty `pathSecret` parameter. Remove it, because Nest responds with 404 to empty path parameters.
     delete (request.params as { pathSecret?: string }).pathSecret
-    // Callbacks are accepted with any Content-Type, but Fastify would reject a malformed header.
+    // Override the Content-Type. Callbacks must be accepted with any value, but Fastify rejects a malformed one.
     request.raw.headers['content-type'] = 'application/json'
     done()
   }
 
-  /** Errors that occur while Fastify reads the body, such as a body that is too large, never reach `CallbackErrorFilter`. */
+  /** Counts errors that occur while Fastify reads the body, such as an oversized body. `CallbackErrorFilter` never sees these errors. */
   private readonly countBodyError: onErrorHookHandler = (request, _reply, error, done) => {
     this.monitor.recordRejected(toProblem(error), request)
     done()
@@ -141,7 +141,7 @@ export class CallbackAuth {
   }
 }
 
-/** Assumes the maximum size for a body that is compressed or has no Content-Length. */
+/** Estimates the size of the request body. If the body is compressed or has no Content-Length, it returns the maximum allowed size. */
 const expectedBodyBytes = ({ headers }: FastifyRequest): number => {
   if (headers['content-encoding'] !== undefined) {
     return maxBodyBytes

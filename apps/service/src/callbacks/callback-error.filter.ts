@@ -3,7 +3,7 @@ import type { FastifyRequest } from 'fastify'
 import { LOGGER, ProblemFilter, toProblem, type Logger } from '#platform'
 import { CallbackMonitor } from './callback-monitor.js'
 
-/** Counts a failed callback for `GET /v1/callbacks` and the metrics, then sends the usual problem response. */
+/** Records a failed callback in the statistics and metrics, then sends the standard error response. */
 @Catch()
 export class CallbackErrorFilter extends ProblemFilter {
   constructor(

@@ -84,7 +84,7 @@ export class CallbackMonitor {
     }
   }
 
-  /** The problem's message is logged and shown to administrators. It comes from a fixed set and contains no secret. */
+  /** Records a rejected callback. The error message is safe to log and show to administrators, because it never contains a secret. */
   recordRejected({ status, message: reason }: Problem, { ip: sender, query }: FastifyRequest): void {
     callbacksTotal.inc({ result: status < 500 ? 'refused' : 'failed' })
     const [, commandParameter] = Object.entries(query as object).find(([name]) => name.toLowerCase() === 'callbackcommand') ?? []
@@ -96,7 +96,7 @@ export class CallbackMonitor {
     this.logRejection(reason, sender)
   }
 
-  /** @param requestOrigin The origin of the administrator's request. It is the base of the callback URL if `PUBLIC_URL` is not set. */
+  /** @param requestOrigin The origin of the current request. It is used to build the callback URL if `PUBLIC_URL` is not set. */
   async report(requestOrigin: string) {
     const { publicUrl, live } = this.settings
     const { values } = await callbacksTotal.get()

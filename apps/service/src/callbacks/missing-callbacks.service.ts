@@ -8,7 +8,7 @@ import { CallbackMonitor } from './callback-monitor.js'
 export interface UnreportedChanges {
   readonly lastHour: number
   readonly lastFoundAt: string | null
-  /** True if an unreported change was found in the last hour, or if no callback has arrived since the last one was found. */
+  /** True if a change without a callback was found in the last hour, or if no callback has arrived since the latest such change. */
   readonly callbacksMissing: boolean
 }
 
@@ -28,12 +28,12 @@ export class MissingCallbacksService implements OnModuleInit {
   onModuleInit(): void {
     registerGauge(
       'room_ledger_unreported_changes',
-      'Changes that reconciliation found in the last hour and that no callback reported, across all instances',
+      'Changes found by reconciliation in the last hour with no matching callback, across all instances',
       () => this.roomIndex.summarizeUnreported(oneHourAgo()).changes,
     )
     registerGauge(
       'room_ledger_unreported_owner_changes',
-      'Owner changes that reconciliation found in the last hour and that neither a callback nor a command explains',
+      'Owner changes found by reconciliation in the last hour with no matching callback or command',
       () => this.roomIndex.summarizeUnreported(oneHourAgo()).unexplainedOwners,
     )
   }
@@ -45,7 +45,7 @@ export class MissingCallbacksService implements OnModuleInit {
     return { lastHour, lastFoundAt, callbacksMissing: lastHour > 0 || isSilentSinceLastChange }
   }
 
-  /** Returns the unreported changes of the last hour, newest first. */
+  /** Returns the room changes found in the last hour for which no callback arrived, newest first. */
   list(): ReturnType<RoomIndex['listUnreported']> {
     return this.roomIndex.listUnreported(oneHourAgo(), maxListed)
   }

@@ -8,7 +8,7 @@ import { unwrapOrThrow } from '../common/errors/refusals.js'
 import { ReplayCallbackCommand } from './commands/replay-callback.handler.js'
 import { ListQuarantineQuery } from './queries/list-quarantine.handler.js'
 
-/** Callbacks that have an unknown command or an invalid body. */
+/** Lists and replays callbacks that were quarantined because of an unknown callback type or an invalid body. */
 @ApiTags('operating')
 @RequireScopes('admin')
 @Controller('v1/quarantine')

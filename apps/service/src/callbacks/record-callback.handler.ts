@@ -65,7 +65,7 @@ export class RecordCallbackHandler implements ICommandHandler<RecordCallbackComm
     }
 
     const receipt = await this.receiver.receive({ ...sender, receivedFrom: clientIp, body, request }).catch((error: unknown) => {
-      // The vendor does not promise to retry, so the forward targets should get the callback even if we could not store it.
+      // Forward the callback to the configured backends even though it could not be stored, because the vendor may not send it again.
       forwardImmediately()
       throw error
     })

@@ -7,5 +7,5 @@ export const CALLBACK_RECEIVER = Symbol('CALLBACK_RECEIVER')
 /** `CallbackImporter`: imports historical callbacks. */
 export const CALLBACK_IMPORT = Symbol('CALLBACK_IMPORT')
 
-/** `Quarantine`: the callbacks that could not be translated. */
+/** `Quarantine`: stores the callbacks that could not be converted to room events. */
 export const QUARANTINE = Symbol('QUARANTINE')

@@ -4,7 +4,7 @@ import { createCallbackVerifier, type CallbackVerificationFailure, type Verified
 import { isIpInRanges, Problem, type ProblemOptions, type Settings } from '#platform'
 
 /**
- * Checks the IP address, the path secret, `SdkAppid`, and `Sign`, in that order. It needs only the URL, not the body.
+ * Authenticates a callback without reading its body. It checks the IP address, the path secret, `SdkAppid`, and `Sign`, in that order.
  * @throws Problem 400, 401, or 403.
  */
 export type SenderVerifier = (request: FastifyRequest) => VerifiedSender

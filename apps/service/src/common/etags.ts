@@ -4,9 +4,9 @@ import { memoizeByObject } from './memoize.js'
 import type { PresentedRoom } from './room.presenter.js'
 
 /**
- * Returns the `ETag` of a room. It is based on the revision of the newest vendor-reported event, so that merely recording a request does
- * not invalidate an `If-Match`. Pending operations, statistics from a command's response, and erasures also change the response body.
- * They are hashed into a suffix, so that a client never gets a 304 for stale data.
+ * Returns the `ETag` of a room. It is based on the revision of the latest event reported by the vendor, so storing a command does not
+ * cause `If-Match` to fail. The response body can also change because of pending operations, statistics returned by a command, or
+ * erasures. A hash of these is appended, so that a client never gets a 304 for stale data.
  */
 export const roomEtag = ({ revision, pendingOperations, statistics, statisticsSource, erasures }: PresentedRoom): string => {
   const commandStatistics = statisticsSource === 'command' ? statistics : null
@@ -18,8 +18,8 @@ export const roomEtag = ({ revision, pendingOperations, statistics, statisticsSo
 }
 
 /**
- * Returns the `ETag` of a list page. It is a hash of the page, so changes to other rooms do not affect it. It never satisfies
- * `If-Match`.
+ * Returns the `ETag` for one page of a list. It is a hash of the page content, so changes to rooms on other pages do not affect it.
+ * It cannot be used with `If-Match`.
  */
 export const listEtag = memoizeByObject((page: SerializedJson<unknown>) => `"list.${hash('sha256', page.text).slice(0, 24)}"`)
 

@@ -1,8 +1,8 @@
 import type { ProjectionStatus } from '#store/projections'
 
 /**
- * Returns how far a projection or read model is behind, or 0 if it has nothing left to read. The unit is that of the positions.
- * Projections count events (on EventStoreDB, only room events). Log positions count events on SQLite and bytes on EventStoreDB.
+ * Returns how far a projection or read model is behind, or 0 if it has caught up. For a projection, the lag is a number of events (on
+ * EventStoreDB, only room events count). For a read model, it is measured in events on SQLite and in bytes on EventStoreDB.
  */
 export const calculateLag = ({ position, head, caughtUp }: Pick<ProjectionStatus, 'position' | 'head' | 'caughtUp'>): number =>
   caughtUp || position >= head ? 0 : Number(head - position)

@@ -20,7 +20,7 @@ export const PathParameter =
     ApiParam({ name, type: String, description })(target, method!, Object.getOwnPropertyDescriptor(target, method!)!)
   }
 
-/** The vendor's limit, in UTF-8 bytes. */
+/** The maximum room ID length that the vendor allows, in UTF-8 bytes. */
 const maxRoomIdBytes = 48
 
 /** Returns an error message, or undefined if the room ID is valid. */

@@ -18,7 +18,7 @@ type NullableRoomInfo = { readonly [Field in keyof RoomInfo]: RoomInfo[Field] | 
 export const presentRoom = (roomId: string, state: RoomState, uncertain: readonly UncertainField[] = []): PresentedRoom | undefined =>
   uncertain.length > 0 ? toResponse(roomId, state, uncertain) : toCachedResponse(state, roomId)
 
-/** Returns the room as it was at a point in time, given its full current state. */
+/** Reconstructs the room at an earlier point in time from the events in its current state. */
 export const roomAsOf = (roomId: string, currentState: RoomState, asOf: AsOf): PresentedRoom | Refusal => {
   const { state, uncertain } = getRoomStateAsOf(currentState, asOf)
   const room = presentRoom(roomId, state, uncertain)

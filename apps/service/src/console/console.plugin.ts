@@ -57,7 +57,7 @@ export const createConsoleNotFoundHook = (directory: string, basePath = ''): onR
 /**
  * Serves the console: `index.html` for every client-side route, and the static assets, whose names contain a content hash.
  * @param directory The console's build output.
- * @param basePath The path under which a proxy exposes the service. Assets are also served without it, for browsers that bypass the proxy.
+ * @param basePath The path prefix added by a reverse proxy. Assets are served with and without this prefix, so direct access also works.
  */
 export const createConsolePlugin =
   (directory: string, basePath = ''): FastifyPluginAsync =>
@@ -74,7 +74,7 @@ export const createConsolePlugin =
         maxAge: '1y',
         immutable: true,
         preCompressed: true,
-        // Ignore the error. If the console has not been built, the page handler tells the user.
+        // Do not warn about a missing directory. If the console has not been built, the page handler tells the user.
         suppressWarning: true,
       })
     }

@@ -1,5 +1,5 @@
-// Both checks are informational, because an instance can serve rooms while deliveries fail. `/health/ready` is public, so they report
-// counts and never name a webhook or backend.
+// These health checks never mark the instance as unready, because it can still handle room requests while deliveries fail.
+// `/health/ready` is public, so they report only counts and never name a webhook or backend.
 import { Inject, Injectable } from '@nestjs/common'
 import type { CallbackForwarder } from '#feed/deliveries'
 import type { HealthCheck } from '#platform'
@@ -29,7 +29,7 @@ export class ForwardingHealthCheck implements HealthCheck {
     @Inject(FORWARDING) private readonly forwarding: CallbackForwarder,
   ) {}
 
-  /** `/health/ready` includes this check only if a backend is configured. */
+  /** `/health/ready` includes this check only if callback forwarding is configured. */
   get isEnabled(): boolean {
     return this.forwarding.targets.length > 0
   }

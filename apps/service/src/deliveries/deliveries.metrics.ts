@@ -40,7 +40,7 @@ export class DeliveriesMetrics implements OnModuleInit {
     )
     registerSingleLabelGauge(
       'room_ledger_webhook_lag',
-      'Undelivered events of a webhook, counted up to 10,000. Absent while the store is unavailable',
+      'Number of undelivered events per webhook, capped at 10,000. Absent while the store is unavailable',
       'webhook',
       async () => {
         const webhooks = await this.status.webhookStatuses()
@@ -58,7 +58,7 @@ export class DeliveriesMetrics implements OnModuleInit {
     )
     registerSingleLabelGauge(
       'room_ledger_forward_waiting_seconds',
-      'How long the oldest recorded callback has waited for a backend to accept it, or 0 if there is none. Absent while the store is unavailable',
+      'How long the oldest pending callback has been waiting to be forwarded to a backend, or 0 if there is none. Absent while the store is unavailable',
       'target',
       async () => {
         const backends = await this.forwarding.measureLag()

@@ -4,7 +4,7 @@ import { FORWARDING } from './tokens.js'
 import { WebhookRegistry } from './webhook-registry.service.js'
 import { countByState, findFailingWebhooks, toWebhookStatus, type WebhookStatus } from './webhook-status.js'
 
-/** A backend counts as behind once a callback has waited longer than this. */
+/** A backend is reported as lagging once a callback has waited longer than this to be forwarded to it. */
 const maxForwardDelaySeconds = 60
 
 /** Reports the state of webhooks and forwarding to the status endpoint, the health checks, and the metrics. */

@@ -81,7 +81,7 @@ export class OutgoingWebhooksController {
 
   @Post(':name/seek')
   @HttpCode(200)
-  @ApiOperation({ summary: 'Move a webhook forward or backward' })
+  @ApiOperation({ summary: "Change a webhook's position in the event feed" })
   async seekWebhook(
     @NameParam('webhook') name: string,
     @Body() { to }: SeekDto,
@@ -129,7 +129,10 @@ export class OutgoingWebhooksController {
 
   @Delete(':name')
   @HttpCode(204)
-  @ApiOperation({ summary: 'Delete a webhook', description: 'A new webhook with the same name starts at its own `from`.' })
+  @ApiOperation({
+    summary: 'Delete a webhook',
+    description: 'If you reuse the name, the new webhook does not inherit the position of the deleted one.',
+  })
   async deleteWebhook(@NameParam('webhook') name: string, @CurrentRequester() requester: Requester): Promise<void> {
     unwrapOrThrow(await this.commandBus.execute(new DeleteWebhookCommand(name, requester)))
   }

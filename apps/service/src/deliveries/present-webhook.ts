@@ -23,12 +23,12 @@ export const presentWebhook = (webhook: ConsumerWithLag, recentAttempts: readonl
     createdBy: createdBy as unknown as Requester,
     position: deliveryState.place,
     /**
-     * The number of undelivered events, including those in `waitingRooms`. At most 10,000 events after `position` are counted. Null if
-     * the position is not in the ledger.
+     * The number of undelivered events, including those in `waitingRooms`. Counting stops 10,000 events after `position`. Null if
+     * `position` refers to an event that is not in this ledger.
      */
     lag: backlog.lag ?? null,
     oldestWaiting: backlog.since ?? null,
-    /** Rooms with an event that the receiver has not accepted yet, longest wait first. They do not delay other rooms. */
+    /** The rooms whose deliveries are failing, sorted by longest wait first. A failing room does not delay deliveries for other rooms. */
     waitingRooms: listFailingDeliveryLanes(deliveryState).map((room) => ({
       roomId: parseRoomStreamName(room.lane),
       /** The room's events have been delivered up to this cursor. */

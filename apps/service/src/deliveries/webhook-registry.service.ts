@@ -18,9 +18,9 @@ type WebhookSecrets = ReturnType<typeof getWebhookSettings>['secrets']
 type SkippedEvent = Parameters<typeof skipDelivery>[1]
 type SkipDeps = Parameters<typeof skipDelivery>[2]
 
-/** The number of recent progress records that are searched for delivery attempts. */
+/** Delivery attempts are stored in a webhook's progress records. This is the maximum number of records to read when listing them. */
 const maxProgressRecords = 100
-/** The number of attempts in a webhook's `lastAnswers`. */
+/** The number of recent delivery attempts to include in a webhook's `lastAnswers` field. */
 const recentAttemptCount = 5
 
 /** The stored settings and progress of the outgoing webhooks. Every method can throw `StoreUnavailable`. */
@@ -30,7 +30,7 @@ export class WebhookRegistry extends SubscriberRegistry {
     super('webhook', feed, consumers)
   }
 
-  /** Finds a webhook without checking who can access it. */
+  /** Finds a webhook by name, without checking the caller's permissions. */
   find(name: string): Promise<ConsumerRecord | undefined> {
     return this.consumers.find(name)
   }

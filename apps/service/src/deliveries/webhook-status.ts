@@ -2,7 +2,7 @@ import { listFailingDeliveryLanes, getWebhookSettings, getDeliveryState } from '
 import type { ConsumerWithLag } from '../feed/subscriber-registry.js'
 
 export interface WebhookBacklog {
-  /** The number of undelivered events, including those being retried. Undefined if the webhook's position is not in the ledger. */
+  /** The number of undelivered events, including those being retried. Undefined if the webhook's cursor points to an unknown event. */
   readonly lag: number | undefined
   /** When the oldest undelivered event began to wait. */
   readonly since: string | undefined
@@ -33,7 +33,7 @@ export const countByState = (webhooks: readonly WebhookStatus[]) => {
   return { active: count('active'), failing: count('failing'), paused: count('paused'), failed: count('failed') }
 }
 
-/** Returns the failing and failed webhooks, starting with the one that has waited longest. */
+/** Returns the webhooks in the `failing` or `failed` state, sorted so that the oldest undelivered event comes first. */
 export const findFailingWebhooks = (webhooks: readonly WebhookStatus[]) =>
   webhooks
     .flatMap(({ name, state, since }) => (state === 'failing' || state === 'failed' ? [{ name, state, since: since ?? null }] : []))

@@ -12,7 +12,7 @@ export class ErasedNamesService {
     @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
   ) {}
 
-  /** The ledger does not store who was erased. Once anything has been erased, any unknown room ID or account may be an erased one. */
+  /** Erased IDs are not stored anywhere. After the first erasure, any unknown room or account ID is treated as possibly erased. */
   mayBeErased(name: string): boolean {
     if (!this.erasures.isAnyRecorded()) {
       return false

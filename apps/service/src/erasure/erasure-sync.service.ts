@@ -12,7 +12,7 @@ import { AUDIT_LOG, EVENT_STORE, ROOM_INDEX } from '../infrastructure/tokens.js'
 const pollIntervalMs = 1_000
 /** If the last poll for erasures is older than this, an incoming request triggers a new poll. */
 const pollValidForMs = 2_000
-/** How long a request waits for the poll. After a timeout it proceeds, because erasures cannot run while the store is down. */
+/** How long a request waits for the erasure poll. Continuing after a timeout is safe, because erasures cannot run during a store outage. */
 const pollTimeoutMs = 1_000
 /** How long a request waits for the read models to remove erased data. */
 const catchUpTimeoutMs = 5_000
@@ -30,18 +30,18 @@ type ReadModel = Pick<Projector, 'rewrite' | 'rebuild' | 'compact'>
 @Injectable()
 export class ErasureSync {
   private readonly readModels: readonly (ReadModel & Pick<Projector, 'waitFor'>)[]
-  /** Read models that start empty cannot contain erased data. */
+  /** True if the read models were empty at startup, in which case they cannot contain previously erased data. */
   private readonly startedEmpty: boolean
   private readonly pollTask: PeriodicTask
   private onErasureApplied: () => void = () => undefined
 
-  /** The log position of the newest rewrite that this instance knows about. */
+  /** The log position of the most recent event rewrite (caused by an erasure) that this instance has seen. */
   private lastRewrite = -1n
   private lastPolledAt = performance.now()
   private isStoreUnavailable = false
   private isCatchingUp = false
   private caughtUp = Promise.resolve()
-  /** When the latest event rewrite was detected. Undefined once the original events have been removed from this instance's disk. */
+  /** When this instance last detected an erasure. Reset to undefined once compaction has removed the erased data from its disk. */
   private uncompactedSince: number | undefined
 
   constructor(
@@ -59,7 +59,7 @@ export class ErasureSync {
       onError: (err) =>
         logger.error(
           { context: 'erasure', err: markErrorAsSensitive(err) },
-          'Could not remove erased data from the derived files. Retrying.',
+          'Could not remove erased data from the read-model databases. Retrying.',
         ),
     })
   }
@@ -69,8 +69,8 @@ export class ErasureSync {
   }
 
   /**
-   * The read models that an erasure on this instance must update. On EventStoreDB, every instance picks up the erasure from the log, so
-   * this returns a placeholder that only waits for that to happen.
+   * Returns the read models to update when this instance erases data. On EventStoreDB, each instance applies erasures by polling the log,
+   * so this returns a placeholder that just waits for the polling to finish.
    */
   get readModelsToRewrite(): readonly ReadModel[] {
     if (!this.isEnabled) {
@@ -159,7 +159,7 @@ export class ErasureSync {
     await this.caughtUp
     const compactedUpTo = this.lastRewrite
     await Promise.all(this.readModels.map((readModel) => readModel.compact()))
-    // Cleared only on success, so that the next poll retries a failed compaction.
+    // Clear `uncompactedSince` only after compaction succeeds, so that the next poll retries after a failure.
     if (this.lastRewrite === compactedUpTo) {
       this.uncompactedSince = undefined
     }

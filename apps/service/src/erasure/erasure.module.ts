@@ -9,7 +9,10 @@ import { ErasureService } from './erasure.service.js'
 import { ErasuresController } from './erasures.controller.js'
 import { RETENTION } from './tokens.js'
 
-/** Erases personal data on request or after the retention period, keeping audit proofs valid. Only this module clears `CacheRegistry`. */
+/**
+ * Erases personal data on request or after the retention period, without invalidating audit proofs. This is the only module that clears
+ * the caches in `CacheRegistry`.
+ */
 @Module({
   imports: [FeedModule, DeliveriesModule],
   controllers: [ErasuresController],

@@ -41,7 +41,7 @@ export class ErasureService {
     return listManualErasureSteps({ consumers: this.consumers, webhooks: this.webhooks, keepsOriginals })
   }
 
-  /** Reloads the list of erasures. Deliveries are paused meanwhile, which makes them discard events that they read before the erasure. */
+  /** Reloads the list of erasures. Deliveries are paused during the reload, so that they discard any events read before the erasure. */
   private async reloadAfterErasure(): Promise<void> {
     try {
       await this.deliveries.withDeliveriesPaused(async () => {

@@ -23,7 +23,7 @@ import { GetConsumerQuery } from './queries/get-consumer.handler.js'
 import { ListConsumersQuery } from './queries/list-consumers.handler.js'
 import { ReadConsumerEventsQuery } from './queries/read-consumer-events.handler.js'
 
-/** Named consumers are feed clients whose position the service stores. Each belongs to the credential that registered it. */
+/** Manages consumers: feed clients whose read position is stored by the service. Each belongs to the credential that registered it. */
 @ApiTags('feed')
 @RequireScopes('events:read')
 @Controller('v1/consumers')
@@ -37,7 +37,7 @@ export class ConsumersController {
   @ApiOperation({
     summary: "List this credential's consumers and their lag, sorted by name",
     description:
-      'With the `admin` scope, the consumers of all credentials are listed. `lag` is exact for consumers near the end of the feed. If `lagIsAtLeast` is set, it is a lower bound.',
+      'With the `admin` scope, the consumers of all credentials are listed. `lag` is exact for consumers near the end of the feed. If `lagIsAtLeast` is set, `lag` is a lower bound.',
   })
   async listConsumers(@Query() params: InMemoryPageDto, @CurrentRequester() requester: Requester): Promise<Page<PresentedConsumer>> {
     return unwrapOrThrow(await this.queryBus.execute(new ListConsumersQuery(params, requester)))
@@ -104,8 +104,9 @@ export class ConsumersController {
   @Post(':name/seek')
   @HttpCode(200)
   @ApiOperation({
-    summary: 'Move a consumer forward or backward',
-    description: 'Events after the new position are delivered again. Acknowledging a delivery from before the move returns 409.',
+    summary: "Change a consumer's position in the event feed",
+    description:
+      'Events after the new position are delivered again. Acknowledging events that were delivered before the position changed returns 409.',
   })
   async seekConsumer(
     @NameParam('consumer') name: string,
@@ -117,7 +118,10 @@ export class ConsumersController {
 
   @Delete(':name')
   @HttpCode(204)
-  @ApiOperation({ summary: 'Delete a consumer', description: 'A new consumer with the same name starts at its own `from`.' })
+  @ApiOperation({
+    summary: 'Delete a consumer',
+    description: 'If you reuse the name, the new consumer does not inherit the position of the deleted one.',
+  })
   async deleteConsumer(@NameParam('consumer') name: string, @CurrentRequester() requester: Requester): Promise<void> {
     unwrapOrThrow(await this.commandBus.execute(new DeleteConsumerCommand(name, requester)))
   }

@@ -14,7 +14,7 @@ export interface EventStreamSenderOptions {
   readonly reauthenticateIntervalMs?: number
   /** The maximum number of concurrent streams. Each one costs a connection, buffers, and a write per batch of events. Default: 5,000. */
   readonly maxTotal?: number
-  /** The maximum number of streams per credential. It is high because all viewers of a dashboard may share one. Default: 2,000. */
+  /** The maximum number of streams per credential. It is high because a dashboard's viewers may all share a credential. Default: 2,000. */
   readonly maxPerCredential?: number
   /** Called if a stream fails after its response has begun. */
   readonly onError?: (error: unknown) => void
@@ -59,7 +59,7 @@ export class EventStreamSender {
   }
 
   /**
-   * Sends the stream until it ends, or until the client disconnects, stalls, or loses its credential.
+   * Sends the stream until it ends, the client disconnects or stops reading, or the client's credential becomes invalid.
    * @throws Problem 429 or 503, before anything is sent, if there are too many streams.
    */
   async send(request: AuthenticatedRequest, reply: FastifyReply, stream: EventStream): Promise<void> {
@@ -73,7 +73,7 @@ export class EventStreamSender {
     const credentialCheck = this.createCredentialCheck(request, () => revocation.abort())
     credentialCheck.start()
 
-    // The response ends when the connection closes. Without chunk framing, every client gets the same bytes in a single write.
+    // Disable chunked encoding, so that the same bytes can be sent to every client in one write. Closing the connection ends the response.
     reply.raw.removeHeader('Transfer-Encoding')
     this.responses.add(reply.raw)
     const outcome = await streamResponse(reply, { headers: streamHeaders, chunks: stream, stallTimeoutMs, signal: revocation.signal })

@@ -20,7 +20,7 @@ export class FeedMetrics implements OnModuleInit {
     )
     registerSingleLabelGauge(
       'room_ledger_consumer_lag',
-      'Events that a named consumer has not acknowledged, counted up to 10,000. Absent while the store is unavailable',
+      'Number of unacknowledged events per consumer, capped at 10,000. Absent while the store is unavailable',
       'consumer',
       async () => {
         const consumers = await this.consumers.listAllWithLag()

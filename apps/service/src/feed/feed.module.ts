@@ -19,7 +19,7 @@ import { FEED } from './tokens.js'
 const commandHandlers = [AcknowledgeEventsHandler, DeleteConsumerHandler, RegisterConsumerHandler, SeekConsumerHandler]
 const queryHandlers = [GetConsumerHandler, ListConsumersHandler, ListEventsHandler, ReadConsumerEventsHandler, StreamEventsHandler]
 
-/** Events that clients pull: pages, server-sent event streams, and named consumers. `DeliveriesModule` pushes events. */
+/** Lets clients read events through paginated lists, server-sent events, and named consumers. For webhooks, see `DeliveriesModule`. */
 @Module({
   controllers: [FeedController, ConsumersController, SchemasController],
   providers: [...feedProviders, ConsumerService, FeedMetrics, ...commandHandlers, ...queryHandlers],

@@ -5,6 +5,6 @@ const nameRule = 'must be 1 to 64 letters (A-Z, a-z), digits, periods, underscor
 
 const validateName = (name: string): string | undefined => (/^[\w.-]{1,64}$/.test(name) ? undefined : nameRule)
 
-/** Injects the path parameter `name` of a consumer or webhook. */
+/** Injects the consumer or webhook name from the `name` path parameter. */
 export const NameParam = (kind: SubscriberKind): ParameterDecorator =>
   PathParameter('name', `Name of the ${kind}: 1 to 64 letters (A-Z, a-z), digits, periods, underscores, or hyphens.`, validateName)

@@ -2,7 +2,7 @@ import type { Feed, FeedLocation } from '#feed'
 import { toUtcTimestamp } from '#ledger'
 import type { ApiErrorResult } from '../common/errors/refusals.js'
 
-/** The maximum cursor length in characters. Valid cursors are shorter, even with a room ID of 48 bytes. */
+/** The maximum cursor length in characters. All valid cursors fit, even one that contains the longest possible room ID (48 bytes). */
 export const maxCursorLength = 200
 
 /**

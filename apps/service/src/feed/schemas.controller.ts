@@ -30,7 +30,7 @@ export class SchemasController {
 
   @Get('schemas/:type/:version')
   @Header('Content-Type', 'application/schema+json; charset=utf-8')
-  @ApiOperation({ summary: 'Get the JSON Schema of the `data` of an event type' })
+  @ApiOperation({ summary: 'Get the JSON Schema for the `data` field of an event type' })
   getSchema(@Param('type') type: string, @Param('version') version: string): Readonly<Record<string, unknown>> {
     const schema = findEventSchema(type, version)
     if (!schema) {

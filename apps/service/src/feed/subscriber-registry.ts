@@ -46,7 +46,7 @@ const mapConcurrent = async <Item, Result>(items: readonly Item[], load: (item: 
   return results
 }
 
-/** Adds access checks and lag to the stored subscribers of one kind. Every method can throw `StoreUnavailable`. */
+/** Wraps the storage for consumers or webhooks, adding access checks and lag calculation. Every method can throw `StoreUnavailable`. */
 export abstract class SubscriberRegistry {
   /** Returns all subscribers with their lag. Concurrent callers share one result. */
   readonly listAllWithLag: () => Promise<readonly ConsumerWithLag[]> = singleFlight(async () => this.withLagForEach(await this.list()))
@@ -88,7 +88,7 @@ export abstract class SubscriberRegistry {
 
   /**
    * Registers a subscriber for the requester. Returns `same` if it already exists with the same settings.
-   * @param hasConflict Compares further settings that must match those of an existing subscriber.
+   * @param hasConflict An additional check for an existing subscriber. Return true if its settings conflict with the new ones.
    */
   async register(
     settings: Omit<ConsumerRegistration, 'id' | 'createdAt' | 'createdBy'>,
@@ -137,7 +137,7 @@ export abstract class SubscriberRegistry {
       return located.ok ? { from: located.place, types, roomId: target?.['roomId'] as string | undefined } : undefined
     })
     const validRanges = ranges.filter((range) => range !== undefined)
-    // There is one count per valid range, in the same order.
+    // `countBacklog` returns one count per range, in the order of `validRanges`.
     const counts = (await this.feed.countBacklog(validRanges, budget)).values()
     return subscribers.map((subscriber, index) => ({ ...subscriber, waiting: ranges[index] && counts.next().value }))
   }

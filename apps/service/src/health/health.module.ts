@@ -17,7 +17,7 @@ import { StoreHealthCheck } from './store.health.js'
 import { VendorHealthCheck } from './vendor.health.js'
 import { VendorMetrics } from './vendor.metrics.js'
 
-/** The checks behind `/health/ready`. That endpoint is public, so no check may name a webhook, forward target, file, or host. */
+/** The health checks for `/health/ready`. The endpoint is public, so results must not reveal webhook, backend, file, or host names. */
 const healthChecksProvider: Provider<HealthCheck[]> = {
   provide: HEALTH_CHECKS,
   inject: [

@@ -11,7 +11,7 @@ const stoppedGracePeriodMs = 5_000
 
 interface Outage {
   readonly restarts: number
-  /** A `performance.now()` time. */
+  /** When the next restart is due, as a `performance.now()` timestamp. */
   readonly nextRestartAt: number
 }
 
@@ -68,7 +68,7 @@ export class ProjectionWatchdog {
       `Restarting projection ${name}, which is ${status.toLowerCase()}`,
     )
     await this.projections.enable(name)
-    // Increase the backoff only after the server accepts a restart. Restarts that it rejects during a leader election do not count.
+    // Increase the backoff only if the server accepted the restart request. It rejects such requests during a leader election.
     const restarts = outage.restarts + 1
     this.outages.set(name, { restarts, nextRestartAt: performance.now() + backoffDelay(restarts, restartBackoff) })
   }

@@ -8,13 +8,13 @@ import { singleFlight } from '../common/single-flight.js'
 import { PROJECTIONS } from '../infrastructure/tokens.js'
 
 const statusTimeoutMs = 2_000
-/** `ProjectionWatchdog` restarts a stopped projection within this time. */
+/** How long a projection may be down before the check fails. This gives `ProjectionWatchdog` time to restart it. */
 const gracePeriodMs = 10_000
 
 /**
- * Fails once a projection has been faulted or stopped for 10 s. All instances share the server's projections, so a brief fault must not
- * take them all out of service. A server that does not report on its projections, as during a leader election, does not fail this check.
- * `StoreHealthCheck` covers that case.
+ * Fails once a projection has been faulted or stopped for 10 s. The delay is needed because all instances share the same projections, so
+ * a brief fault would otherwise mark every instance as unready. The check passes if the projection status is unavailable, for example
+ * during a leader election, because `StoreHealthCheck` covers that case.
  */
 @Injectable()
 export class ProjectionsHealthCheck implements HealthCheck {

@@ -41,8 +41,8 @@ const sharedProviders: Provider[] = [
     provide: PROJECTIONS,
     inject: [RESOURCES, CacheRegistry],
     useFactory: ({ store, projections }: Resources, caches: CacheRegistry): Projections => {
-      // On SQLite, projections run in this process and cache their entries, so an erasure must rebuild them. EventStoreDB's projections
-      // only ever see the original events, so rebuilding them would not remove any data.
+      // On SQLite, projections run in this process and cache their output, so they must be rebuilt after an erasure. On EventStoreDB,
+      // projections always read the original, unredacted events, so rebuilding them would not remove any data.
       if (!store.syncRewrites) {
         for (const { name } of projectionDefinitions) {
           caches.register(() => void projections.rebuild(name))

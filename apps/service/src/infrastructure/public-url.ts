@@ -11,7 +11,7 @@ export class PublicUrl {
     this.listeningUrl = getLocalUrl(settings.host, settings.port)
   }
 
-  /** Has no trailing slash. Read it on each use, because with `PORT=0` the port is not known until the service listens. */
+  /** The URL, without a trailing slash. Do not cache it, because with `PORT=0` the port is unknown until the service is listening. */
   get value(): string {
     return this.settings.publicUrl ?? this.listeningUrl
   }

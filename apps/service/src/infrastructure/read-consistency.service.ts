@@ -6,14 +6,14 @@ import { calculateReadModelLag } from '../common/lag.js'
 import { EVENT_STORE, ROOM_INDEX, ROOM_LEDGER } from './tokens.js'
 
 export interface IndexLag {
-  /** Present while the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+  /** How far the room index is behind the log, in events on SQLite and in bytes on EventStoreDB. Omitted if it is up to date. */
   readonly indexLag?: number
 }
 
 export interface RecordedUntil {
   /**
-   * Present if the request had `recordedSince`. To poll without missing changes, pass the first page's value as the next
-   * `recordedSince`.
+   * Present only if the request included `recordedSince`. To poll without missing changes, take this value from the first page and
+   * send it as `recordedSince` in the next poll.
    */
   readonly recordedUntil?: string
 }
@@ -36,7 +36,7 @@ export class ReadConsistencyService {
     return this.waitForPosition('ledger', minPosition)
   }
 
-  /** Like `waitForLedger`, but for the room index. Without `minPosition`, it waits briefly for this instance's own writes. */
+  /** Waits until the room index has reached `minPosition`. By default, it waits briefly for this instance's own writes to be indexed. */
   waitForIndex(minPosition: string | undefined): Promise<Refusal | undefined> {
     return this.waitForPosition('roomIndex', minPosition)
   }
@@ -53,14 +53,14 @@ export class ReadConsistencyService {
   }
 
   /**
-   * Returns the `recordedUntil` field of a list response. Call it before reading the list, so that the next poll finds any later
-   * change.
+   * Returns the `recordedUntil` timestamp for a list response. Call this before querying the list, so that the client's next poll
+   * includes any changes made during the query.
    */
   async recordedUntil(recordedSince: string | undefined): Promise<RecordedUntil | Refusal> {
     if (recordedSince === undefined) {
       return {}
     }
-    // If the index were behind, the next poll would skip the events that it has not processed yet.
+    // Wait for the index to catch up. Otherwise, the client's next poll would miss the events that are not indexed yet.
     if (!(await this.roomIndex.catchUp(maxCatchUpWaitMs))) {
       return { refused: 'not-caught-up' }
     }

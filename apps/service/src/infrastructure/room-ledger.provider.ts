@@ -8,7 +8,7 @@ import { EVENT_STORE, ROOM_INDEX, ROOM_LEDGER, SETTINGS } from './tokens.js'
 
 const confirmationTime = registerHistogram(
   'room_ledger_confirmation_seconds',
-  'Time from the request of an operation until a fact confirmed it, by kind and by source of the fact (callback, reconciliation)',
+  'Time taken to confirm an operation, by operation type and confirmation source (callback or reconciliation)',
   ['kind', 'source'],
   [0.1, 0.3, 1, 3, 10, 30, 60, 300],
 )
@@ -21,7 +21,7 @@ export const roomLedgerProvider: Provider<RoomLedger> = {
   inject: [SETTINGS, EVENT_STORE, ROOM_INDEX, Clock, LOGGER],
   useFactory: (settings: Settings, store: EventStore, roomIndex: RoomIndex, clock: Clock, logger: Logger) =>
     createRoomLedger(store, { sdkAppId: settings.live.sdkAppId, now: clock.now }, measureConfirmation, {
-      // This cache does not need to be in `CacheRegistry`. An erasure changes the index's file ID, which invalidates the cached rooms.
+      // An erasure changes `roomIndex.fileId`, which invalidates all cached rooms. This cache therefore does not need `CacheRegistry`.
       cacheEpoch: roomIndex.fileId,
       loadSnapshot: roomIndex.loadSnapshot,
       onSnapshotMismatch: roomIndex.repairRoom,

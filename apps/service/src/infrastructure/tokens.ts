@@ -34,5 +34,5 @@ export const LIVE_ENGINE = Symbol('LIVE_ENGINE')
 /** `Tracing`, or undefined if tracing is off. */
 export const TRACING = Symbol('TRACING')
 
-/** `Resources`: everything that is opened before Nest starts. Only `LifecycleService` needs the whole set. */
+/** `Resources`: the store and the files that are opened before Nest starts. Only `LifecycleService` should inject this. */
 export const RESOURCES = Symbol('RESOURCES')

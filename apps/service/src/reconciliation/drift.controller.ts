@@ -19,9 +19,9 @@ export class DriftController {
 
   @Get()
   @ApiOperation({
-    summary: 'Check whether the drift scan is on hold',
+    summary: 'Check whether the drift scan is paused because too many rooms are missing',
     description:
-      'The scan goes on hold when too many rooms are missing at the vendor. `state` is `running`, `held`, or `accepted` (an administrator has confirmed the loss, and the rooms are being recorded as gone). `hold` describes the latest hold and lists up to 5,000 missing rooms. `decision` is the decision about that hold. `remaining` counts its rooms that are not yet recorded as gone.',
+      'The scan goes on hold when too many rooms are missing at the vendor. `state` is `running`, `held`, or `accepted` (an administrator has confirmed that the rooms no longer exist, and they are being marked as destroyed). `hold` describes the latest hold and lists up to 5,000 missing rooms. `decision` shows what the administrator decided. `remaining` is the number of missing rooms not yet marked as destroyed.',
   })
   getDrift(): Promise<DriftReport> {
     return this.queryBus.execute(new GetDriftQuery())
@@ -29,7 +29,7 @@ export class DriftController {
 
   @Post()
   @HttpCode(200)
-  @ApiOperation({ summary: 'Decide whether the rooms that are missing at the vendor are gone' })
+  @ApiOperation({ summary: 'Decide whether to mark missing rooms as destroyed' })
   async decideDrift(@Body() { decision, since }: DecideDriftDto, @CurrentRequester() requester: Requester): Promise<DriftReport> {
     return unwrapOrThrow(await this.commandBus.execute(new ResolveMassDeletionHoldCommand(decision, since, requester)))
   }

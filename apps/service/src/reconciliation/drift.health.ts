@@ -3,7 +3,7 @@ import type { Reconciler } from '#ledger'
 import type { HealthCheck, HealthResult } from '#platform'
 import { RECONCILER } from './tokens.js'
 
-/** Reports whether the drift scan is waiting for an administrator's decision. */
+/** Reports whether the periodic comparison with the vendor (drift scan) is paused until an administrator reviews the missing rooms. */
 @Injectable()
 export class DriftHealthCheck implements HealthCheck {
   readonly name = 'drift'

@@ -11,7 +11,7 @@ const driftChecks = registerCounter(
 
 const driftFacts = registerCounter(
   'room_ledger_drift_facts_total',
-  'Facts that the drift scan found and that no callback had reported, by type',
+  'Room changes found by the drift scan with no matching callback, by event type',
   ['type'],
 )
 

@@ -29,9 +29,9 @@ export class ReconciliationController {
   @Post('rooms/:roomId/reconcile')
   @HttpCode(200)
   @ApiOperation({
-    summary: 'Check a room with the vendor now',
+    summary: 'Reconcile a room with the vendor now',
     description:
-      'Records any difference, and adopts the room if the ledger does not know it. Returns the room after the check. `reconciliation` has the outcome (`adopted`, `changed`, or `unchanged`) and the new facts.',
+      'Fetches the room from the vendor and records any differences. A room that is not in the ledger yet is added. Returns the updated room. `reconciliation` has the outcome (`adopted`, `changed`, or `unchanged`) and any newly recorded events.',
   })
   async reconcileRoom(@RoomIdParam() roomId: string, @Res({ passthrough: true }) reply: FastifyReply): Promise<ReconciledRoom> {
     const room = unwrapOrThrow(await this.commandBus.execute(new ReconcileRoomCommand(roomId)))

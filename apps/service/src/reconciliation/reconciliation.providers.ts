@@ -39,7 +39,7 @@ export const reconciliationProviders: Provider[] = [
         now: clock.now,
         isImporting: importMark.isImporting,
         confirmationTimeoutMs: settings.confirmationTimeoutMs,
-        // In the worst case, a call waits for the rate limiter, retries for one timeout period, and then its last attempt times out.
+        // Worst case: the call waits for the rate limiter, spends `timeoutMs` on retries, and then waits `timeoutMs` for its last attempt.
         maxCallMs: maxQueueMs + 2 * settings.live.timeoutMs,
         reconcileRate: settings.reconcileRate,
         onCheck: countDriftCheck,

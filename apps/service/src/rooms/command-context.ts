@@ -7,7 +7,7 @@ import { parseRoomEtag } from '../common/etags.js'
 export interface CommandContext {
   readonly requestedBy: Requester
   readonly idempotencyKey: string | undefined
-  /** The room revisions that `If-Match` accepts. */
+  /** The room revisions listed in the `If-Match` header. */
   readonly ifMatch: readonly (number | '*')[] | undefined
   /** How long the response may wait for the callback that confirms the operation. */
   readonly waitMs: number
@@ -31,7 +31,7 @@ export const CurrentCommandContext = createParamDecorator((_: unknown, context: 
   return { requestedBy: requester!, idempotencyKey, ifMatch, waitMs: (preferredWaitSeconds(headers) ?? 0) * 1000 }
 })
 
-/** Returns the `Preference-Applied` header for a response with this status, or undefined if no preference was honored. */
+/** Returns the `Preference-Applied` header value, or undefined if nothing in the `Prefer` header was honored. */
 export const appliedPreferences = (headers: RequestHeaders, status: number): string | undefined => {
   const applied: string[] = []
   if (status === 202 && parsePrefer(headers).has('respond-async')) {

@@ -24,7 +24,7 @@ export const rejectedOperationProblem = ({ operationId, vendor, cause }: Operati
       headers,
     })
   }
-  // `cause` is set only if the ledger rejected the operation. Without it, the vendor's error code is the reason for the rejection.
+  // `cause` is set only if this service rejected the operation. If it is null, use the vendor's error code to explain the rejection.
   if (cause === null && vendor?.errorCode !== undefined) {
     return toVendorProblem(vendor, { operationId, headers })
   }

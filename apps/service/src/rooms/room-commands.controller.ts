@@ -17,17 +17,18 @@ import { DestroyRoomDto } from './dto/destroy-room.dto.js'
 import { UpdateRoomDto } from './dto/update-room.dto.js'
 import { presentOperation, rejectedOperationProblem, type PresentedOperation } from './operation.presenter.js'
 
-/** Each command is recorded as an operation and sent to the vendor. The response is that operation. */
+/** Creates, updates, transfers, and destroys rooms. Each endpoint calls the vendor and returns an operation that tracks the request. */
 @ApiTags('commands')
 @ApiHeader({
   name: 'Idempotency-Key',
   required: false,
-  description: 'A request with the same key, body, and `On-Behalf-Of` returns the same operation. Keys never expire.',
+  description: 'Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. Keys never expire.',
 })
 @ApiHeader({
   name: 'If-Match',
   required: false,
-  description: 'One or more room ETags. The command runs only if the room has not changed since. `*` matches any known room.',
+  description:
+    'One or more room ETags. The command runs only if one of them matches the current revision of the room. `*` matches any known room.',
 })
 @ApiHeader({
   name: 'Prefer',

@@ -41,7 +41,7 @@ export class RoomQueriesController {
   @ApiOperation({
     summary: 'Get a room, now or at a point in time',
     description:
-      'With `at` or `knownAt`, the response has no `ETag`, because `If-Match` applies only to the current room. A time before the first fact returns 404 `/problems/room-not-known-at`, as it does for the history and the owner trail.',
+      'With `at` or `knownAt`, the response has no `ETag`, because `If-Match` applies only to the current room. A time before the first event of the room returns 404 `/problems/room-not-known-at`. The history and ownership endpoints do the same.',
   })
   async getRoom(
     @RoomIdParam() roomId: string,
@@ -51,7 +51,7 @@ export class RoomQueriesController {
   ): Promise<SerializedJson<PresentedRoom> | undefined> {
     const room = unwrapOrThrow(await this.queryBus.execute(new GetRoomQuery(roomId, options)))
     void reply.header('Ledger-Position', room.position)
-    // Omit the ETag for point-in-time queries. It could equal the current ETag, so a command based on stale data would pass If-Match.
+    // Omit the ETag for historical queries. If it matched the current ETag, a client could pass `If-Match` using outdated data.
     if (options.at !== undefined || options.knownAt !== undefined) {
       return serializeRoom(room)
     }
@@ -59,13 +59,13 @@ export class RoomQueriesController {
   }
 
   @Get(':roomId/history')
-  @ApiOperation({ summary: "Get a room's history, field by field, in recording order" })
+  @ApiOperation({ summary: "Get a room's change history, in the order it was recorded" })
   async getRoomHistory(@RoomIdParam() roomId: string, @Query() options: GetRoomHistoryDto): Promise<SerializedJson<HistoryPage>> {
     return unwrapOrThrow(await this.queryBus.execute(new GetRoomHistoryQuery(roomId, options)))
   }
 
   @Get(':roomId/owners')
-  @ApiOperation({ summary: "Get a room's owner trail, in chronological order" })
+  @ApiOperation({ summary: "Get a room's ownership history, in chronological order" })
   async getRoomOwners(@RoomIdParam() roomId: string, @Query() options: PointInTimePageDto): Promise<SerializedJson<OwnersPage>> {
     return unwrapOrThrow(await this.queryBus.execute(new GetOwnerTrailQuery(roomId, options)))
   }

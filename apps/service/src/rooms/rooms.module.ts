@@ -32,7 +32,7 @@ const queryHandlers = [
   SearchHandler,
 ]
 
-/** Commands that call the vendor's REST API, and queries for rooms, their history, and their owners. */
+/** Provides the room commands, which call the vendor's REST API, and the queries for rooms, room history, and owners. */
 @Module({
   imports: [ReconciliationModule],
   controllers: [RoomCommandsController, RoomQueriesController, OperationsController, AccountsController, SearchController],

@@ -19,7 +19,7 @@ export const run = async (env: Environment): Promise<RunningService> => {
   let service: RunningService | undefined
   let isStopping = false
   const stop = (): void => {
-    // No request has been accepted yet, and the data files are crash-safe.
+    // During startup, exit immediately. This is safe because no request has been accepted yet and the data files are crash-safe.
     if (!service) {
       process.exit(0)
     }
@@ -31,7 +31,7 @@ export const run = async (env: Environment): Promise<RunningService> => {
     setTimeout(() => process.exit(1), shutdownTimeoutMs).unref()
     void service.stop().then(() => process.exit(0), fail)
   }
-  // Register the handlers first, because a client may get a response and send a signal before startup has finished.
+  // Register the signal handlers first, because the service can respond to requests, and be told to stop, before `start` returns.
   process.on('SIGTERM', stop).on('SIGINT', stop)
   const started = start(env).catch(fail)
   process.on('SIGHUP', () => void started.then(({ reloadKeys }) => reloadKeys()))

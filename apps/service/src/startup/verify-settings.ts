@@ -19,7 +19,7 @@ type CheckResult = string | undefined
 /**
  * Reads the settings and verifies them against the file system and the network, to catch unreadable files, unwritable directories, and
  * invalid hosts. It leaves nothing on disk and contacts neither the store nor the vendor.
- * @param createdLater Variables to skip, because the caller creates their files later.
+ * @param createdLater The names of settings to skip, because they point to files that the caller has not created yet.
  * @throws SettingsError that lists all problems.
  */
 export const loadAndVerifySettings = async (env: Environment, createdLater: readonly string[] = []): Promise<Settings> => {
@@ -38,7 +38,7 @@ export const loadAndVerifySettings = async (env: Environment, createdLater: read
   return settings
 }
 
-/** Returns the checks by variable name. */
+/** Returns the validation function for each setting, keyed by environment variable name. */
 const createChecks = (settings: Settings): Readonly<Record<string, () => CheckResult | Promise<CheckResult>>> => {
   const { apiKeysFile, audit, dataDir, eventStore, host, port, sandbox } = settings
   const { checkpointSink, signingKeyFile } = audit

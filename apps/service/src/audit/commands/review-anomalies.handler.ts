@@ -13,7 +13,7 @@ const indexCatchUpTimeoutMs = 5_000
 
 export class ReviewAnomaliesCommand extends Command<readonly Review[] | ApiErrorResult> {
   constructor(
-    /** Each anomaly is identified by the last of its `eventIds`. */
+    /** The anomalies to review. To identify an anomaly, pass the ID of the last event involved in it. */
     readonly eventIds: readonly string[],
     /** The kinds of anomalies to review. If undefined, all anomalies of the given events are reviewed. */
     readonly kinds: readonly AnomalyKind[] | undefined,
@@ -44,7 +44,7 @@ export class ReviewAnomaliesHandler implements ICommandHandler<ReviewAnomaliesCo
       }
       events.push({ roomId: parseRoomStreamName(event.stream), eventId })
     }
-    // If the request explicitly includes late callbacks, accept any delay, because the reviewer may have listed them with any `lateMs`.
+    // When late callbacks are reviewed explicitly, treat any delay as late. The reviewer may have listed them with a custom threshold.
     const lateMs = kinds?.includes('late-callback') ? 0 : defaultLateCallbackMs
     const reviews = await this.recordReviews({ events, kinds, note, by: requester, lateMs })
     // Wait for the room index, so that the next list of anomalies shows the reviews.

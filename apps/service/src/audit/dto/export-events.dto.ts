@@ -2,7 +2,7 @@ import { roomEventTypes } from '#room'
 import { OptionalEnum } from '../../common/dto/optional-field.js'
 import { OptionalString, OptionalTime, QueryBoolean, QueryEnumList, QueryInteger } from '../../common/dto/query-fields.js'
 
-/** Every event type in the Merkle tree: room events, quarantined and allowlisted callbacks, access log entries, reviews, and erasures. */
+/** The event types in the Merkle tree: room events, quarantined or allowlisted callbacks, access logs, anomaly reviews, and erasures. */
 const auditedTypes = [
   ...roomEventTypes,
   'CallbackQuarantined',
@@ -19,7 +19,7 @@ export class ExportEventsDto {
   @OptionalEnum(['ndjson', 'csv'], '`ndjson` (default) can be verified, and `csv` is for reading.')
   format?: 'ndjson' | 'csv'
 
-  @OptionalString(48, 'Export only events of this room. The response is 404 if the ledger does not know the room.')
+  @OptionalString(48, 'Export only events for this room. Returns 404 if the room is not in the ledger.')
   roomId?: string
 
   @OptionalString(Infinity, 'Export only events that name this account as owner, previous or new owner, administrator, or actor.')
@@ -37,7 +37,11 @@ export class ExportEventsDto {
   @QueryBoolean('Whether to start the file with a byte order mark. CSV only.')
   bom?: boolean
 
-  @QueryInteger(1, Number.MAX_SAFE_INTEGER, 'Export at the checkpoint of this size. Default: a checkpoint that is signed now.')
+  @QueryInteger(
+    1,
+    Number.MAX_SAFE_INTEGER,
+    'The tree size of the checkpoint to base the export on. By default, a new checkpoint is signed.',
+  )
   size?: number
 
   @OptionalString(200, 'Resume an interrupted export after the event with this ID. NDJSON only, and requires `size`.')

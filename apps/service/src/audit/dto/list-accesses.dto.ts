@@ -8,7 +8,7 @@ export class ListAccessesDto {
   @OptionalString(128, 'Return only requests made on behalf of this person.')
   onBehalfOf?: string
 
-  @OptionalString(48, 'Return only requests that name this room in their path or query.')
+  @OptionalString(48, 'Return only requests with this room ID in their path or query string.')
   roomId?: string
 
   @OptionalTime('Return only requests recorded at or after this time.')
@@ -17,7 +17,7 @@ export class ListAccessesDto {
   @OptionalTime('Return only requests recorded before this time.')
   to?: string
 
-  @QueryBoolean('Whether to include the requests that console pages make on their own when they open. Default: false.')
+  @QueryBoolean('Whether to include requests that the console sends automatically on page load. Default: false.')
   automatic?: boolean
 
   @OptionalEnum(['json', 'csv'], '`json` (default) is paginated, and `csv` is a single file.')

@@ -9,10 +9,10 @@ class AnomalyFilterDto {
   @QueryEnumList(anomalyKinds, 'The kinds of anomaly to return. Default: all', legacyAnomalyKinds)
   kind?: string[]
 
-  @OptionalString(48, 'Return only anomalies of this room. The response is 404 if the ledger does not know the room.')
+  @OptionalString(48, 'Return only anomalies for this room. Returns 404 if the room is not in the ledger.')
   roomId?: string
 
-  @QueryBoolean('Return only anomalies with a review (true) or without one (false). Default: both.')
+  @QueryBoolean('Return only reviewed (true) or unreviewed (false) anomalies. Default: both.')
   reviewed?: boolean
 
   @OptionalTime('Return only anomalies whose `knownAt` is at or after this time.')

@@ -7,6 +7,6 @@ export class OwnerLookupDto extends AsOfDto {
   @RequiredString(48, 'Room ID.')
   roomId!: string
 
-  @QueryTimeZone('The time zone for times that appear in sentences and reports')
+  @QueryTimeZone('The time zone used to display times in the summary sentence and the report')
   zone?: string
 }

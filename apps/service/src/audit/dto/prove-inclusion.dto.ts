@@ -12,7 +12,7 @@ export class ProveInclusionDto {
   @QueryInteger(
     1,
     Number.MAX_SAFE_INTEGER,
-    'Tree size. Default: the size of the latest checkpoint, which is signed now if none includes the event.',
+    'Tree size. Defaults to the size of the latest checkpoint. If no checkpoint includes the event yet, a new one is signed.',
   )
   size?: number
 }

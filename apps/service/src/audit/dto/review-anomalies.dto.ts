@@ -8,9 +8,9 @@ export class ReviewAnomaliesDto {
   @ReviewNote()
   note!: string
 
-  @RequiredIdArray('The anomalies to review, each identified by the last of its `eventIds`.')
+  @RequiredIdArray('The anomalies to review. To identify an anomaly, use the last ID in its `eventIds` array.')
   eventIds!: string[]
 
-  @OptionalEnumArray(anomalyKinds, 'The kinds of anomaly to review, if an event shows several. Default: all of them.')
+  @OptionalEnumArray(anomalyKinds, 'The kinds of anomaly to review, if an event has more than one. Default: all of them.')
   kinds?: AnomalyKind[]
 }

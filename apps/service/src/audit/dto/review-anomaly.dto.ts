@@ -10,6 +10,6 @@ export class ReviewAnomalyDto {
   @ReviewNote()
   note!: string
 
-  @OptionalEnum(anomalyKinds, 'The kind of anomaly to review, if the event shows several. Default: all of them.')
+  @OptionalEnum(anomalyKinds, 'The kind of anomaly to review, if the event has more than one. Default: all of them.')
   kind?: AnomalyKind
 }

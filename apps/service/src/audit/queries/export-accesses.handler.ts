@@ -10,9 +10,9 @@ import { checkTimeRange, invalidField } from '../validation.js'
 export class ExportAccessLogQuery extends Query<AsyncGenerator<string> | ApiErrorResult> {
   constructor(
     readonly filter: AccessFilter,
-    /** If undefined, all matching accesses are exported. */
+    /** The maximum number of rows. If undefined, all matching entries are exported. */
     readonly limit: number | undefined,
-    /** A CSV file has no pages, so a cursor is rejected. */
+    /** CSV exports are not paginated, so the query fails if a cursor is given. */
     readonly cursor: string | undefined,
   ) {
     super()

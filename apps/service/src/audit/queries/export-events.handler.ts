@@ -12,7 +12,7 @@ import { CheckpointsService } from '../checkpoints.service.js'
 import type { ExportEventsDto } from '../dto/export-events.dto.js'
 import { checkRoomId, checkTimeRange, invalidField } from '../validation.js'
 
-/** An export that has passed all checks and produced its first line. */
+/** An export that has been validated and is ready to stream. Its first line has already been generated. */
 export interface StartedExport {
   /** The size of the checkpoint that the export is based on. */
   readonly size: number
@@ -51,8 +51,8 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
       return checkpoint
     }
     const { size, note } = checkpoint
-    // Reject checkpoints that predate an erasure. The export could contain redacted events but no erasure record, which looks
-    // like tampering.
+    // Reject a checkpoint that was signed before an erasure. The export would omit the erasure's own record, so any redacted
+    // events in it would appear to have been tampered with.
     if (format === 'ndjson' && requestedSize !== undefined && (await this.hasErasureAfter(size))) {
       return invalidField('size', 'is from before the last erasure. Omit it to export at a new checkpoint')
     }

@@ -18,13 +18,13 @@ export interface OwnerSummary {
   readonly sentence: string
 }
 
-/** The owner of a room at a point in time. `since` and `until` give the full ownership period, based on current knowledge. */
+/** The owner of a room at a point in time. `since` and `until` are the start and end of that ownership, as far as is known today. */
 export interface OwnerAtTime extends OwnerSummary, TimeInterval {
   readonly roomId: string
   readonly at: string
   /** The IDs of the events that the result is based on. */
   readonly evidence: readonly string[]
-  /** What the ledger would have reported at `knownAt`, which defaults to `at`. */
+  /** The result based only on the events that had been recorded by `knownAt`, which defaults to the queried time. */
   readonly knownThen: OwnerSummary
 }
 

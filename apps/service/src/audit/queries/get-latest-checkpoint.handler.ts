@@ -3,7 +3,7 @@ import { isRefusal } from '#ledger'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { CheckpointsService } from '../checkpoints.service.js'
 
-/** Returns the latest checkpoint as a signed note. */
+/** Returns the latest checkpoint in the C2SP signed note format. */
 export class GetLatestCheckpointQuery extends Query<string | ApiErrorResult> {}
 
 @QueryHandler(GetLatestCheckpointQuery)

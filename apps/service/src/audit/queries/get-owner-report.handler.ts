@@ -44,7 +44,7 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
     if (isRefusal(room)) {
       return room
     }
-    // Do not filter the ownership history by `at`. Without the later changes, a past owner would be shown as "still owner".
+    // Include owner changes after the requested time. Otherwise, a past owner would be shown as "still owner".
     const trail = buildOwnerPage(roomId, currentState, currentState.facts.map(toOwnerTrailEntry), { knownAt })
     if (isRefusal(trail)) {
       return trail
@@ -72,7 +72,7 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
     })
   }
 
-  /** Returns one row for each time that the room was destroyed, as known at `knownAt`. */
+  /** Returns one report row for each time the room was destroyed. Events recorded after `knownAt` are ignored. */
   private buildEndRows(currentState: RoomState, knownAt: string | undefined): readonly RoomDestroyedRow[] {
     const { facts, life: latestLife } = getRoomStateAsOf(currentState, { knownAt }).state
     const findRequestOf = createRequestLookup(currentState)
@@ -84,7 +84,7 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
       if (type !== 'RoomDestroyed') {
         return [{ life, end, destroyed: undefined }]
       }
-      // If a reconciliation check found the room destroyed, a later callback may have supplied the cause.
+      // If the destruction was discovered by polling the vendor, its cause may have arrived later in a callback.
       const cause = data.cause ?? (latestLife?.life === life ? latestLife.destroyCause : null)
       const index = this.auditLog.indexOf(eventId)
       return [{ life, end, destroyed: { ...metadata, ...findRequestOf(metadata.operationId), eventId, index, cause } }]
@@ -92,7 +92,7 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
   }
 }
 
-/** Returns when the room's last event was recorded, as of `knownAt`. The room must have at least one event by then. */
+/** Returns when the room's latest event was recorded, ignoring events recorded after `knownAt`. At least one event must remain. */
 const findLastRecordedAt = ({ facts }: RoomState, knownAt: string | undefined): string => {
   const recordedTimes = facts.map(({ metadata }) => metadata.recordedAt).filter((time) => knownAt === undefined || time <= knownAt)
   return recordedTimes.toSorted().at(-1)!

@@ -10,7 +10,7 @@ export interface StoredEvent {
   readonly recordedAt: string
   /** The position of the event in the log. It can be passed as `minPosition`. */
   readonly position: string
-  /** The event without its salt, as it appears in an export. */
+  /** The event as it appears in an export, but without the salt used to hash it. */
   readonly content: {
     readonly id: string
     readonly stream: string

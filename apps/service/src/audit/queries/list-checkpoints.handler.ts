@@ -14,12 +14,12 @@ export interface ListedCheckpoint {
   /** The root hash of the Merkle tree, in base64. */
   readonly root: string
   readonly createdAt: string
-  /** The checkpoint as a signed note. */
+  /** The checkpoint in the C2SP signed note format. */
   readonly note: string
 }
 
 export interface CheckpointsPage extends Page<ListedCheckpoint> {
-  /** The program that verifies exports. `sha256` is in hex, and matches the file in the repository at this version. */
+  /** The download path and hex SHA-256 hash of the export verifier. The hash matches the file in this release's source code. */
   readonly verifier: { readonly path: string; readonly sha256: string }
 }
 
@@ -62,7 +62,7 @@ const presentCheckpoint = ({ size, root, createdAt, note }: SignedCheckpoint): L
 
 const formatCursor = (revision: number): string => encryptCursor(`checkpoints:${revision}`)
 
-/** Returns the revision in a cursor, or undefined if the cursor is invalid. */
+/** Parses a pagination cursor into a stream revision. Returns undefined if the cursor is invalid. */
 const parseCursor = (cursor: string): number | undefined => {
   const digits = /^checkpoints:(\d{1,15})$/.exec(decryptCursor(cursor) ?? '')?.[1]
   return digits === undefined ? undefined : Number(digits)

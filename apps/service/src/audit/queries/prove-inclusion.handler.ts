@@ -18,7 +18,7 @@ export interface InclusionProof {
   readonly leafHash: string
   readonly proof: readonly string[]
   readonly root: string
-  /** The signed note for this size, or null if no checkpoint of this size was signed. */
+  /** The signed checkpoint for this tree size, or null if none was signed at this size. */
   readonly checkpoint: string | null
 }
 

@@ -10,7 +10,7 @@ import { buildStylesheet } from './report-style.js'
 
 interface OwnerReport extends Pick<OwnersPage, 'gaps' | 'notes'>, AsOf {
   readonly room: PresentedRoom
-  /** States who owned the room at `at`, in the same words as `GET /v1/audit/owner`. */
+  /** A sentence that says who owned the room at the requested time. `GET /v1/audit/owner` returns the same sentence. */
   readonly sentence: string
   readonly owners: readonly OwnerRow[]
   readonly ends: readonly RoomDestroyedRow[]
@@ -18,7 +18,7 @@ interface OwnerReport extends Pick<OwnersPage, 'gaps' | 'notes'>, AsOf {
   readonly lastRecordedAt: string
   /** The time zone in which times are shown. */
   readonly zone: string
-  /** The checkpoint as a signed note. */
+  /** The checkpoint in the C2SP signed note format. */
   readonly checkpoint: string
   readonly generatedAt: string
   readonly generatedFor: string

@@ -5,7 +5,7 @@ import type { TimeFormatter } from '../time-formatter.js'
 
 type OwnersItem = OwnersPage['items'][number]
 
-/** An event that reports a room's owner or its destruction. */
+/** The event behind a report row. It shows either who owned the room or that the room was destroyed. */
 type Evidence = Pick<OwnersItem, 'eventId' | 'requestedBy' | 'reason'> &
   Pick<RoomEventMetadata, 'actor' | 'source' | 'timeSource' | 'claimedAt' | 'recordedAt' | 'attribution'> & {
     readonly late?: boolean
@@ -15,7 +15,7 @@ type Evidence = Pick<OwnersItem, 'eventId' | 'requestedBy' | 'reason'> &
 
 export type OwnerRow = OwnersItem & Evidence
 
-/** A report row for the destruction of the room. A room that was created again can have several. */
+/** A report row that shows when the room was destroyed. A report has several of these rows if the room ID was reused. */
 export interface RoomDestroyedRow {
   readonly life: number
   readonly end: { readonly until: string } | { readonly untilWithin: TimeBounds }

@@ -1,5 +1,5 @@
 /**
- * Returns the report's CSS for desktops, phones, and A4. Each printed page shows its number and the verification code.
+ * Returns the report's CSS for desktop, mobile, and A4 print. Each printed page shows the page number and the verification code.
  * @param verificationCode Inserted without escaping, so it must contain only letters, digits, and hyphens.
  */
 export const buildStylesheet = (verificationCode: string): string => `

@@ -3,7 +3,7 @@ import type { ApiErrorResult } from '../../common/errors/refusals.js'
 
 /** The filters shared by the broadcast list and summary endpoints. */
 export class BroadcastSelectionDto {
-  @OptionalTime('Only broadcasts that were still open after this time.')
+  @OptionalTime('Only broadcasts that had not ended by this time.')
   from?: string
 
   @OptionalTime('Only broadcasts that started before this time.')

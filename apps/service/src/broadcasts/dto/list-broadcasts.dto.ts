@@ -9,7 +9,7 @@ class BroadcastFiltersDto extends BroadcastSelectionDto {
   @OptionalEnum(['live', 'ended'], 'Only broadcasts with this status. Default: both.')
   status?: 'live' | 'ended'
 
-  @OptionalString(200, "Only broadcasts that ended for this reason: the vendor's value, or `Superseded`.")
+  @OptionalString(200, 'Only broadcasts that ended for this reason. Use a reason reported by the vendor, or `Superseded`.')
   cause?: string
 
   @QueryInteger(0, Number.MAX_SAFE_INTEGER, 'The smallest `secondsAtLeast` to include.')

@@ -12,7 +12,7 @@ import type { SummarizeBroadcastsDto } from '../dto/summarize-broadcasts.dto.js'
 /** @schemaName Summary */
 export type BroadcastSummary = Page<BroadcastTotals> & IndexLag
 
-/** The longest range that can be grouped by day. */
+/** The maximum number of days in a summary that is grouped by day. */
 const maxDays = 1_100
 /** The shortest possible day. A daylight saving change can remove up to two hours. */
 const shortestDayMs = 22 * 3_600_000
@@ -41,7 +41,7 @@ export class SummarizeBroadcastsHandler implements IQueryHandler<SummarizeBroadc
     await this.roomIndex.loadBroadcasts()
     const to = options.to === undefined ? now + 1 : Math.min(Date.parse(options.to), now + 1)
     let from = options.from === undefined ? -Infinity : Date.parse(options.from)
-    // Finding the first broadcast is slow, so the range is narrowed only if it could have too many days.
+    // If the range might exceed the day limit, start it at the earliest broadcast. That lookup is slow, so it is skipped otherwise.
     if (by === 'day' && to - from >= maxDays * shortestDayMs) {
       from = Math.max(from, this.roomIndex.firstBroadcastStart() ?? now)
     }

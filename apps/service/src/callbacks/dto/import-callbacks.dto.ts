@@ -25,7 +25,7 @@ export class ImportCallbacksDto {
     maxItems: maxLines,
     example: [1],
     description:
-      'The position of each line in its file. Identical before-hooks are duplicates only at the same position, so send this when a file takes several requests. Default: 1, 2, and so on.',
+      'The line number of each line in the source file. Send this when you split a file across several requests, because identical permission callbacks (before-hooks) count as duplicates only if their line numbers match. Default: 1, 2, and so on.',
   })
   @Optional()
   @IsArray()

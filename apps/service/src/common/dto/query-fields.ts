@@ -11,7 +11,7 @@ import { OptionalField } from './optional-field.js'
 const ParseWith = (parse: (text: string) => unknown): PropertyDecorator =>
   Transform(({ value }: { value: unknown }) => (typeof value === 'string' ? parse(value) : value))
 
-/** @param maxLength In characters. Use Infinity for vendor accounts, which are limited only by the length of the URL. */
+/** @param maxLength The limit in characters. Pass Infinity for account IDs, because the vendor does not limit their length. */
 export const OptionalString = (maxLength: number, description: string): PropertyDecorator =>
   OptionalField({ type: String, ...(maxLength < Infinity && { maxLength }), description }, IsString(), MaxLength(maxLength))
 
@@ -40,7 +40,7 @@ export const OptionalTime = (description: string): PropertyDecorator =>
     Transform(({ value }: { value: unknown }) => toUtcTimestamp(value)),
   )
 
-/** The time of a point-in-time query. It may be slightly in the future, because the vendor's clock may be ahead of ours. */
+/** A timestamp that must not be in the future. A small tolerance is allowed, because the vendor's clock may be ahead of ours. */
 export const OptionalPastTime = (description: string): PropertyDecorator =>
   applyDecorators(
     ValidateBy({

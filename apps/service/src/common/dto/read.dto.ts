@@ -18,9 +18,9 @@ export class PageDto extends MinPositionDto {
 
 /** The parameters of a point-in-time query. `at` filters events by when they occurred, and `knownAt` by when they were recorded. */
 export class AsOfDto {
-  @OptionalPastTime('Use only facts that occurred at or before this time (`occurredAt`).')
+  @OptionalPastTime('Use only events that occurred at or before this time (`occurredAt`).')
   at?: string
 
-  @OptionalPastTime('Use only facts that the service had recorded at or before this time (`recordedAt`).')
+  @OptionalPastTime('Use only events that were recorded at or before this time (`recordedAt`).')
   knownAt?: string
 }

@@ -5,10 +5,10 @@ import { Problem, type ProblemOptions, type ProblemType } from '#platform'
 import type { SigningRefusalReason } from '#audit'
 import { toVendorFailureProblem } from './vendor-problem.js'
 
-/** The error codes that the service adds to those of the ledger library, mapped to their details. */
+/** Maps each service-specific error code to its details. The ledger library defines the remaining codes. */
 interface ServiceRefusals {
   'nothing-to-change': object
-  /** `field` is the name of the field that contains the cursor. */
+  /** An invalid cursor. `field` names the request field that contained it. */
   'bad-place': { readonly field: string; readonly problem: Extract<LocateCursorResult, { ok: false }>['problem'] }
   'unknown-consumer': { readonly name: string }
   'consumer-of-another': { readonly name: string }
@@ -126,7 +126,7 @@ const problems: {
     type: 'drift-not-held',
     detail:
       state === 'held'
-        ? 'The set of missing rooms has changed since the hold that you specified. See GET /v1/drift.'
+        ? 'The specified hold is out of date, because the set of missing rooms has changed. See GET /v1/drift.'
         : `The state of the drift scan is ${state}, so there is nothing to ${decision}.`,
   }),
   'room-unknown-everywhere': ({ roomId }) => ({
@@ -137,7 +137,7 @@ const problems: {
   'bad-place': ({ field, problem }) => ({ ...invalidField(field, cursorProblems[problem].message), type: cursorProblems[problem].type }),
   'unknown-consumer': ({ name }) => subscriberNotFound('consumer', name),
   'consumer-of-another': ({ name }) => subscriberForbidden('consumer', name),
-  // Use the same message regardless of who owns the consumer, so that it does not reveal another credential's settings.
+  // Use the same message whoever owns the consumer, so that callers cannot discover the settings of other clients' consumers.
   'consumer-exists': ({ name }) => ({
     type: 'consumer-exists',
     detail: `The consumer ${JSON.stringify(name)} already exists with different settings (from, types), or belongs to another credential.`,

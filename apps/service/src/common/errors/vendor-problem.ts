@@ -5,8 +5,8 @@ import type { VendorAnswer } from '#room'
 const unclearResponse = { type: 'vendor-unclear', detail: 'The vendor did not return a usable response.', retryAfter: 5 } as const
 
 /**
- * Converts a vendor error to a problem. Its error code selects the type (default: `vendor-unclear`), and its message becomes
- * the detail.
+ * Converts a vendor error to an HTTP error. The vendor's error code determines the problem type (default: `vendor-unclear`), and the
+ * vendor's message is used as the `detail` field.
  */
 export const toVendorProblem = (vendor: VendorAnswer | undefined, extra: Pick<ProblemOptions, 'operationId' | 'headers'> = {}): Problem => {
   if (vendor?.errorCode === undefined) {
@@ -26,8 +26,8 @@ export const toVendorProblem = (vendor: VendorAnswer | undefined, extra: Pick<Pr
 }
 
 /**
- * Converts a failed vendor read to a problem. `held` means that our rate limiter or circuit breaker blocked the call before it
- * was sent.
+ * Converts a failed read request to the vendor into an HTTP error. The outcome `held` means that the request was never sent, because
+ * our rate limiter or circuit breaker blocked it.
  */
 export const toVendorFailureProblem = (failure: VendorFailure): Problem => {
   if (failure.outcome !== 'held') {

@@ -30,7 +30,7 @@ export const attachmentHeaders = (fileName: string): Record<string, string> => (
 /** Streams CSV and NDJSON files to clients. */
 export class DownloadSender {
   private readonly quota: CredentialQuota
-  /** Downloads take turns, producing one chunk per event loop iteration in total. This keeps them from starving other requests. */
+  /** All downloads share one scheduler that allows one chunk per event loop iteration, so that they cannot starve other requests. */
   private readonly waitForNextChunk = createFairScheduler(0)
 
   constructor(private readonly options: DownloadSenderOptions) {

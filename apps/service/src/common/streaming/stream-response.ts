@@ -24,7 +24,7 @@ export type StreamOutcome =
 const sliceBytes = 64 * 1024
 
 /**
- * Takes the response over from Fastify and writes it with backpressure, so that a response of any length needs little memory.
+ * Writes the response directly, bypassing Fastify. It respects backpressure, so memory use stays low even for very long responses.
  * The caller ends or destroys the connection afterward, depending on the outcome.
  */
 export const streamResponse = async (reply: FastifyReply, response: StreamedResponse): Promise<StreamOutcome> => {
@@ -33,7 +33,7 @@ export const streamResponse = async (reply: FastifyReply, response: StreamedResp
   const ended = AbortSignal.any([clientGone.signal, response.signal])
   let isStalled = false
   raw.once('close', () => clientGone.abort())
-  // The client may have disconnected while the handler was resolving its cursor.
+  // The client may already have disconnected while the route handler was running.
   if (raw.destroyed) {
     clientGone.abort()
   }

@@ -65,7 +65,8 @@ export class SetWebhookHandler implements ICommandHandler<SetWebhookCommand> {
   }
 
   private validateUrl(url: string): ApiErrorResult | undefined {
-    // `https://[fe80::1%25eth0]` cannot be parsed either, but `validateTargetUrl` has a better message: the IP address is private.
+    // Leave malformed HTTP(S) URLs to `validateTargetUrl`, which gives more specific errors. For example, it reports that
+    // `https://[fe80::1%25eth0]` points to a private IP address.
     if (!URL.canParse(url) && !/^https?:/i.test(url)) {
       return { refused: 'bad-field', field: 'url', message: 'must be a URL such as https://example.com/events' }
     }

@@ -7,7 +7,7 @@ import { FORWARDING } from '../tokens.js'
 export class SkipCallbackCommand extends Command<ApiErrorResult | undefined> {
   constructor(
     readonly backendName: string,
-    /** The cursor of a callback, or `now` for all pending callbacks. */
+    /** The cursor of the callback to skip, or `now` to skip all pending callbacks. */
     readonly callback: string,
   ) {
     super()

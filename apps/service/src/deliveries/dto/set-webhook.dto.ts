@@ -12,10 +12,10 @@ export class SetWebhookDto {
   @OptionalEnumArray(roomEventTypes, 'Event types to send. Default: all.')
   types?: string[]
 
-  @OptionalIdentifier(48, 'Send only events of this room')
+  @OptionalIdentifier(48, 'Send only events for this room')
   roomId?: string
 
-  @RequiredString(maxCursorLength, 'Where deliveries start: `start`, `now`, after a cursor, or at a time.')
+  @RequiredString(maxCursorLength, 'Where to begin delivering events: `start`, `now`, a cursor (exclusive), or a timestamp.')
   from: string
 
   @OptionalInteger('Maximum number of events per delivery, from 1 to 500. By default, each delivery is one event rather than an array.', {

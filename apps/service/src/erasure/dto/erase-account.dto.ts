@@ -7,11 +7,11 @@ export class EraseAccountDto {
   @RequiredIdentifier(1024, 'The vendor account to erase')
   account: string
 
-  @RequiredIdentifier(1024, 'Why the account is erased. The reason is stored permanently, so it must not contain the account')
+  @RequiredIdentifier(1024, 'The reason for the erasure. It is stored permanently, so it must not contain the account ID')
   reason: string
 }
 
 export class EraseAccountOptionsDto {
-  @QueryBoolean('Only count the events that name the account. Nothing is changed, and the account is not recorded.')
+  @QueryBoolean('Count the events that mention the account, without changing anything or logging the account ID.')
   dryRun?: boolean
 }

@@ -5,13 +5,13 @@ import { maxCursorLength } from '../resolve-cursor.js'
 export class EventFilterDto {
   @OptionalString(
     maxCursorLength,
-    'Return events after this position: a cursor, `start` (default), or `now`. A time selects the events recorded at or after it.',
+    'Return events after this position: a cursor, `start` (default), or `now`. You can also pass a timestamp to get events recorded at or after that time.',
   )
   after?: string
 
   @QueryEnumList(roomEventTypes, 'Return only events of these types')
   types?: string[]
 
-  @OptionalString(48, 'Return only events of this room.')
+  @OptionalString(48, 'Return only events for this room.')
   roomId?: string
 }

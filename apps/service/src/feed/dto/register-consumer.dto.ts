@@ -5,7 +5,10 @@ import { maxCursorLength } from '../resolve-cursor.js'
 
 @ApiSchema({ name: 'ConsumerBody' })
 export class RegisterConsumerDto {
-  @RequiredString(maxCursorLength, 'Where the consumer starts: `start`, `now` (after this request), after a cursor, or at a time.')
+  @RequiredString(
+    maxCursorLength,
+    'Where the consumer begins reading: `start`, `now` (new events only), a cursor (exclusive), or a timestamp.',
+  )
   from: string
 
   @OptionalEnumArray(roomEventTypes, 'Event types to receive. Default: all.')

@@ -46,7 +46,7 @@ export class ReadConsumerEventsHandler implements IQueryHandler<ReadConsumerEven
     if (page.place.position <= from.position) {
       return page
     }
-    // Record the delivery before responding, so that the client can acknowledge the page even if the service restarts in between.
+    // Mark the events as delivered before responding, so that the client can acknowledge them even after a service restart.
     const delivery = await this.consumers.recordDelivery(name, from, page.place)
     return isRefusal(delivery) ? delivery : page
   }

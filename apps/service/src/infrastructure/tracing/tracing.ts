@@ -31,7 +31,7 @@ export const createTracing = (endpoint: string, vendorUrl: string, logger: Logge
   const startRequestSpan = (request: FastifyRequest, reply: FastifyReply, { calls, causedBy }: RequestTrace, startTime: number): Span => {
     const operationId = causedBy ?? findOperationId(reply)
     const operation = operationId === undefined ? undefined : getOperationSpanContext(operationId)
-    // A retry with the same Idempotency-Key makes no vendor call, so it does not start the operation's trace.
+    // Only the request that called the vendor starts the operation's trace. A retry with the same Idempotency-Key makes no such call.
     const startedOperation = causedBy === undefined && calls.length > 0
     const attributes = {
       ...getRequestAttributes(request, reply),
@@ -47,7 +47,7 @@ export const createTracing = (endpoint: string, vendorUrl: string, logger: Logge
       return startRoot(operation, name, options)
     }
     const span = tracer.startSpan(name, options, caller)
-    // A callback can find only the operation's trace, by its ID. This span links that trace to the caller's trace.
+    // Callbacks link to a trace whose ID is derived from the operation ID. Create that trace here, and link it to the caller's trace.
     startRoot(operation, 'operation', { startTime, links: [{ context: span.spanContext() }] }).end()
     return span
   }

@@ -16,7 +16,7 @@ export class ResolveMassDeletionHoldCommand extends Command<DriftReport | ApiErr
   }
 }
 
-/** Stores an administrator's decision on whether to mark the rooms that the vendor can no longer find as destroyed. */
+/** When many rooms go missing at the vendor, an administrator decides whether to mark them as destroyed. This stores that decision. */
 @CommandHandler(ResolveMassDeletionHoldCommand)
 export class ResolveMassDeletionHoldHandler implements ICommandHandler<ResolveMassDeletionHoldCommand> {
   constructor(

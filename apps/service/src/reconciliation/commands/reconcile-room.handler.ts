@@ -8,7 +8,7 @@ import { presentRoom, type PresentedRoom } from '../../common/room.presenter.js'
 import { Clock } from '../../infrastructure/clock.js'
 import { LIVE_ENGINE, ROOM_LEDGER, ROOM_MUTEX } from '../../infrastructure/tokens.js'
 
-/** The room after a reconciliation check, with the result of that check. */
+/** A room after it has been compared with the vendor's current state, together with the result of the comparison. */
 export type ReconciledRoom = PresentedRoom & { readonly reconciliation: Reconciliation }
 
 interface Reconciliation {

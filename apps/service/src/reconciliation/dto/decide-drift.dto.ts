@@ -14,7 +14,7 @@ export class DecideDriftDto {
   decision: MassDeletionDecision
 
   @OptionalTime(
-    'The `since` of the hold that this decision is for. It is rejected if that hold is no longer current. Default: the current hold.',
+    'The `hold.since` timestamp from `GET /v1/drift`. The request is rejected if that hold is no longer current. Default: the current hold.',
   )
   since?: string
 }

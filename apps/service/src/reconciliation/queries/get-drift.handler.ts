@@ -6,7 +6,10 @@ import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 import { RECONCILER } from '../tokens.js'
 
 export interface DriftReport extends DriftScanState {
-  /** How many rooms in the mass-deletion hold are not yet marked as destroyed. Decreases after `accept`. Null if there was never a hold. */
+  /**
+   * How many of the missing rooms in the latest hold have not been marked as destroyed yet. The number decreases once an administrator
+   * accepts the deletions. Null if the scan has never been on hold.
+   */
   readonly remaining: number | null
 }
 

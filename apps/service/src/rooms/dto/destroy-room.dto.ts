@@ -2,6 +2,6 @@ import { ReasonDto } from './reason.dto.js'
 
 /** A DELETE request has no body, so the reason is a query parameter. */
 export class DestroyRoomDto extends ReasonDto {
-  /** A blank reason is stored as sent, because it counts when requests with the same `Idempotency-Key` are compared. */
+  /** Keep a blank reason instead of dropping it, because the reason is used to compare requests that share an `Idempotency-Key`. */
   static readonly keepsBlankValues = true
 }

@@ -5,7 +5,7 @@ import { OptionalTime, QueryEnumList } from '../../common/dto/query-fields.js'
 import { AsOfDto, PageDto } from '../../common/dto/read.dto.js'
 
 class HistoryFiltersDto {
-  @OptionalEnum(['asc', 'desc'], 'Ascending or descending recording order. Default: asc.')
+  @OptionalEnum(['asc', 'desc'], 'The sort direction. Events are sorted by when they were recorded. Default: asc.')
   order?: 'asc' | 'desc'
 
   @QueryEnumList(roomEventTypes, 'Only events of these types')
@@ -17,7 +17,7 @@ class HistoryFiltersDto {
   @OptionalTime('Only events that occurred before this time.')
   to?: string
 
-  @OptionalEnum(['operations'], 'Set to `operations` to include requests and their outcomes as well as facts.')
+  @OptionalEnum(['operations'], 'Set to `operations` to include commands and their outcomes in addition to room changes.')
   include?: 'operations'
 }
 

@@ -22,7 +22,7 @@ class RoomFiltersDto {
   isPublicVisible?: boolean
 
   @OptionalTime(
-    "Only rooms that changed at or after this time, by the vendor's clock. To poll, use `recordedSince`, which also finds late callbacks.",
+    'Only rooms that changed at or after this time, according to the vendor. For polling, use `recordedSince` instead, because it also catches changes that were reported late.',
   )
   updatedSince?: string
 

@@ -4,7 +4,7 @@ import { Optional } from '#platform'
 import { int32Range, OptionalBoolean, OptionalByteString, OptionalInteger } from '../../common/dto/body-fields.js'
 import { OptionalEnum } from '../../common/dto/optional-field.js'
 
-/** The attributes of a room that a command can set, with the vendor's limits. */
+/** The room attributes that clients can set. They are validated against the vendor's limits. */
 export class RoomInfoDto {
   @OptionalByteString(100, 'The name of the room')
   roomName?: string

@@ -5,6 +5,6 @@ export class SearchDto {
   @RequiredString(200, "Part of a room's ID, name, or owner, or a full operation ID.")
   q: string
 
-  @QueryInteger(1, 50, 'Maximum number of rooms, and of accounts, to return, from 1 to 50. Default: 8.')
+  @QueryInteger(1, 50, 'Maximum number of results, from 1 to 50. Applies separately to rooms and accounts. Default: 8.')
   limit?: number
 }

@@ -49,7 +49,7 @@ export class GetRoomHistoryHandler implements IQueryHandler<GetRoomHistoryQuery>
       return room
     }
     const { limit = defaultPageSize, order = 'asc', include, ...filter } = options
-    // If `types` names a request or outcome event type, include those events even if `include` is not set.
+    // An explicit `types` filter may ask for operation events, so include them even without `include=operations`.
     const includeOperations = include === 'operations' || filter.types !== undefined
     return readHistoryPage(room, roomId, { limit, order, includeOperations, ...filter })
   }
