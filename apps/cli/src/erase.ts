@@ -35,7 +35,7 @@ export const eraseAccount = async (account: string, { reason, dryRun = false }: 
       derivedFiles: [{ rewrite: removeDerivedFiles, rebuild: removeDerivedFiles, compact: async () => undefined }],
       loadCursorEncoder: feed.getCursorEncoder,
       onRewritten: () => undefined,
-      // The command exits instead of retrying. A failed erasure resumes when the command is run again or the service starts.
+      // Stop retrying when the command exits. A failed erasure resumes the next time the command is run or the service starts.
       shutdownSignal: exiting.signal,
       logger,
     })
@@ -53,7 +53,7 @@ export const eraseAccount = async (account: string, { reason, dryRun = false }: 
       return await printResult(await erasures.count(account))
     }
     const erasure = await erasures.erase({ account, reason, by: { kind: 'apiKey', id: 'room-ledger erase' } })
-    // Wait even if this request was rejected, because it may have resumed an earlier erasure that was interrupted.
+    // Wait for compaction even if this erasure was rejected, because the request may have resumed an earlier, interrupted erasure.
     await erasures.waitForCompaction()
     if (isRefusal(erasure)) {
       throw new UserError(explainRejection(erasure))
@@ -67,5 +67,5 @@ export const eraseAccount = async (account: string, { reason, dryRun = false }: 
 
 const explainRejection = (refusal: { readonly refused: string; readonly roomIds?: readonly string[] }): string =>
   refusal.roomIds
-    ? `The account is in use in ${refusal.roomIds.join(', ')}. Transfer these rooms to another account or destroy them first.`
+    ? `The account is in use in these rooms: ${refusal.roomIds.join(', ')}. Transfer the rooms to another account or destroy them first.`
     : '--reason must not contain the account name, because the reason is stored permanently.'

@@ -6,5 +6,5 @@ const printLine = (line: string): void => {
   printError(err?.message ? `${msg}: ${err.message}` : msg)
 }
 
-/** The logger that commands pass to the libraries. It prints only the message, and the error's message, to stderr. */
+/** The logger that CLI commands pass to libraries. It prints each log message to stderr, followed by the message of any attached error. */
 export const logger: Logger = createLogger('info', { write: printLine })

@@ -3,7 +3,7 @@ import module from 'node:module'
 import { dirname } from 'node:path'
 import { restartWithServiceFlags } from './node-flags.js'
 
-// Restart before importing the rest of the program, so that it is not loaded twice.
+// Restart with the service's Node flags before importing the rest of the program, so that the modules are not loaded twice.
 if (process.argv[2] === 'serve') {
   restartWithServiceFlags()
 }

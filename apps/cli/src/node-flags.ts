@@ -6,12 +6,12 @@ export const serviceNodeFlags: readonly string[] = ['--max-old-space-size=1536',
 
 const userOptions = (): string => [...process.execArgv, process.env['NODE_OPTIONS'] ?? ''].join(' ').replaceAll('_', '-')
 
-/** Returns the service's flags that are not set yet. A value on the command line or in `NODE_OPTIONS` takes precedence. */
+/** Returns the service's Node flags that the user has not already set on the command line or in `NODE_OPTIONS`. */
 export const findMissingFlags = (): string[] => serviceNodeFlags.filter((flag) => !userOptions().includes(flag.split('=')[0]!))
 
 /**
- * Replaces this process with the same command plus the service's flags, because V8 sizes its heap before any JavaScript runs.
- * The process keeps its ID and standard streams. Windows cannot replace a process, so Node's defaults apply there.
+ * Restarts this process in place with the service's Node flags, because V8's heap size cannot be changed after startup. The process keeps
+ * its ID and standard streams. Windows does not support replacing a process, so Node's defaults apply there.
  */
 export const restartWithServiceFlags = (): void => {
   const missingFlags = findMissingFlags()

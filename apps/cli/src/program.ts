@@ -33,7 +33,9 @@ export const createProgram = (): Command => {
 
   program
     .command('connect')
-    .description('Configure the vendor to send callbacks to this ledger, after showing the changes. See docs/how-to/go-to-production.md')
+    .description(
+      'Configure the vendor to send callbacks to this ledger. Shows the changes before applying them. See docs/how-to/go-to-production.md',
+    )
     .requiredOption('--url <url>', 'the public URL of the service, such as https://ledger.example.org')
     .option('--dry-run', 'show the changes without applying them')
     .option('--yes', 'apply the changes without asking for confirmation')
@@ -51,7 +53,7 @@ export const createProgram = (): Command => {
 
   program
     .command('adopt')
-    .description('Add rooms that existed before the ledger. See docs/how-to/complete-the-record.md')
+    .description('Add rooms that were created before the ledger was set up. See docs/how-to/complete-the-record.md')
     .argument('[file]', 'a file of room IDs, one per line or in the first column of a table')
     .option('--public', "adopt the vendor's public rooms instead of reading a file")
     .option('--service <url>', 'go through the running service at this URL instead of opening the store')
@@ -157,7 +159,9 @@ export const createProgram = (): Command => {
   const webhookAction = (name: keyof typeof Webhooks) =>
     lazy(async () => (await import('./webhooks.js'))[name] as (...args: unknown[]) => unknown)
   addWebhookCommand('list', 'List the webhooks that the API key can access').action(webhookAction('listWebhooks'))
-  addWebhookCommand('show <name>', 'Show the state, blocked rooms, and recent responses of a webhook').action(webhookAction('showWebhook'))
+  addWebhookCommand('show <name>', 'Show the status of a webhook, its recent responses, and any rooms with blocked deliveries').action(
+    webhookAction('showWebhook'),
+  )
   addWebhookCommand('set <name>', 'Create a webhook and print its signing secret')
     .requiredOption('--url <url>', 'the URL to send events to, such as https://example.com/events')
     .option('--from <position>', 'where to start: start, now, a cursor, or a time', 'now')
@@ -168,12 +172,13 @@ export const createProgram = (): Command => {
   addWebhookCommand('test <name>', 'Send a test event. Exits with code 1 if the delivery fails').action(webhookAction('testWebhook'))
   addWebhookCommand('pause <name>', 'Pause deliveries').action(webhookAction('pauseWebhook'))
   addWebhookCommand('resume <name>', 'Resume deliveries and retry failed ones immediately').action(webhookAction('resumeWebhook'))
-  addWebhookCommand('seek <name> <position>', 'Move to another position: start, now, a cursor, or a time').action(
-    webhookAction('seekWebhook'),
-  )
+  addWebhookCommand(
+    'seek <name> <position>',
+    'Continue deliveries from another position in the event feed: start, now, a cursor, or a timestamp',
+  ).action(webhookAction('seekWebhook'))
   addWebhookCommand(
     'skip <name> [room]',
-    'Skip the failing event that blocks a room (default: the room that has been blocked longest)',
+    'Skip a failing event so that later events for its room can be delivered (default: the longest-blocked room)',
   ).action(webhookAction('skipWebhookEvent'))
   addWebhookCommand('secret <name>', 'Create a new secret. The old one stays valid for 24 hours').action(
     webhookAction('rotateWebhookSecret'),

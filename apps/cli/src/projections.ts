@@ -35,7 +35,9 @@ export const rebuildProjection = async (name: string): Promise<void> => {
 
 const headings = ['name', 'status', 'version', 'epoch', 'position', 'head', 'lag', 'reason'] as const
 
-/** Returns the number of events that the projection has yet to process. On EventStoreDB, only the events of its input category count. */
+/**
+ * Returns the number of events that the projection has yet to process. On EventStoreDB, only events in the streams it reads are counted.
+ */
 const getLag = ({ position, head, caughtUp }: ProjectionStatus): bigint => (caughtUp || position >= head ? 0n : head - position)
 
 const toTableRow = (state: ProjectionStatus): readonly string[] => {
@@ -60,8 +62,8 @@ const formatJson = (states: readonly ProjectionStatus[]): string => {
 const inUseHint = 'To check the projections through the running service, call GET /v1/projections. Otherwise, stop the service first.'
 
 /**
- * Opens the projections, runs `work`, and closes them. On EventStoreDB, it uses the server's projections and deploys nothing. On
- * SQLite, no service may have the file open. The only settings needed are `EVENT_STORE_URL` and `DATA_DIR`.
+ * Opens the projections, runs `work`, and closes them. On EventStoreDB, this uses the projections that are already deployed. On SQLite,
+ * the service must be stopped. Only `EVENT_STORE_URL` and `DATA_DIR` need to be set.
  * @throws UserError
  */
 const withProjections = async <Result>(work: (projections: Projections, store: EventStore) => Promise<Result>): Promise<Result> => {

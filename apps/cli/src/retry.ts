@@ -5,9 +5,8 @@ const initialDelayMs = 500
 const maxDelayMs = 60_000
 
 /**
- * Retries a request with exponential backoff, or after the delay that the response asks for if that is longer.
- * @param getRetryDelay returns the requested delay in milliseconds, 0 if the response specifies none, or undefined if the response is
- * final
+ * Retries a request with exponential backoff. If the response specifies a longer delay, that delay is used instead.
+ * @param getRetryDelay returns the response's delay in milliseconds, 0 if it has none, or undefined if the request should not be retried
  */
 export const retryRequest = async <Result>(
   sendRequest: () => Promise<Result>,

@@ -29,8 +29,8 @@ export const reportFailure = (error: unknown, exitCode: number): void => {
 }
 
 /**
- * Adds a hint to the error message that running the command again will resume the work. A `UserError` gets no hint, because the same
- * error would occur again.
+ * If `work` fails, tells the user to rerun the command to resume. A `UserError` gets no such hint, because rerunning would cause the same
+ * error.
  */
 export const withResumeHint = <Result>(work: Promise<Result>): Promise<Result> =>
   work.catch((error: unknown) => {

@@ -17,7 +17,10 @@ export const openLocalLedger = async (settings: Settings, inUseHint: string) => 
   return { store, now, ledger: createRoomLedger(store, { sdkAppId: settings.live.sdkAppId, now }) }
 }
 
-/** Returns a handler that rethrows a failure to open the store as a `UserError`. Only one process at a time can open a SQLite file. */
+/**
+ * Returns an error handler that converts a failure to open the store into a `UserError`. One common cause is that another process has the
+ * SQLite file open.
+ */
 export const createStoreErrorHandler =
   (inUseHint: string, setting?: string) =>
   (error: unknown): never => {

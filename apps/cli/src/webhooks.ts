@@ -128,7 +128,10 @@ export const listWebhookAttempts = async (name: string, options: WebhookOptions)
   printResult(options, items, formatAttempts(items))
 }
 
-/** Skips the undeliverable event that blocks a room's webhook deliveries. Defaults to the room that has been blocked longest. */
+/**
+ * Skips an undeliverable event so that a room's later events can be delivered. By default, picks the room that has been blocked the
+ * longest.
+ */
 export const skipWebhookEvent = async (name: string, roomId: string | undefined, options: WebhookOptions): Promise<void> => {
   const webhook = await callService<Webhook>(options, 'GET', webhookPath(name))
   const waiting = webhook.waitingRooms.find((room) => roomId === undefined || room.roomId === roomId)

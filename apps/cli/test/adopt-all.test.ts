@@ -43,7 +43,7 @@ describe('adoptAllRooms', () => {
     expect(new Set(callCounts.values())).toEqual(new Set([1]))
   })
 
-  it('retries a transient failure and counts the final result', async () => {
+  it('retries a room after a transient failure and counts it as added if the retry succeeds', async () => {
     const { adopter, advance } = createFakeAdopter((_, time) => (time === 1 ? transientFailure : { outcome: 'adopted' }))
     expect(await adoptAllRooms(adopter, roomIds(3), advance)).toMatchObject({ adopted: 3, failed: [], untried: 0 })
   })
@@ -86,7 +86,7 @@ describe('listPublicRooms', () => {
     expect(await listPublicRooms(adopter, advance)).toEqual(['of ', 'of 1', 'of 2'])
   })
 
-  it('reports why a page cannot be read, and does not retry a fatal failure', async () => {
+  it('reports the error without retrying when fetching a page fails permanently', async () => {
     const {
       adopter,
       asked: callCounts,

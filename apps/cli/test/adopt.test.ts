@@ -64,7 +64,7 @@ const stop = async (service: Program): Promise<void> => {
 const call = callWith('a-key-for-trying')
 
 describe('room-ledger adopt while the service is stopped', () => {
-  it('adds the listed rooms, skipping comments and duplicates, and reports them as known on a second run', async () => {
+  it('adds the rooms listed in a file, ignores comments and duplicates, and does not add them again on a second run', async () => {
     await createVendorRooms('one', 'room with spaces', 'room+uni')
     const file = writeRoomList('# from the old system', 'one', '', '  room with spaces\r', 'room+uni', 'one', 'nobody')
     const first = await run(file)
@@ -97,7 +97,7 @@ describe('room-ledger adopt while the service is stopped', () => {
     expect(await run(writeRoomList('one')), 'the vendor has none of the rooms').toMatchObject({
       code: 1,
       stdout: expect.stringMatching(/^1 room: 0 adopted, 0 already known, 1 not found/),
-      stderr: expect.stringMatching(/has none of these rooms. Check that .*rooms\.txt contains room IDs/),
+      stderr: expect.stringMatching(/None of these rooms exist at the vendor. Check that .*rooms\.txt contains room IDs/),
     })
   })
 
@@ -111,7 +111,7 @@ describe('room-ledger adopt while the service is stopped', () => {
     expect([code, stdout, stderr]).toEqual([1, '', expect.stringContaining(message)])
   })
 
-  it("suggests using a running service's sandbox when no vendor is configured", async () => {
+  it('suggests the --service option when no vendor is configured', async () => {
     delete env['LIVE_BASE_URL']
     const { code, stderr } = await run('--public')
     expect([code, stderr]).toEqual([1, expect.stringMatching(/LIVE_BASE_URL[^]*\n {2}--service http[^]*--key-file .*sandbox-api-key\n$/)])

@@ -65,7 +65,7 @@ describe('doctor: vendor check', () => {
     [{ LIVE_SECRET_KEY: 'f'.repeat(64) }, '70009', 'LIVE_SECRET_KEY'],
     [{ LIVE_SDK_APP_ID: '1400000001' }, '60006', 'LIVE_SDK_APP_ID'],
     [{ LIVE_ADMIN_ACCOUNT: 'somebody' }, '60010', 'LIVE_ADMIN_ACCOUNT'],
-  ])('reports the error code and the setting to fix for %j', async (wrong, code, variable) => {
+  ])('reports the vendor error code and the setting to fix when configured with %j', async (wrong, code, variable) => {
     const { verdict, message } = await check(wrong as unknown as Record<string, string>)
     expect([verdict, message]).toEqual(['fix', expect.stringMatching(new RegExp(`^${code} .*${variable}`))])
   })
@@ -80,7 +80,7 @@ describe('doctor: vendor check', () => {
     [60007, 'LIVE_RATE_LIMIT'],
     [100001, 'try again later'],
     [10010, 'undocumented'],
-  ])('gives a remedy for error %i that mentions "%s"', async (code, remedy) => {
+  ])('responds to vendor error %i with advice that mentions "%s"', async (code, remedy) => {
     await setFaults({ failWith: code, commands: ['get_room_info'] })
     onTestFinished(() => void setFaults({}))
     expect(await check()).toMatchObject({ verdict: 'fix', message: expect.stringMatching(new RegExp(`^${code}.*${remedy}`)) })
@@ -130,7 +130,7 @@ describe('doctor: clock check', () => {
 })
 
 describe('doctor: file checks', () => {
-  it('accepts missing files only if the service creates them on startup', () => {
+  it('reports a missing file as an error unless the service creates it on startup', () => {
     expect(checkDataDir(settings({ DATA_DIR: join(directory, 'not', 'yet') })).verdict).toBe('ok')
     expect(checkAuditKey(settings()).verdict).toBe('ok')
     expect(checkApiKeys(settings(), true).verdict).toBe('ok')
@@ -164,7 +164,7 @@ describe('doctor: file checks', () => {
     expect(shared).toMatchObject({ verdict: 'fix', message: expect.stringMatching(/openssl genpkey/) })
   })
 
-  it('prints untrusted text on a single line', () => {
+  it('prints each finding on a single line even if it contains untrusted text', () => {
     expect(formatFinding({ verdict: 'fix', topic: 'vendor', message: 'one\n\x1b[2Jtwo' })).toBe('fix   vendor        one [2Jtwo\n')
   })
 })
@@ -172,7 +172,7 @@ describe('doctor: file checks', () => {
 describe('doctor: SQLite store check', () => {
   const path = () => join(directory, 'ledger.db')
 
-  it('accepts a missing or valid store, and releases it afterward', async () => {
+  it('passes if the database is valid or does not exist yet, and does not leave it locked', async () => {
     expect(await checkEventStore(settings())).toMatchObject([{ verdict: 'ok', message: expect.stringMatching(/when it first starts/) }])
     await (await openSqliteEventStore(path())).close()
     for (let time = 0; time < 2; time += 1) {
@@ -180,7 +180,7 @@ describe('doctor: SQLite store check', () => {
     }
   })
 
-  it('accepts a locked store only if the service is running', async () => {
+  it('reports a locked database as an error unless the service is running', async () => {
     const store = await openSqliteEventStore(path())
     onTestFinished(() => store.close())
     const service = createServer((_, response) => void response.end('{}')).listen(await freePort(), '127.0.0.1')

@@ -50,7 +50,7 @@ describe('doctor: signing check', () => {
     expect(await check(file, undefined, 'other.test')).toMatchObject([{ verdict: 'fix', message: expect.stringMatching(/LEDGER_ORIGIN/) }])
   })
 
-  it('accepts empty or lagging checkpoint storage, and fails if it is missing, unreachable, ahead, or from another ledger', async () => {
+  it('fails if external checkpoint storage is missing, unreachable, ahead of the event store, or used by another ledger', async () => {
     const { file, key } = await adoptNewKey()
     const sink = join(directory, 'sink')
     const sinkFinding = async () => (await check(file, sink))[1]
@@ -59,7 +59,10 @@ describe('doctor: signing check', () => {
     expect(await sinkFinding()).toMatchObject({ verdict: 'fix', message: expect.stringMatching(/no directory/) })
     mkdirSync(sink)
     writeFileSync(join(sink, 'latest.txt'), signCheckpoint(key, 2))
-    expect(await sinkFinding()).toMatchObject({ verdict: 'ok', message: expect.stringMatching(/of 2 events, and the store has one of 3/) })
+    expect(await sinkFinding()).toMatchObject({
+      verdict: 'ok',
+      message: expect.stringMatching(/covers 2 events, and the latest checkpoint in the store covers 3/),
+    })
     writeFileSync(join(sink, 'latest.txt'), signCheckpoint(key, 4))
     expect(await sinkFinding()).toMatchObject({ verdict: 'fix', message: expect.stringMatching(/restored backup/) })
     writeFileSync(join(sink, 'latest.txt'), signCheckpoint(createKeyFile(join(directory, 'foreign.pem')), 1))

@@ -17,7 +17,7 @@ const loadDocumentedSettings = async (...pages: readonly (readonly [page: string
   return readSettings(withEnvFile({}, join(directory, '.env')))
 }
 
-it('reports only two recommendations for the settings in the production guide', async () => {
+it("finds no errors and only two recommendations when checking the production guide's example settings", async () => {
   const { settings, problems } = await loadDocumentedSettings(['go-to-production', 'LEDGER_ORIGIN='])
   expect(problems).toEqual([])
   expect(checkProductionReadiness(settings).map(({ message }) => message.split(' ')[0])).toEqual([
@@ -30,7 +30,7 @@ it('accepts the vendor settings from the production guide', async () => {
   expect((await loadDocumentedSettings(['go-to-production', 'LIVE_BASE_URL='])).problems).toEqual([])
 })
 
-it("resolves the production guide's settings to the same store, origin, and key on every load", async () => {
+it("produces the same configuration each time the production guide's example settings are loaded", async () => {
   const readPermanentSettings = async (page: string) => {
     const { settings } = await loadDocumentedSettings([page, 'LIVE_BASE_URL='])
     const { dataDir, eventStore, ledgerOrigin, audit, live } = settings

@@ -13,7 +13,7 @@ const ownerChange = (roomId: string, owner: string, EventTime: number) =>
     EventTime,
   })
 
-it('erases an account from every file while the service is stopped, and prints the result', async () => {
+it('erases an account from all data files while the service is stopped, and prints the result', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'room-ledger-erase-'))
   onTestFinished(() => rmSync(directory, { recursive: true }))
   const run = (...args: readonly string[]) => callProgram(args, { DATA_DIR: directory }, directory)
@@ -26,7 +26,10 @@ it('erases an account from every file while the service is stopped, and prints t
   const counted = await run('erase', 'xyzzy', '--reason', 'Asked for', '--dry-run')
   expect(JSON.parse(counted.stdout)).toEqual({ rooms: 1, events: 1, remaining: [expect.stringContaining('Backups')] })
   expect(await run('erase', 'xyzzy', '--reason', 'xyzzy asked')).toMatchObject({ code: 1, stderr: expect.stringContaining('--reason') })
-  expect(await run('erase', 'ben', '--reason', 'x')).toMatchObject({ code: 1, stderr: expect.stringContaining('in use in a, b') })
+  expect(await run('erase', 'ben', '--reason', 'x')).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('in use in these rooms: a, b'),
+  })
   expect(filesContaining('xyzzy')).not.toEqual([])
 
   const erased = await run('erase', 'xyzzy', '--reason', 'Asked for')

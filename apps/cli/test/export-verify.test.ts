@@ -80,7 +80,7 @@ describe('export and verify', () => {
     rmSync(directory, { recursive: true, force: true })
   })
 
-  it('verifies a full export with a key file, a key string, or PEM, and against an older checkpoint', async () => {
+  it('verifies a full export with each supported key format, and checks it against an older checkpoint', async () => {
     expect(await runExport('all.ndjson')).toMatchObject({ code: 0, stdout: expect.stringMatching(/all\.ndjson: \d+ events\. Verify it/) })
     expect(existsSync(pathTo('all.ndjson.part'))).toBe(false)
     const vkey = readFileSync(pathTo('key.vkey'), 'utf8').trim()
@@ -136,7 +136,7 @@ describe('export and verify', () => {
     })
   })
 
-  it('resumes from the partial file of an earlier run, and drops its incomplete last line', async () => {
+  it('resumes a partial download from an earlier run, discarding its incomplete last line', async () => {
     const whole = readFileSync(pathTo('cut-twice.ndjson'), 'utf8')
     writeFileSync(pathTo('left.ndjson.part'), whole.slice(0, whole.length / 2))
     expect(await runExport('left.ndjson', '--room', 'one')).toMatchObject({ code: 0 })
@@ -196,7 +196,7 @@ describe('export and verify', () => {
     expect([readFileSync(pathTo('victim'), 'utf8'), existsSync(pathTo('nothing-yet'))]).toEqual(['precious', false])
   })
 
-  it('makes the export readable only by its owner, regardless of the umask or an earlier run', async () => {
+  it('makes the export readable only by its owner, regardless of the umask or the permissions of a partial download', async () => {
     const before = process.umask(0)
     const exportedBy = async (out: string) => (await runProgram(exportArgs(out), {}, directory).ended).code
     try {
@@ -212,7 +212,7 @@ describe('export and verify', () => {
     }
   })
 
-  it('stops at --max-size and resumes with a higher limit', async () => {
+  it('stops when the export exceeds --max-size, and completes when rerun with a higher limit', async () => {
     const { code, stderr } = await runExport('bounded.ndjson', '--max-size', '1k')
     expect([code, stderr]).toEqual([1, expect.stringMatching(/larger than --max-size allows \(1000 bytes\)/)])
     expect(existsSync(pathTo('bounded.ndjson'))).toBe(false)

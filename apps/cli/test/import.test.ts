@@ -110,7 +110,7 @@ const counts = (recorded: number, duplicate: number, rejected = 0, quarantined =
   `${recorded} recorded, ${duplicate} duplicates, ${quarantined} quarantined, 0 stored, 0 ignored, ${rejected} rejected.\n`
 
 describe('importing approval callbacks (before-hooks)', () => {
-  it('stores identical lines as separate callbacks across batches, without duplicating them on a second import', async () => {
+  it('stores each identical line as a separate callback, and adds no duplicates when the file is imported again', async () => {
     const command = 'Live.CallbackBeforeSendGift'
     env['LIVE_CALLBACK_KEEP'] = command
     const line = JSON.stringify({ body: { CallbackCommand: command, RoomId: 'gifts' }, receivedAt: new Date(startedAt).toISOString() })
@@ -130,7 +130,7 @@ describe('importing approval callbacks (before-hooks)', () => {
 })
 
 describe('importing while the service is stopped', () => {
-  it('imports lines in any order and ignores callbacks that are imported or delivered again', async () => {
+  it('imports out-of-order callbacks and ignores duplicates from a later import or delivery', async () => {
     const file = write(`${callbackLines(20).toReversed().join('\n')}\n`)
     expect(await run(file)).toMatchObject({ code: 0, stdout: counts(80, 0) })
     expect(await run(file)).toMatchObject({ code: 0, stdout: counts(0, 80) })
@@ -211,7 +211,7 @@ describe('importing while the service is stopped', () => {
     expect(existsSync(join(directory, 'past.ndjson.progress'))).toBe(false)
   })
 
-  it('imports a gzipped, pretty-printed array and rejects only the callback without a time', async () => {
+  it('imports a gzipped, pretty-printed array and rejects only the callback that has no timestamp', async () => {
     const callbacks = [...callbackLines(20).map((line) => JSON.parse(line).body), changeOwner('room-0', 'd', 'e', 0)]
     const file = write(gzipSync(JSON.stringify(callbacks, null, 2)))
     expect(await run(file)).toMatchObject({ code: 1, stdout: expect.stringContaining(counts(80, 0, 1)) })
@@ -251,7 +251,7 @@ describe('an interrupted import', () => {
     expect(await eventsInStore()).toBe(lines.length)
   })
 
-  it('explains how to resume after SIGINT, and does not resume with a changed file or a different ledger', async () => {
+  it('explains how to resume after SIGINT, and refuses to resume if the file or the target ledger has changed', async () => {
     const file = write(mixed)
     const program = start(file)
     await waitForProgress(file)
@@ -272,7 +272,7 @@ describe('an interrupted import', () => {
     expect(await run(file)).toMatchObject({
       code: 1,
       stdout: '',
-      stderr: expect.stringMatching(/started with a different ledger, sqlite:.*ledger\.db\. Delete/),
+      stderr: expect.stringMatching(/started with a different ledger \(sqlite:.*ledger\.db\)\. Delete/),
     })
     Object.assign(env, originalEnv)
     for (const end of ['', '-wal', '-shm', '-head']) {

@@ -48,7 +48,7 @@ const openAudit = async (store: EventStore, name: string) => {
 const listRoots = (auditLog: AuditLog): string[] =>
   Array.from({ length: auditLog.status().size + 1 }, (_, size) => auditLog.root(size).toString('hex'))
 
-it('preserves every Merkle root and continues signing after a round trip through EventStoreDB', async () => {
+it('preserves every Merkle root and can still sign checkpoints after migrating to EventStoreDB and back', async () => {
   const source = await openSqliteEventStore(join(directory, 'source.db'))
   const before = await openAudit(source, 'before')
   expect(await adoptKey({ store: source, verifier, statements: undefined, now })).toMatchObject({ ok: true })

@@ -37,7 +37,7 @@ const openFeed = (store: EventStore) => {
   }
 }
 
-it('preserves consumers and their positions when migrating from SQLite to EventStoreDB', async () => {
+it('preserves feed consumers and their read positions when migrating from SQLite to EventStoreDB', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'room-ledger-'))
   const double = await startDouble()
   const file = await openSqliteEventStore(join(directory, 'ledger.db'))

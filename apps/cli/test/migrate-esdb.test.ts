@@ -31,7 +31,7 @@ afterEach(async () => {
   rmSync(directory, { recursive: true, force: true })
 })
 
-it('preserves the log on a round trip through EventStoreDB', async () => {
+it('preserves all events when migrating to EventStoreDB and back', async () => {
   const edgeCaseData = {
     text: 'lone \ud800, \u0000, "quotes", 名',
     big: 9_007_199_254_740_991,

@@ -21,7 +21,7 @@ describe('parseStoreOption', () => {
   })
 
   it.each(['', 'data/room-ledger.db', 'sqlite:', 'sqlite::memory:', 'esdb://', 'postgres://admin:hidden@host/db', 'kurrentdb://hidden'])(
-    'rejects "%s" and names the option without echoing the value',
+    'rejects "%s" with an error that includes the option name but not its value',
     (text) => {
       const read = () => parseStoreOption('--from', text)
       expect(read).toThrow(/^--from must be sqlite:PATH, or an EventStoreDB connection string/)
@@ -79,7 +79,7 @@ describe('stores that cannot be opened', () => {
     await expect(open(esdb, esdb)).rejects.toThrow('--from and --to refer to the same store: esdb://one:2113')
   })
 
-  it('reports the option and URL when a server times out, and releases the source store', async () => {
+  it('reports the option name and URL when a server times out, and closes the source store', async () => {
     await createStore('store.db')
     const silentServer = createServer(() => undefined).listen(0, '127.0.0.1')
     await new Promise((resolve) => silentServer.once('listening', resolve))

@@ -29,7 +29,7 @@ describe('migrateLog', () => {
     expect(await readLogContent(target)).toEqual([])
   })
 
-  it('reports full progress for each step with a known total', async () => {
+  it('reports 100% progress at the end of the copy and verification steps', async () => {
     const steps: Record<string, readonly [done: number, of: number]> = {}
     await migrateLog(source, target, async (name, total, work) => {
       let done = 0
@@ -62,7 +62,7 @@ describe('migrateLog', () => {
     ['data', () => ({ data: { n: -1 } })],
     ['metadata', ({ metadata }: RecordedEvent) => ({ metadata: { ...metadata, recordedAt: '1999-01-01T00:00:00.000Z' } })],
     ['stream', () => ({ stream: 'room-z' })],
-  ] as const)('names the event whose %s differs in the target, and writes nothing', async (field, change) => {
+  ] as const)('reports the mismatch and writes nothing when an event in the target has a different %s value', async (field, change) => {
     await copyFirst(3, (event) => (event.position === 3n ? change(event) : {}))
     const before = await readLogContent(target)
     const refused = migrateLog(source, target, withoutProgress)
@@ -106,7 +106,7 @@ describe('migrateLog', () => {
   it.each([
     ['loses its salt', ({ recordedAt }: RecordedEvent['metadata']) => ({ recordedAt: recordedAt! })],
     ['gets a new timestamp', (metadata: RecordedEvent['metadata']) => ({ ...metadata, recordedAt: 'now' })],
-  ])('fails verification and names the first difference if metadata in the target %s', async (_, corrupt) => {
+  ])('fails verification and reports the first difference if the metadata of a copied event %s', async (_, corrupt) => {
     const corruptingStore: EventStore = {
       ...target,
       append: (stream, events, expected) =>
@@ -144,7 +144,7 @@ describe('migrateLog', () => {
     expect(await migrateLog(notes, target, withoutProgress)).toMatchObject({ copied: 2, difference: undefined })
   })
 
-  it('rejects an empty source if the target has a ledger', async () => {
+  it('fails if the source is empty but the target already contains ledger events', async () => {
     await expect(migrateLog(createMemoryStore(), source, withoutProgress)).rejects.toThrow(/Event 1 of the log.*source has ended/)
   })
 
@@ -191,7 +191,7 @@ describe('migrateLog', () => {
     expect(await readLogContent(target)).toEqual([])
   })
 
-  it('names the stream of an event that is too large for the target', async () => {
+  it('includes the stream name in the error when an event is too large for the target', async () => {
     const small: EventStore = { ...target, append: () => Promise.reject(new RangeError('above the size limit')) }
     await expect(migrateLog(source, small, withoutProgress)).rejects.toThrow('Stream room-a, from revision 0: above the size limit')
   })
@@ -224,7 +224,7 @@ describe('batchByStream', () => {
     expect(await sizes(generateLog(interleavedStreams))).toEqual(['room-a 1', 'room-b 1', 'room-a 1', 'erasures 1', 'room-a 2', 'room-b 1'])
   })
 
-  it('keeps each batch within the event and byte limits of one append', async () => {
+  it('limits each batch to the maximum event count and size of a single append', async () => {
     expect(await sizes(generateLog(Array.from({ length: 1_200 }, () => 'room-a')))).toEqual(['room-a 500', 'room-a 500', 'room-a 200'])
     expect(await sizes(generateLog(['room-a', 'room-a', 'room-a'], 250_000))).toEqual(['room-a 2', 'room-a 1'])
     expect(await sizes(generateLog(['room-a', 'room-a'], 900_000))).toEqual(['room-a 1', 'room-a 1'])

@@ -59,7 +59,7 @@ describe('room-ledger projections without a store', () => {
   })
 
   it.each(['postgres://admin:hidden@host/db', 'esdb://admin:hidden@127.0.0.1:1?tls=maybe', 'esdb://admin:hidden@127.0.0.1:1?tls=false'])(
-    'names the setting without revealing the password when the URL %s is unusable',
+    'reports an error that mentions EVENT_STORE_URL but not the password when the URL is %s',
     async (url) => {
       const { code, stdout, stderr } = await run({ EVENT_STORE_URL: url }, 'status')
       expect([code, stdout]).toEqual([1, ''])
@@ -102,7 +102,7 @@ describe('room-ledger projections on SQLite', () => {
     expect([code, stdout]).toEqual([0, expect.stringMatching(/^Rebuilding owner-trail locally.*\nDone: owner-trail has caught up/)])
   })
 
-  it('suggests the HTTP endpoint if a service has the file open', async () => {
+  it('suggests GET /v1/projections if a running service has locked the database file', async () => {
     const service = await open()
     for (const args of [['status'], ['rebuild', 'owner-trail']]) {
       const { code, stdout, stderr } = await run(env(), ...args)
@@ -136,7 +136,7 @@ describe('room-ledger projections on EventStoreDB', () => {
     expect([rebuilt.code, rebuilt.stderr]).toEqual([1, expect.stringMatching(/does not exist\. Restart the service/)])
   })
 
-  it('reports running projections, and increments the epoch on a rebuild', async () => {
+  it("reports projections as running, and increments a projection's epoch number when it is rebuilt", async () => {
     await createLedger()
     await expect.poll(json).toMatchObject(names.map((name) => ({ name, status: 'Running', lag: 0, position: '1' })))
     expect((await run(env(), 'status')).code).toBe(0)

@@ -86,7 +86,7 @@ it.each([
   ['a truncated object', pretty.join('\n').slice(0, -2), 'is truncated'],
   ['text between objects', `${pretty[1]}\nERROR\n${pretty[0]}`, 'contains something other than JSON objects at byte'],
   ['an extra closing bracket', `${pretty[1]}]`, 'has an unmatched closing bracket'],
-])('rejects a whole file that has %s', async (_what, content, why) => {
+])('rejects the entire file if it contains %s', async (_what, content, why) => {
   await expect(read(content)).rejects.toThrow(why)
 })
 
@@ -102,7 +102,7 @@ it.each([
   ['425a6839', 'bunzip2 -c'],
   ['504b0304', 'unzip -p'],
   ['28b52ffd', 'zstd -dc'],
-])('rejects a file with the magic number %s and suggests "%s"', async (beginning, command) => {
+])('rejects a file with the magic number %s and suggests decompressing it with "%s"', async (beginning, command) => {
   writeFileSync(file, Buffer.from(beginning, 'hex'))
   await expect(fingerprintFile(file)).rejects.toThrow(`${command} ${file} > ${file}.ndjson`)
 })

@@ -49,6 +49,6 @@ it('treats each line as one ID when a file has commas and quotes but is not a ta
   expect(await readIdsFrom('a,b')).toEqual(['a,b'])
 })
 
-it.each(['', '\n# none\n'])('rejects the file content %j, which has no IDs', async (content) => {
+it.each(['', '\n# none\n'])('rejects a file with no room IDs (content: %j)', async (content) => {
   await expect(readIdsFrom(content)).rejects.toThrow('contains no room IDs')
 })

@@ -19,7 +19,7 @@ const startFakeService = async (...times: readonly (string | null | 'reset')[]):
 }
 
 describe("waiting for the vendor's first callback", () => {
-  it('ignores a callback that arrived earlier in the same second', async () => {
+  it('ignores a callback that arrived less than a second before the wait began', async () => {
     expect((await waitForVendorCallback(await startFakeService(at('10.064')), 0, false)).verdict).toBe('note')
   })
 
@@ -33,7 +33,7 @@ describe("waiting for the vendor's first callback", () => {
     expect(finding).toMatchObject({ verdict: 'ok', message: `its first callback arrived at ${at('10.500')}` })
   })
 
-  it('accepts an earlier callback if the configuration did not change', async () => {
+  it('accepts a previously received callback if the vendor configuration did not change', async () => {
     const finding = await waitForVendorCallback(await startFakeService(at('09.000')), 0, true)
     expect(finding).toMatchObject({ verdict: 'ok', message: `its most recent callback arrived at ${at('09.000')}` })
   })

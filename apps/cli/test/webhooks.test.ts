@@ -30,7 +30,7 @@ describe('room-ledger webhooks', () => {
   const webhooks = (...args: string[]) =>
     callProgram(['webhooks', ...args, '--service', url, '--key-file', join(directory, 'key')], {}, directory)
 
-  it('creates, tests, pauses, seeks, and deletes a webhook without logging secrets', async () => {
+  it('creates, tests, pauses, repositions, and deletes a webhook without logging secrets', async () => {
     const target = `${receiver.url}?token=only-for-us`
     const set = await webhooks('set', 'warehouse', '--url', target, '--types', 'RoomCreated,OwnerChanged', '--batch', '10')
     expect(set).toMatchObject({ code: 0, stderr: '' })

@@ -7,7 +7,10 @@ import type { SandboxSettings } from './settings.js'
 
 export const supportedCallbackCommands: readonly string[] = [...Object.values(callbackCommands), memberStateChangedCommand]
 
-/** An application's callback URL and enabled callback types. Changes apply immediately. At the real vendor, they take 2 minutes. */
+/**
+ * An application's callback URL and enabled callback types. The sandbox applies changes immediately, while the real vendor takes 2
+ * minutes.
+ */
 export interface CallbackTarget {
   url?: string
   commands: readonly string[]

@@ -2,9 +2,9 @@ import { isIP } from 'node:net'
 import type { FastifyInstance } from 'fastify'
 
 /**
- * Rejects requests that other websites trigger in a browser. The developer's browser runs on the same machine, and the sandbox needs
- * no credentials. A cross-site form can post without a preflight, but it always sends `Origin`. A site can also point its own domain
- * at this machine (DNS rebinding). Such a domain contains a dot, so only IP addresses and local host names are accepted as `Host`.
+ * Rejects browser requests from other websites. The sandbox is unauthenticated, so any site that the developer visits could otherwise call
+ * it. A cross-site form can post without a preflight, but it always sends `Origin`, so that header is checked. A site can also point its
+ * own domain at this machine (DNS rebinding), so `Host` must be an IP address or a local host name.
  */
 export function rejectCrossOriginRequests(app: FastifyInstance): void {
   app.addHook('onRequest', async ({ headers: { origin, host } }, reply) => {

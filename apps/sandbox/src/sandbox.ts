@@ -10,7 +10,7 @@ import { defaultSandboxSettings, type SandboxSettings } from './settings.js'
 import { createStateFile, readStateFile } from './state-file.js'
 import { registerVendorRoutes } from './vendor-routes.js'
 
-/** `now` overrides the clock and returns Unix milliseconds. */
+/** Overrides for the default settings. `now` replaces the clock and returns Unix milliseconds. */
 export type SandboxOptions = Partial<SandboxSettings> & { readonly now?: () => number }
 
 export type Sandbox = ReturnType<typeof createSandbox>

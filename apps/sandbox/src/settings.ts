@@ -56,9 +56,9 @@ export function readSandboxSettings(env: NodeJS.ProcessEnv): { settings: Sandbox
   }
   const settings: SandboxSettings = {
     ...defaultSandboxSettings,
-    // PORT supports hosting platforms that assign a port. SANDBOX_PORT wins, because a parent service passes on its own PORT.
+    // Hosting platforms set PORT. SANDBOX_PORT takes precedence, because a sandbox started by the service inherits the service's PORT.
     port: readInteger(readString('SANDBOX_PORT') === undefined ? 'PORT' : 'SANDBOX_PORT', defaultSandboxSettings.port, 65535),
-    // HOST is deliberately ignored: it exposes the service to the network, and the sandbox's control routes need no credentials.
+    // HOST is ignored on purpose. It is used to expose the service to the network, which is unsafe for the unauthenticated sandbox.
     host: readString('SANDBOX_HOST') ?? defaultSandboxSettings.host,
     sdkAppId: readInteger('SANDBOX_SDK_APP_ID', defaultSandboxSettings.sdkAppId, 4294967295),
     adminAccounts: readList('SANDBOX_ADMIN_ACCOUNTS') ?? defaultSandboxSettings.adminAccounts,

@@ -152,7 +152,7 @@ describe('simulated client actions', () => {
       expect(await waitForDestroy()).toBe(true)
     })
 
-    it('does not destroy a room when its owner is a bot or it has a new owner', async () => {
+    it('does not destroy a room after its owner leaves if the owner is a bot or ownership has been transferred', async () => {
       await setTimers({ afterOwnerLeaveMs: 50, afterOwnerOfflineMs: 50 })
       await vendor.act('r', 'bob', 'enter')
       await vendor.act('r', 'alice', 'enter')

@@ -3,7 +3,7 @@ import { startReceiver } from './support/receiver.js'
 import { startSandbox } from './support/vendor.js'
 
 describe('the callback configuration', () => {
-  it('can be set once, updated, and read, and controls which callbacks are sent', async () => {
+  it('can be created, updated, and read, and determines which callbacks are sent', async () => {
     const [{ sandbox, vendor }, receiver] = await Promise.all([startSandbox(), startReceiver()])
     const config = (command: string, body: unknown = {}) => vendor.call(command, body, { service: 'live_config' })
     const code = async (command: string, body: unknown = {}) => (await config(command, body)).ErrorCode

@@ -200,7 +200,7 @@ describe('callbacks', () => {
     await other.close()
   })
 
-  it('does not let the callbacks of one room block another room', async () => {
+  it('does not let pending callbacks for one room delay callbacks for another', async () => {
     const all = Promise.withResolvers<number>()
     respond = () => {
       if (receiver.received.length === 20) {
@@ -245,21 +245,18 @@ describe('callbacks', () => {
   it.each([
     ['returns an error', () => 503, { httpStatus: 503 }],
     ['does not respond', () => new Promise<number>(() => undefined), {}],
-  ])(
-    'gives up after one attempt if the receiver %s, and continues with the next callback',
-    async (_what, failingResponse, expectedFields) => {
-      const { sandbox: second, vendor: caller } = await startSandbox({ callbackUrl: receiver.url })
-      respond = failingResponse
-      await caller.create('r')
-      await second.idle()
-      respond = () => 200
-      await caller.code('destroy_room', { RoomId: 'r' })
-      await second.idle()
-      expect(receiver.commands()).toEqual(['Live.CallbackAfterCreateRoom', 'Live.CallbackAfterDestroyRoom'])
-      expect(second.deliveries()).toMatchObject([{ status: 'failed', attempts: 1, ...expectedFields }, { status: 'delivered' }])
-      await second.close()
-    },
-  )
+  ])('moves on to the next callback without retrying if the receiver %s', async (_what, failingResponse, expectedFields) => {
+    const { sandbox: second, vendor: caller } = await startSandbox({ callbackUrl: receiver.url })
+    respond = failingResponse
+    await caller.create('r')
+    await second.idle()
+    respond = () => 200
+    await caller.code('destroy_room', { RoomId: 'r' })
+    await second.idle()
+    expect(receiver.commands()).toEqual(['Live.CallbackAfterCreateRoom', 'Live.CallbackAfterDestroyRoom'])
+    expect(second.deliveries()).toMatchObject([{ status: 'failed', attempts: 1, ...expectedFields }, { status: 'delivered' }])
+    await second.close()
+  })
 
   it('resends the same body when retries are enabled', async () => {
     await vendor.control('PUT', 'faults', { retry: 2 })

@@ -81,7 +81,7 @@ describe('REST authentication and request format', () => {
 })
 
 describe('the rate limits', () => {
-  it('allows 10 list calls and 200 other calls per second, counted separately for each API', async () => {
+  it('limits get_room_list to 10 calls per second and each other API to 200', async () => {
     let at = 1_700_000_000_000
     const { sandbox, vendor } = await startSandbox({ now: () => at })
     const query = { usersig: createUserSig({ issuedAt: at / 1000 }) }

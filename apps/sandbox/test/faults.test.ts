@@ -55,7 +55,7 @@ describe('fault injection', () => {
     expect((await vendor.control('GET', 'faults')).body).toEqual(off)
   })
 
-  it('accepts booleans as probabilities, and "callback" as a group name', async () => {
+  it('accepts booleans as probabilities, and "callback" as an alias for "callbacks"', async () => {
     await setFaults({ callback: { drop: true, duplicate: false }, rest: { http502: true } })
     const { callbacks, rest } = (await vendor.control('GET', 'faults')).body as Record<string, object>
     expect(callbacks).toMatchObject({ drop: 1, duplicate: 0 })

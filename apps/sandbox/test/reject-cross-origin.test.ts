@@ -30,7 +30,7 @@ const calls: [string, string, string?][] = [
   ['POST', '/v4/live_engine_http_srv/destroy_room', '{}'],
 ]
 
-describe.each(calls)('%s %s', (method, path, body) => {
+describe.each(calls)('cross-origin protection for %s %s', (method, path, body) => {
   it.each(['https://evil.example', 'null', 'http://127.0.0.1:1', 'http://localhost'])(
     'rejects a simple cross-origin request from %s',
     async (Origin) => {
@@ -48,7 +48,7 @@ describe.each(calls)('%s %s', (method, path, body) => {
 })
 
 it.each(['localhost:3001', '127.0.0.1', '[::1]:3001', 'sandbox:3001', '192.168.1.7:3001', 'a.localhost'])(
-  'serves the local host %s, including same-origin requests',
+  'accepts requests to the local host %s, with or without a matching Origin header',
   async (Host) => {
     expect(await send('GET', '/_sandbox/rooms', { Host })).toBe(200)
     expect(await send('GET', '/_sandbox/rooms', { Host, Origin: `http://${Host}` })).toBe(200)

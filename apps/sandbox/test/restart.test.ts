@@ -65,7 +65,7 @@ describe('the state file', () => {
     await sandbox.close()
   })
 
-  it('lets the sandbox destroy a room whose timer expired while it was stopped', async () => {
+  it('preserves timers, so a room that expired while the sandbox was stopped is destroyed on restart', async () => {
     const first = await startSandbox({ stateFile })
     await first.vendor.control('PUT', 'timers', { afterNoUsersMs: 400 })
     await first.vendor.create('r')

@@ -70,7 +70,7 @@ describe('the room commands', () => {
       expect(await vendor.info(roomId)).toMatchObject({ RoomId: roomId })
     })
 
-    it('returns 100010 if the caller or requested owner already owns the room, and 100003 if someone else does', async () => {
+    it('returns error 100010 if the room already belongs to the caller or requested owner, and 100003 if it belongs to someone else', async () => {
       await vendor.create('taken', { Owner_Account: 'alice' })
       expect((await vendor.create('taken', { Owner_Account: 'alice' })).ErrorCode).toBe(100010)
       expect((await vendor.create('taken', { Owner_Account: 'bob' })).ErrorCode).toBe(100003)
@@ -122,7 +122,7 @@ describe('the room commands', () => {
     expect(await vendor.code('change_room_owner', { RoomId: 'handed', NewOwner_Account: 7 })).toBe(60015)
   })
 
-  it('destroy_room returns the totals and frees the room ID', async () => {
+  it("destroy_room returns the room's statistics and allows its ID to be reused", async () => {
     await vendor.create('ended', { Owner_Account: 'alice' })
     await vendor.act('ended', 'bob', 'enter')
     await vendor.act('ended', 'bob', 'enter')

@@ -13,7 +13,7 @@ it('has a default for every setting', () => {
   })
 })
 
-it('reads the variables, treats an empty one as unset, and prefers SANDBOX_PORT to PORT', () => {
+it('reads environment variables, treats empty values as unset, and prefers SANDBOX_PORT to PORT', () => {
   const env = {
     PORT: '3000',
     SANDBOX_PORT: '0',
@@ -28,7 +28,7 @@ it('reads the variables, treats an empty one as unset, and prefers SANDBOX_PORT 
   expect(readSandboxSettings({ PORT: '3005' })).toMatchObject({ settings: { port: 3005 } })
 })
 
-it('names every invalid variable without echoing its value', () => {
+it('reports every invalid environment variable without revealing its value', () => {
   const env = { PORT: '99999', SANDBOX_SDK_APP_ID: 'x', SANDBOX_CALLBACK_URL: 'ftp://hidden', SANDBOX_ADMIN_ACCOUNTS: ',' }
   const read = readSandboxSettings(env)
   const problems = 'problems' in read ? read.problems.join('\n') : ''

@@ -27,8 +27,8 @@ export const buildCallbackUrl = (publicUrl: string, pathSecret: string | undefin
   `${publicUrl}${callbackPath}${pathSecret === undefined ? '' : `/${pathSecret}`}`
 
 /**
- * Lists the canonical names of the callback types that must be enabled at the vendor. `nonBlockingHooksFlag` is always excluded, because it
- * changes the vendor's behavior and must not be enabled through `callbackKeep`.
+ * Lists the canonical names of the callback types that must be enabled at the vendor. `nonBlockingHooksFlag` is excluded even if
+ * `callbackKeep` lists it, because enabling it changes the vendor's behavior.
  */
 export const listRequiredCommands = ({ callbackKeep }: Pick<CallbackRequirements, 'callbackKeep'>): readonly string[] => {
   const keptCommands = callbackKeep.filter((command) => command !== nonBlockingHooksFlag).map(toCanonicalCommand)
@@ -45,8 +45,8 @@ export const findMissingCommands = (
 }
 
 /**
- * `off`: the vendor sends no callbacks. `other-address`: it sends them to another backend. In all other cases, callbacks go to this
- * ledger, but some are rejected or never sent.
+ * A problem in the vendor's callback configuration. `off` means that callbacks are disabled, and `other-address` means that they go to
+ * another backend. The other values mean that callbacks go to this service, but some are rejected or never sent.
  */
 export type CallbackConfigProblem = 'off' | 'other-address' | 'other-path-secret' | 'commands-missing' | 'unsigned' | 'other-token'
 

@@ -63,7 +63,7 @@ export interface NewRoomInfo extends Omit<UpdatableRoomInfo, 'notice'> {
 export const readRoomInfo = (reader: FieldReader): RoomInfo =>
   omitUndefined(infoEntries.map(([name, [vendorName, kind]]) => [name, reader[kind](vendorName)]))
 
-/** Reads a broadcast's totals. Returns undefined if the vendor sent none. */
+/** Reads a broadcast's statistics, such as viewer and gift counts. Returns undefined if the vendor sent none. */
 export const readStatistics = (reader: FieldReader): Statistics | undefined => {
   const statistics: Statistics = omitUndefined(
     Object.entries(statisticFields).map(([name, vendorName]) => [name, reader.integer(vendorName)]),

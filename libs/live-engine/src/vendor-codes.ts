@@ -27,8 +27,8 @@ const disabledAppRemedy = 'the application is disabled: enable it in the vendor 
 const wrongProductRemedy = 'the application belongs to another product: enable Live for it in the vendor console, or check LIVE_SDK_APP_ID'
 
 /**
- * Details for individual error codes (vendor docs: trtc 60027, trtc 63398, trtc 34348). `type` overrides the problem type of the code's
- * class. `remedy` tells an operator how to fix an error that blocks all calls.
+ * Details for individual error codes (vendor docs: trtc 60027, trtc 63398, trtc 34348). `type` overrides the default problem type for the
+ * code's category. `remedy` explains how to fix an error that blocks all calls.
  */
 const codeDetails: Readonly<Record<number, { readonly type?: VendorProblemType; readonly remedy?: string }>> = {
   60002: { type: 'vendor-configuration', remedy: 'LIVE_BASE_URL must be only the domain, without a path' },
@@ -100,5 +100,5 @@ export const remedyForVendorCode = (code: number): string | undefined => codeDet
 /** Returns true if the vendor reports that the room does not exist. */
 export const isRoomNotFound = ({ errorCode }: VendorAnswer): boolean => errorCode === vendorErrorCodes.roomAbsent
 
-/** Returns true if creating a room failed because the operator account already owns a room with that ID. */
+/** Returns true if creating a room failed because the calling account already owns a room with that ID. */
 export const isRoomAlreadyOwned = ({ errorCode }: VendorAnswer): boolean => errorCode === vendorErrorCodes.roomIdTakenByOperator

@@ -15,7 +15,7 @@ const validConfig: CallbackConfig = {
 
 describe('callback type aliases', () => {
   const names = ['Live.CallbackAfterCloudRecordingChanged', 'Follow.CallbackAfterCloudRecordingChanged']
-  it.each([names, names.toReversed()])('accepts a subscription to %s when callbackKeep lists %s', (subscribed, kept) => {
+  it.each([names, names.toReversed()])('treats the enabled callback type %s as equivalent to the required type %s', (subscribed, kept) => {
     const config = { url: 'https://ledger.test/callbacks/live', commands: [...Object.values(callbackCommands), subscribed] }
     expect(findCallbackConfigProblems(config, { callbackPathSecret: undefined, callbackTokens: [], callbackKeep: [kept] })).toEqual([])
   })
@@ -38,7 +38,7 @@ describe('findCallbackConfigProblems', () => {
     expect(findCallbackConfigProblems(config, requirements)).toEqual(problems)
   })
 
-  it('checks only the path if the ledger has no public URL and accepts unsigned callbacks', () => {
+  it('checks only the path of the callback URL when no public URL or signing token is configured', () => {
     const { callbackPathSecret: _, ...open } = { ...requirements, publicUrl: undefined, callbackTokens: [] }
     const config = { ...validConfig, url: 'https://anywhere.test/prefix/callbacks/live', token: undefined }
     expect(findCallbackConfigProblems(config, { ...open, callbackPathSecret: undefined })).toEqual([])

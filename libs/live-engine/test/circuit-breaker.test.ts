@@ -9,7 +9,7 @@ const setUp = () => {
 }
 
 describe('the circuit breaker', () => {
-  it('stays closed below the failure threshold, and resets the count after a response', () => {
+  it('stays closed below the failure threshold, and resets the failure count after a success', () => {
     const { breaker, miss: failTimes } = setUp()
     failTimes(breakerFailureThreshold - 1)
     breaker.recordSuccess()
@@ -17,7 +17,7 @@ describe('the circuit breaker', () => {
     expect([breaker.state(), breaker.retryAfterMs(), breaker.claimProbe()]).toEqual(['closed', 0, false])
   })
 
-  it('opens at the threshold and allows a single probe after the delay', () => {
+  it('opens at the failure threshold and allows a single probe request after the backoff delay', () => {
     const { breaker, miss: failTimes, pass: advanceClock } = setUp()
     failTimes(breakerFailureThreshold)
     expect([breaker.state(), breaker.retryAfterMs(), breaker.claimProbe()]).toEqual(['open', 1000, false])
@@ -29,7 +29,7 @@ describe('the circuit breaker', () => {
     expect([breaker.state(), breaker.claimProbe()]).toEqual(['closed', false])
   })
 
-  it('doubles the delay after each failed probe, up to five seconds, and resets it after a response', () => {
+  it('doubles the delay after each failed probe, up to five seconds, and resets it after a success', () => {
     const { breaker, miss: failTimes, pass: advanceClock } = setUp()
     failTimes(breakerFailureThreshold)
     const pauses = [1, 2, 3, 4].map(() => {
@@ -45,7 +45,7 @@ describe('the circuit breaker', () => {
     expect(breaker.retryAfterMs()).toBe(1000)
   })
 
-  it('ignores late failures while it is open or probing', () => {
+  it('ignores failures of earlier calls while it is open or half-open', () => {
     const { breaker, miss: failTimes, pass: advanceClock } = setUp()
     failTimes(breakerFailureThreshold)
     advanceClock(600)

@@ -78,7 +78,7 @@ describe('the REST client', () => {
     ])
   })
 
-  it('returns the totals of a destroyed room if the vendor reports valid ones', async () => {
+  it('returns the statistics of a destroyed room, and omits them if they are missing or invalid', async () => {
     const totals = { TotalViewers: 3, TotalGiftsSent: 2, TotalGiftCoins: 9, TotalUniqueGiftSenders: 1, TotalLikesReceived: 4 }
     const { live } = await startClient([ok({ Statistic: totals }), ok(), ok({ Statistic: { TotalViewers: 'many' } })])
     const statistics = { totalViewers: 3, totalGiftsSent: 2, totalGiftCoins: 9, totalUniqueGiftSenders: 1, totalLikesReceived: 4 }
@@ -87,7 +87,7 @@ describe('the REST client', () => {
     expect(await live.destroyRoom({ roomId: 'r' })).toEqual({ outcome: 'ok', vendor: vendorOk })
   })
 
-  it('keeps every digit of a numeric owner and omits fields of an unexpected type', async () => {
+  it('preserves every digit of a numeric owner ID and omits fields of an unexpected type', async () => {
     const RoomInfo =
       '{"RoomId":"r","RoomName":"n","RoomType":"Live","Owner_Account":144115233775727695,"CreateTime":1703589922,"TakeSeatMode":1,"IsMessageDisabled":"true","IsSeatEnabled":false,"ViewCount":8,"Notice":"hi","Category":null}'
     const { live } = await startClient([

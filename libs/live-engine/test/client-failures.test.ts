@@ -71,7 +71,7 @@ describe('writes with an unknown outcome', () => {
   it.each<[string, VendorBehavior]>([
     ['nothing', silent],
     ['only headers', headersOnly],
-  ])('aborts current and later calls on shutdown after the vendor has sent %s', async (_what, behavior) => {
+  ])('aborts in-flight and subsequent calls on shutdown when the vendor has sent %s so far', async (_what, behavior) => {
     const { live, vendor } = await startClient([behavior], { timeoutMs: 60_000 })
     const waiting = live.destroyRoom({ roomId: 'r' })
     while (vendor.calls.length === 0) {
@@ -138,7 +138,7 @@ describe('vendor error details', () => {
     ['an object as ErrorInfo', '{"ActionStatus":"OK","ErrorCode":0,"ErrorInfo":{},"RequestId":["r"]}', { errorCode: 0 }],
     ['a numeric ErrorInfo', '{"ActionStatus":"OK","ErrorCode":0,"ErrorInfo":404}', { errorCode: 0, errorInfo: '404' }],
     ['an ErrorInfo with invalid Unicode', String.raw`{"ActionStatus":"OK","ErrorCode":0,"ErrorInfo":"\ud800"}`, { errorCode: 0 }],
-  ])('reports success despite %s', async (_what, body, vendor) => {
+  ])('reports success even if the response contains %s', async (_what, body, vendor) => {
     const { live } = await startClient([text(body)])
     expect(await live.destroyRoom({ roomId: 'r' })).toEqual({ outcome: 'ok', vendor })
   })
@@ -155,7 +155,7 @@ describe('vendor error details', () => {
     expect(await live.destroyRoom({ roomId: 'r' })).toMatchObject({ outcome, vendor })
   })
 
-  it.each([12345, 10010, -1, 100999])('treats the undocumented code %i with FAIL as a rejection', async (code) => {
+  it.each([12345, 10010, -1, 100999])('treats the undocumented error code %i as a rejection when ActionStatus is FAIL', async (code) => {
     const { live, vendor } = await startClient([fail(code, 'group not exist')])
     const details = { errorCode: code, errorInfo: 'group not exist', requestId: 'r-2' }
     expect(await live.destroyRoom({ roomId: 'r' })).toEqual({ outcome: 'refused', vendor: details })
@@ -222,7 +222,7 @@ describe('calls that the vendor did not execute', () => {
   it.each([
     [100012, 990],
     [70050, 4000],
-  ])('does not wait past the deadline to retry error %i', async (code, timeoutMs) => {
+  ])('does not retry after error %i if the retry delay would exceed the deadline', async (code, timeoutMs) => {
     const { live, vendor } = await startClient([fail(code)], { timeoutMs })
     const started = performance.now()
     expect(await live.destroyRoom({ roomId: 'r' })).toMatchObject({ outcome: 'throttled' })
@@ -230,7 +230,7 @@ describe('calls that the vendor did not execute', () => {
     expect(vendor.calls).toHaveLength(1)
   })
 
-  it('gives a retried write the full timeout even near the deadline', async () => {
+  it('allows a retried write the full timeout even if the overall deadline is near', async () => {
     const clock = vi.spyOn(performance, 'now').mockReturnValue(0)
     onTestFinished(() => clock.mockRestore())
     const late: VendorBehavior = (response) => {
@@ -272,7 +272,7 @@ describe('the UserSig', () => {
     expect(vendor.calls[0]!.query.get('usersig')).not.toBe(vendor.calls[1]!.query.get('usersig'))
   })
 
-  it.each([70001, 60004])('causes a configuration error if %i recurs after a renewal', async (code) => {
+  it.each([70001, 60004])('is reported as a configuration error if the vendor still returns error %i after it is renewed', async (code) => {
     const { live, vendor } = await startClient([fail(code)])
     expect(await live.destroyRoom({ roomId: 'r' })).toMatchObject({ outcome: 'configuration', vendor: { errorCode: code } })
     expect(vendor.calls).toHaveLength(2)

@@ -48,7 +48,7 @@ describe('client rate limiting', () => {
     expect(await live.changeRoomOwner({ roomId: 'r', newOwner: 'ben' })).toMatchObject({ outcome: 'ok' })
   })
 
-  it('holds a reserved slot until its permit is used or released', async () => {
+  it('counts a reserved slot against the queue limit until it is used or released', async () => {
     const { live } = await startClient([ok()], { rateLimit: 1 })
     const first = await live.admit('destroyRoom')
     const second = await live.admit('destroyRoom')
@@ -107,7 +107,7 @@ describe('an unreachable vendor', () => {
     expect(await destroy(live)).toMatchObject({ outcome: 'ok' })
   })
 
-  it('sends one probe per interval, with growing delays', async () => {
+  it('sends one health check at a time, with increasing delays between them', async () => {
     const { live, vendor } = await startWithVendorDown((response) => response.destroy())
     for (const _ of times(breakerFailureThreshold, Number)) {
       await destroy(live)
@@ -121,7 +121,7 @@ describe('an unreachable vendor', () => {
     expect(probes[1]!.at - probes[0]!.at).toBeGreaterThanOrEqual(1990)
   })
 
-  it('still sends a write that has already reserved a slot, and reports its outcome as unknown', async () => {
+  it('still sends a write that reserved a rate limiter slot before the circuit breaker opened', async () => {
     const { live, vendor } = await startWithVendorDown()
     const { permit } = await live.admit('destroyRoom')
     for (const _ of times(breakerFailureThreshold, Number)) {
@@ -181,7 +181,7 @@ describe('configuration errors', () => {
     expect(live.status().configurationFault).toBeUndefined()
   })
 
-  it('reports the same code again after a minute', async () => {
+  it('reports the same error code again after a minute', async () => {
     const reported: number[] = []
     const { live } = await startClient([fail(60020)], { onConfigurationFault: ({ errorCode }) => void reported.push(errorCode) })
     await destroy(live)

@@ -31,7 +31,7 @@ const startGateway = async () => {
 }
 
 // undici offers HTTP/2 by default since version 8 (nodejs/undici#4828), and then all calls share one connection.
-it('loses at most one call if a firewall silently drops a connection', async () => {
+it('fails at most one call if a firewall silently drops a connection', async () => {
   const { live, line } = await startGateway()
   expect(await live.destroyRoom({ roomId: 'r' })).toMatchObject({ outcome: 'ok' })
   line.drop()

@@ -24,7 +24,7 @@ describe('vendor error codes', () => {
     ['refused', [100005, 100008, 100009, 100015, 100102, 100206, 100251, 100302, 100404, 100421, 100504]],
     ['ambiguous', [60004, 60005]],
     ['unlisted', [-1, 1, 10010, 60999, 70999, 100014, 100999, 109999, 123456]],
-  ])('classifies the expected codes as %s', (expected, codes) => {
+  ])('assigns the expected error codes to the "%s" category', (expected, codes) => {
     for (const code of codes) {
       expect([code, classifyErrorCode(code)]).toEqual([code, expected])
     }

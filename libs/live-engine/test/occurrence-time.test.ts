@@ -118,7 +118,7 @@ describe('CreateTime', () => {
     expect(readTimes(withoutEventTime(json))).toEqual({ ...received, ignored: ['RoomInfo.CreateTime'] })
   })
 
-  it.each(['0', '"1703589922"', '1703589922780', '"then"'])('prefers a valid EventTime to the CreateTime %s', (json) => {
+  it.each(['0', '"1703589922"', '1703589922780', '"then"'])('is not used when EventTime is valid (CreateTime: %s)', (json) => {
     const body = withRawJson(withInfoFields(samples.created, { CreateTime: '@' }), json)
     expect(readTimes(body)).toMatchObject({ occurredAt: '2023-12-26T11:25:22.780Z', timeSource: 'eventTime' })
   })
@@ -154,7 +154,7 @@ describe('implausible times', () => {
     ['whose offset puts it after the year 9999', '"9999-12-31T23:59:59.999-01:00"', '9999-12-31T23:59:59.999Z'],
     ['that overflows to Infinity', `"${'9'.repeat(400)}"`, '9999-12-31T23:59:59.999Z'],
     ['beyond 2^53, with an exponent', '1e20', '9999-12-31T23:59:59.999Z'],
-  ])('falls back to the receipt time and stores the original in claimedAt when given a time %s', (_what, json, claimedAt) => {
+  ])('uses the receipt time and stores the reported time in claimedAt when given a timestamp %s', (_what, json, claimedAt) => {
     for (const sample of everyCommand) {
       expect(readTimes(withRawJson(withFields(sample, { EventTime: '@' }), json))).toEqual({ ...received, claimedAt, ignored: [] })
     }
@@ -166,7 +166,7 @@ describe('implausible times', () => {
     ['a minute after receipt', now + maxVendorClockLeadMs],
     ['at the beginning of 2015', Date.parse(earliestPlausibleTime)],
     ['at receipt', now],
-  ])('accepts a time %s', (_what, EventTime) => {
+  ])('treats an EventTime %s as plausible', (_what, EventTime) => {
     expect(readTimes(withFields(samples.ownerChanged, { EventTime }))).toEqual({
       occurredAt: iso(EventTime),
       timeSource: 'eventTime',
@@ -203,7 +203,7 @@ describe('an imported callback without a receipt time', () => {
 })
 
 describe('isPlausibleTime', () => {
-  it('accepts times from 2015 until one minute after receipt', () => {
+  it('accepts timestamps between the start of 2015 and one minute after the callback was received', () => {
     expect(isPlausibleTime(earliestPlausibleTime, receivedAt)).toBe(true)
     expect(isPlausibleTime('2014-12-31T23:59:59.999Z', receivedAt)).toBe(false)
     expect(isPlausibleTime(iso(now + maxVendorClockLeadMs), receivedAt)).toBe(true)

@@ -37,7 +37,7 @@ const maxPerSecond = (times: readonly number[]): number =>
   Math.max(0, ...times.map((from) => times.filter((at) => at >= from && at < from + 1000).length))
 
 describe('the rate limiter', () => {
-  it('never exceeds the limit in any second, and never keeps a call waiting past the maximum', async () => {
+  it('never exceeds the per-second limit or the maximum wait time', async () => {
     const caller = fc.record({ at: fc.nat(5000), background: fc.boolean() })
     await fc.assert(
       fc.asyncProperty(fc.integer({ min: 1, max: 60 }), fc.array(caller, { maxLength: 300 }), async (perSecond, callers) => {

@@ -68,30 +68,36 @@ const withInfo = (sample: string, field: string, json: string): string =>
   JSON.stringify(withInfoFields(sample, { [field]: '@' })).replace(`"${field}":"@"`, `"${field}":${json}`)
 
 describe('optional fields with an undocumented type', () => {
-  it.each(values)('converts %s = %s in a callback, or reports it as ignored if it is ambiguous', (field, json, ourName, expected) => {
-    for (const sample of [samples.created, samples.updated, destroyed]) {
-      const { fact, ignored } = translateToFact(withInfo(sample, field, json))
-      const data = fact.data as { info?: Record<string, unknown>; lastInfo?: Record<string, unknown> }
-      const info = (data.info ?? data.lastInfo)!
-      expect(info[ourName]).toEqual(expected)
-      expect(ourName in info).toBe(expected !== undefined)
-      expect(ignored).toEqual(expected === undefined ? [`RoomInfo.${field}`] : [])
-    }
-  })
+  it.each(values)(
+    'converts the callback field %s with the value %s to its documented type, or ignores it if ambiguous',
+    (field, json, ourName, expected) => {
+      for (const sample of [samples.created, samples.updated, destroyed]) {
+        const { fact, ignored } = translateToFact(withInfo(sample, field, json))
+        const data = fact.data as { info?: Record<string, unknown>; lastInfo?: Record<string, unknown> }
+        const info = (data.info ?? data.lastInfo)!
+        expect(info[ourName]).toEqual(expected)
+        expect(ourName in info).toBe(expected !== undefined)
+        expect(ignored).toEqual(expected === undefined ? [`RoomInfo.${field}`] : [])
+      }
+    },
+  )
 
-  it.each(values)('reads %s = %s the same way in a get_room_info response', async (field, json, ourName, expected) => {
-    const answer = (response: ServerResponse): void =>
-      void response.end(
-        `{"ActionStatus":"OK","ErrorCode":0,"Response":{"RoomInfo":{"RoomId":"r","Owner_Account":"anna","${field}":${json}}}}`,
-      )
-    const { live } = await startClient([answer])
-    expect(await live.getRoomInfo({ roomId: 'r' })).toMatchObject({
-      outcome: 'ok',
-      room: { roomId: 'r', owner: 'anna', info: expected === undefined ? {} : { [ourName]: expected } },
-    })
-    const result = await live.getRoomInfo({ roomId: 'r' })
-    expect(result.outcome === 'ok' && Object.keys(result.room.info)).toEqual(expected === undefined ? [] : [ourName])
-  })
+  it.each(values)(
+    'parses the field %s with the value %s the same way in get_room_info responses as in callbacks',
+    async (field, json, ourName, expected) => {
+      const answer = (response: ServerResponse): void =>
+        void response.end(
+          `{"ActionStatus":"OK","ErrorCode":0,"Response":{"RoomInfo":{"RoomId":"r","Owner_Account":"anna","${field}":${json}}}}`,
+        )
+      const { live } = await startClient([answer])
+      expect(await live.getRoomInfo({ roomId: 'r' })).toMatchObject({
+        outcome: 'ok',
+        room: { roomId: 'r', owner: 'anna', info: expected === undefined ? {} : { [ourName]: expected } },
+      })
+      const result = await live.getRoomInfo({ roomId: 'r' })
+      expect(result.outcome === 'ok' && Object.keys(result.room.info)).toEqual(expected === undefined ? [] : [ourName])
+    },
+  )
 
   it.each([
     ['"7"', 7],
@@ -130,7 +136,7 @@ describe('optional fields with an undocumented type', () => {
     expect(actor).toEqual({ kind: 'system', id: 'unknown' })
   })
 
-  it('treats null as not sent and does not report it', () => {
+  it('treats a null field as absent and does not report it as ignored', () => {
     const nothing = {
       RoomName: null,
       MaxMemberCount: null,
@@ -224,14 +230,14 @@ describe('alternative formats of required fields', () => {
     expect(translateToFact(bare).fact.data).toHaveProperty('entries.key1', '144115216631667826')
   })
 
-  it('reports at most 100 ignored entries', () => {
+  it('reports at most 100 invalid entries as ignored', () => {
     const Metadata = [...Array.from({ length: 5000 }, () => 5), { Key: 'a', Value: 'b' }]
     const { fact, ignored } = translateToFact(withFields(samples.metadataSet, { Metadata }))
     expect(fact.data).toHaveProperty('entries', { a: 'b' })
     expect(ignored).toHaveLength(100)
   })
 
-  it('uses the valid RoomId when a callback has two and one has the wrong type', () => {
+  it('uses the valid RoomId when the field appears both at the top level and in RoomInfo, and one value is invalid', () => {
     const inner = translateToFact(withInfoFields(destroyed, { RoomId: {} }))
     expect([inner.roomId, inner.ignored]).toEqual(['436', ['RoomInfo.RoomId']])
     const outer = translateToFact(withFields(samples.created, { RoomId: true }))

@@ -18,7 +18,7 @@ describe('inconsistencies in vendor callbacks', () => {
     expect(translateToFact(neither)).toMatchObject({ occurredAt: receivedAt, timeSource: 'received' })
   })
 
-  it('uses the receipt time and a stable ID when a callback other than room creation has no EventTime', () => {
+  it('falls back to the receipt time and keeps the event ID stable when a non-creation callback has no EventTime', () => {
     for (const sample of [
       samples.updated,
       samples.ownerChanged,
@@ -117,13 +117,13 @@ describe('inconsistencies in vendor callbacks', () => {
     expect(translateToFact(withFields(samples.metadataSet, { Keys: null })).fact.type).toBe('RoomMetadataSet')
   })
 
-  it('generates the same event ID for either metadata CallbackCommand in the query string', () => {
+  it('generates the same event ID whether the query string names the set-metadata or the delete-metadata callback', () => {
     expect(translateToFact(samples.metadataDeleted, { command: set }).id).toBe(
       translateToFact(samples.metadataDeleted, { command: del }).id,
     )
   })
 
-  it('recognizes the member callback under both of its names', () => {
+  it('recognizes the member state callback by either its canonical name or its alias', () => {
     const ignored = { kind: 'ignored', command: 'Live.CallbackAfterMemberStateChanged' }
     expect(translate(samples.memberStateChanged, { command: 'Live.CallbackMemberStateChanged' })).toEqual(ignored)
     expect(translate(withFields(samples.memberStateChanged, { CallbackCommand: 'Live.CallbackMemberStateChanged' }))).toEqual(ignored)
@@ -149,7 +149,7 @@ describe('inconsistencies in vendor callbacks', () => {
     expect(translateToFact(withFields(samples.ownerChanged, { Reason: { any: ['thing'] } })).fact.type).toBe('OwnerChanged')
   })
 
-  it('treats null optional fields and an empty owner as not sent', () => {
+  it('treats null optional fields and an empty owner as absent', () => {
     expect(translateToFact(withFields(samples.ownerChanged, { OriginalOwner_Account: '' })).fact.data).toEqual({
       roomId: 'room_id',
       to: 'user2',
@@ -178,7 +178,7 @@ describe('the actor of a callback', () => {
     [undefined, 'Web', { kind: 'system', id: 'unknown' }],
     ['', undefined, { kind: 'system', id: 'unknown' }],
     [null, undefined, { kind: 'system', id: 'unknown' }],
-  ])('maps the operator %j on the platform %j to %j', (operator, optPlatform, actor) => {
+  ])('maps the account %j and the platform %j to the actor %j', (operator, optPlatform, actor) => {
     const body = withFields(samples.ownerChanged, { Operator_Account: operator })
     expect(translateToFact(body, optPlatform === undefined ? {} : { optPlatform }).actor).toEqual(actor)
   })

@@ -78,7 +78,7 @@ describe('the event ID of a callback', () => {
     expect(early).toMatchObject({ id, timeSource: 'received', occurredAt: '2023-12-26T10:25:22.780Z' })
   })
 
-  it('is unchanged by any key order or indentation', () => {
+  it('does not depend on key order or indentation', () => {
     const anything = fc.dictionary(fc.string({ unit: 'grapheme' }), fc.jsonValue({ maxDepth: 4 }))
     fc.assert(
       fc.property(anything, fc.constantFrom(undefined, 1, '\t'), (extra, indent) => {
@@ -115,7 +115,7 @@ describe('the legacy event ID of a callback', () => {
     ['set to null', withFields(samples.created, { EventTime: null }), 'd8f6f684-bd24-5807-aaea-92365958d255'],
     ['in seconds', withFields(samples.ownerChanged, { EventTime: 1795906202 }), '93649b9c-2148-5608-9d9a-276ec818ed78'],
     ['next to a number beyond 2^53', samples.destroyed, '79d20b11-e2a0-5cfb-ab51-bf8b22b38934'],
-  ])('matches the expected value with EventTime %s', (_where, body, expectedId) => {
+  ])('matches the known value for a callback with EventTime %s', (_where, body, expectedId) => {
     expect(legacyId(body)).toBe(expectedId)
   })
 })

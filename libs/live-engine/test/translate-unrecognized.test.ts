@@ -99,7 +99,7 @@ describe('callback type classification', () => {
     expect(translate(samples.metadataSet, { command: 'Live.CallbackAfterModifyAdmin' })).toMatchObject({ kind: 'unrecognised', why })
   })
 
-  it('uses "unnamed" if the command is missing or unsafe in a stream name', () => {
+  it('uses "unnamed" as the callback type if the type is missing or cannot be used in a stream name', () => {
     expect(translate({})).toEqual({ kind: 'unrecognised', command: 'unnamed', why: 'CallbackCommand is required' })
     expect(translate({ CallbackCommand: 7 })).toEqual({ kind: 'unrecognised', command: 'unnamed', why: 'CallbackCommand is required' })
     expect(translate({ CallbackCommand: '$ce-room\n' })).toMatchObject({ kind: 'unrecognised', command: 'unnamed' })

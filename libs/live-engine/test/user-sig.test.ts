@@ -71,7 +71,7 @@ describe('UserSig', () => {
     expect(verifyUserSig(userSig, { secretKey, sdkAppId: 1, identifier: 'a', now: 0 })).toBe('malformed')
   })
 
-  it('cannot be signed with NaN as a claim', () => {
+  it('throws when signing if the expiry is NaN', () => {
     expect(() => signUserSig({ ...claims, expire: Number.NaN, secretKey })).toThrow(/expire/)
   })
 })

@@ -30,7 +30,7 @@ describe('createCallbackVerifier', () => {
     [{ ...signed, Sign: '' }, { refused: 'sign-missing' }],
     [{ ...signed, Sign: signCallback('another', second(0)) }, { refused: 'sign-wrong' }],
     [{ ...signed, RequestTime: String(second(-61)) }, { refused: 'sign-stale' }],
-  ])('rejects %o with %o', (query, refusal) => {
+  ])('rejects the query parameters %o with the reason %o', (query, refusal) => {
     expect(verify(query, now)).toEqual(refusal)
   })
 

@@ -8,8 +8,8 @@ import { createLocalAdopter, createRemoteAdopter, type RoomAdopter, type Adoptio
 import { readRoomIds } from './read-room-ids.js'
 
 /**
- * Runs `room-ledger adopt`, which adds rooms that already exist at the vendor to the ledger. Returns exit code 0 if every room was added,
- * already known, or not found at the vendor. Returns 1 if any room failed or if the vendor has none of the rooms.
+ * Runs `room-ledger adopt`, which adds the vendor's existing rooms to the ledger. Returns exit code 0 if every room was added, already in
+ * the ledger, or not found at the vendor. Returns 1 if any room could not be added, or if none of the rooms were found.
  */
 export const adoptRooms = async (file: string | undefined, options: ServiceOptions & { readonly public?: boolean }): Promise<number> => {
   const hasOneSource = (file !== undefined) !== Boolean(options.public)
@@ -39,7 +39,7 @@ export const adoptRooms = async (file: string | undefined, options: ServiceOptio
     }
     if (absent.length > 0 && absent.length === roomIds.length) {
       printError(
-        `The vendor has none of these rooms. Check that ${file ?? 'the list'} contains room IDs and that they belong to this application.`,
+        `None of these rooms exist at the vendor. Check that ${file ?? 'the list'} contains room IDs and that they belong to this application.`,
       )
       return 1
     }
@@ -87,8 +87,8 @@ export const adoptAllRooms = async (adopter: RoomAdopter, roomIds: readonly stri
 }
 
 /**
- * Lists the distinct IDs of the vendor's public rooms. The vendor pages by offset through a list that can change, so a room may be
- * missed.
+ * Lists the IDs of the vendor's public rooms, without duplicates. The vendor uses offset pagination, so a room may be missed if the list
+ * changes between pages.
  * @throws UserError if a page cannot be read
  */
 export const listPublicRooms = async (adopter: RoomAdopter, advance: ProgressCallback): Promise<readonly string[]> => {

@@ -7,7 +7,7 @@ import { UserError } from '../run-command.js'
 import type { ServiceFailure, ServiceClient } from '../service-client.js'
 import { openLocalLedger } from '../stores.js'
 
-/** A `failed` outcome affects only this room, and a `transient` one can be retried. `fatal` means that all rooms would fail. */
+/** A failure to add a room to the ledger. `failed` affects only this room, `transient` can be retried, and `fatal` affects all rooms. */
 interface AdoptionFailure {
   readonly outcome: 'failed' | 'transient' | 'fatal'
   readonly reason: string
@@ -22,14 +22,14 @@ export interface RoomAdopter {
   adopt(roomId: string): Promise<AdoptionResult>
   /**
    * Lists one page of the vendor's public rooms.
-   * @param next an empty string for the first page. The last page also returns an empty string.
+   * @param next the cursor from the previous page, or an empty string for the first page. The last page returns an empty cursor.
    */
   list(next: string): Promise<RoomListResult>
   close(): Promise<void>
 }
 
 /**
- * Creates an adopter that adds the vendor's existing rooms by opening the configured ledger directly, in this process.
+ * Creates a client that adds the vendor's existing rooms to the ledger. It opens the event store directly, without a running service.
  * @throws UserError, SettingsError
  */
 export const createLocalAdopter = async (env: Environment): Promise<RoomAdopter> => {
@@ -86,7 +86,7 @@ const fromVendorFailure = (failure: VendorFailure): AdoptionFailure => {
 /** The timeout is long because the service itself has to wait for its rate limiter and for the vendor. */
 const timeoutMs = 120_000
 
-/** Creates an adopter that adds the vendor's existing rooms through the API of a running service. */
+/** Creates a client that adds the vendor's existing rooms to the ledger through the API of a running service. */
 export const createRemoteAdopter = ({ call }: ServiceClient): RoomAdopter => ({
   adopt: async (roomId) => {
     const request = { method: 'POST', signal: AbortSignal.timeout(timeoutMs) }

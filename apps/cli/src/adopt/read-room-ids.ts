@@ -51,8 +51,8 @@ const readFirstColumn = (text: string): readonly Cell[] => {
 }
 
 /**
- * Parses the text as a table with this delimiter. Returns undefined if the text does not look like a table. All rows must have the same
- * width. A table with several columns needs at least two rows, and a single column needs a quoted value.
+ * Parses the text as a table with this delimiter, or returns undefined if it does not look like one. To count as a table, all rows must
+ * have the same number of columns. There must also be at least two rows or, if there is only one column, a quoted value.
  */
 const parseTable = (text: string, delimiter: string): readonly Cell[] | undefined => {
   try {
@@ -69,7 +69,7 @@ const parseTable = (text: string, delimiter: string): readonly Cell[] | undefine
   }
 }
 
-/** Drops the first cell if it looks like a column header. The user is told, because a room could really have that ID. */
+/** Drops the first cell if it looks like a column header. Prints a notice, because the value could be a real room ID. */
 const skipHeader = (cells: readonly Cell[]): readonly Cell[] => {
   const [first, ...others] = cells
   if (!first || others.length === 0 || !/^(live)?[ _-]?(room|房间)?[ _-]?(id|号)$|^rooms?$/i.test(first.id)) {

@@ -24,7 +24,7 @@ interface ConnectOptions {
   readonly url: string
   readonly dryRun?: boolean
   readonly yes?: boolean
-  /** Makes the vendor allow a gift even if the callback that asks for approval (a before-hook) fails. */
+  /** Tells the vendor to let viewers send gifts even if the callback that asks this service to approve a gift fails. */
   readonly nonBlocking?: boolean
   /** How many seconds to wait for the first callback. */
   readonly wait: string
@@ -77,7 +77,7 @@ export const connectVendor = async ({ url, dryRun = false, yes = false, nonBlock
     } else if (!dryRun) {
       if (replacesOtherBackend && testResult.verdict === 'fix') {
         throw new UserError(
-          'Nothing was changed. The test callback failed, so neither this ledger nor the current backend would receive callbacks after the change.',
+          'Nothing was changed. The test callback failed, so callbacks would be lost if the vendor sent them to this URL.',
         )
       }
       if (!yes && !(await askForConfirmation())) {

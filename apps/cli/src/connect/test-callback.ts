@@ -7,7 +7,10 @@ import { sendJsonRequest } from '../service-client.js'
 const timeoutMs = 5_000
 const helpPage = 'docs/how-to/find-a-missing-callback.md'
 
-/** The service's response to a test callback, or a problem document. Any other body comes from another program, such as a proxy. */
+/**
+ * The body that the service returns for a test callback, on success or on error. A body of any other shape means that another program,
+ * such as a proxy, responded.
+ */
 interface TestResponseBody {
   readonly ReceivedFrom?: string
   readonly type?: string
@@ -54,7 +57,9 @@ export const sendTestCallback = async (publicUrl: string, live: Settings['live']
     if (redirectUrl !== null) {
       return failure(`HTTP ${response.status} redirects to ${redirectUrl}, which the vendor treats as a failure: run connect with that URL`)
     }
-    return failure(`HTTP ${response.status} did not come from the service: check the upstream and the paths of your proxy`)
+    return failure(
+      `HTTP ${response.status} did not come from the service: check the upstream server and path rules in your proxy configuration`,
+    )
   } catch (error) {
     const reason = getErrorCode(error)
     if (/CERT|SSL|TLS|SIGNATURE|EPROTO/.test(reason)) {

@@ -36,9 +36,9 @@ interface CallbackState {
 }
 
 /**
- * Returns true if a callback arrived after the given state was fetched. The comparison with `serviceTime` excludes old callbacks that
- * other instances report. That time has one-second precision, so `lastReceivedAt` is needed to exclude an earlier callback within the
- * same second.
+ * Returns true if a callback arrived after the given state was fetched. Another instance may report an old callback, so the receipt time
+ * must not be before `serviceTime`. Because `serviceTime` has only one-second precision, the receipt time is also compared with
+ * `lastReceivedAt`, which rules out an earlier callback within the same second.
  */
 const isNew = (receivedAt: string, { lastReceivedAt, serviceTime }: CallbackState): boolean =>
   receivedAt > (lastReceivedAt ?? '') && Date.parse(receivedAt) >= serviceTime

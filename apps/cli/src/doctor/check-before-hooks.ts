@@ -8,15 +8,16 @@ const listBeforeHooks = (commands: readonly string[]): readonly string[] =>
   commands.filter((command) => isBeforeHookCommand(command) && command !== nonBlockingHooksFlag)
 
 /**
- * Explains how the enabled before-hooks affect gifts. A before-hook is a callback that asks for approval before the vendor acts.
+ * Reports whether viewers can still send gifts during an outage. This depends on the enabled before-hooks, which are callbacks that the
+ * vendor sends to request approval for an action.
  * @param commands the callback types that are enabled at the vendor
  */
 export const checkBeforeHooks = (commands: readonly string[], forwardUrls: readonly string[]): readonly DoctorFinding[] => {
   const isForwarded = forwardUrls.length > 0
   const isNonBlocking = commands.includes(nonBlockingHooksFlag)
   if (isForwarded && isNonBlocking) {
-    const risk = `${nonBlockingHooksFlag} is on. If your backend charges for gifts, they go through unpaid while it or the ledger is down or slow.`
-    return [createNoteFinding(topic, `${risk} Use the vendor's console to turn the switch off.`)]
+    const risk = `${nonBlockingHooksFlag} is on. If your backend charges viewers for gifts, gifts will be sent unpaid whenever your backend or the ledger is down or slow.`
+    return [createNoteFinding(topic, `${risk} Turn this option off in the vendor's console.`)]
   }
 
   const hooks = listBeforeHooks(commands)
@@ -24,21 +25,26 @@ export const checkBeforeHooks = (commands: readonly string[], forwardUrls: reado
     return []
   }
   const waiting = `The vendor waits up to 2 s for the ledger's response to ${hooks.join(', ')}.`
-  // Chat hooks (`Group.`) do not involve gifts, and the vendor documents the non-blocking switch only for `Live.` hooks.
+  // Chat callbacks (`Group.*`) do not involve gifts, and the vendor documents the non-blocking option only for `Live.*` callbacks.
   if (!hooks.some((command) => command.startsWith('Live.'))) {
-    return [createNoteFinding(topic, `${waiting} While the ledger is down, the vendor applies its own rule for a failed hook.`)]
+    return [
+      createNoteFinding(
+        topic,
+        `${waiting} While the ledger is down, these callbacks fail, and the vendor decides whether to allow each action.`,
+      ),
+    ]
   }
   if (isForwarded) {
-    const blocking = 'While the ledger or your backend is down, the vendor blocks every gift, so no gift goes through unpaid.'
+    const blocking = 'While the ledger or your backend is down, the vendor blocks every gift, so viewers cannot send gifts without paying.'
     return [createNoteFinding(topic, `${waiting} ${blocking}`)]
   }
-  const offer = `Nothing is forwarded, so no backend charges in this hook. To let gifts through during an outage, turn on ${nonBlockingHooksFlag} by running connect with --non-blocking.`
+  const offer = `Callbacks are not forwarded, so no backend relies on them to charge viewers for gifts. To allow gifts during an outage, enable ${nonBlockingHooksFlag} by running 'room-ledger connect --non-blocking'.`
   return [createNoteFinding(topic, `${waiting} While the ledger is down, the vendor blocks every gift. ${offer}`)]
 }
 
 /**
- * Warns if another backend currently approves or denies the vendor's before-hooks. After the callback URL changes, this service would
- * approve all of them.
+ * Warns if another backend currently handles the vendor's approval callbacks (before-hooks). After the callback URL changes, this service
+ * would receive them instead and approve every request.
  * @param commands the callback types that the vendor sends to that backend
  */
 export const checkBeforeHookTakeover = (commands: readonly string[], forwardUrls: readonly string[]): readonly DoctorFinding[] => {
@@ -46,11 +52,11 @@ export const checkBeforeHookTakeover = (commands: readonly string[], forwardUrls
   if (hooks.length === 0 || forwardUrls.length > 0) {
     return []
   }
-  const change = `Another backend responds to ${hooks.join(', ')} today. After this change, the ledger will approve every request.`
+  const change = `Another backend currently handles ${hooks.join(', ')}. After this change, the ledger will approve every request.`
   return [
     createNoteFinding(
       topic,
-      `${change} If that backend charges for gifts, they will go through unpaid: set LIVE_CALLBACK_FORWARD_URL first.`,
+      `${change} If your current backend charges viewers for gifts, set LIVE_CALLBACK_FORWARD_URL first, or gifts will be sent unpaid.`,
     ),
   ]
 }

@@ -6,7 +6,7 @@ import { createErrorFinding, createNoteFinding, createOkFinding, createSkippedFi
 
 /**
  * Checks that the vendor is configured to send callbacks to this ledger, and optionally sends a test callback.
- * @param testTarget the service URL to test, without a trailing slash, or true for the configured URL. Undefined sends no test.
+ * @param testTarget the service URL to test (without a trailing slash), true to test the configured URL, or undefined to skip the test
  */
 export async function* checkConnection(
   { live, publicUrl, host, port }: Settings,
@@ -28,7 +28,7 @@ export async function* checkConnection(
   yield await sendTestCallback(testTarget === true ? defaultTarget : testTarget, live)
 }
 
-/** Redacts the parts of a callback URL that can contain a secret: the credentials, the query string, and the path secret. */
+/** Redacts the parts of a callback URL that can contain a secret: the credentials, the query string, and the secret path segment. */
 export const redactCallbackUrl = (url: string): string =>
   url
     .replace(/\/\/[^/]*@/, '//…@')

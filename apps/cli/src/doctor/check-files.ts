@@ -44,7 +44,7 @@ export const checkApiKeys = (
 
 const keygenCommand = (file: string): string => `openssl genpkey -algorithm ed25519 -out ${file} && chmod 600 ${file}`
 
-/** Checks the key that signs checkpoints. It must be private, because anyone who can read it can sign as the ledger. */
+/** Checks the key file used to sign audit checkpoints. It must be private, because anyone who can read it can forge signatures. */
 export const checkAuditKey = ({ audit, eventStore, sandbox }: Pick<Settings, 'audit' | 'eventStore' | 'sandbox'>): DoctorFinding => {
   const file = audit.signingKeyFile
   const failure = (message: string): DoctorFinding => createErrorFinding('audit key', `AUDIT_SIGNING_KEY_FILE: ${message}`)
@@ -61,5 +61,5 @@ export const checkAuditKey = ({ audit, eventStore, sandbox }: Pick<Settings, 'au
   }
   return eventStore.kind === 'sqlite' || sandbox
     ? createOkFinding('audit key', `${file} will be created on the first start`)
-    : failure(`${file} does not exist. Create one key and give it to every instance: ${keygenCommand(file)}`)
+    : failure(`${file} does not exist. Generate a signing key and copy it to every instance: ${keygenCommand(file)}`)
 }

@@ -47,7 +47,7 @@ const checkCurrentKey = ({ audit: { signingKeyFile: file }, ledgerOrigin }: Sign
   )
 }
 
-/** @param signedSize the size of the latest checkpoint in the store */
+/** @param signedSize the number of events covered by the latest checkpoint in the event store */
 const checkSink = async (
   location: string,
   origin: string,
@@ -67,14 +67,17 @@ const checkSink = async (
     }
     const opened = verifyCheckpoint(note, keys)
     if (!opened.ok || opened.checkpoint.origin !== origin) {
-      return failure(`${sink.name} has a checkpoint from another ledger: give each ledger its own sink`)
+      return failure(`${sink.name} has a checkpoint from another ledger: use a separate AUDIT_CHECKPOINT_SINK for each ledger`)
     }
     const { size } = opened.checkpoint
     if (size <= (signedSize ?? -1)) {
-      return createOkFinding('sink', `${sink.name} has a checkpoint of ${size} events, and the store has one of ${signedSize}`)
+      return createOkFinding(
+        'sink',
+        `${sink.name} has a checkpoint that covers ${size} events, and the latest checkpoint in the store covers ${signedSize}`,
+      )
     }
     return failure(
-      `${sink.name} has a checkpoint of ${size} events, which is ahead of the store, so the store is a restored backup. The service will not sign checkpoints until the missing events are restored`,
+      `${sink.name} has a checkpoint that covers ${size} events, more than any checkpoint in the store. The store appears to be a restored backup. The service will not sign checkpoints until the missing events are restored`,
     )
   } catch (error) {
     return failure((error as Error).message)

@@ -19,8 +19,8 @@ export const checkEventStore = async (settings: StoreCheckSettings): Promise<rea
     if (accessProblem !== undefined) {
       return [createErrorFinding('store', `EVENT_STORE_URL: ${accessProblem}`)]
     }
-    // Do not open a missing database file, because that would create it. The exception is a leftover `-head` file, which shows that the
-    // database was lost. In that case, opening the store reports the loss.
+    // Do not open a missing database file, because that would create it. However, if the companion `-head` file still exists, the database
+    // was lost, so open the store and let it report the loss.
     if (!existsSync(path) && !existsSync(`${path}-head`)) {
       const otherLedger = await findOtherLedger(settings)
       if (otherLedger) {
@@ -67,7 +67,7 @@ const remedies: Partial<Record<StoreFileErrorReason, string>> = {
   inaccessible: 'check the disk and the owner of the file',
 }
 
-/** Checks whether the service is running. If it is, the lock on the database file is expected. */
+/** Checks whether the process that has locked the database file is the running service, in which case the lock is not a problem. */
 const checkLockHolder = async (path: string, { host, port }: StoreCheckSettings): Promise<DoctorFinding> => {
   const url = getLocalUrl(host, port)
   const response = await fetch(`${url}/health/live`, { signal: AbortSignal.timeout(5_000) }).catch(() => undefined)

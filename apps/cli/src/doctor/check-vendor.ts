@@ -30,7 +30,7 @@ export const explainVendorFailure = (failure: VendorFailure, settings: Settings[
     return undefined
   }
   const isThrottled = classifyErrorCode(errorCode) === 'throttled'
-  return `${errorCode} ${errorInfo}: ${isThrottled ? throttledRemedy : 'the vendor has a problem; try again later'}`
+  return `${errorCode} ${errorInfo}: ${isThrottled ? throttledRemedy : 'the vendor reported an error on its side; try again later'}`
 }
 
 const throttledRemedy =

@@ -1,10 +1,10 @@
 import { toSingleLine } from '../run-command.js'
 
-/** The result of one diagnostic check. `fix` is an error, `note` is advice, and `skip` means that the check could not run. */
+/** The result of one diagnostic check. The verdict is `fix` for an error, `note` for advice, and `skip` if the check could not run. */
 export interface DoctorFinding {
   readonly verdict: 'ok' | 'fix' | 'note' | 'skip'
   readonly topic: string
-  /** The message, which includes the remedy if the verdict is `fix`. It never contains a secret. */
+  /** The text to display. For an error, it also explains how to fix the problem. It never contains a secret. */
   readonly message: string
 }
 

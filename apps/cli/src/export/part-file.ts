@@ -8,13 +8,13 @@ import { UserError } from '../run-command.js'
 /** Only the file's owner may read an export. */
 const mode = 0o600
 const { O_APPEND, O_CREAT, O_EXCL, O_RDWR } = constants
-/** These flags do not exist on Windows. That is safe, because Windows does not let other users write to a user's directories. */
+/** These flags do not exist on Windows. Omitting them there is safe, because other users cannot write to a user's directories. */
 const { O_NOFOLLOW = 0, O_NONBLOCK = 0 } = constants
 
 /**
- * Opens the partial file of an earlier run for reading and appending.
+ * Opens the partial download left by an earlier run, for reading and appending.
  * @returns undefined if there is no such file
- * @throws UserError unless it is a regular file that the user owns. Another user could have planted a file or a link there.
+ * @throws UserError if it is not a regular file owned by the current user, because another user could have planted a file or link there
  */
 export const openPartialFile = async (path: string): Promise<FileHandle | undefined> => {
   const file = await open(path, O_RDWR | O_APPEND | O_NOFOLLOW | O_NONBLOCK).catch((error: NodeJS.ErrnoException) => {

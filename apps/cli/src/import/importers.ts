@@ -12,8 +12,8 @@ export interface Importer {
   /** The ledger's URL or file, without secrets. */
   readonly target: string
   /**
-   * Returns the ID of the ledger's first event, which distinguishes it from another ledger at the same location. Returns undefined if
-   * the ledger is empty or the importer cannot read it.
+   * Returns the ID of the ledger's first event, which is used to detect that the ledger has been replaced. Returns undefined if the ledger
+   * is empty or the importer cannot read it.
    */
   readFirstEventId(): Promise<string | undefined>
   /** The maximum size of a batch, as a line count and a character count. */
@@ -26,7 +26,7 @@ export interface Importer {
   close(): Promise<void>
 }
 
-/** Fills in the access settings that validation requires. An import does not use them, because it does not serve requests. */
+/** Fills in the authentication settings so that validation passes. They are never used, because an import serves no requests. */
 const withoutAccessChecks = (env: Environment): Environment => ({
   ...env,
   API_KEYS_FILE: env['API_KEYS_FILE'] || 'not read',
@@ -48,7 +48,7 @@ export const createLocalImporter = async (env: Environment): Promise<Importer> =
   // The import does not schedule reconciliation checks. The service schedules them itself after it reads the new events.
   const receiver = createCallbackReceiver({ ledger, store, now, sdkAppId, read, scheduleReconcile: () => undefined })
   return {
-    // Large batches are faster, because their lines share commits and each room is loaded only once.
+    // Large batches are faster, because many lines are written in one commit and each room is loaded only once.
     batch: { count: 10_000, size: 16_000_000 },
     target: describeEventStore(settings.eventStore),
     readFirstEventId: async () => (await Array.fromAsync(store.readAll({ limit: 1 })))[0]?.id,
@@ -57,7 +57,7 @@ export const createLocalImporter = async (env: Environment): Promise<Importer> =
   }
 }
 
-/** The maximum size of one line after JSON encoding, which makes it longer. The service accepts 256 KiB per request. */
+/** The maximum size of one JSON-encoded line. It must fit within the service's limit of 256 KiB per request. */
 const maxLineBytes = 250_000
 const timeoutMs = 60_000
 /** The maximum number of attempts. With backoff, the retries last long enough for the service to restart. */

@@ -41,7 +41,7 @@ export const readImportProgress = async (
     throw cannotResumeError(`${file} has changed since its import started`)
   }
   if (progress.target !== target) {
-    throw cannotResumeError(`The import of ${file} was started with a different ledger, ${progress.target}`)
+    throw cannotResumeError(`The import of ${file} was started with a different ledger (${progress.target})`)
   }
   if (progress.firstEvent !== undefined && progress.firstEvent !== (await readFirstEventId())) {
     throw cannotResumeError(`The ledger at ${target} has been replaced since the import of ${file} started`)
@@ -61,8 +61,8 @@ export type RejectedLine = Readonly<{ line: number; why: string; text: string }>
 
 /**
  * Opens the file that lists the rejected lines.
- * @param savedBytes the file's size at the last saved progress. Anything after that came from an interrupted run and will be written
- * again.
+ * @param savedBytes the file's size when progress was last saved. Later content is left over from an interrupted run and will be
+ * rewritten.
  */
 export const openRejectedLinesFile = (file: string, savedBytes: number) => {
   const path = `${file}.rejected`

@@ -4,7 +4,7 @@ import { UserError } from '../run-command.js'
 import { readTextChunks } from './read-text.js'
 
 export interface InputRecord {
-  /** The line number, starting at 1. If the file is not line-based, this is the number of the object. */
+  /** The line number, starting at 1. If the file is not line-based, this is the object's position in the file instead. */
   readonly number: number
   readonly text: string
   /** The byte offset of the end of the record. */
@@ -13,7 +13,7 @@ export interface InputRecord {
   readonly why: string | undefined
 }
 
-/** Longer records are rejected. The limit fits the largest allowed callback body, even if every character is JSON-escaped. */
+/** The maximum size of a record. It is large enough for the largest allowed callback body, even if every character is JSON-escaped. */
 const maxRecordBytes = 2 * 1024 * 1024
 /** The number of bytes to retain from an oversized record, so that the user can find it in the file. */
 const previewBytes = 1_000
@@ -126,8 +126,7 @@ const isLineBased = async (file: string): Promise<boolean> => {
     break
   }
   try {
-    // If even the first object is invalid JSON, assume a line-based file with one broken line, so that the other lines are still
-    // imported.
+    // If the first object is invalid JSON, treat the file as line-based with one broken line, so that the other lines are still imported.
     for await (const { text } of readObjects(takeFileStart(readTextChunks(file)), file)) {
       return tryParseJson(text) === undefined
     }
@@ -139,7 +138,7 @@ const isLineBased = async (file: string): Promise<boolean> => {
   return true
 }
 
-/** Yields the start of the file, up to enough bytes to contain the largest allowed object. */
+/** Yields only the beginning of the file, stopping once there are enough bytes for the largest allowed object. */
 async function* takeFileStart(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   let length = 0
   for await (const chunk of chunks) {
@@ -154,7 +153,7 @@ async function* takeFileStart(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buf
 /** Properties that contain an array of records. These are the names that CloudWatch Logs and many other APIs use. */
 const recordArrayNames = ['events', 'logEvents', 'items', 'callbacks', 'records']
 const recordArrayKeyPattern = new RegExp(`"(?:${recordArrayNames.join('|')})"\\s*:\\s*$`)
-/** An array of records is detected only if it starts within roughly this many bytes of the start of its enclosing object. */
+/** How far into a wrapper object, in bytes, to look for an array of records. The limit is approximate. */
 const maxBytesBeforeArray = 100_000
 
 const [quote, backslash, openBrace, closeBrace, openBracket, closeBracket] = Buffer.from('"\\{}[]')
@@ -175,7 +174,7 @@ async function* readObjects(chunks: AsyncIterable<Buffer>, file: string): AsyncG
   /** `depth` is the nesting level inside the current object. `outerDepth` counts the open brackets around that object. */
   let [depth, outerDepth] = [0, 0]
   let [isInString, isEscaped] = [false, false]
-  /** The `outerDepth` of the current array of records, or 0 if there is none. Properties after that array are skipped. */
+  /** The value of `outerDepth` inside the current array of records, or 0 outside of one. Properties that follow the array are skipped. */
   let recordArrayDepth = 0
   let isAfterRecordArray = false
 

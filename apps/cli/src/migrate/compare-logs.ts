@@ -10,7 +10,7 @@ import type { ProgressCallback } from '../progress.js'
 const toCanonicalText = ({ stream, revision, id, type, data, metadata }: RecordedEvent): string =>
   toCanonicalJson([stream, revision, id, type, data, metadata])
 
-/** Returns the number of events in a log and their SHA-256 in log order. The result does not depend on the type of store. */
+/** Counts the events in a log and computes a SHA-256 hash over all of them, in order. The result is the same for every type of store. */
 export const digestLog = async (events: AsyncIterable<RecordedEvent>, advance: ProgressCallback) => {
   const hash = createHash('sha256')
   let count = 0

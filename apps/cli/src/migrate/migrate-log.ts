@@ -15,7 +15,7 @@ import { compareLogs, digestLog } from './compare-logs.js'
 export const migrateLog = async (source: EventStore, target: EventStore, runWithProgress: RunWithProgress) => {
   const sourceLog = (after = -1n) => filterByPrefix(source.readAll({ after }), (prefix) => !derivedPrefixes.has(prefix))
   const { count, prefixes } = await runWithProgress('Counting', undefined, (advance) => scanSource(sourceLog(), target.engine, advance))
-  // If the source has events but no ledger streams, it can be copied into a store that already contains a ledger.
+  // A source that contains only unrelated streams is not a ledger, so it may be copied into a store that already contains a ledger.
   const isLedger = prefixes.size === 0 || merkleTreeStreams.some((prefix) => prefixes.has(prefix))
   // The audit proofs cover the ledger's streams, so the target must not have extra events in those streams.
   const comparedPrefixes = new Set([...prefixes, ...(isLedger ? merkleTreeStreams : [])])
@@ -48,7 +48,7 @@ export const migrateLog = async (source: EventStore, target: EventStore, runWith
 const concurrentWriteMessage = 'A second comparison found no difference, so one of the stores was still being written to.'
 
 /**
- * Counts the source's events and checks, before anything is written, that the target's engine can store each one unchanged.
+ * Counts the source's events and checks that the target database can store each of them unchanged. Runs before anything is written.
  * @throws UserError
  */
 const scanSource = async (source: AsyncIterable<RecordedEvent>, engine: string, advance: ProgressCallback) => {
@@ -79,12 +79,12 @@ const checkEventStoreDbSupport = ({ stream, revision, id, type }: RecordedEvent)
 }
 
 /**
- * The streams that EventStoreDB's projections emit. They are not copied, because the target computes its own, and a projection faults
- * if anything else writes to its streams.
+ * The prefixes of streams that EventStoreDB's projections emit. These streams are not copied, because the target regenerates them, and a
+ * projection fails if anything else writes to its streams.
  */
 const derivedPrefixes: ReadonlySet<string> = new Set(projectionStreamPrefixes)
 
-/** Returns a stream's category prefix, such as `room-` for `room-demo`. A name without a dash is its own prefix. */
+/** Returns a stream's category prefix, such as `room-` for `room-demo`. Returns the whole name if it has no dash. */
 const getStreamPrefix = (stream: string): string => stream.slice(0, stream.indexOf('-') + 1 || undefined)
 
 async function* filterByPrefix(events: AsyncIterable<RecordedEvent>, isWanted: (prefix: string) => boolean): AsyncGenerator<RecordedEvent> {
@@ -122,7 +122,7 @@ export const copyLog = async (
     if (!result.ok) {
       throw new UserError(describeConflict(batch[0]!, result.actual))
     }
-    // EventStoreDB accepts `noStream` for a deleted stream, but continues its old revision numbers.
+    // EventStoreDB allows appending to a deleted stream with `noStream`, but the revision numbers continue instead of restarting at 0.
     if (result.revision !== revision + batch.length - 1) {
       throw new UserError(`Stream ${stream} was previously deleted in the target.`)
     }

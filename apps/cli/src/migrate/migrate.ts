@@ -9,7 +9,7 @@ import { formatCount, print, UserError, withResumeHint } from '../run-command.js
 import { checkStoreExists } from '../stores.js'
 import { migrateLog } from './migrate-log.js'
 
-/** Runs `room-ledger migrate`. Returns exit code 0 only if both logs are identical when read back. */
+/** Runs `room-ledger migrate`. Returns exit code 0 only if the source and target contain identical events after the copy. */
 export const migrateStore = async (options: { readonly from: string; readonly to: string }): Promise<number> => {
   const [from, to] = [parseStoreOption('--from', options.from), parseStoreOption('--to', options.to)]
   const { found, copied, source, target, difference } = await withStores(from, to, (source, target) =>
@@ -42,10 +42,9 @@ export const parseStoreOption = (option: StoreOption, url: string): EventStoreSe
 }
 
 /**
- * Opens both stores, runs `work`, and closes them. SQLite files stay locked in the meantime, so that no service can write to them. A
- * source file must exist. A target file is created if needed.
- *
- * @throws UserError that names the option. If a server does not respond, this happens within 15 s.
+ * Opens the source and target stores, runs `work`, and closes them. SQLite files stay locked in the meantime, so that no service can write
+ * to them. A SQLite source must already exist, and a SQLite target is created if needed.
+ * @throws UserError if a store cannot be opened, naming the option at fault. An unresponsive server is reported within 15 seconds.
  */
 export const withStores = async <Result>(
   from: EventStoreSettings,
@@ -72,8 +71,8 @@ const copyRetryForMs = 60_000
 
 const openStoreOption = async (option: StoreOption, settings: EventStoreSettings): Promise<EventStore> => {
   try {
-    // Connect once with the default timeout, so that a wrong URL fails fast. The copy may run unattended, so its connection waits
-    // longer and survives a server restart.
+    // Test the connection with the default timeout first, so that a wrong URL fails fast. The copy itself uses a longer timeout, because
+    // it may run unattended and should survive a server restart.
     if (settings.kind === 'eventstoredb') {
       await (await openStore(settings, { logger })).store.close()
     }

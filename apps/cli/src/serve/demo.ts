@@ -35,7 +35,7 @@ export const seedDemo = async (serviceUrl: string, sandboxUrl: string, apiKey: s
   await simulateClient({ roomId: 'karaoke-night', account: 'ben', action: 'transferOwner', newOwner: 'carla' })
   await simulateClient({ roomId: 'cooking-class', account: 'dora', action: 'enter' })
   await simulateClient({ roomId: 'book-club', account: 'anna', action: 'dissolve' })
-  // Import the past callbacks instead of posting them, so that they are not counted as late.
+  // Use the import endpoint instead of the callback endpoint, so that these past callbacks are not counted as late deliveries.
   await sendAndDrain(`${serviceUrl}/v1/callbacks/import`, apiKey, 'POST', { lines: createDemoCallbacks(Date.now()) })
   return exampleRoomId
 }

@@ -37,12 +37,12 @@ export const enterSandboxMode = async (env: Environment, check: SettingsValidato
   const child = fork(sandboxEntry, {
     // Drop `--inspect`, because the service already uses the debugger port.
     execArgv: process.execArgv.filter((option) => !option.startsWith('--inspect')),
-    // Standard output is reserved for the service's JSON log lines. Standard error is piped, because inheriting the descriptor would
-    // make it blocking for this process too.
+    // Standard output is reserved for the service's JSON log lines. Standard error is piped, because sharing the file descriptor with the
+    // child would switch it to blocking mode in this process too.
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
     env: {
       ...env,
-      // The sandbox needs no credentials, so it listens only on loopback, even if the service is exposed.
+      // The sandbox's control routes are unauthenticated, so it listens only on loopback, even if the service is exposed to the network.
       SANDBOX_HOST: '127.0.0.1',
       SANDBOX_PORT: String(sandboxPort),
       SANDBOX_SDK_APP_ID: settings.LIVE_SDK_APP_ID,
@@ -71,7 +71,7 @@ export const enterSandboxMode = async (env: Environment, check: SettingsValidato
     url,
     /** The settings for the service. */
     env: { ...settings, LIVE_BASE_URL: url, ...(key && { API_KEYS_FILE: key.file }) },
-    /** Undefined if the user provides API_KEYS_FILE, because that file contains only hashes. */
+    /** The API key's secret. Undefined if the user provides API_KEYS_FILE, because that file contains only hashes. */
     apiKey: key?.secret,
     /** Resolves when the sandbox is listening, and rejects if it exits first. */
     ready,
@@ -89,8 +89,8 @@ export const enterSandboxMode = async (env: Environment, check: SettingsValidato
 const scopes = ['rooms:read', 'rooms:command', 'events:read', 'audit:read', 'admin']
 
 /**
- * Creates a trial API key on the first start and reuses it afterward. The secret is stored in the data directory, where only its owner
- * can read it. The keys file contains only its hash.
+ * Creates an API key for sandbox mode on the first start and reuses it afterward. The secret is stored in the data directory and is
+ * readable only by the current user. The API keys file contains only a hash of the secret.
  */
 const createTrialKey = async (dataDir: string): Promise<{ file: string; secret: string }> => {
   await mkdir(dataDir, { recursive: true })

@@ -50,12 +50,12 @@ export const serve = async (): Promise<void> => {
 }
 
 /**
- * Starts the service. If no `LIVE_*` setting other than the limits is set, it also starts a sandbox and configures it as the vendor.
- * The service treats the sandbox like the real vendor.
+ * Starts the service. If no vendor is configured (no `LIVE_*` setting is set, apart from limits), it also starts a sandbox, which the
+ * service uses in place of the real vendor.
  */
 const start = async (onServiceStart: () => void): Promise<void> => {
   exitWhenNpmExits()
-  // If `bin/room-ledger.js` had to launch another Node version, it stays connected as the parent. Shut down when that parent exits.
+  // If `bin/room-ledger.js` launched this process to switch Node versions, shut down when that launcher exits.
   process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'))
   const env = readEnv()
   const { run, loadAndVerifySettings } = (await import(serviceEntry)) as ServiceProgram
@@ -71,8 +71,8 @@ const start = async (onServiceStart: () => void): Promise<void> => {
 }
 
 /**
- * Formats the startup banner: a sign-in link for the console, the URLs, three commands that are ready to paste, and one that streams
- * the resulting events.
+ * Formats the startup banner. It contains a sign-in link for the console, the service and sandbox URLs, three example commands, and a
+ * command that streams the resulting events.
  */
 const formatBanner = (serviceUrl: string, sandboxUrl: string, apiKey: string | undefined, roomId: string): string => {
   const key = apiKey ?? 'YOUR_API_KEY'

@@ -39,7 +39,8 @@ export const configCommandHandlers: ReadonlyMap<string, ConfigHandler> = new Map
       assertConfigured(target)
       return { Url: target.url, CallbackCommandList: target.commands }
     },
-    // This command can be repeated and replaces the token immediately. Only the first call needs both fields (vendor docs: tc 647/69528).
+    // Unlike `set_callback`, this command can be called repeatedly. It replaces the token immediately. `Token` and `IsTokenEnable` are
+    // both required only on the first call (vendor docs: tc 647/69528).
     set_callback_token: (target, body) => {
       const current = target.token === undefined ? {} : { Token: target.token, IsTokenEnable: target.tokenEnabled }
       const { Token: token, IsTokenEnable: tokenEnabled } = { ...current, ...body }

@@ -50,9 +50,9 @@ export const createRoom: CommandHandler = (context, actor, { RoomInfo: roomInfo 
 }
 
 /**
- * The per-room rate limit (error 100012) is checked first, so creating a room twice within one second fails even if the ID is free. Error
- * 100010 means "you already own this room". The vendor does not say whether that refers to the caller or the requested owner, so the
- * sandbox returns it in both cases.
+ * Throws if a room cannot be created with this ID. The per-room rate limit (error 100012) is checked first, so creating a room twice
+ * within one second fails even if the ID is free. Error 100010 means "you already own this room". The vendor does not say whether "you" is
+ * the caller or the requested owner, so the sandbox returns that error in both cases.
  */
 function assertRoomIdAvailable(context: SandboxContext, actor: SandboxActor, roomId: string, owner: string): void {
   const lastCreatedAt = context.rooms.lastCreatedAt(roomId)

@@ -7,7 +7,7 @@ import { toLedgerFieldName } from '../rooms/room.js'
 
 type Fields = Record<string, unknown>
 
-/** Converts the room fields of an action from the ledger's names to the vendor's. */
+/** Converts the room fields of a simulated client action to the vendor's field names. */
 const toRoomInfo = (body: Fields): Fields => ({
   RoomId: body['roomId'],
   ...Object.fromEntries(updatableFields.map((name) => [name, body[toLedgerFieldName(name)]])),
@@ -17,7 +17,7 @@ const toCreateBody = (body: Fields): Fields => ({
 })
 const toBotBody = (body: Fields): Fields => ({ Robot_Account: body['bot'] ?? body['account'] })
 
-/** Maps each client action to its handler and to the fields, other than the room ID, that the vendor's client would send. */
+/** Maps each simulated client action to its handler and an optional function that builds the request fields other than the room ID. */
 const actions = new Map<unknown, readonly [CommandHandler, ((body: Fields) => Fields)?]>([
   ['create', [createRoom, toCreateBody]],
   ['enter', [enterRoom]],
@@ -33,9 +33,9 @@ const actions = new Map<unknown, readonly [CommandHandler, ((body: Fields) => Fi
 ])
 
 /**
- * Simulates a client action: `{roomId, account, action, platform?, clientIp?, …}`. `account` becomes the operator of the resulting
- * callbacks, and `platform` (default: Android) becomes their OptPlatform. For bot actions, `bot` defaults to `account`. `deed` is
- * accepted as an alias of `action`.
+ * Simulates an action in the vendor's client app. The body is `{roomId, account, action, platform?, clientIp?, …}`. The resulting
+ * callbacks report `account` as the acting user and `platform` (default: Android) as OptPlatform. For bot actions, `bot` defaults to
+ * `account`. The field `deed` is an alias of `action`.
  * @returns the vendor's response, or the validation errors of the request
  * @throws VendorApiError if the vendor would reject the action
  */

@@ -5,27 +5,30 @@ import { isJsonObject, isStringArray } from '../read-json.js'
 interface FaultSettings {
   readonly seed: number
   readonly callbacks: {
-    /** The callback is never sent. */
+    /** The probability that a callback is never sent. */
     readonly drop: number
-    /** The callback is sent twice. */
+    /** The probability that a callback is sent twice. */
     readonly duplicate: number
     /** Every callback is delayed by this many milliseconds. The order is preserved. */
     readonly delayMs: number
-    /** The callback is delayed for 500 ms, so that later ones overtake it. A room's delayed callbacks are sent in random order. */
+    /**
+     * The probability that a callback is delayed by 500 ms, so that later ones overtake it. A room's delayed callbacks are sent in random
+     * order.
+     */
     readonly shuffle: number
     /** How many times a failed callback is retried. By default, the vendor does not retry. */
     readonly retry: number
   }
   readonly rest: {
-    /** The call fails with this error code and has no effect. */
+    /** Makes calls fail with the given error code and probability. A failed call has no effect. */
     readonly failWith: { readonly code: number; readonly probability: number } | null
-    /** The call gets no response and has no effect. */
+    /** The probability that a call gets no response and has no effect. */
     readonly timeout: number
-    /** The call takes effect but gets no response. Applies only to writes. */
+    /** The probability that a write takes effect but gets no response. */
     readonly acceptThenTimeout: number
-    /** The call gets its normal response, but has no effect and sends no callback. Applies only to writes. */
+    /** The probability that a write gets its normal response, but has no effect and triggers no callback. */
     readonly acceptWithoutEffect: number
-    /** The call gets an HTML 502 response, as if from a gateway, and has no effect. */
+    /** The probability that a call has no effect and gets an HTML 502 response, as if from a gateway. */
     readonly http502: number
     /** Limits the faults to these commands. Null means all commands of `live_engine_http_srv`. */
     readonly commands: readonly string[] | null
@@ -96,8 +99,8 @@ export function createFaultInjector() {
 export type FaultInjector = ReturnType<typeof createFaultInjector>
 
 /**
- * Creates a seeded generator (mulberry32) of random numbers in [0, 1). Each named stream is independent. The faults of one room
- * therefore do not depend on requests for other rooms, and concurrent runs are reproducible too.
+ * Creates a seeded generator (mulberry32) of random numbers in [0, 1), with an independent sequence for each name. Requests for one room
+ * therefore never change the faults injected for another, which keeps concurrent runs reproducible.
  */
 function createSeededRandom(seed: number) {
   const states = new Map<string, number>()

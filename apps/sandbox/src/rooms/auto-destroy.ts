@@ -10,9 +10,9 @@ import type { SandboxContext } from './context.js'
 export interface AutoDestroyTimers {
   /** How long a room may stay empty after its last user has left. The vendor's default is 30 minutes. */
   readonly afterNoUsersMs: number | null
-  /** How long after the owner leaves until the room is destroyed. The vendor disables this timer by default. */
+  /** The delay before a room is destroyed after its owner leaves. The vendor disables this timer by default. */
   readonly afterOwnerLeaveMs: number | null
-  /** How long after the owner's heartbeat is lost until the room is destroyed. The vendor disables this timer by default. */
+  /** The delay before a room is destroyed after its owner's heartbeat is lost. The vendor disables this timer by default. */
   readonly afterOwnerOfflineMs: number | null
 }
 
@@ -35,9 +35,9 @@ export function parseTimers(body: Record<string, unknown>): { timers: AutoDestro
 const MAX_TIMER_MS = 2 ** 31 - 1
 
 /**
- * Returns when the room will be destroyed automatically (Unix milliseconds), or Infinity if no timer is running. A room that nobody
- * has ever entered is never destroyed. Any bot in the room suspends the empty-room timer, and a bot as the owner suspends both owner
- * timers.
+ * Returns when the room will be destroyed automatically (Unix milliseconds), or Infinity if no timer is running. A room that nobody has
+ * ever entered is never destroyed. The empty-room timer does not run while a bot is in the room. The owner-left and owner-offline timers
+ * do not run if the owner is a bot.
  */
 function getDestroyTime(room: SandboxRoom, timers: AutoDestroyTimers): number {
   const ownerIsBot = room.bots.includes(room.owner)
@@ -49,7 +49,7 @@ function getDestroyTime(room: SandboxRoom, timers: AutoDestroyTimers): number {
   return Math.min(...countdowns.map(([since, wait, exempt]) => (since === null || wait === null || exempt ? Infinity : since + wait)))
 }
 
-/** Destroys rooms when their timers expire. All three timers produce the same callback: DestroyBySystem by @TIM#SYSTEM. */
+/** Destroys rooms when their timers expire. The callback always reports the cause `DestroyBySystem` and the account `@TIM#SYSTEM`. */
 export function createAutoDestroyScheduler(context: SandboxContext, timers: AutoDestroyTimers, onDestroyed: () => void) {
   let sweepTimer: NodeJS.Timeout | undefined
   let nextSweepAt = Infinity

@@ -53,7 +53,7 @@ export function sendCallback(
   context.sender.send({ CallbackCommand: command, Operator_Account: actor.account, ...fields, EventTime: at }, room.roomId, actor)
 }
 
-/** Fails with 100006 unless the operator is the room's owner or an App admin. Every REST caller is an App admin. */
+/** Throws vendor error 100006 unless the acting account is the room's owner or an App admin. Every REST caller is an App admin. */
 export function assertOwnerOrAppAdmin(context: SandboxContext, actor: SandboxActor, room: SandboxRoom): void {
   if (actor.account === room.owner || context.settings.adminAccounts.includes(actor.account)) {
     return
@@ -61,7 +61,10 @@ export function assertOwnerOrAppAdmin(context: SandboxContext, actor: SandboxAct
   throw new VendorApiError(100006, 'operator is neither the owner of the room nor an App admin')
 }
 
-/** Validates an account. It must be a non-empty string (60015) and, if `importedAccounts` is set, an imported account (70107). */
+/**
+ * Validates an account ID. Throws vendor error 60015 if it is not a non-empty string, or 70107 if `importedAccounts` is set and does not
+ * allow the account.
+ */
 export function readAccount({ settings }: SandboxContext, value: unknown, name: string): string {
   if (value === undefined || value === null) {
     throw invalidParameterError(`${name} is missing`)

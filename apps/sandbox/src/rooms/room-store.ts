@@ -41,7 +41,7 @@ export function createRoomStore(now: () => number, savedRooms: readonly SandboxR
       }
       destroyed = destroyed.slice(-MAX_DESTROYED_ROOMS)
     },
-    /** Returns the `life` number for a new room. It is 1 the first time an ID is used, and increases each time the ID is reused. */
+    /** Returns the sequence number (`life`) for a new room: 1 the first time a room ID is used, 2 the second time, and so on. */
     nextLife: (roomId: string): number => (latestById.get(roomId)?.life ?? 0) + 1,
     /** Returns when a room with this ID was last created, in Unix milliseconds. */
     lastCreatedAt: (roomId: string): number | undefined => latestById.get(roomId)?.createdAt,

@@ -4,7 +4,7 @@ type NotSettable = 'RoomId' | 'RoomType' | 'Owner_Account' | 'CreateTime' | 'Vie
 /** A room's attributes, with the vendor's field names and units. */
 export type SandboxRoomInfo = Required<Omit<VendorRoomInfo, NotSettable>> & { readonly IsCloudRecordEnabled?: boolean }
 
-/** The account that performs an action, and its client. `platform` becomes the callback's OptPlatform. */
+/** The account that performs an action, and details of the client app that it uses. `platform` is sent as OptPlatform in callbacks. */
 export interface SandboxActor {
   readonly account: string
   readonly platform: string
@@ -13,7 +13,7 @@ export interface SandboxActor {
   readonly responseSent: Promise<void>
 }
 
-/** A room from its creation to its destruction. Times are Unix milliseconds. It is plain JSON, so it can be saved to a file. */
+/** The state of a simulated room. It is plain JSON, so it can be saved to a file. Times are Unix milliseconds. */
 export interface SandboxRoom {
   readonly roomId: string
   readonly life: number

@@ -14,7 +14,7 @@ export interface UnrecognizedCallback {
   readonly why: string
 }
 
-/** `other` is a callback that does not report a room change. Its type is either a known one or on the configured allowlist. */
+/** A callback's type. The kind is `room` if it reports a room change, or `other` for any other known or allowlisted type. */
 type ClassifiedCallback = { readonly kind: 'room'; readonly command: RoomCommand } | { readonly kind: 'other'; readonly command: string }
 
 /**
@@ -54,8 +54,8 @@ const resolveCommand = (command: string, bodyCommand: string | undefined, body: 
   if (command !== metadataSet && command !== metadataDeleted) {
     return toCanonicalCommand(command)
   }
-  // In the vendor's documentation, the URL of the delete-metadata callback names the set-metadata command. Only the body distinguishes
-  // the two.
+  // The vendor's documentation shows the set-metadata command in the URL of the delete-metadata callback, so use the body to tell the two
+  // callbacks apart.
   if (isPresent(body['Keys']) !== isPresent(body['Metadata'])) {
     return isPresent(body['Keys']) ? metadataDeleted : metadataSet
   }
@@ -68,7 +68,7 @@ const isRoomCommand = (command: string): command is RoomCommand => Object.hasOwn
 
 const knownOtherCommands: ReadonlySet<string> = new Set(otherCallbackCommands)
 
-/** A quarantined callback is stored in a stream that is named after its type, so only safe characters are allowed. */
+/** An unrecognized callback is stored in a stream named after its type, so the type may contain only safe characters. */
 const isSafeInStreamName = (command: string): boolean => /^[\w.-]{1,100}$/.test(command)
 
 export const toUnrecognizedCallback = (command: string | undefined, why: string): UnrecognizedCallback => ({
@@ -102,7 +102,7 @@ export const roomEventParsers: Readonly<Record<RoomCommand, FactReader>> = {
     }
     return { type: 'OwnerChanged', data: { roomId, ...(from !== undefined && { from }), to } }
   },
-  // The 2024 API omits RoomInfo, and versions before November 2025 omit Statistic. The room counts as destroyed even without a cause.
+  // The 2024 API omits RoomInfo, and versions before November 2025 omit Statistic. The callback is valid even if it gives no reason.
   [callbackCommands.destroyed]: (body, info, roomId) => {
     const cause = body.text('EventType') || null
     const statistics = readStatistics(body.object('Statistic'))

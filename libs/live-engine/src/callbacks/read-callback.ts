@@ -25,7 +25,7 @@ export type ParsedCallback =
   | (UnrecognizedCallback & { readonly callback: CallbackEvidence })
   | { readonly kind: 'refused'; readonly why: InvalidJson['problem'] | typeof missingTimeReason }
 
-/** The rejection reason for an imported callback without a usable timestamp. The import time is not a valid substitute. */
+/** Why an imported callback without a usable timestamp is rejected. Using the time of the import instead would misdate the event. */
 const missingTimeReason =
   'without a time: it needs a plausible EventTime (or CreateTime, for a create callback), or the line needs receivedAt'
 
@@ -115,9 +115,9 @@ const readRoomId = (body: FieldReader, info: FieldReader): string | undefined =>
 }
 
 /**
- * Determines who caused the event. The vendor's own actions have the operator `@TIM#SYSTEM`, and `OptPlatform` identifies REST calls.
- * Some callbacks omit `OptPlatform` or send `Unknown` (vendor docs: tc 647/64412). In that case, our admin account is assumed to be this
- * service, because nothing else should use it.
+ * Determines who caused the event. The account `@TIM#SYSTEM` indicates the vendor itself, and `OptPlatform` identifies REST calls. Some
+ * callbacks omit `OptPlatform` or send `Unknown` (vendor docs: tc 647/64412). In that case, an action by our admin account is attributed
+ * to this service, because nothing else should use that account.
  */
 const readActor = (operator: string | undefined, optPlatform: string | undefined, adminAccount: string): Actor => {
   if (operator === undefined) {
@@ -131,10 +131,10 @@ const readActor = (operator: string | undefined, optPlatform: string | undefined
   return { kind: platform === restPlatform || isOurs ? 'apiClient' : 'account', id: operator }
 }
 
-/** The `receivedFrom` value of an imported callback. The original receipt time is known only if the callback has `receivedAt`. */
+/** The value stored in `receivedFrom` for imported callbacks. Their original receipt time is unknown unless `receivedAt` is set. */
 export const importSource = 'import'
 
-/** A callback whose sender has been verified. Stored `CallbackEvidence` also fits this type, so it can be parsed again. */
+/** A callback whose sender has been verified. A stored callback (`CallbackEvidence`) also matches this type, so it can be parsed again. */
 export interface RawCallback extends Omit<VerifiedSender, 'refused'> {
   /** The sender's IP address, or `importSource`. */
   readonly receivedFrom: string
@@ -147,9 +147,10 @@ export interface RawCallback extends Omit<VerifiedSender, 'refused'> {
 }
 
 /**
- * Builds the stored form of a callback: its sender and its body, byte for byte.
+ * Builds the stored form of a callback, which contains the sender's details and the exact body.
  * @param text the decoded body, including any byte order mark that was received
- * @param command a fallback if the query string has no command. The original is preferred, so that parsing again gives the same result.
+ * @param command the callback type to store if the query string has none. The query string's value is preferred, so that parsing the
+ * stored callback gives the same result.
  * @param content the parsed body, or undefined if it cannot be parsed unambiguously
  */
 export const toCallbackEvidence = (raw: RawCallback, text: string, command: string, content: VendorJson | undefined): CallbackEvidence => ({
@@ -165,15 +166,15 @@ export const toCallbackEvidence = (raw: RawCallback, text: string, command: stri
 })
 
 /**
- * Returns the SHA-256 (hex) of a body's content, regardless of key order, whitespace, and escapes, so that a reserialized callback has
- * the same hash. This must never change, or redelivered callbacks would be recorded as new.
+ * Returns the SHA-256 (hex) of a parsed body. Key order, whitespace, and escapes are ignored, so a reserialized callback has the same
+ * hash. The algorithm must never change, or redelivered callbacks would not be detected as duplicates.
  */
 const hashContent = (content: VendorJson): string => hash('sha256', stringify(content), 'hex')
 
 /** The UUID namespace of event IDs derived from callbacks. It must never change, because a redelivered callback must get the same ID. */
 const callbackNamespace = Buffer.from('7d4b6c0e2f0a4e579c615a1d0f3b8e92', 'hex')
 
-/** Computes a UUIDv5 (RFC 9562). Every callback needs one, and the `uuid` package takes ten times as long for the same result. */
+/** Computes a UUIDv5 (RFC 9562). This runs for every callback, so it avoids the `uuid` package, which is ten times slower. */
 const computeUuidV5 = (name: string): string => {
   const hex = hash('sha1', Buffer.concat([callbackNamespace, Buffer.from(name)]), 'hex')
   const variant = '89ab'[Number.parseInt(hex[16]!, 16) & 3]!

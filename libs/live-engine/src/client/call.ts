@@ -14,9 +14,8 @@ const maxThrottledRetries = 3
 const maxReadRetries = 2
 
 /**
- * Returns the number of retries that a call may use. Only reads are retried after an unknown outcome, because a write that may have
- * taken effect must never be sent twice. Both reads and writes are retried if the vendor did nothing (throttling or a rejected
- * signature).
+ * Returns the number of retries allowed for each kind of failure. If the outcome is unknown, only reads are retried, because a write may
+ * already have taken effect. If the call was throttled or its signature was rejected, it had no effect, so writes are retried too.
  */
 const createRetryBudget = (isRead: boolean) => ({ throttled: maxThrottledRetries, unknown: isRead ? maxReadRetries : 0, renewals: 1 })
 
@@ -40,8 +39,8 @@ const planRetry = (
 }
 
 /**
- * Error 100012 means that the room ID was created less than a second ago. Error 70050 blocks a UserSig for a minute after repeated
- * failures.
+ * Returns the delay before retrying a throttled call. Two errors have their own delays: 100012 (the same room ID was created less than a
+ * second ago) and 70050 (the UserSig is blocked for a minute after repeated failures).
  */
 const getThrottledDelay = (code: number, defaultDelayMs: number): number => {
   if (code === vendorErrorCodes.userSigRefusedTooOften) {
@@ -59,7 +58,7 @@ export interface LiveEngineSettings {
   readonly sdkAppId: number
   readonly adminAccount: string
   readonly secretKey: string
-  /** The timeout for one response, and the deadline for starting a retry. The vendor itself can take up to 3000 ms. */
+  /** The timeout for a response. No retry starts after this much time has passed. The vendor can take up to 3000 ms to respond. */
   readonly timeoutMs: number
   /** The maximum calls per second to each API. Defaults to 200, the vendor's limit per application (vendor docs: trtc 63398). */
   readonly rateLimit?: number
@@ -67,7 +66,7 @@ export interface LiveEngineSettings {
   readonly now?: () => number
   /** Called after every attempt, including retries and attempts that got no response. */
   readonly onAttempt?: (command: string, outcome: VendorResult['outcome'], durationMs: number) => void
-  /** Called for every call that was not sent. */
+  /** Called when a call is dropped without being sent, because the queue is full (`busy`) or the vendor is unreachable (`away`). */
   readonly onNotSent?: (command: string, cause: 'busy' | 'away') => void
   /** Called when the vendor reports a configuration error, at most once per minute for each error code. */
   readonly onConfigurationFault?: (fault: ConfigurationFault) => void
@@ -81,15 +80,15 @@ interface CallOptions {
   readonly permit?: CallPermit | undefined
 }
 
-/** The maximum time that a call may wait in the rate limiter's queue. A longer wait would outlast the caller's timeout. */
+/** The maximum time that a call may wait in the rate limiter's queue. With a longer wait, the caller would time out first. */
 export const maxQueueMs = 2000
-/** The longest time that a call waits for the circuit breaker's probe. */
+/** The maximum time that a call waits for the circuit breaker to check whether the vendor is reachable again. */
 const maxProbeMs = 2000
 /** The vendor's rate limit for `get_room_list` (vendor docs: trtc 63405). All other APIs that we call allow 200 calls per second. */
 const listCallsPerSecond = 10
 /** One day, the shortest UserSig lifetime that the vendor recommends (vendor docs: trtc 69883). */
 const userSigLifetimeSeconds = 86_400
-/** The probe reads a nonexistent room, because it only needs to know whether the vendor responds. */
+/** The circuit breaker's health check reads a nonexistent room, because any response shows that the vendor is reachable. */
 const probeBody = { RoomId: 'room-ledger-health' }
 
 export type VendorCaller = ReturnType<typeof createVendorCaller>
@@ -193,8 +192,7 @@ export const createVendorCaller = (settings: LiveEngineSettings) => {
     const deadline = performance.now() + timeoutMs
     const getRemainingMs = (): number => deadline - performance.now()
     for (;;) {
-      // A write always gets the full timeout. Aborting it at the deadline would leave its outcome unknown just before the response
-      // arrives.
+      // A write always gets the full timeout, even near the deadline, because aborting it early would leave its outcome unknown.
       const result = await attempt(command, text, options.isRead ? getRemainingMs() : timeoutMs)
       const retry = planRetry(result, budget)
       if (!retry || !(await waitToRetry(command, retry.waitMs, getRemainingMs(), options)) || getRemainingMs() <= 0) {
@@ -244,7 +242,7 @@ export const createVendorCaller = (settings: LiveEngineSettings) => {
       )
       return { breaker: breaker.state(), queues, inFlight, configurationFault: faults.last(), lastFailure }
     },
-    /** Aborts the calls in flight. Those calls, and any later ones, end as `unknown` with the cause `shutdown`. */
+    /** Aborts the calls in flight. These and all later calls return the outcome `unknown` with the cause `shutdown`. */
     cutOff: (): void => shutdownController.abort(shutdownAbortReason),
     /** Closes the connections after the calls in flight have finished. */
     close: transport.close,
@@ -261,5 +259,8 @@ export interface CallFailure {
   readonly errorCode?: number
 }
 
-/** Returns true if the cause indicates a network outage or a hung host. Unreadable responses and local shutdowns are not outages. */
+/**
+ * Returns true if the failure indicates a network outage or an unresponsive server. Unreadable responses and our own shutdown do not
+ * count.
+ */
 const indicatesOutage = (cause: string): boolean => /^(timeout|connection|truncated-answer|http-5\d\d)$/.test(cause)

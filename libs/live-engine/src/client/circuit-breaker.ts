@@ -2,7 +2,7 @@ import { backoffDelay } from '#async'
 
 type BreakerState = 'closed' | 'open' | 'probing'
 
-/** The number of consecutive calls without a response after which the vendor is considered unavailable. */
+/** The vendor is considered unavailable after this many consecutive calls get no response. */
 export const breakerFailureThreshold = 10
 const probeBackoff = { initialMs: 1000, maxMs: 5000 }
 
@@ -47,7 +47,10 @@ export const createCircuitBreaker = (now: () => number = () => performance.now()
       isProbing = false
       nextProbeAt = now() + backoffDelay(1 + failedProbes, probeBackoff)
     },
-    /** After the backoff delay, returns true for exactly one caller, which must then send a probe to see whether the vendor is back. */
+    /**
+     * Returns true if the caller should send a probe request to check whether the vendor has recovered. Only the first caller after the
+     * backoff delay gets true.
+     */
     claimProbe: (): boolean => {
       if (state() !== 'open' || now() < nextProbeAt) {
         return false

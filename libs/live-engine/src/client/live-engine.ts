@@ -35,7 +35,10 @@ export const createLiveEngine = (settings: LiveEngineSettings): LiveEngine => {
   return { ...createCalls(caller, false), inBackground }
 }
 
-/** The calls that change a room. Without a `permit`, a call reserves its own rate limiter slot and returns `held` if it gets none. */
+/**
+ * The client methods that change a room. If no `permit` is passed, they reserve their own rate limiter slot. If no slot is available, the
+ * call is not sent and its outcome is `held`.
+ */
 export type WriteCommand = 'createRoom' | 'updateRoomInfo' | 'changeRoomOwner' | 'destroyRoom'
 
 /** The result of a write. Only `destroyRoom` returns `statistics`, and older API versions omit them. */
@@ -94,8 +97,8 @@ const createCalls = ({ call, admit, ...callerMethods }: VendorCaller, background
     },
     /**
      * Lists public rooms.
-     * @param page.next an empty string for the first page. The last page also returns an empty string.
-     * @param page.count at most 20 (vendor docs: tc 1071/76888)
+     * @param page.next the cursor from the previous page, or an empty string for the first page. The last page returns an empty cursor.
+     * @param page.count the page size, at most 20 (vendor docs: tc 1071/76888)
      */
     getRoomList: async (page: { next: string; count: number }): Promise<VendorResult<{ rooms: readonly VendorRoom[]; next: string }>> => {
       const result = await call(restCommands.getRoomList, { Next: page.next, Count: page.count }, { isRead: true, background })

@@ -1,6 +1,9 @@
 import { TokenBucket } from 'limiter'
 
-/** The result of waiting in the queue. `late` means that the wait timed out. `cut` means that the client is shutting down. */
+/**
+ * The result of waiting for the rate limiter: the call may be sent (`go`), the wait timed out (`late`), or the client is shutting down
+ * (`cut`).
+ */
 export type PermitWaitResult = 'go' | 'late' | 'cut'
 
 /** A reserved slot in the queue of one vendor API, valid for one call. */
@@ -11,14 +14,16 @@ export interface CallPermit {
   readonly release: () => void
 }
 
-/** Either a permit or the reason for denying it. `busy` means that the queue is full. `away` means that the vendor is unreachable. */
+/**
+ * A reserved rate limiter slot, or the reason that none is available: the queue is full (`busy`) or the vendor is unreachable (`away`).
+ */
 export type CallPermitResult =
   | { readonly permit: CallPermit; readonly refused?: undefined }
   | { readonly permit?: undefined; readonly refused: 'busy' | 'away'; readonly retryAfterMs: number }
 
 /**
- * Calls that are sent at even intervals can arrive unevenly. The window is therefore slightly longer than a second, so that the vendor
- * never sees more calls per second than its limit.
+ * The window is slightly longer than a second, because network jitter can bunch up evenly spaced calls and push them over the vendor's
+ * per-second limit.
  */
 const windowMs = 1050
 /** After an idle period, a burst of up to 1/20 of the limit is allowed. */

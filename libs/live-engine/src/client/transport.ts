@@ -1,4 +1,4 @@
-/** On HTTP 200, the response body. Otherwise, a stable identifier for the failure, plus the error body if it could be read. */
+/** The result of an HTTP request. It contains the response body for HTTP 200, and otherwise a failure code and any readable error body. */
 export type HttpResult =
   | { readonly ok: true; readonly body: Uint8Array }
   | { readonly ok: false; readonly cause: string; readonly body?: Uint8Array }

@@ -7,7 +7,10 @@ export interface CallbackReceiverOptions {
   readonly sdkAppId: number
   /** The callback authentication token, or two tokens during a rotation. Pass `null` if your callbacks are not signed. */
   readonly token: string | readonly string[] | null
-  /** The account that calls the vendor's REST API. Its changes are attributed to an `apiClient` even if the callback names no platform. */
+  /**
+   * The admin account that you use for REST calls. Changes made by this account are attributed to an `apiClient` actor, even if the
+   * callback does not specify a platform.
+   */
   readonly adminAccount?: string
 }
 
@@ -20,7 +23,9 @@ export type RoomFact = Exclude<Fact, { readonly type: 'RoomObserved' }> & {
   readonly id: string
   /** When the change happened, as an RFC 3339 UTC timestamp with milliseconds. */
   readonly occurredAt: string
-  /** The source of `occurredAt`. It is `received` if the callback's own time is missing or implausible. */
+  /**
+   * Where `occurredAt` came from. `received` means that the receipt time was used, because the callback's time is missing or implausible.
+   */
   readonly timeSource: TimeSource
   readonly actor: Actor
 }
@@ -41,8 +46,11 @@ const refusals = {
     'Sign and RequestTime are required. Check that callback authentication is enabled and that you pass the query string.',
   ],
   'sign-stale': [401, 'RequestTime is more than 60 seconds off. Check the clocks of the sender and this server.'],
-  'sign-old': [401, 'This Sign was first seen more than 60 seconds ago. Either it was replayed or the sender has a fast clock.'],
-  'sign-wrong': [401, 'Sign does not match the token.'],
+  'sign-old': [
+    401,
+    "This signature was first used more than 60 seconds ago. Either the request was replayed or the sender's clock is ahead.",
+  ],
+  'sign-wrong': [401, 'The Sign parameter does not match the configured token.'],
   doubled: [400, 'A query parameter appears more than once.'],
   unreadable: [400, 'The body is not JSON.'],
 } as const satisfies Record<CallbackVerificationFailure['refused'] | 'unreadable', readonly [number, string]>

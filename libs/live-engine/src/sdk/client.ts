@@ -16,7 +16,7 @@ export interface ClientOptions {
   readonly adminAccount: string
   /** Used to sign the UserSig of each call. The key itself is never sent. */
   readonly secretKey: string
-  /** The timeout for a response, and the deadline for starting a retry. Defaults to 5000. */
+  /** The timeout for a response. No retry starts after this much time has passed. Defaults to 5000. */
   readonly timeoutMs?: number
   /** The maximum calls per second to each API. Defaults to 200, the vendor's limit per application. */
   readonly rateLimit?: number
@@ -29,7 +29,7 @@ export interface Client {
   ) => Promise<void>
   readonly updateRoomInfo: (room: { readonly roomId: string } & UpdatableRoomInfo) => Promise<void>
   readonly changeRoomOwner: (change: { readonly roomId: string; readonly newOwner: string }) => Promise<void>
-  /** @returns the broadcast's totals, if the vendor reports them */
+  /** @returns the broadcast's statistics, such as viewer and gift counts, if the vendor reports them */
   readonly destroyRoom: (room: { readonly roomId: string }) => Promise<Statistics | undefined>
   readonly getRoomInfo: (room: { readonly roomId: string }) => Promise<VendorRoom>
   /**
@@ -72,9 +72,9 @@ export class VendorError extends Error {
 }
 
 /**
- * Creates a client for the vendor's room APIs. The client signs requests, respects the rate limit, and retries when that is safe:
- * reads, and calls that the vendor did not execute. A write with an unknown outcome is never sent twice, so call `getRoomInfo` before
- * you retry it.
+ * Creates a client for the vendor's room APIs. The client signs requests and respects the rate limit. It retries reads, as well as any
+ * call that the vendor did not execute. It never retries a write with an unknown outcome, so check the room with `getRoomInfo` before you
+ * retry such a write yourself.
  * @throws TypeError if `baseUrl` is not a URL
  */
 export const createClient = (options: ClientOptions): Client => {

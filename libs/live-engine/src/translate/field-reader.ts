@@ -7,7 +7,7 @@
 export class FieldReader {
   /** The validation errors. They name fields but never include their values. Nested readers share this set. */
   readonly problems: Set<string>
-  /** The vendor's paths of the ignored fields, such as `RoomInfo.TakeSeatMode`. Nested readers share this set. */
+  /** The paths of fields that were ignored because of their type, such as `RoomInfo.TakeSeatMode`. Nested readers share this set. */
   readonly ignored: Set<string>
   /** False if the source was not sent or is not an object. */
   readonly present: boolean
@@ -49,8 +49,8 @@ export class FieldReader {
     )
   }
   /**
-   * Returns a reader for each element. A reader is not `present` if its element is not an object. A single object counts as a list of
-   * one.
+   * Returns a reader for each element of a list. If an element is not an object, its reader has `present` set to false. A single object is
+   * treated as a one-element list.
    */
   objects(name: string): readonly FieldReader[] | undefined {
     return this.nonEmptyValue(name, (rawValue) => {
@@ -68,7 +68,7 @@ export class FieldReader {
     const rawValue = this.fields[name]
     return rawValue === undefined || rawValue === null ? undefined : (convert(rawValue) ?? this.ignore(name))
   }
-  /** Reads a required list, in which every element must be valid. A single value counts as a list of one. */
+  /** Reads a required list of account IDs, all of which must be valid. A single value is treated as a one-element list. */
   requiredAccounts(name: string): readonly string[] | undefined {
     return this.requiredList(name, 'accounts', toAccount)
   }
@@ -106,7 +106,10 @@ export class FieldReader {
   }
 }
 
-/** Limits the size of `ignored`, so that it cannot outgrow the body. No data is lost, because the full body is also stored. */
+/**
+ * The maximum number of ignored field paths to report, so that the list cannot grow larger than the body itself. No data is lost, because
+ * the full body is also stored.
+ */
 const maxIgnoredPaths = 100
 
 // The converters below return undefined for a value of the wrong type. The vendor's reference tables and samples disagree: one has a
@@ -122,7 +125,7 @@ const toInteger = (value: unknown): number | undefined => {
   return Number.isSafeInteger(integer) ? Number(integer) + 0 : undefined
 }
 
-/** A single integer counts as a list of one. */
+/** Converts a list of integers. A single integer is treated as a one-element list. */
 const toIntegers = (value: unknown): readonly number[] | undefined => {
   const items = (Array.isArray(value) ? value : [value]).map(toInteger)
   return items.every((item) => item !== undefined) ? items : undefined

@@ -15,7 +15,7 @@ const units = [
   { below: 1e20, inMs: 1e-6 },
 ]
 
-/** A fractional number below this value (1978, in seconds) is not a plausible timestamp. */
+/** The smallest fractional number that is accepted as a timestamp. In Unix seconds, it falls in 1978. */
 const minFractionalTime = 2 ** 28
 
 /**

@@ -1,6 +1,6 @@
 import { hash, timingSafeEqual } from 'node:crypto'
 
-/** `stale` means that the signature is too old or that the sender's clock is too far ahead. */
+/** The result of verifying a signature. `stale` means that the signature is too old or that the sender's clock is too far ahead. */
 export type CallbackSignatureVerdict = 'ok' | 'missing' | 'stale' | 'wrong'
 
 /**
@@ -106,9 +106,9 @@ export const createCallbackVerifier = ({ sdkAppId, callbackTokens }: CallbackVer
 const replayWindowMs = 60_000
 
 /**
- * Limits how long an intercepted signature can be replayed. A signature is valid for one minute from its RequestTime, which would
- * become two minutes if the sender's clock were a minute fast. It therefore also expires one minute after it is first seen here. A
- * sender with a fast clock still gets as much time as one with a correct clock.
+ * Limits how long an intercepted signature can be replayed. A signature is valid for one minute after its RequestTime, so a sender whose
+ * clock is a minute ahead would extend the window to two minutes. To prevent this, a signature also expires one minute after it is first
+ * seen. Every sender therefore gets the same one-minute window.
  * @returns a function that checks whether a valid signature is still within its window
  */
 export const createReplayWindow = () => {

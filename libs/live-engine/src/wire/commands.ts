@@ -41,7 +41,7 @@ export const callbackCommands = {
 } as const
 
 export const memberStateChangedCommand = 'Live.CallbackAfterMemberStateChanged'
-/** An alias that some vendor examples use in the query string. The body uses the canonical name (vendor docs: trtc 64424). */
+/** Another name for the member state callback, which some vendor examples use in the query string only (vendor docs: trtc 64424). */
 export const memberStateChangedAlias = 'Live.CallbackMemberStateChanged'
 
 export const cloudRecordingChangedCommand = 'Live.CallbackAfterCloudRecordingChanged'
@@ -57,14 +57,14 @@ const commandAliases: ReadonlyMap<string, string> = new Map([
 export const toCanonicalCommand = (command: string): string => commandAliases.get(command) ?? command
 
 /**
- * A flag that is enabled like a callback type. It makes the vendor allow an action even if its approval callback fails (vendor docs: trtc
- * 72210).
+ * A vendor option that is enabled by adding it to the list of callback types. It makes the vendor allow an action even if the callback
+ * that requests approval for the action fails (vendor docs: trtc 72210).
  */
 export const nonBlockingHooksFlag = 'Live.CallbackBeforeCallBackNotBlock'
 
 /**
- * The known callback types that do not report a room change (vendor docs: trtc 64413). The last one has two names (vendor docs: tc
- * 647/78428, cn 269/129603).
+ * The known callback types that do not report a room change (vendor docs: trtc 64413). The cloud recording callback has two names (vendor
+ * docs: tc 647/78428, cn 269/129603).
  */
 export const otherCallbackCommands = [
   memberStateChangedCommand,
@@ -90,7 +90,7 @@ export const testCallbackCommand = 'RoomLedger.Test'
 /** The response body that the vendor expects for every callback, with HTTP status 200. */
 export const callbackAcknowledgement = { ActionStatus: 'OK', ErrorInfo: '', ErrorCode: 0 } as const
 
-/** The operator account of actions that the vendor performs automatically. */
+/** The account that callbacks report for actions that the vendor performs automatically. */
 export const systemOperator = '@TIM#SYSTEM'
 /** The `OptPlatform` of actions requested through the REST API. */
 export const restPlatform = 'RESTAPI'

@@ -13,7 +13,7 @@ export interface UnsupportedJson {
   readonly ok: false
   readonly isJson: true
   readonly problem: string
-  /** Absent if the JSON is ambiguous or nested too deeply. */
+  /** The parsed value. Absent if the JSON has duplicate keys or is nested too deeply. */
   readonly value?: VendorJson
 }
 export interface InvalidJson {
@@ -23,7 +23,7 @@ export interface InvalidJson {
 }
 export type ParsedVendorJson = { readonly ok: true; readonly value: VendorObject } | UnsupportedJson | InvalidJson
 
-/** Deeper than anything that the vendor sends, but shallow enough for later recursive processing. */
+/** The nesting limit. It exceeds anything that the vendor sends, but is low enough to keep recursive processing safe. */
 const maxDepth = 64
 
 /**

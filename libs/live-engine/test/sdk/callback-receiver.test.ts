@@ -58,13 +58,13 @@ describe('createCallbackReceiver', () => {
     expect(catchError(() => receive(JSON.parse(body), signed()))).toMatchObject({ message: expect.stringContaining('express.raw') })
   })
 
-  it('returns the callback type and any parse error when a callback has no room event', () => {
+  it('returns the callback type and any validation error when a callback cannot be converted to a room event', () => {
     const about = (text: object) => receive(JSON.stringify(text), { ...signed(), CallbackCommand: '' })
     expect(about({ CallbackCommand: 'Live.CallbackAfterStartBattle' })).toEqual({ command: 'Live.CallbackAfterStartBattle' })
     expect(about({ CallbackCommand: command, RoomId: 'live-42' })).toEqual({ command, problem: 'CurrentOwner_Account is required' })
   })
 
-  it('requires a token setting, which can be null for unsigned callbacks or a pair during rotation', () => {
+  it('requires the token option, and accepts null for unsigned callbacks or two tokens during rotation', () => {
     for (const missing of [undefined, '', [], ['']]) {
       expect(() => createCallbackReceiver({ sdkAppId, token: missing as string })).toThrow(TypeError)
     }
