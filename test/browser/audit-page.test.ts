@@ -73,8 +73,8 @@ needing(['chromium'], 'the Audit page', () => {
 
     it('filters the anomalies and their counts by kind and by review status', async () => {
       const page = await openConsole(setup.browser, setup.world, '/audit')
-      await page.getByLabel('Kind').selectOption('Gap in ownership history')
-      await page.getByText(/^Gap in ownership history: 1$/).waitFor()
+      await page.getByLabel('Kind').selectOption('Gap in the owner trail')
+      await page.getByText(/^Gap in the owner trail: 1$/).waitFor()
       expect(new URL(page.url()).search).toBe('?kind=owner-gap')
       await page.getByLabel('Review status').selectOption('Reviewed')
       await page.getByText('No anomalies match these filters.').waitFor()

@@ -1,4 +1,4 @@
-import { StoreUnavailable, type EventStore } from '#store'
+import { StoreUnavailableError, type EventStore } from '#store'
 
 export interface WriteFault {
   /** The write that fails, counted from 1. */
@@ -23,7 +23,7 @@ export const withWriteFault = (store: EventStore, { write, when, isLasting = fal
       if (when === 'after') {
         await perform(...args)
       }
-      throw new StoreUnavailable('injected fault')
+      throw new StoreUnavailableError('injected fault')
     }
   const faultyStore: EventStore = {
     ...store,

@@ -1,4 +1,4 @@
-import { listManualErasureSteps, webhookStreams } from '#feed/deliveries'
+import { listManualErasureSteps, webhookStreamNames } from '#feed/deliveries'
 import { createConsumerStore, createFeed } from '#feed'
 import { createAccountErasureService, isRefusal } from '#ledger'
 import { removeReadModelFile } from '#index/derived'
@@ -39,12 +39,12 @@ export const eraseAccount = async (account: string, { reason, dryRun = false }: 
       shutdownSignal: exiting.signal,
       logger,
     })
-    const consumers = (streams?: typeof webhookStreams) =>
+    const consumers = (streams?: typeof webhookStreamNames) =>
       createConsumerStore({ store, locate: feed.locate, now, ...(streams && { streams }) })
     const remaining = () =>
       listManualErasureSteps({
         consumers: consumers(),
-        webhooks: consumers(webhookStreams),
+        webhooks: consumers(webhookStreamNames),
         keepsOriginals: settings.eventStore.kind === 'eventstoredb',
       })
     const printResult = async (result: object): Promise<void> =>

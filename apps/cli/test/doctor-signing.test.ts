@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { adoptKey, formatCheckpoint, emptyRoot, createKeyFile, openCheckpointStream, signNote, createNoteVerifier } from '#audit'
+import { registerSigningKey, formatCheckpoint, emptyRoot, createKeyFile, openCheckpointStream, signNote, createNoteVerifier } from '#audit'
 import type { EventStore } from '#store'
 import { openSqliteEventStore } from '#store/sqlite'
 import { checkSigning } from '../src/doctor/check-signing.js'
@@ -26,7 +26,7 @@ const check = (signingKeyFile: string, checkpointSink?: string, ledgerOrigin = o
 const adoptNewKey = async (): Promise<{ file: string; key: KeyObject }> => {
   const file = join(directory, 'key.pem')
   const key = createKeyFile(file)
-  await adoptKey({ store, verifier: createNoteVerifier(origin, createPublicKey(key)), statements: undefined, now })
+  await registerSigningKey({ store, verifier: createNoteVerifier(origin, createPublicKey(key)), statements: undefined, now })
   return { file, key }
 }
 const signCheckpoint = (key: KeyObject, size: number): string =>

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { merkleTreeStreams } from '#ledger'
-import { adoptKey, createCheckpointSigner, openCheckpointStream, createNoteVerifier, type AuditLog } from '#audit'
+import { registerSigningKey, createCheckpointSigner, openCheckpointStream, createNoteVerifier, type AuditLog } from '#audit'
 import type { EventStore } from '#store'
 import { openEsdbEventStore } from '#store/eventstoredb'
 import { openSqliteEventStore } from '#store/sqlite'
@@ -51,7 +51,7 @@ const listRoots = (auditLog: AuditLog): string[] =>
 it('preserves every Merkle root and can still sign checkpoints after migrating to EventStoreDB and back', async () => {
   const source = await openSqliteEventStore(join(directory, 'source.db'))
   const before = await openAudit(source, 'before')
-  expect(await adoptKey({ store: source, verifier, statements: undefined, now })).toMatchObject({ ok: true })
+  expect(await registerSigningKey({ store: source, verifier, statements: undefined, now })).toMatchObject({ ok: true })
   const kinds = ['room-a', 'room-b', 'callbackKept-x', 'auditAccess', 'consumers-1', 'callbackQuarantine-y']
   const edgeCaseData = {
     text: 'lone \ud800, \u0000, "quotes", 名',

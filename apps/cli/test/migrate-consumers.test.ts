@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { ledgerStream, type EventStore } from '#store'
+import { ledgerStreamName, type EventStore } from '#store'
 import { openEsdbEventStore } from '#store/eventstoredb'
 import { openSqliteEventStore } from '#store/sqlite'
 import { createConsumerStore, createFeed } from '#feed'
@@ -43,7 +43,7 @@ it('preserves feed consumers and their read positions when migrating from SQLite
   const file = await openSqliteEventStore(join(directory, 'ledger.db'))
   const server = await openEsdbEventStore({ connectionString: double.url })
   const before = openFeed(file)
-  await appendEvents(file, ledgerStream, buildEvent('LedgerBegun'))
+  await appendEvents(file, ledgerStreamName, buildEvent('LedgerBegun'))
   for (const n of [1, 2, 3, 4, 5, 6]) {
     await appendEvents(file, `room-${n % 2}`, buildEvent(n % 3 === 0 ? 'RoomUpdated' : 'OwnerChanged'))
   }

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { StoreUnavailable, type EventStore } from '#store'
+import { StoreUnavailableError, type EventStore } from '#store'
 import { createMemoryStore } from '../../../libs/store/test/memory-store.js'
 import { migrateLog } from '../src/migrate/migrate-log.js'
 import { readLogContent, withoutProgress } from './migrate-fixture.js'
@@ -36,7 +36,7 @@ const killedAt = (store: EventStore, appends: number, written: boolean): EventSt
       if (written) {
         await store.append(...append)
       }
-      throw new StoreUnavailable('killed')
+      throw new StoreUnavailableError('killed')
     },
   }
 }

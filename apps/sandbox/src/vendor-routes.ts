@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { configService, restPlatform, roomService } from '#live-engine/wire'
+import { configApiServiceName, restApiPlatformName, roomApiServiceName } from '#live-engine/wire'
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { authenticateRestCall, createRateLimitCheck } from './authentication.js'
 import { configCommandHandlers } from './commands/callback-config.js'
@@ -45,12 +45,12 @@ export function registerVendorRoutes(app: FastifyInstance, context: SandboxConte
   }
 
   app.all('/v4/*', async () => errorEnvelope(wrongPathError))
-  app.post<CommandRoute>(`/v4/${configService}/:command`, async (request) => {
+  app.post<CommandRoute>(`/v4/${configApiServiceName}/:command`, async (request) => {
     const { run, body } = validateRequest(configCommandHandlers, request)
     context.markChanged()
     return successEnvelope(run(context.target, body))
   })
-  app.post<CommandRoute>(`/v4/${roomService}/:command`, async (request, reply) => {
+  app.post<CommandRoute>(`/v4/${roomApiServiceName}/:command`, async (request, reply) => {
     const { run, account, body } = validateRequest(roomCommandHandlers, request)
     const { command } = request.params
     const isWrite = !command.startsWith('get_')
@@ -74,7 +74,7 @@ export function registerVendorRoutes(app: FastifyInstance, context: SandboxConte
     }
     const actor = {
       account,
-      platform: restPlatform,
+      platform: restApiPlatformName,
       clientIp: request.ip,
       responseSent: isResponseLost ? Promise.resolve() : waitForResponse(reply),
     }

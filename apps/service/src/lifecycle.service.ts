@@ -5,7 +5,7 @@ import type { RetentionService, Reconciler } from '#ledger'
 import type { LiveEngine } from '#live-engine'
 import { withTimeout, LOGGER, type Logger } from '#platform'
 import { CHECKPOINT_SIGNER } from './audit/tokens.js'
-import { ArrivalLog } from './callbacks/arrival-log.js'
+import { ReceivedCallbackLog } from './callbacks/arrival-log.js'
 import { BeforeHookService } from './callbacks/before-hook.service.js'
 import { DeliveriesService } from './deliveries/deliveries.service.js'
 import { ErasureSync } from './erasure/erasure-sync.service.js'
@@ -48,7 +48,7 @@ export class LifecycleService {
     private readonly erasureSync: ErasureSync,
     private readonly deliveries: DeliveriesService,
     private readonly beforeHooks: BeforeHookService,
-    private readonly arrivalLog: ArrivalLog,
+    private readonly arrivalLog: ReceivedCallbackLog,
     private readonly projectionWatchdog: ProjectionWatchdog,
     private readonly publicUrl: PublicUrl,
     private readonly shutdownSignal: ShutdownSignal,

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { ArrivalLog } from '../src/callbacks/arrival-log.js'
+import { ReceivedCallbackLog } from '../src/callbacks/arrival-log.js'
 
 const arrival = (time: string, delayMs: number | null, result = 'recorded') => ({
   at: `2026-03-26T${time}.000Z`,
@@ -12,9 +12,9 @@ const arrival = (time: string, delayMs: number | null, result = 'recorded') => (
   delayMs,
 })
 
-describe('ArrivalLog', () => {
+describe('ReceivedCallbackLog', () => {
   let directory: string
-  const open = () => new ArrivalLog(join(directory, 'derived', 'callbacks.json'))
+  const open = () => new ReceivedCallbackLog(join(directory, 'derived', 'callbacks.json'))
   beforeEach(() => {
     directory = mkdtempSync(join(tmpdir(), 'room-ledger-arrivals-'))
     vi.useFakeTimers({ toFake: ['Date'], now: Date.parse('2026-03-26T17:30:00Z') })

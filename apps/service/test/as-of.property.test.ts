@@ -9,7 +9,7 @@ import { openRoomIndex, type RoomIndex } from '#index'
 import type { EventStore, JsonObject } from '#store'
 import { openSqliteEventStore } from '#store/sqlite'
 import { createEmbeddedProjections, projectionDefinitions, type Projections } from '#store/projections'
-import { isFact, type RecordedFact, type AsOf } from '#room'
+import { isFact, type RecordedFact, type PointInTimeFilter } from '#room'
 import { SerializedJson } from '#formats'
 import { createPageCache, createRoomLedger, isRefusal, type Refusal, type RoomLedger } from '#ledger'
 import { GetOwnerTrailHandler, GetOwnerTrailQuery } from '../src/rooms/queries/get-owner-trail.handler.js'
@@ -136,7 +136,7 @@ describe('point-in-time queries on 1,000 random ledgers', () => {
 
   it('returns the same ownership periods as the reference model, including uncertain ones', async () => {
     const ownerships = new ListOwnershipsHandler(roomIndex, ledger, readConsistencyStub)
-    const readAll = async (account: string, params: AsOf) => {
+    const readAll = async (account: string, params: PointInTimeFilter) => {
       const items: object[] = []
       let cursor: string | null = null
       do {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { BeforeHookRecorder } from '#ledger'
 import { createCallbackReader } from '#live-engine'
 import { isPlausibleTime } from '#room'
-import { StoreUnavailable, type EventStore } from '#store'
+import { StoreUnavailableError, type EventStore } from '#store'
 import { createMemoryStore } from '../../../libs/store/test/memory-store.js'
 import { BeforeHookService } from '../src/callbacks/before-hook.service.js'
 import { collectMessages } from '../../../test/support/test-logger.js'
@@ -45,7 +45,7 @@ describe('permission callbacks (before-hooks) during a store outage', () => {
       if (wasStored) {
         await append()
       }
-      throw new StoreUnavailable('down')
+      throw new StoreUnavailableError('down')
     })
     expect((await service.handle(request)).response).toEqual(decline)
     await expect.poll(() => attempts).toBe(2)
@@ -55,7 +55,7 @@ describe('permission callbacks (before-hooks) during a store outage', () => {
   })
 
   it('logs how many callbacks could not be stored before shutdown', async () => {
-    const { service, errors } = setUp(() => Promise.reject(new StoreUnavailable('down')))
+    const { service, errors } = setUp(() => Promise.reject(new StoreUnavailableError('down')))
     await service.handle(request)
     await service.handle(request)
     await service.close()

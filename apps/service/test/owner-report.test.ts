@@ -106,7 +106,7 @@ describe('the owner report', () => {
     expect(text).not.toMatch(/carl|destroyed cause/)
   })
 
-  it('marks gaps in the ownership history, inferred owners, and inexact times', async () => {
+  it('marks gaps in the owner trail, inferred owners, and inexact times', async () => {
     const text = extractText(await getReport(livesWithGaps, { at: at(2.5 * hour) }))
     expect(text).toContain('Owner uncertain: anna or eve')
     expect(text).toContain('The owner trail has 2 gaps')

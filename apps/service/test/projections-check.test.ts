@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { StoreUnavailable } from '#store'
+import { StoreUnavailableError } from '#store'
 import type { Projections, ProjectionStatus } from '#store/projections'
 import { ProjectionsHealthCheck } from '../src/health/projections.health.js'
 
@@ -40,7 +40,7 @@ describe('ProjectionsHealthCheck', () => {
   })
 
   it('passes if the store is unavailable, but rethrows other errors', async () => {
-    const unavailable = createCheck(() => Promise.reject(new StoreUnavailable('no leader')))
+    const unavailable = createCheck(() => Promise.reject(new StoreUnavailableError('no leader')))
     expect(await unavailable.check()).toMatchObject({ ok: true, detail: { state: 'unknown' } })
     await expect(createCheck(() => Promise.reject(new Error('refused'))).check()).rejects.toThrow('refused')
   })

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { CredentialQuota } from '../src/common/streaming/credential-quota.js'
+import { ConcurrentStreamLimiter } from '../src/common/streaming/credential-quota.js'
 
 it('rejects with 429 when a credential reaches its limit, and with 503 when all slots are in use', () => {
-  const quota = new CredentialQuota({ subject: 'open streams', maxTotal: 3, maxPerCredential: 2, retryAfterSeconds: 10 })
+  const quota = new ConcurrentStreamLimiter({ subject: 'open streams', maxTotal: 3, maxPerCredential: 2, retryAfterSeconds: 10 })
   const [ann, ben] = (['ann', 'ben'] as const).map((id) => ({ kind: 'apiKey' as const, id }))
   const release = quota.acquire(ann)
   quota.acquire({ ...ann!, onBehalfOf: 'eve' })

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { at } from '../../../libs/room/test/fixtures.js'
 import { arbitraryLedgers } from '../../../libs/room/test/ledgers.js'
-import { isFact, getOperationId, type Outcome, type RecordedFact, type Request, type RoomEvent, type AsOf } from '#room'
+import { isFact, getOperationId, type Outcome, type RecordedFact, type Request, type RoomEvent, type PointInTimeFilter } from '#room'
 
 /** The number of ledgers that share the same accounts. */
 const groupSize = 20
@@ -11,7 +11,7 @@ export interface RandomLedger {
   readonly group: number
   readonly roomId: string
   readonly events: readonly RoomEvent[]
-  readonly asOf: AsOf
+  readonly asOf: PointInTimeFilter
 }
 
 const moment = fc.integer({ min: -1, max: 3501 })

@@ -9,7 +9,7 @@ export interface ConcurrencyLimits {
 }
 
 /** Permission to run one piece of work. */
-export interface Slot {
+export interface ConcurrencySlot {
   readonly acquired: true
   /** Frees the slot as soon as all work passed to `holdDuring` has finished. Further calls do nothing. */
   readonly release: () => void
@@ -41,7 +41,7 @@ export class ConcurrencyLimiter {
   }
 
   /** Acquires a slot, which the caller must release, or reports the limit that prevents it. */
-  tryAcquire({ key = '', weight = 0 }: { readonly key?: string; readonly weight?: number } = {}): Slot | LimitReached {
+  tryAcquire({ key = '', weight = 0 }: { readonly key?: string; readonly weight?: number } = {}): ConcurrencySlot | LimitReached {
     const inFlightForKey = this.#inFlightByKey.get(key) ?? 0
     if (inFlightForKey >= this.#limits.maxPerKey) {
       return { acquired: false, limit: 'maxPerKey' }
@@ -71,7 +71,7 @@ export class ConcurrencyLimiter {
 }
 
 /** Creates a slot that calls `free` exactly once, after `release` has been called and all work passed to `holdDuring` has finished. */
-const createSlot = (free: () => void): Slot => {
+const createSlot = (free: () => void): ConcurrencySlot => {
   let isReleased = false
   let isFreed = false
   let holds = 0

@@ -1,7 +1,7 @@
 import { assert, expect, it } from 'vitest'
-import { ConcurrencyLimiter, type Slot } from '../src/index.js'
+import { ConcurrencyLimiter, type ConcurrencySlot } from '../src/index.js'
 
-const acquire = (limiter: ConcurrencyLimiter, request?: { key?: string; weight?: number }): Slot => {
+const acquire = (limiter: ConcurrencyLimiter, request?: { key?: string; weight?: number }): ConcurrencySlot => {
   const slot = limiter.tryAcquire(request)
   assert(slot.acquired)
   return slot

@@ -12,7 +12,7 @@ type AuditRecord = Readonly<{ type: string; data: JsonObject; recordedAt: string
 /**
  * Appends one of the audit log's own records, such as a key or a checkpoint, at exactly the given revision.
  * @returns False if another instance has already written that revision.
- * @throws StoreUnavailable
+ * @throws StoreUnavailableError
  */
 export const appendAuditRecord = async (store: EventStore, stream: string, revision: number, record: AuditRecord): Promise<boolean> => {
   const { type, data, recordedAt, identity } = record

@@ -1,7 +1,7 @@
 // Makes the ledger tamper-evident: a Merkle tree over the events, signed checkpoints, key rotation, and verifiable exports.
 // Start reading at `leaf.ts` and `log/audit-log.ts`, then `checkpoints/checkpoint-signer.ts`. `export/` writes and verifies exports.
 export { createCheckpointSigner, type CheckpointSigner } from './checkpoints/checkpoint-signer.js'
-export { CheckpointRefused, type SigningRefusalReason } from './checkpoints/continuity.js'
+export { CheckpointRefusedError, type SigningRefusalReason } from './checkpoints/continuity.js'
 export {
   checkpointStreamName,
   openCheckpointStream,
@@ -9,7 +9,7 @@ export {
   type SignedCheckpoint,
 } from './checkpoints/checkpoint-stream.js'
 export { createKeyFile, readKeyFile, rotateKeyFile, getRotationFilePath } from './keys/key-file.js'
-export { adoptKey, readAdoptedKeys } from './keys/key-stream.js'
+export { registerSigningKey, readRegisteredSigningKeys } from './keys/key-stream.js'
 export { isAuditedStream, type ErasureMarker } from './leaf.js'
 export { openAuditLogWriter, openAuditLogReader, type AuditLog } from './log/audit-log.js'
 export { findEventById } from './log/find-event.js'

@@ -4,7 +4,7 @@ import { eventually } from '../../../test/support/eventually.js'
 import type { EventStore } from '#store'
 import { openEsdbEventStore } from '#store/eventstoredb'
 import { startDouble } from '../../../test/double/index.js'
-import { adoptKey, verifyCheckpoint, openCheckpointStream, signRotationStatement } from '../src/index.js'
+import { registerSigningKey, verifyCheckpoint, openCheckpointStream, signRotationStatement } from '../src/index.js'
 import { adoptTestKey, origin, appendToStreams, computeExpectedRoot } from './support/ledger.js'
 import { createTestSigner, captureRefusal, readSignedCheckpoints, readCheckpointSizes } from './support/checkpoint-signer.js'
 
@@ -146,7 +146,7 @@ describe('key rotation', () => {
       { origin, from: old.verifier.vkey, to: next.verifier.vkey, at },
       { name: origin, privateKey: old.privateKey },
     )
-    expect(await adoptKey({ store, verifier: next.verifier, statements, now: () => at })).toMatchObject({ ok: true })
+    expect(await registerSigningKey({ store, verifier: next.verifier, statements, now: () => at })).toMatchObject({ ok: true })
     await appendToStreams(store, 'room-a')
     expect(await captureRefusal(signer)).toMatchObject({ kind: 'key-replaced' })
     expect(await readCheckpointSizes(store)).toEqual([1])

@@ -5,9 +5,9 @@ import { describe, expect, it } from 'vitest'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import type { EventStore } from '#store'
 import {
-  adoptKey,
+  registerSigningKey,
   createKeyFile,
-  readAdoptedKeys,
+  readRegisteredSigningKeys,
   readKeyFile,
   verifyRotation,
   rotateKeyFile,
@@ -27,7 +27,7 @@ const newKey = (): { privateKey: KeyObject; verifier: NoteVerifier } => {
 const signStatement = (from: ReturnType<typeof newKey>, to: ReturnType<typeof newKey>): string =>
   signRotationStatement({ origin, from: from.verifier.vkey, to: to.verifier.vkey, at }, { name: origin, privateKey: from.privateKey })
 const adopt = (store: EventStore, { verifier }: { verifier: NoteVerifier }, statements?: string) =>
-  adoptKey({ store, verifier, statements, now })
+  registerSigningKey({ store, verifier, statements, now })
 
 describe('a key file', () => {
   it('is created with owner-only permissions, can be read back, and leaves no temporary file', () => {
@@ -80,7 +80,9 @@ describe('registering a signing key', () => {
     for (let time = 0; time < 2; time += 1) {
       expect(await adopt(store, key)).toMatchObject({ ok: true })
     }
-    expect(await readAdoptedKeys(store)).toMatchObject([{ verifier: { vkey: key.verifier.vkey }, statement: null, adoptedAt: at }])
+    expect(await readRegisteredSigningKeys(store)).toMatchObject([
+      { verifier: { vkey: key.verifier.vkey }, statement: null, adoptedAt: at },
+    ])
   })
 
   it('accepts a replacement key only with a rotation statement signed by the previous key', async () => {
@@ -91,10 +93,10 @@ describe('registering a signing key', () => {
     for (const bad of ['', 'nonsense', signStatement(foreign, next), signStatement(old, foreign), signStatement(next, old)]) {
       expect(await adopt(store, next, bad)).toMatchObject({ ok: false, problem: 'bad-statement' })
     }
-    expect(await readAdoptedKeys(store)).toHaveLength(1)
+    expect(await readRegisteredSigningKeys(store)).toHaveLength(1)
 
     expect(await adopt(store, next, signStatement(old, next))).toMatchObject({ ok: true })
-    const [, second] = await readAdoptedKeys(store)
+    const [, second] = await readRegisteredSigningKeys(store)
     const read = verifyRotation(second!.statement!, old.verifier)
     expect(read.ok && read.to.vkey).toBe(next.verifier.vkey)
     expect(await adopt(store, old)).toMatchObject({ ok: false, problem: 'other-key' })
@@ -106,7 +108,9 @@ describe('registering a signing key', () => {
     await adopt(store, a)
     const statements = [signStatement(b, c), signStatement(d, a), signStatement(a, b)].join('')
     expect(await adopt(store, c, statements)).toMatchObject({ ok: true })
-    expect((await readAdoptedKeys(store)).map(({ verifier }) => verifier.vkey)).toEqual([a, b, c].map(({ verifier }) => verifier.vkey))
+    expect((await readRegisteredSigningKeys(store)).map(({ verifier }) => verifier.vkey)).toEqual(
+      [a, b, c].map(({ verifier }) => verifier.vkey),
+    )
     expect(await adopt(store, d, signStatement(c, a) + signStatement(a, b))).toMatchObject({ ok: false, problem: 'bad-statement' })
   })
 
@@ -116,7 +120,7 @@ describe('registering a signing key', () => {
     await Promise.all(Array.from({ length: 5 }, () => adopt(store, a)))
     const adopted = await Promise.all(Array.from({ length: 5 }, () => adopt(store, b, signStatement(a, b))))
     expect(adopted.every(({ ok }) => ok)).toBe(true)
-    expect(await readAdoptedKeys(store)).toHaveLength(2)
+    expect(await readRegisteredSigningKeys(store)).toHaveLength(2)
   })
 })
 
@@ -163,7 +167,7 @@ describe('key file rotation', () => {
     await adopt(store, { verifier: first })
     const keys = [first, (await rotate(file)).to, (await rotate(file)).to]
     expect(await adopt(store, { verifier: keyIn(file) }, readFileSync(getRotationFilePath(file), 'utf8'))).toMatchObject({ ok: true })
-    expect((await readAdoptedKeys(store)).map(({ verifier }) => verifier.vkey)).toEqual(keys.map(({ vkey }) => vkey))
+    expect((await readRegisteredSigningKeys(store)).map(({ verifier }) => verifier.vkey)).toEqual(keys.map(({ vkey }) => vkey))
   })
 
   it('fails if the key file does not exist', async () => {

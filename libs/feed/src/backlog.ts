@@ -12,7 +12,7 @@ const maxCounted = 10_000
 const minScanned = 100
 
 /** Limits the total cost of counting pending events for all readers. If the budget runs out, the count is marked `isAtLeast`. */
-export interface BacklogBudget {
+export interface BacklogScanLimits {
   /** The maximum number of events to scan. */
   readonly events: number
   /** The time limit in milliseconds. It avoids adding load to a store that is already slow. */
@@ -76,8 +76,8 @@ export const createBacklogCounter = (store: EventStore, tail: LogTail) => {
     return { scanned, backlog: { count: Math.min(count, maxCounted), isAtLeast: scanned >= limit, oldest } }
   }
 
-  /** @throws StoreUnavailable */
-  return async (readers: readonly FeedReader[], { events, ms }: BacklogBudget): Promise<readonly ConsumerBacklog[]> => {
+  /** @throws StoreUnavailableError */
+  return async (readers: readonly FeedReader[], { events, ms }: BacklogScanLimits): Promise<readonly ConsumerBacklog[]> => {
     if (readers.length === 0) {
       return []
     }

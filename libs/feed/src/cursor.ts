@@ -155,10 +155,10 @@ export const createCursorResolver = (store: EventStore, timeIndexStream: string 
   return {
     /**
      * Returns a function that creates the cursor for any event in this ledger.
-     * @throws StoreUnavailable
+     * @throws StoreUnavailableError
      */
     getEncoder,
-    /** @throws StoreUnavailable */
+    /** @throws StoreUnavailableError */
     locate: async (text: string): Promise<LocateCursorResult> => {
       if (text === startCursor) {
         return { ok: true, place: feedStart }
@@ -186,7 +186,7 @@ export const createCursorResolver = (store: EventStore, timeIndexStream: string 
     /**
      * Returns the location just before the first event recorded at or after the time, or the end of the feed if there is no such event.
      * @param time An RFC 3339 timestamp.
-     * @throws StoreUnavailable
+     * @throws StoreUnavailableError
      */
     locateTime: async (time: string): Promise<FeedLocation> => {
       const timeMs = Date.parse(time)

@@ -23,7 +23,7 @@ export interface ScanResult {
 }
 
 /** Returns a factory for collectors. A collector scans the feed and serializes the matching events until it reaches a limit. */
-export const createCollectorFactory = (store: EventStore, cursors: CursorResolver, baseUrl: () => string) => {
+export const createEventCollectorFactory = (store: EventStore, cursors: CursorResolver, baseUrl: () => string) => {
   const mutex = new KeyedMutex()
   return (filter: FeedFilter, { maxScanned, maxEvents, maxChars }: CollectorLimits, serialize: (event: CloudEvent) => string) => {
     const serializedEvents: string[] = []
@@ -54,7 +54,7 @@ export const createCollectorFactory = (store: EventStore, cursors: CursorResolve
         }
         return { place, isAtEnd: true }
       },
-      /** @throws StoreUnavailable */
+      /** @throws StoreUnavailableError */
       readStore: async (buffer: RingBuffer, from: FeedLocation): Promise<ScanResult> => {
         // Start only one scan per event loop iteration, however many readers there are, so that other work can run in between.
         await mutex.runExclusive('read', yieldToEventLoop)
@@ -84,4 +84,4 @@ export const createCollectorFactory = (store: EventStore, cursors: CursorResolve
     }
   }
 }
-export type CollectorFactory = ReturnType<typeof createCollectorFactory>
+export type EventCollectorFactory = ReturnType<typeof createEventCollectorFactory>

@@ -2,7 +2,7 @@ import type { Logger } from 'pino'
 import type { EventStore, RecordedEvent } from '#store'
 import { createBacklogCounter } from './backlog.js'
 import { createCursorResolver, type FeedLocation } from './cursor.js'
-import { createCollectorFactory } from './event-collector.js'
+import { createEventCollectorFactory } from './event-collector.js'
 import { readMatchingEventsAfter, type FeedFilter } from './filter.js'
 import { createLogTail } from './log-tail.js'
 import { readFeedPage, type FeedPage, type FeedPageOptions } from './page.js'
@@ -27,33 +27,33 @@ export const createFeed = (options: FeedOptions) => {
   const shutdown = new AbortController()
   const cursors = createCursorResolver(store, options.timeIndexStream)
   const tail = createLogTail(store, cursors, maxEntries, logger, shutdown.signal)
-  const createCollector = createCollectorFactory(store, cursors, baseUrl)
+  const createCollector = createEventCollectorFactory(store, cursors, baseUrl)
   const streamEvents = createSseStreamer(tail, createCollector, heartbeatMs)
   const withShutdown = (signal: AbortSignal): AbortSignal => AbortSignal.any([signal, shutdown.signal])
   return {
     /**
      * Resolves a cursor, `start`, or `now` to a location in the log.
-     * @throws StoreUnavailable
+     * @throws StoreUnavailableError
      */
     locate: cursors.locate,
     locateTime: cursors.locateTime,
-    /** @throws StoreUnavailable */
+    /** @throws StoreUnavailableError */
     readPage: (request: FeedPageOptions): Promise<FeedPage> =>
       readFeedPage(tail, createCollector, { ...request, signal: withShutdown(request.signal) }),
     /**
      * Streams events in server-sent events format until the signal aborts or the feed stops.
-     * @throws StoreUnavailable
+     * @throws StoreUnavailableError
      */
     follow: (request: SseStreamOptions): AsyncIterable<Buffer> => streamEvents({ ...request, signal: withShutdown(request.signal) }),
     /**
      * Reads the matching events after a location, in their stored form.
-     * @throws StoreUnavailable
+     * @throws StoreUnavailableError
      */
     readEventsAfter: (place: Pick<FeedLocation, 'position'>, filter: FeedFilter): AsyncIterable<RecordedEvent> =>
       readMatchingEventsAfter(store, place, filter),
     /**
      * Returns a function that creates the cursor for any room event.
-     * @throws StoreUnavailable
+     * @throws StoreUnavailableError
      */
     getCursorEncoder: cursors.getEncoder,
     /** Discards the buffered events. Call this after events have been rewritten in the store. */

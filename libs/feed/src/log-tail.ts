@@ -80,7 +80,7 @@ export const createLogTail = (
   return {
     /**
      * Returns the shared buffer, and starts the subscription if it is not running.
-     * @throws StoreUnavailable if the end of the log cannot be read.
+     * @throws StoreUnavailableError if the end of the log cannot be read.
      */
     getBuffer: (): Promise<RingBuffer> => {
       if (buffer) {

@@ -1,5 +1,5 @@
 import type { FeedLocation } from './cursor.js'
-import type { CollectorFactory } from './event-collector.js'
+import type { EventCollectorFactory } from './event-collector.js'
 import type { FeedFilter } from './filter.js'
 import type { LogTail } from './log-tail.js'
 
@@ -25,10 +25,10 @@ export interface FeedPage {
   readonly place: FeedLocation
 }
 
-/** @throws StoreUnavailable */
+/** @throws StoreUnavailableError */
 export const readFeedPage = async (
   tail: LogTail,
-  createCollector: CollectorFactory,
+  createCollector: EventCollectorFactory,
   { from, filter, limit, waitMs, signal }: FeedPageOptions,
 ): Promise<FeedPage> => {
   const deadline = performance.now() + waitMs

@@ -1,6 +1,6 @@
 import type { CloudEvent } from './cloud-event.js'
 import type { FeedLocation } from './cursor.js'
-import type { CollectorFactory, ScanResult } from './event-collector.js'
+import type { EventCollectorFactory, ScanResult } from './event-collector.js'
 import type { FeedFilter } from './filter.js'
 import type { LogTail } from './log-tail.js'
 import type { RingBuffer } from './ring-buffer.js'
@@ -46,7 +46,7 @@ export interface SseStreamOptions {
  * subscriber that has fallen behind reads from the store.
  * @param heartbeatMs The interval between heartbeats on an idle stream.
  */
-export const createSseStreamer = (tail: LogTail, createCollector: CollectorFactory, heartbeatMs: number) => {
+export const createSseStreamer = (tail: LogTail, createCollector: EventCollectorFactory, heartbeatMs: number) => {
   /**
    * Caches the batches read from the ring buffer, keyed by start position and filter. The cache is valid until a new event is buffered.
    */

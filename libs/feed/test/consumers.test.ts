@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest'
-import { ConcurrencyExhausted, type EventStore } from '#store'
+import { ConcurrencyExhaustedError, type EventStore } from '#store'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createConsumerStore, createFeed, maxConsumers, maxConsumersPerOwner, type ConsumerStore, type Feed } from '../src/index.js'
 import { locateOrThrow, buildEvent, appendEvents } from './fixtures.js'
@@ -116,12 +116,12 @@ describe("a consumer's progress", () => {
     expect(await slower.acknowledge(name, await place(1))).toEqual({ ok: true, acked: await cursorOf(1), delivered: await cursorOf(3) })
   })
 
-  it('throws ConcurrencyExhausted when every attempt conflicts', async () => {
+  it('throws ConcurrencyExhaustedError when every attempt conflicts', async () => {
     await appendEvents(store, 'room-a', ...Array.from({ length: 30 }, () => buildEvent()))
     await consumers.markDelivered(name, await place(1))
     let at = 1
     const slower = openConsumers(interrupted(async () => consumers.markDelivered(name, await place((at += 1))), 30))
-    await expect(slower.acknowledge(name, await place(1))).rejects.toThrow(ConcurrencyExhausted)
+    await expect(slower.acknowledge(name, await place(1))).rejects.toThrow(ConcurrencyExhaustedError)
   })
 
   it('starts fresh if the consumer is deleted and re-created during an update', async () => {

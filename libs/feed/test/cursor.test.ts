@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { createNonRoomEvent, ledgerStream, type EventStore, type RecordedEvent } from '#store'
+import { createNonRoomEvent, ledgerStreamName, type EventStore, type RecordedEvent } from '#store'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createFeed, decodeFeedCursor } from '../src/index.js'
 import { locateOrThrow, buildEvent, appendEvents } from './fixtures.js'
@@ -10,7 +10,7 @@ const minute = (count: number): string => new Date(Date.UTC(2026, 2, 26) + count
 /** @param rooms For each event, its room ID and the minute at which it is recorded. */
 const ledgerOf = async (...rooms: readonly (readonly [roomId: string, time: number])[]) => {
   const store = createMemoryStore()
-  await appendEvents(store, ledgerStream, createNonRoomEvent('LedgerBegun', {}, minute(0)))
+  await appendEvents(store, ledgerStreamName, createNonRoomEvent('LedgerBegun', {}, minute(0)))
   for (const [room, time] of rooms) {
     const event = buildEvent()
     await appendEvents(store, `room-${room}`, { ...event, metadata: { ...event.metadata, recordedAt: minute(time) } })

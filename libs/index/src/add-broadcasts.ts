@@ -130,7 +130,7 @@ const addSplitBroadcast = ({ columns, ownersOf }: BroadcastColumns, query: Total
 }
 
 /** Adds the duration and statistics of the broadcasts in `[startIndex, endIndex)` to the matching rows of `totals`. */
-export const addBroadcasts = (
+export const addBroadcastsToTotals = (
   broadcasts: BroadcastColumns,
   query: TotalsQuery,
   totals: Float64Array,

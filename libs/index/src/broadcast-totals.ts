@@ -1,6 +1,6 @@
-import { addBroadcasts, totalsOffsets, totalsRowWidth, type TotalsGrouping } from './add-broadcasts.js'
+import { addBroadcastsToTotals, totalsOffsets, totalsRowWidth, type TotalsGrouping } from './add-broadcasts.js'
 import type { BroadcastColumns } from './broadcast-columns.js'
-import { createTopK } from './top-k.js'
+import { createTopKSelector } from './top-k.js'
 
 /** A time range to compute totals for: `[from, to)` in Unix milliseconds. */
 export interface TimeBucket {
@@ -89,7 +89,7 @@ export const createTotalsCalculator = (broadcasts: BroadcastColumns) => {
       by === 'day' ? a - b : durationOf(b) - durationOf(a) || (String(nameOf(a)) < String(nameOf(b)) ? -1 : 1)
     /** Returns the keys of the requested page, in result order. */
     const selectKeys = (): readonly number[] => {
-      const topKeys = createTopK(skip + limit, compare)
+      const topKeys = createTopKSelector(skip + limit, compare)
       let minDuration = -1
       const length = countKeys()
       for (let key = 0; key < length; key += 1) {
@@ -117,7 +117,7 @@ export const createTotalsCalculator = (broadcasts: BroadcastColumns) => {
       addNextBatch: () => {
         const first = nextIndex
         nextIndex = Math.min(count, nextIndex + batchSize)
-        addBroadcasts(broadcasts, query, totals, first, nextIndex)
+        addBroadcastsToTotals(broadcasts, query, totals, first, nextIndex)
         return nextIndex < count
       },
       finish: () => {

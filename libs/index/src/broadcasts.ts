@@ -3,7 +3,7 @@ import { withMinimumDuration, type Broadcast, type StoredBroadcast } from '#room
 import { createBroadcastColumns, type BroadcastColumns } from './broadcast-columns.js'
 import type { TotalsGrouping } from './add-broadcasts.js'
 import { createTotalsCalculator, type TotalsAccumulator, type TimeBucket, type TotalsFilter } from './broadcast-totals.js'
-import { createTopK } from './top-k.js'
+import { createTopKSelector } from './top-k.js'
 import { encodePageCursor, parseViewColumn, decodePageCursor, type PageResult, type PageRequest } from './paging.js'
 
 export type BroadcastSort = 'startedAt' | 'seconds' | 'viewers' | 'coins' | '-startedAt' | '-seconds' | '-viewers' | '-coins'
@@ -66,7 +66,7 @@ export const createBroadcastReader = (db: DatabaseSync) => {
     const matches = createMatcher(figures, filter, now)
     const size = figures.size()
     // Collect one extra item to find out whether there is another page.
-    const topItems = createTopK(limit + 1, compare)
+    const topItems = createTopKSelector(limit + 1, compare)
     let cutoff: number | undefined
     /** The sort value of `cutoff`, which is the last broadcast that can still be included in the page. */
     let cutoffValue = NaN

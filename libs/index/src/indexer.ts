@@ -3,7 +3,7 @@ import type { RecordedEvent } from '#store'
 import { createLogCheckpointWriter, readLogCheckpoint, type ReadModelWriter, type ProjectorOptions } from '#index/derived'
 import { parseRoomStreamName, roomStreamPrefix } from '#room'
 import { inTransaction } from '#store/sqlite-file'
-import { createRoomStateBuilder, recordedAtOf, type VersionedRoomChange, type RoomStateBuilderOptions } from './room-state-builder.js'
+import { createRoomStateBuilder, getEventRecordedAt, type VersionedRoomChange, type RoomStateBuilderOptions } from './room-state-builder.js'
 import { createRoomSnapshotStore } from './room-snapshots.js'
 import { newestRecordedAtSql } from './schema.js'
 import { createRowWriter } from './row-writer.js'
@@ -36,7 +36,7 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
   const correctClockSkew = (events: readonly RecordedEvent[]): ReadonlyMap<string, string> => {
     const corrections = new Map<string, string>()
     for (const event of events) {
-      const recordedAt = recordedAtOf(event)
+      const recordedAt = getEventRecordedAt(event)
       if (recordedAt < newestRecordedAt) {
         corrections.set(event.stream, newestRecordedAt)
       } else {

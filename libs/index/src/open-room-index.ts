@@ -15,7 +15,7 @@ export type RoomIndex = ReturnType<typeof openIndexReader>
 
 /**
  * Opens the room index. Call `start` to make it follow the log from its checkpoint. An unusable file is rebuilt (see `openReadModelFile`).
- * @throws StoreUnavailable
+ * @throws StoreUnavailableError
  * @throws Error if another process has the file open, or its directory is not writable
  */
 export const openRoomIndex = async (options: RoomIndexOptions): Promise<RoomIndex> =>

@@ -3,7 +3,7 @@ import { getRoomOwnerships, getReportedOwners, type RecordedFact, type RoomState
 import type { TableWriter } from './room-change.js'
 
 /**
- * An account that at least one event mentions as a room's owner. The account may be missing from the current ownership history, yet still
+ * An account that at least one event mentions as a room's owner. The account may be missing from the current owner trail, yet still
  * appear as the owner in a query for what was known at an earlier time (`knownAt`).
  */
 interface NamedOwner {

@@ -1,5 +1,5 @@
 import type { DatabaseSync, SQLOutputValue } from 'node:sqlite'
-import type { Operation, Ownership, AsOf } from '#room'
+import type { Operation, Ownership, PointInTimeFilter } from '#room'
 import type { IndexedRoom, OperationFilter, RoomFilter, UnreportedChangeSummary, UnreportedChange } from './query-types.js'
 import { createAnomalyReader } from './anomalies.js'
 import { createBroadcastReader } from './broadcasts.js'
@@ -8,7 +8,7 @@ import { parseViewColumn, readPage, type PageRequest } from './paging.js'
 import { createSplitPointReader } from './split-points.js'
 import { createRoomSnapshotStore } from './room-snapshots.js'
 import { newestRecordedAtSql } from './schema.js'
-import { createSearch } from './search.js'
+import { createSearchQueries } from './search.js'
 
 /** SQLite reads both tables in index order and merges them, so the cost depends only on the page size. */
 export const roomIdsSql = `
@@ -64,7 +64,7 @@ export const createIndexQueries = (db: DatabaseSync) => {
   return {
     ...createAnomalyReader(db),
     ...createBroadcastReader(db),
-    ...createSearch(db),
+    ...createSearchQueries(db),
     ...createSplitPointReader(db),
     loadSnapshot: createRoomSnapshotStore(db).read,
     /** Lists the rooms that have at least one vendor-reported event. */
@@ -107,7 +107,10 @@ export const createIndexQueries = (db: DatabaseSync) => {
      * Lists candidate rooms for an as-of query, starting at the room ID `from`. The result includes every room that the account owned,
      * and may include others.
      */
-    roomsPossiblyOwnedBy: (account: string, { at, knownAt, from, limit }: AsOf & { readonly from: string; readonly limit: number }) =>
+    roomsPossiblyOwnedBy: (
+      account: string,
+      { at, knownAt, from, limit }: PointInTimeFilter & { readonly from: string; readonly limit: number },
+    ) =>
       toRoomIds(
         selectPossiblyOwned.all({ account, from, limit, at: knownAt === undefined ? (at ?? null) : null, knownAt: knownAt ?? null }),
       ),

@@ -2,9 +2,9 @@ import { LRUCache } from 'lru-cache'
 import type { EventLog, VersionedState, RecordedEvent } from '#store'
 import {
   evolveRoom,
-  initialRoom,
+  initialRoomState,
   maxTimestamp,
-  FullHistoryRequired,
+  FullHistoryRequiredError,
   readRoomEvents,
   compactRoom,
   parseRoomStreamName,
@@ -19,7 +19,8 @@ export interface VersionedRoomChange extends RoomChange, VersionedState<RoomStat
 }
 
 /** Returns the event's `recordedAt` (RFC 3339), or an empty string if another program wrote the event without one. */
-export const recordedAtOf = ({ metadata: { recordedAt } }: RecordedEvent): string => (typeof recordedAt === 'string' ? recordedAt : '')
+export const getEventRecordedAt = ({ metadata: { recordedAt } }: RecordedEvent): string =>
+  typeof recordedAt === 'string' ? recordedAt : ''
 
 export interface RoomStateBuilderOptions {
   /** The maximum total number of events and operations in the LRU cache of rooms. Each takes a few hundred bytes. Default: 100,000. */
@@ -48,8 +49,8 @@ export const createRoomStateBuilder = (
   })
 
   const applyEvents = (stream: string, events: readonly RecordedEvent[], previous?: RoomState): VersionedRoomChange => {
-    const state = evolveRoom(previous ?? initialRoom, readRoomEvents(events, isRoomNotFound))
-    const recordedAt = events.map(recordedAtOf).reduce(maxTimestamp)
+    const state = evolveRoom(previous ?? initialRoomState, readRoomEvents(events, isRoomNotFound))
+    const recordedAt = events.map(getEventRecordedAt).reduce(maxTimestamp)
     const { revision, position } = events.at(-1)!
     return { stream, roomId: parseRoomStreamName(stream), state, previous, revision, position, recordedAt }
   }
@@ -105,7 +106,7 @@ export const createRoomStateBuilder = (
     try {
       return applyEvents(stream, events, await loadStateBefore(stream, revision))
     } catch (error) {
-      if (!(error instanceof FullHistoryRequired)) {
+      if (!(error instanceof FullHistoryRequiredError)) {
         throw error
       }
       return applyEvents(stream, events, await loadFullStateBefore(stream, revision))

@@ -14,7 +14,7 @@ export const searchAccountsSql = `
   SELECT DISTINCT account FROM named_owners WHERE instr(account, ?) OR instr(upper(account), ?) LIMIT ?`
 
 /** Creates the substring search over rooms and accounts. An exact match comes first, followed by active rooms. */
-export const createSearch = (db: DatabaseSync) => {
+export const createSearchQueries = (db: DatabaseSync) => {
   const selectView = db.prepare('SELECT view FROM room_views WHERE room_id = ?')
   const searchActiveRooms = db.prepare(searchRoomsSql('active'))
   const searchDestroyedRooms = db.prepare(searchRoomsSql('destroyed'))

@@ -2,7 +2,7 @@
  * Selects the first `k` items in sort order from a large sequence. Candidates are sorted and trimmed in small batches, so the caller can
  * rule out most items with a single comparison against the cutoff.
  */
-export const createTopK = (k: number, compare: (a: number, b: number) => number) => {
+export const createTopKSelector = (k: number, compare: (a: number, b: number) => number) => {
   const sortThreshold = Math.max(2_000, 4 * k)
   let candidates: number[] = []
   let cutoff: number | undefined

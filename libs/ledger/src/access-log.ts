@@ -4,7 +4,7 @@ import type { Page, PageRequest } from '#index'
 import type { Requester } from '#room'
 import {
   bisectStream,
-  createAppendOnce,
+  createDeduplicatingAppender,
   decodeListCursor,
   encodeListCursor,
   type EventStore,
@@ -154,12 +154,12 @@ const maxScannedPerPage = 20_000
 
 /** Records audit reads and administrator actions in a dedicated stream. */
 export const createAccessLog = (store: EventStore, { sdkAppId, now }: EnvelopeContext) => {
-  const append = createAppendOnce(store, { repeats: false })
+  const append = createDeduplicatingAppender(store, { repeats: false })
   return {
     /**
      * Resolves when the entry is durable.
      * @param status is the HTTP status of the response, if it is already known
-     * @throws StoreUnavailable
+     * @throws StoreUnavailableError
      */
     record: async (access: AccessRecord, status?: number): Promise<void> => {
       const metadata = { ...createActionMetadata(access.requestedBy.id, now), sdkAppId }

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { v5 as uuidV5 } from 'uuid'
 import { decryptCursor, encryptCursor, type EventToAppend, type JsonObject, type RecordedEvent } from '#store'
-import { currentSchemaVersion, toRoomStreamName, type DecidedEvent } from '#room'
+import { currentSchemaVersion, toRoomStreamName, type UncommittedRoomEvent } from '#room'
 
 /** The UUID namespace of derived event IDs. Never change it: every release must derive the same IDs. */
 const eventIdNamespace = '0f2c6f0e-6a51-5c0b-9a44-3f0a7f1d5b7e'
@@ -19,8 +19,8 @@ export interface EnvelopeContext {
  * Adds the standard metadata to a new domain event.
  * @param life is the number of the room's life (creation to destruction) that the event belongs to, based on the events known so far
  */
-export const toEventToAppend = (
-  { id, event, metadata }: DecidedEvent,
+export const addEventMetadata = (
+  { id, event, metadata }: UncommittedRoomEvent,
   { sdkAppId, now }: EnvelopeContext,
   life?: number,
 ): EventToAppend => {

@@ -33,7 +33,7 @@ export { massDeletionDecisions, type MassDeletionDecision, type MassDeletionHold
 export type { DriftCheckResult } from './drift/drift-scan.js'
 export { createOperationRunner, type OperationRunner } from './operations/run-operation.js'
 export { createRequestLookup } from './reading/request-lookup.js'
-export { createPositionWaiter, maxCatchUpWaitMs, type PositionWaiter } from './reading/position-waiter.js'
+export { createReadConsistencyBarrier, maxCatchUpWaitMs, type ReadConsistencyBarrier } from './reading/position-waiter.js'
 export { buildOwnerPage, readOwnerPage, type OwnersPage } from './reading/owner-page.js'
 export { createPageCache, type PageCache } from './reading/page-cache.js'
 export { readOwnershipsAsOf, type OwnershipAsOf } from './reading/ownerships-as-of.js'

@@ -1,4 +1,4 @@
-import { createNonRoomEvent, ledgerStream, type EventLog, type EventStore } from '#store'
+import { createNonRoomEvent, ledgerStreamName, type EventLog, type EventStore } from '#store'
 import { merkleTreeStreams } from './streams.js'
 
 interface LedgerIdentity {
@@ -9,10 +9,10 @@ interface LedgerIdentity {
 
 /**
  * Returns the application that the ledger belongs to, or undefined if the ledger is empty. Reads at most two events.
- * @throws StoreUnavailable
+ * @throws StoreUnavailableError
  */
 export const readLedgerIdentity = async (store: EventLog): Promise<LedgerIdentity | undefined> => {
-  for await (const { data } of store.readStream(ledgerStream, { limit: 1 })) {
+  for await (const { data } of store.readStream(ledgerStreamName, { limit: 1 })) {
     return { sdkAppId: Number(data['sdkAppId']), isSandbox: data['isSandbox'] === true }
   }
   for await (const { metadata } of store.readAll({ prefixes: merkleTreeStreams, limit: 1 })) {
@@ -25,7 +25,7 @@ export const readLedgerIdentity = async (store: EventLog): Promise<LedgerIdentit
  * Records the application that the ledger belongs to, unless that is already recorded. Several instances can call this concurrently.
  * @param now returns the current time in RFC 3339 format
  * @returns the recorded identity, which the caller must compare with the expected one
- * @throws StoreUnavailable
+ * @throws StoreUnavailableError
  */
 export const initializeLedger = async (store: EventStore, identity: LedgerIdentity, now: () => string): Promise<LedgerIdentity> => {
   const existing = await readLedgerIdentity(store)
@@ -34,7 +34,7 @@ export const initializeLedger = async (store: EventStore, identity: LedgerIdenti
   }
   const { sdkAppId, isSandbox = false } = identity
   // Use a random event ID, so that two ledgers for the same vendor application can be told apart.
-  const { ok } = await store.append(ledgerStream, [createNonRoomEvent('LedgerBegun', { sdkAppId, isSandbox }, now())], 'noStream')
+  const { ok } = await store.append(ledgerStreamName, [createNonRoomEvent('LedgerBegun', { sdkAppId, isSandbox }, now())], 'noStream')
   // If another instance initialized the ledger first, return the identity that it stored.
   return ok ? identity : ((await readLedgerIdentity(store)) ?? identity)
 }

@@ -1,10 +1,10 @@
 import type { VendorFailure } from '#live-engine'
-import type { AsOf } from '#room'
+import type { PointInTimeFilter } from '#room'
 
 interface Refusals {
   /** `isDeleted` is true if the room's stream was deleted from the store. */
   'unknown-room': { readonly roomId: string; readonly isDeleted?: boolean }
-  'room-not-known-at': { readonly roomId: string; readonly standpoint: AsOf }
+  'room-not-known-at': { readonly roomId: string; readonly standpoint: PointInTimeFilter }
   'unknown-operation': { readonly operationId: string }
   /** The event has no anomalies of the requested kinds. */
   'no-anomaly': { readonly eventId: string }

@@ -5,19 +5,19 @@ import { isRoomNotFound } from '#live-engine'
 import {
   evolveRoom,
   foldRoom,
-  initialRoom,
+  initialRoomState,
   assignLifeNumbers,
-  FullHistoryRequired,
+  FullHistoryRequiredError,
   readRoomEvents,
   compactRoom,
   parseRoomStreamName,
   toRoomStreamName,
-  type DecidedEvent,
+  type UncommittedRoomEvent,
   type Operation,
   type RoomState,
 } from '#room'
 import { UnchangedRoomCache } from './drift/unchanged-checks.js'
-import { encodeRoomPosition, toEventToAppend, type EnvelopeContext } from './envelope.js'
+import { encodeRoomPosition, addEventMetadata, type EnvelopeContext } from './envelope.js'
 import type { Refusal } from './refusal.js'
 
 /**
@@ -37,7 +37,9 @@ export interface RoomLedgerOptions extends Pick<AggregateStoreOptions<RoomState>
 }
 
 /** The events to append to a room's stream, either alone or with a result for the caller of `record`. */
-export type RoomDecision<Result> = readonly DecidedEvent[] | { readonly events: readonly DecidedEvent[]; readonly result: Result }
+export type RoomDecision<Result> =
+  | readonly UncommittedRoomEvent[]
+  | { readonly events: readonly UncommittedRoomEvent[]; readonly result: Result }
 
 export interface RoomAppendResult<Result> {
   /** The result from the last call to `decide`, which may run again after a conflict. */
@@ -120,7 +122,7 @@ export const createRoomLedger = (
      *
      * @param decide must be pure, because it may be called several times, for example after a conflict with another writer. To pass a
      *   value to the caller, return `{ events, result }`.
-     * @throws StoreUnavailable if the store failed. The events may have been written, so retry with the same event IDs.
+     * @throws StoreUnavailableError if the store failed. The events may have been written, so retry with the same event IDs.
      */
     record: async <Result = undefined>(
       roomId: string,
@@ -135,7 +137,7 @@ export const createRoomLedger = (
           const events = 'events' in decision ? decision.events : decision
           const lives = assignLifeNumbers(current, events)
           return {
-            events: events.map((event, index) => toEventToAppend(event, stamp, lives[index])),
+            events: events.map((event, index) => addEventMetadata(event, stamp, lives[index])),
             // If `decide` returned only an array of events, there is no result and the `Result` type defaults to undefined.
             result: ('events' in decision ? decision.result : undefined) as Result,
           }
@@ -169,14 +171,14 @@ const createRoomAggregates = (
 ): AggregateStore<RoomState> =>
   new AggregateStore<RoomState>({
     store,
-    initialState: () => initialRoom,
+    initialState: () => initialRoomState,
     evolve: (state, events) => evolveRoom(state, readRoomEvents(events, isRoomNotFound)),
     weigh: ({ facts, operations, calls }) => 1 + facts.length + operations.length + calls.length,
     maxWeight: maxCachedItems,
     compaction: {
       compact: compactRoom,
       isCompacted,
-      needsFullState: (error) => error instanceof FullHistoryRequired,
+      needsFullState: (error) => error instanceof FullHistoryRequiredError,
       loadSnapshot: (stream) => loadSnapshot?.(parseRoomStreamName(stream)),
       compare: (stream, compacted, full) => {
         // If the stream was truncated after the snapshot was taken, the snapshot reflects events that no longer exist, so a mismatch is

@@ -2,7 +2,7 @@ import { hash, randomUUID } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { KeyedMutex } from '#async'
 import { createMemoryStore } from '../../store/test/memory-store.js'
-import { createNonRoomEvent, StoreUnavailable, type EventStore } from '#store'
+import { createNonRoomEvent, StoreUnavailableError, type EventStore } from '#store'
 import type { CallPermitResult, LiveEngine } from '#live-engine'
 import { decideRequest, type Operation } from '#room'
 import { getIdempotencyStreamName, deriveOperationId } from '../src/operations/idempotency.js'
@@ -27,7 +27,7 @@ const setUp = () => {
   let failurePoint: 'before the outcome' | 'after the outcome' | 'never' = 'never'
   const fail = () => {
     if (isUnavailable) {
-      throw new StoreUnavailable('away')
+      throw new StoreUnavailableError('away')
     }
   }
   const store: EventStore = {
@@ -91,7 +91,7 @@ describe('running a command while the store is unavailable', () => {
     loseStore('before the outcome')
     const { operationId } = (await run(destroy)) as Operation
 
-    expect(unrecorded).toEqual([{ operationId, error: expect.any(StoreUnavailable) }])
+    expect(unrecorded).toEqual([{ operationId, error: expect.any(StoreUnavailableError) }])
   })
 
   it('returns the last known state if the store fails while waiting for completion', async () => {
@@ -108,10 +108,10 @@ describe('running a command while the store is unavailable', () => {
     expect(await run({ ...destroy, waitMs: 1500 })).toMatchObject({ status: 'accepted' })
   })
 
-  it('throws StoreUnavailable without calling the vendor if the request cannot be recorded', async () => {
+  it('throws StoreUnavailableError without calling the vendor if the request cannot be recorded', async () => {
     const { run, calls, setUnavailable } = setUp()
     setUnavailable(true)
-    await expect(run(destroy)).rejects.toThrow(StoreUnavailable)
+    await expect(run(destroy)).rejects.toThrow(StoreUnavailableError)
     expect(calls).toEqual([])
   })
 })

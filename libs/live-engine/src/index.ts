@@ -8,7 +8,7 @@
 export * from './callback-config.js'
 export {
   createCallbackReader,
-  importSource,
+  importedCallbackSource,
   type CallbackRoomEvent,
   type CallbackReader,
   type ParsedCallback,
@@ -20,6 +20,12 @@ export type { ConfigurationFault } from './client/configuration-faults.js'
 export { createLiveEngine, type LiveEngine, type VendorCallResult, type WriteCommand } from './client/live-engine.js'
 export type { CallPermitResult, CallPermit } from './client/rate-limiter.js'
 export type { NewRoomInfo, UpdatableRoomInfo, VendorRoom } from './room-info.js'
-export { isRoomNotFound, isRoomAlreadyOwned, problemForVendorCode, remedyForVendorCode, type VendorProblemType } from './vendor-codes.js'
+export {
+  isRoomNotFound,
+  isRoomAlreadyOwned,
+  getProblemTypeForVendorCode,
+  getRemedyForVendorCode,
+  type VendorProblemType,
+} from './vendor-codes.js'
 export { toRfc3339, toUnixMs } from './translate/time.js'
 export * from './wire/index.js'

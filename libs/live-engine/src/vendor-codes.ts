@@ -89,13 +89,13 @@ const problemTypeByClass: Readonly<Record<VendorErrorClass, VendorProblemType>> 
 }
 
 /** Maps a vendor error code to the problem type of our response. `retryAfter` is in seconds. */
-export const problemForVendorCode = (code: number): { readonly type: VendorProblemType; readonly retryAfter?: number } => {
+export const getProblemTypeForVendorCode = (code: number): { readonly type: VendorProblemType; readonly retryAfter?: number } => {
   const type = codeDetails[code]?.type ?? problemTypeByClass[classifyErrorCode(code)]
   return type === 'vendor-throttled' ? { type, retryAfter: code === vendorErrorCodes.userSigRefusedTooOften ? 60 : 1 } : { type }
 }
 
 /** Returns instructions for fixing a vendor error, or undefined if no change to our configuration would help. */
-export const remedyForVendorCode = (code: number): string | undefined => codeDetails[code]?.remedy
+export const getRemedyForVendorCode = (code: number): string | undefined => codeDetails[code]?.remedy
 
 /** Returns true if the vendor reports that the room does not exist. */
 export const isRoomNotFound = ({ errorCode }: VendorAnswer): boolean => errorCode === vendorErrorCodes.roomAbsent

@@ -1,5 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { byteLength, classifyErrorCode, fitsByteLimit, vendorLimits, problemForVendorCode, remedyForVendorCode } from '#live-engine'
+import {
+  byteLength,
+  classifyErrorCode,
+  fitsByteLimit,
+  vendorLimits,
+  getProblemTypeForVendorCode,
+  getRemedyForVendorCode,
+} from '#live-engine'
 import { problemTypes, type ProblemType } from '#platform'
 
 describe('vendor error codes', () => {
@@ -42,27 +49,27 @@ describe('vendor error codes', () => {
     [[12345, 10010, -1, 100999], 'vendor-refused-unknown', 502],
   ])('maps %j to the problem type %s', (codes, type, status) => {
     for (const code of codes) {
-      expect(problemForVendorCode(code).type).toBe(type)
+      expect(getProblemTypeForVendorCode(code).type).toBe(type)
     }
     expect(problemTypes[type as ProblemType].status).toBe(status)
   })
 
   it('has a remedy for every configuration error', () => {
     const all = [...Array(11_000).keys()].map((n) => 60_000 + n).concat([...Array(1000).keys()].map((n) => 100_000 + n))
-    const faults = all.filter((code) => problemForVendorCode(code).type === 'vendor-configuration')
+    const faults = all.filter((code) => getProblemTypeForVendorCode(code).type === 'vendor-configuration')
     expect(faults.length).toBeGreaterThan(20)
     for (const code of faults) {
-      expect([code, remedyForVendorCode(code)]).toEqual([code, expect.any(String)])
+      expect([code, getRemedyForVendorCode(code)]).toEqual([code, expect.any(String)])
     }
-    expect(remedyForVendorCode(100004)).toBeUndefined()
-    expect(remedyForVendorCode(60026)).toContain('LIVE_BASE_URL')
-    expect(remedyForVendorCode(60010)).toContain('LIVE_ADMIN_ACCOUNT')
-    expect(remedyForVendorCode(70009)).toContain('LIVE_SECRET_KEY')
+    expect(getRemedyForVendorCode(100004)).toBeUndefined()
+    expect(getRemedyForVendorCode(60026)).toContain('LIVE_BASE_URL')
+    expect(getRemedyForVendorCode(60010)).toContain('LIVE_ADMIN_ACCOUNT')
+    expect(getRemedyForVendorCode(70009)).toContain('LIVE_SECRET_KEY')
   })
 
   it('gives a retry delay for throttling errors', () => {
-    expect(problemForVendorCode(60007).retryAfter).toBe(1)
-    expect(problemForVendorCode(70050).retryAfter).toBe(60)
+    expect(getProblemTypeForVendorCode(60007).retryAfter).toBe(1)
+    expect(getProblemTypeForVendorCode(70050).retryAfter).toBe(60)
   })
 })
 

@@ -9,11 +9,11 @@ export { hasScope, scopes, type RouteAccess, type Requester, type Scope } from '
 export { createAuthenticator, guardRoutes, type Authenticator, type GuardRoutesOptions } from './auth/guard-routes.js'
 export { RouteFlags } from './auth/route-options.js'
 export type { OidcVerifier } from './auth/oidc.js'
-export type { CodeFlow, CodeFlowSecrets } from './auth/code-flow.js'
+export type { AuthorizationCodeFlow, AuthorizationCodeFlowSecrets } from './auth/code-flow.js'
 export { createSealedCookie, type SealedCookie } from './auth/sealed-cookie.js'
 /** OIDC is loaded on demand, because few deployments use it and its dependencies are slow to load. */
 export const loadOidc = () => import('./auth/oidc.js')
-export const loadCodeFlow = () => import('./auth/code-flow.js')
+export const loadAuthorizationCodeFlow = () => import('./auth/code-flow.js')
 export { isIpInRanges } from './http/ip-addresses.js'
 export { registerRequestChecks } from './http/request-checks.js'
 export { createConnectionManager, type ConnectionManager } from './http/connections.js'

@@ -7,8 +7,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { Problem, problemTypes, Public, toProblem } from '../src/index.js'
 import { startApp, type RunningApp } from './support/app.js'
 
-class StoreUnavailable extends Error {
-  override readonly name = 'StoreUnavailable'
+class StoreUnavailableError extends Error {
+  override readonly name = 'StoreUnavailableError'
 }
 
 @Controller('fail')
@@ -35,7 +35,7 @@ class FailController {
     throw undefined as unknown as Error
   }
   @Get('store') store() {
-    throw new StoreUnavailable('disk full at /var/lib')
+    throw new StoreUnavailableError('disk full at /var/lib')
   }
   @Get('late') late(@Res() reply: FastifyReply) {
     reply.raw.writeHead(200, { 'Content-Length': '100' })

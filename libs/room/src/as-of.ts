@@ -4,7 +4,7 @@
  */
 import type { RecordedFact, RoomInfo } from './events.js'
 import { isSameValue } from './evidence.js'
-import { FullHistoryRequired, type Life, type RoomState, type TimeBounds } from './room-state.js'
+import { FullHistoryRequiredError, type Life, type RoomState, type TimeBounds } from './room-state.js'
 import { findLastRecordedFact, buildRoomLifeState, foldOperations } from './room.js'
 import {
   getChangeLowerBound,
@@ -18,7 +18,7 @@ import {
 } from './timeline.js'
 
 /** The two time filters of a historical query. Both are inclusive, use RFC 3339 UTC with milliseconds, and default to now. */
-export interface AsOf {
+export interface PointInTimeFilter {
   /** Includes only events that occurred by this time, according to the vendor's timestamp if there is one. */
   readonly at?: string | undefined
   /**
@@ -29,10 +29,11 @@ export interface AsOf {
 }
 
 /** True if an event with this recording time passes the `knownAt` filter. */
-export const matchesKnownAtFilter = (recordedAt: string, { knownAt }: AsOf): boolean => knownAt === undefined || recordedAt <= knownAt
+export const matchesKnownAtFilter = (recordedAt: string, { knownAt }: PointInTimeFilter): boolean =>
+  knownAt === undefined || recordedAt <= knownAt
 
 /** True if an event with this event time passes the `at` filter. */
-export const matchesOccurredAtFilter = (time: string, { at }: AsOf): boolean => at === undefined || time <= at
+export const matchesOccurredAtFilter = (time: string, { at }: PointInTimeFilter): boolean => at === undefined || time <= at
 
 /**
  * A field whose value at the requested time is unknown. The candidate values are in chronological order.
@@ -53,15 +54,15 @@ export interface RoomStateAsOf {
 /**
  * Reconstructs a room from the events that were recorded by `knownAt`. These events are ordered first and then filtered by `at`. Both
  * filters also apply to requests and their outcomes. The running time is proportional to the number of events.
- * @throws FullHistoryRequired if a filter is set and the state is compacted
+ * @throws FullHistoryRequiredError if a filter is set and the state is compacted
  */
-export const getRoomStateAsOf = (state: RoomState, asOf: AsOf): RoomStateAsOf => {
+export const getRoomStateAsOf = (state: RoomState, asOf: PointInTimeFilter): RoomStateAsOf => {
   const { at, knownAt } = asOf
   if (at === undefined && knownAt === undefined) {
     return { state, uncertain: [] }
   }
   if (state.snapshot) {
-    throw new FullHistoryRequired()
+    throw new FullHistoryRequiredError()
   }
   const recorded = state.facts.filter(({ metadata }) => matchesKnownAtFilter(metadata.recordedAt, asOf))
   const known = buildRoomTimeline(recorded, summarizeFact)

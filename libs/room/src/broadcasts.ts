@@ -122,7 +122,7 @@ const getSnapshotRecordedAt = ({ until, last, toldAt }: RoomSnapshot, facts: rea
     : toldAt
 
 /** Returns the time at which the last event that affects a broadcast was recorded, or `previous` if that is later. */
-export const getBroadcastsRecordedAt = (placed: readonly RoomTimelineEntry<RecordedFact>[], previous = ''): string => {
+export const getLastBroadcastChangeTime = (placed: readonly RoomTimelineEntry<RecordedFact>[], previous = ''): string => {
   // A reconciliation check of a room that never existed does not belong to any broadcast.
   const relevantFacts = findRelevantFacts(placed.filter(({ life }) => life > 0))
   return [...relevantFacts].reduce((latest, { metadata }) => maxTimestamp(latest, metadata.recordedAt), previous)

@@ -2,10 +2,10 @@
 import { collectRoomActors } from './anomalies/operators-new-to-room.js'
 import { toAnomalySearchInput } from './anomalies/search-input.js'
 import { getOwnerSpans, groupByRoomLife } from './as-of.js'
-import { getBroadcastsRecordedAt, getFormerOwners } from './broadcasts.js'
+import { getLastBroadcastChangeTime, getFormerOwners } from './broadcasts.js'
 import { clockToleranceMs } from './decide.js'
 import type { RecordedFact } from './events.js'
-import { computeFactFlags } from './flags.js'
+import { computeFlagsFromVendorEvents } from './flags.js'
 import { needsReconciliation } from './observation.js'
 import { isAnomalousOperation, isOperationOpen, type Operation } from './operations.js'
 import type { RoomState } from './room-state.js'
@@ -31,7 +31,7 @@ const defaultLimits: CompactionLimits = { min: 16, max: 64 }
 
 /**
  * Replaces old events with a snapshot, except for any that newer events depend on. The room's current state is unchanged, and later events
- * fold to the same result. A function that needs a removed event throws `FullHistoryRequired`.
+ * fold to the same result. A function that needs a removed event throws `FullHistoryRequiredError`.
  *
  * The snapshot always ends on a whole second, because a creation time with one-second precision may lie anywhere within that second.
  * Compaction is skipped while the room needs reconciliation. It is also skipped shortly after reconciliation has found a change, because
@@ -57,7 +57,7 @@ export const compactRoom = (state: RoomState, { min, max } = defaultLimits): Roo
     return state
   }
   const retained = findFactsToRetain(oldFacts)
-  const { foundOwners, ...flags } = computeFactFlags(oldState)
+  const { foundOwners, ...flags } = computeFlagsFromVendorEvents(oldState)
   const from = retained[0] ? getLifecycleBefore(retained[0]) : initialLifecycle
   if (endsInTie(oldFacts) || !isPlacementStable(retained, from) || (foundOwners.length > 0 && operations.some(isOperationOpen))) {
     return state
@@ -86,7 +86,7 @@ export const compactRoom = (state: RoomState, { min, max } = defaultLimits): Roo
       isBackfilled: isBackfilled(oldState),
       flags: { ...flags, anomaly: flags.anomaly || hasAnomaly },
       owners: lifeSpan ? getFormerOwners(lifeSpan, sameLifeSnapshot) : [],
-      toldAt: getBroadcastsRecordedAt(oldFacts, snapshot?.toldAt),
+      toldAt: getLastBroadcastChangeTime(oldFacts, snapshot?.toldAt),
       actors: collectRoomActors(toAnomalySearchInput(oldState)),
     },
     facts: [...oldState.facts.filter((fact) => retainedFacts.has(fact)), ...facts.slice(end)],

@@ -12,7 +12,7 @@ import {
 } from './events.js'
 import { getParametersThatMustMatch, getMatchingFields, getSharedFields } from './evidence.js'
 import { evolveOperations, isOperationOpen, requestTypes, type Operation } from './operations.js'
-import { FullHistoryRequired, type RoomState } from './room-state.js'
+import { FullHistoryRequiredError, type RoomState } from './room-state.js'
 import { getFactContentKey, tryAppendToTimeline } from './room.js'
 import { compareFacts, getFactSortKey, buildRoomTimeline, summarizeFact, type FactSortKey, type RoomTimelineEntry } from './timeline.js'
 
@@ -20,7 +20,7 @@ import { compareFacts, getFactSortKey, buildRoomTimeline, summarizeFact, type Fa
 type AppendTimeField = 'schema' | 'occurredAt' | 'recordedAt' | 'salt' | 'sdkAppId' | 'life'
 
 /** A new event that is ready to be appended to the room's stream. */
-export interface DecidedEvent {
+export interface UncommittedRoomEvent {
   /** The ID is deterministic, so repeating the decision after a crash produces the same ID. */
   readonly id: string
   readonly event: Fact | Request | Outcome
@@ -54,12 +54,12 @@ export const clockToleranceMs = 5000
 /**
  * Decides whether to store a vendor-reported event, and links it to the operation that it confirms.
  * @returns the event to append, or an empty list for a duplicate
- * @throws FullHistoryRequired if the state is compacted and the event may be a duplicate of a removed event
+ * @throws FullHistoryRequiredError if the state is compacted and the event may be a duplicate of a removed event
  */
 export const decideFact = (
   state: Pick<RoomState, 'facts' | 'operations' | 'snapshot'>,
   incoming: IncomingFact,
-): readonly DecidedEvent[] => {
+): readonly UncommittedRoomEvent[] => {
   if (isDuplicate(state, incoming)) {
     return []
   }
@@ -93,7 +93,7 @@ export const decideFact = (
  * is not recomputed after each one.
  * @returns the events to append for each input. The list is empty if the input is already stored or appears earlier in the batch.
  */
-export const decideFacts = (state: RoomState, batch: readonly IncomingFact[]): readonly (readonly DecidedEvent[])[] => {
+export const decideFacts = (state: RoomState, batch: readonly IncomingFact[]): readonly (readonly UncommittedRoomEvent[])[] => {
   if (batch.length === 1) {
     return [decideFact(state, batch[0]!)]
   }
@@ -113,7 +113,7 @@ export const decideFacts = (state: RoomState, batch: readonly IncomingFact[]): r
  * Returns the broadcast number (`life`) for each event that is about to be appended. Command requests and their outcomes get undefined. A
  * late event may later cause broadcasts to be renumbered, but the number stored with an event never changes.
  */
-export const assignLifeNumbers = (state: RoomState, events: readonly DecidedEvent[]): readonly (number | undefined)[] => {
+export const assignLifeNumbers = (state: RoomState, events: readonly UncommittedRoomEvent[]): readonly (number | undefined)[] => {
   const facts = events.filter(({ event }) => isFact(event)).map(toProvisionalFact)
   const lifeByFactId = new Map(placeNewFacts(state, facts).map(({ fact, life }) => [fact.id, life]))
   return events.map(({ id }) => lifeByFactId.get(id))
@@ -128,7 +128,7 @@ const placeNewFacts = (state: RoomState, facts: readonly RecordedFact[]): readon
 }
 
 /** Converts a pending event to the stored form. The revision and recording time are placeholders, and no decision depends on them. */
-const toProvisionalFact = ({ id, event, metadata }: DecidedEvent): RecordedFact => {
+const toProvisionalFact = ({ id, event, metadata }: UncommittedRoomEvent): RecordedFact => {
   const { callback: _, ...otherMetadata } = metadata
   return { ...event, id, revision: -1, metadata: { ...otherMetadata, recordedAt: metadata.occurredAt } } as unknown as RecordedFact
 }
@@ -143,7 +143,7 @@ const isDuplicate = (
     if (facts.some(hasSameId)) {
       return true
     }
-    throw new FullHistoryRequired()
+    throw new FullHistoryRequiredError()
   }
   // A duplicate normally has the same `occurredAt` and is found by binary search. If `occurredAt` is only the time the callback was
   // received, it differs on each retry, so scan all events instead.
@@ -227,7 +227,7 @@ export interface OperationCommand extends RequestData {
 }
 
 export type RequestDecision =
-  | { readonly ok: true; readonly events: readonly DecidedEvent[] }
+  | { readonly ok: true; readonly events: readonly UncommittedRoomEvent[] }
   | {
       readonly ok: false
       readonly refusal: 'precondition-failed'
@@ -257,12 +257,12 @@ export const decideRequest = (state: RoomState, command: OperationCommand): Requ
 
 /**
  * Decides whether to record the outcome of a vendor call. Repeated outcomes and outcomes of a rejected operation are ignored.
- * @throws FullHistoryRequired if the state is compacted and does not contain the operation
+ * @throws FullHistoryRequiredError if the state is compacted and does not contain the operation
  */
-export const decideOutcome = (state: RoomState, id: string, outcome: Outcome): readonly DecidedEvent[] => {
+export const decideOutcome = (state: RoomState, id: string, outcome: Outcome): readonly UncommittedRoomEvent[] => {
   const operation = state.operations.find(({ operationId }) => operationId === outcome.data.operationId)
   if (!operation && state.snapshot) {
-    throw new FullHistoryRequired()
+    throw new FullHistoryRequiredError()
   }
   if (!operation || operation.status === 'rejected') {
     return []

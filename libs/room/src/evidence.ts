@@ -105,7 +105,7 @@ export const addEvidenceFromFact = <Operation extends PendingOperation>(operatio
  * existed, and a successful create command proves that it did not.
  * @param at when the acceptance was recorded (RFC 3339)
  */
-export const addEvidenceFromAcceptance = <Operation extends PendingOperation>(
+export const addEvidenceFromAcceptedCommand = <Operation extends PendingOperation>(
   operation: Operation,
   laterKind: OperationKind,
   at: string,

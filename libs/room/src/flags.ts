@@ -12,7 +12,7 @@ export type RoomFlag = 'gap' | 'late' | 'uncertain' | 'anomaly'
  * Computes the warning flags that depend only on vendor-reported events. `foundOwners` lists the owner changes that reconciliation found;
  * each is an anomaly unless it was requested through this service. The running time is proportional to the number of events in the state.
  */
-export const computeFactFlags = ({ facts, snapshot }: Pick<RoomState, 'facts' | 'snapshot'>) => {
+export const computeFlagsFromVendorEvents = ({ facts, snapshot }: Pick<RoomState, 'facts' | 'snapshot'>) => {
   const placed = buildRoomTimeline(facts, summarizeFact, snapshot?.from)
   const isAfterSnapshot = (at: string): boolean => !snapshot || at > snapshot.until
   const recentFacts = placed.filter(({ at }) => isAfterSnapshot(at))
@@ -47,7 +47,7 @@ export const computeFactFlags = ({ facts, snapshot }: Pick<RoomState, 'facts' | 
 
 /** Returns the flags to show for a room in a room list. */
 export const computeRoomFlags = (state: RoomState): readonly RoomFlag[] => {
-  const { gap, late, anomaly, foundOwners } = computeFactFlags(state)
+  const { gap, late, anomaly, foundOwners } = computeFlagsFromVendorEvents(state)
   const { operations } = state
   const flags: Readonly<Record<RoomFlag, boolean>> = {
     gap,

@@ -1,5 +1,5 @@
 /** Builds a room's change history from the entries of the `room-history` projection. */
-import { matchesKnownAtFilter, type AsOf } from './as-of.js'
+import { matchesKnownAtFilter, type PointInTimeFilter } from './as-of.js'
 import {
   buildRoomTimeline,
   withPlausibleTime,
@@ -13,7 +13,7 @@ export type HistoryValue = string | number | boolean | null | readonly (string |
 export type FieldValue = readonly [field: string, value: HistoryValue]
 
 /** An entry of the `room-history` projection. It contains only the values from one event and does not depend on other events. */
-export interface HistoryFact extends RoomProjectionEntry {
+export interface HistoryProjectionEntry extends RoomProjectionEntry {
   /**
    * The reported values. A field is `owner`, an attribute such as `roomName`, `metadata.{key}` (`null` if the key was deleted), or
    * `admin.{account}` (whether the account is an administrator).
@@ -40,7 +40,7 @@ export interface FieldChange {
 }
 
 /** An entry in a room's history. Its fields, such as the previous values, are computed using all of the room's known events. */
-export interface HistoryEntry extends Omit<HistoryFact, 'from' | 'to' | 'exists' | 'values'> {
+export interface HistoryEntry extends Omit<HistoryProjectionEntry, 'from' | 'to' | 'exists' | 'values'> {
   /**
    * The number of the room's life (creation to destruction) that the event belongs to. It is 0 for a reconciliation check of a room that
    * never existed.
@@ -59,7 +59,11 @@ export interface HistoryEntry extends Omit<HistoryFact, 'from' | 'to' | 'exists'
  * @param asOf `knownAt` limits the events that are considered, and `at` then limits the entries that are returned
  * @param initial the lifecycle state before the first event, if the input starts in the middle of the stream
  */
-export const readHistory = (facts: Iterable<HistoryFact>, asOf: AsOf = {}, initial?: LifecycleState): readonly HistoryEntry[] => {
+export const readHistory = (
+  facts: Iterable<HistoryProjectionEntry>,
+  asOf: PointInTimeFilter = {},
+  initial?: LifecycleState,
+): readonly HistoryEntry[] => {
   const known = [...facts].filter(({ recordedAt }) => matchesKnownAtFilter(recordedAt, asOf)).map(withPlausibleTime)
   const placed = buildRoomTimeline(known, summarizeHistoryFact, initial)
   const lateness = computeLateness(placed)
@@ -84,7 +88,7 @@ export const readHistory = (facts: Iterable<HistoryFact>, asOf: AsOf = {}, initi
     .toSorted((a, b) => a.revision - b.revision)
 }
 
-const summarizeHistoryFact = (fact: HistoryFact): FactSummary => {
+const summarizeHistoryFact = (fact: HistoryProjectionEntry): FactSummary => {
   const owner = fact.values.find(([field]) => field === 'owner')?.[1]
   return typeof owner === 'string' ? { ...fact, to: owner } : fact
 }
@@ -97,7 +101,7 @@ interface Lateness {
 }
 
 /** Determines which events arrived out of order by scanning from the newest event to the oldest. */
-const computeLateness = (placed: readonly RoomTimelineEntry<HistoryFact>[]): readonly Lateness[] => {
+const computeLateness = (placed: readonly RoomTimelineEntry<HistoryProjectionEntry>[]): readonly Lateness[] => {
   const lowestRevisionByKey = new Map<string, number>()
   const trackAndCheckLate = (key: string, revision: number): boolean => {
     const lowest = lowestRevisionByKey.get(key) ?? Infinity

@@ -47,7 +47,7 @@ export const getKnownOwnerPeriods = (broadcast: StoredBroadcast): readonly Known
  * Returns the account that owned a broadcast the longest. The broadcast's statistics are credited to this account, because the vendor
  * does not break them down by owner.
  */
-export const findLongestOwner = (periods: readonly KnownOwnerPeriod[]): string | null => {
+export const findLongestServingOwner = (periods: readonly KnownOwnerPeriod[]): string | null => {
   const totals = new Map<string | null, number>()
   for (const { account, from, to } of periods) {
     totals.set(account, (totals.get(account) ?? 0) + (to ?? Infinity) - from)

@@ -1,5 +1,5 @@
 /** Decides what to record after a reconciliation check, and when a room needs another check. */
-import { clockToleranceMs, decideFact, ledgerActor, type DecidedEvent } from './decide.js'
+import { clockToleranceMs, decideFact, ledgerActor, type UncommittedRoomEvent } from './decide.js'
 import type { Fact, Outcome, RecordedFact, RoomEvent, RoomInfo } from './events.js'
 import {
   getContradictedFields,
@@ -10,7 +10,7 @@ import {
   type ObservedRoom,
 } from './evidence.js'
 import type { Operation } from './operations.js'
-import { FullHistoryRequired, type Life, type RoomState } from './room-state.js'
+import { FullHistoryRequiredError, type Life, type RoomState } from './room-state.js'
 import { findLastRecordedFact } from './room.js'
 import { getReportedInfo, getReportedOwners, maxTimestamp, maxVendorClockLeadMs, buildRoomTimeline, summarizeFact } from './timeline.js'
 
@@ -44,18 +44,18 @@ export interface Observation extends ObservedRoom {
  * - The check contradicts an event that was recorded while the request was in flight, and would be ordered after that event. The vendor's
  *   response may be stale, so the caller should check again.
  *
- * @throws FullHistoryRequired if the state is compacted and the decision needs older events
+ * @throws FullHistoryRequiredError if the state is compacted and the decision needs older events
  */
-export const decideObservation = (state: RoomState, observation: Observation): readonly DecidedEvent[] => {
+export const decideObservation = (state: RoomState, observation: Observation): readonly UncommittedRoomEvent[] => {
   const decided = decideCheckFacts(state, observation)
   // The lower time bound of a change depends on every earlier report of the value, including those that compaction removed.
   if (state.snapshot && (decided.length > 0 || !state.facts.some(({ metadata }) => metadata.recordedAt < observation.observedAt))) {
-    throw new FullHistoryRequired()
+    throw new FullHistoryRequiredError()
   }
   return decided
 }
 
-const decideCheckFacts = (state: RoomState, observation: Observation): readonly DecidedEvent[] => {
+const decideCheckFacts = (state: RoomState, observation: Observation): readonly UncommittedRoomEvent[] => {
   const { observedAt, operationId } = observation
   const operation = state.operations.find((candidate) => candidate.operationId === operationId)
   const occurredAt = getCheckEventTime(state, observedAt)

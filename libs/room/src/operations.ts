@@ -16,7 +16,7 @@ import {
   type VendorAnswer,
 } from './events.js'
 import {
-  addEvidenceFromAcceptance,
+  addEvidenceFromAcceptedCommand,
   addEvidenceFromFact,
   getContradictedFields,
   getFieldsConfirmedBy,
@@ -157,7 +157,7 @@ const collectEvidence = (operation: Operation, event: RoomEvent, operations: rea
   if (acceptedIndex <= operations.indexOf(operation)) {
     return operation
   }
-  return addEvidenceFromAcceptance(operation, operations[acceptedIndex]!.kind, event.metadata.recordedAt)
+  return addEvidenceFromAcceptedCommand(operation, operations[acceptedIndex]!.kind, event.metadata.recordedAt)
 }
 
 const createOperation = ({ id, type, data, metadata, revision }: RoomEvent & Request): Operation => ({

@@ -1,5 +1,5 @@
 /** Determines who owned a room at a given time. */
-import { groupByRoomLife, isWithinBounds, matchesKnownAtFilter, type AsOf, type TimeInterval } from './as-of.js'
+import { groupByRoomLife, isWithinBounds, matchesKnownAtFilter, type PointInTimeFilter, type TimeInterval } from './as-of.js'
 import type { RecordedFact } from './events.js'
 import { readOwnerTrail, toOwnerTrailEntry, wasOwnerAt, type OwnerTrailItem } from './owner-trail.js'
 import type { TimeBounds } from './room-state.js'
@@ -29,7 +29,10 @@ export type OwnerLookupResult = { readonly evidence: readonly string[] } & (
  * Determines who owned a room at `at`. The result includes the start and end of the ownership, if known, even if it ended after `at`.
  * @param facts the vendor-reported events of one room, without duplicates
  */
-export const findOwnerAt = (facts: readonly RecordedFact[], { at, knownAt }: AsOf & { readonly at: string }): OwnerLookupResult => {
+export const findOwnerAt = (
+  facts: readonly RecordedFact[],
+  { at, knownAt }: PointInTimeFilter & { readonly at: string },
+): OwnerLookupResult => {
   const known = facts.filter(({ metadata }) => matchesKnownAtFilter(metadata.recordedAt, { knownAt }))
   const { items } = readOwnerTrail(known.map(toOwnerTrailEntry))
   const owner = items.findLast((item) => wasOwnerAt(item, at) === 'yes')

@@ -6,7 +6,7 @@ import {
   matchesOccurredAtFilter,
   isWithinBounds,
   matchesKnownAtFilter,
-  type AsOf,
+  type PointInTimeFilter,
   type TimeInterval,
   type ValueSpan,
 } from './as-of.js'
@@ -79,12 +79,12 @@ export interface OwnerTrail {
 }
 
 /**
- * Builds a room's ownership history in chronological order, regardless of the order in which the events were recorded. It is used with
+ * Builds a room's owner trail in chronological order, regardless of the order in which the events were recorded. It is used with
  * every event store.
  * @param asOf if `at` is set, only periods that may have begun by that time are included, and a period still ongoing then has no end
  * @param initial the lifecycle state before the first entry
  */
-export const readOwnerTrail = (entries: Iterable<OwnerTrailEntry>, asOf: AsOf = {}, initial?: LifecycleState): OwnerTrail => {
+export const readOwnerTrail = (entries: Iterable<OwnerTrailEntry>, asOf: PointInTimeFilter = {}, initial?: LifecycleState): OwnerTrail => {
   const known = [...entries].filter(({ recordedAt }) => matchesKnownAtFilter(recordedAt, asOf)).map(withPlausibleTime)
   const allItems = groupByRoomLife(buildRoomTimeline(known, (entry) => entry, initial)).flatMap((life) => {
     const spans = getOwnerSpans(life)
@@ -104,7 +104,7 @@ export const readOwnerTrail = (entries: Iterable<OwnerTrailEntry>, asOf: AsOf = 
 export const getRoomOwnerships = (
   roomId: string,
   { facts, snapshot }: Pick<RoomState, 'facts' | 'snapshot'>,
-  asOf: AsOf = {},
+  asOf: PointInTimeFilter = {},
 ): readonly AccountOwnership[] =>
   readOwnerTrail(facts.map(toOwnerTrailEntry), asOf, snapshot?.from).items.map(
     ({ to: account, life, since, sinceWithin, until, untilWithin, timeSource, eventId, link }) => ({
@@ -225,7 +225,7 @@ export const describeTimeBounds = ({ after, by }: TimeBounds): string =>
   after === null ? `unknown before ${by}` : `unknown between ${after} and ${by}`
 
 /** A note that explains an uncertain part of the owner trail to an auditor, with the event that it refers to. */
-export interface OwnerNote {
+export interface OwnershipGapNote {
   readonly eventId: string
   readonly text: string
 }
@@ -233,7 +233,7 @@ export interface OwnerNote {
 /** Returns a note for each period in which it is unknown who owned the room or whether the room still existed. */
 export const describeOwnerGaps = (
   items: readonly Pick<OwnerTrailItem, 'life' | 'to' | 'sinceWithin' | 'untilWithin' | 'eventId'>[],
-): readonly OwnerNote[] =>
+): readonly OwnershipGapNote[] =>
   items.flatMap(({ life, to, sinceWithin, untilWithin, eventId }, index) => {
     const previous = items[index - 1]?.life === life ? items[index - 1] : undefined
     const isLast = items[index + 1]?.life !== life

@@ -85,8 +85,8 @@ export interface RoomSnapshot {
 }
 
 /** Thrown when a result depends on events that compaction removed. The caller should load the room's full history and try again. */
-export class FullHistoryRequired extends Error {
-  override readonly name = 'FullHistoryRequired'
+export class FullHistoryRequiredError extends Error {
+  override readonly name = 'FullHistoryRequiredError'
 }
 
 /** The state folded from the stream of one room ID. It is immutable plain data, which the room index stores as JSON. */
@@ -115,7 +115,7 @@ export interface RoomState {
   readonly heardAt: string
 }
 
-export const initialRoom: RoomState = {
+export const initialRoomState: RoomState = {
   facts: [],
   life: undefined,
   operations: [],

@@ -11,7 +11,7 @@ import {
   type Operation,
 } from './operations.js'
 import { extractReviews } from './reviews.js'
-import { FullHistoryRequired, initialRoom, type Life, type RoomSnapshot, type RoomState } from './room-state.js'
+import { FullHistoryRequiredError, initialRoomState, type Life, type RoomSnapshot, type RoomState } from './room-state.js'
 import {
   compareFacts,
   getChangeLowerBound,
@@ -31,7 +31,7 @@ import {
  *
  * An event is usually newer than all the others, so it can be applied without replaying the history. A late event is inserted at the time
  * it occurred, and all events are folded again. A late change therefore takes effect only if no newer change overrides it.
- * @throws FullHistoryRequired if the state is compacted and the events concern the removed history
+ * @throws FullHistoryRequiredError if the state is compacted and the events concern the removed history
  */
 export const evolveRoom = (state: RoomState, events: readonly RoomEvent[]): RoomState => {
   const facts = events.filter(isFact).map(toInMemoryFact)
@@ -41,7 +41,7 @@ export const evolveRoom = (state: RoomState, events: readonly RoomEvent[]): Room
   const reviews = eventsToScan.flatMap(extractReviews)
   const erasures = eventsToScan.filter(({ type }) => type === 'SubjectErased').length
   if (state.snapshot && (reviews.length > 0 || affectsCompactedHistory(state, events, facts))) {
-    throw new FullHistoryRequired()
+    throw new FullHistoryRequiredError()
   }
   return {
     ...state,
@@ -77,14 +77,17 @@ const affectsCompactedHistory = (
 const findFirstRevision = (events: readonly RoomEvent[], firstSoFar: number): number =>
   events.reduce((first, { revision }) => (first < 0 ? revision : Math.min(first, revision)), firstSoFar)
 
-export const foldRoom = (events: readonly RoomEvent[]): RoomState => evolveRoom(initialRoom, events)
+export const foldRoom = (events: readonly RoomEvent[]): RoomState => evolveRoom(initialRoomState, events)
 
 /** True if any of the room's callbacks were imported or replayed from quarantine. */
 export const isBackfilled = ({ facts, snapshot }: Pick<RoomState, 'facts' | 'snapshot'>): boolean =>
   snapshot?.isBackfilled === true || facts.some(({ backfilled }) => backfilled !== undefined)
 
 /** Returns the revision and recording time of the event with the highest revision. Returns `previous` if its revision is higher. */
-export const findLastRecordedFact = (facts: readonly RecordedFact[], previous: Pick<RoomState, 'factRevision' | 'heardAt'> = initialRoom) =>
+export const findLastRecordedFact = (
+  facts: readonly RecordedFact[],
+  previous: Pick<RoomState, 'factRevision' | 'heardAt'> = initialRoomState,
+) =>
   facts.reduce(
     (last, { revision, metadata }) => (revision >= last.factRevision ? { factRevision: revision, heardAt: metadata.recordedAt } : last),
     { factRevision: previous.factRevision, heardAt: previous.heardAt },

@@ -5,7 +5,7 @@ import {
   foldRoom,
   readOwnerTrail,
   getLifeStatistics,
-  type DecidedEvent,
+  type UncommittedRoomEvent,
   type RecordedFact,
   type RoomEvent,
 } from '../src/index.js'
@@ -27,7 +27,7 @@ import {
   updated,
 } from './fixtures.js'
 
-const toEvents = (events: readonly DecidedEvent[]) => events.map(({ event }) => event)
+const toEvents = (events: readonly UncommittedRoomEvent[]) => events.map(({ event }) => event)
 /** Builds a fact that occurred at `ms` by the vendor's clock and was recorded at `recordedMs` by ours. */
 const receivedFact = (event: Parameters<typeof fact>[0], ms: number, recordedMs: number) => fact(event, ms, { recordedAt: at(recordedMs) })
 

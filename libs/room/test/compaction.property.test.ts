@@ -6,10 +6,10 @@ import {
   evolveRoom,
   computeRoomFlags,
   foldRoom,
-  initialRoom,
+  initialRoomState,
   needsReconciliation,
   getRoomOwnerships,
-  FullHistoryRequired,
+  FullHistoryRequiredError,
   compactRoom,
   findUnreportedChanges,
   toRoomView,
@@ -38,7 +38,7 @@ const applyEvents = (state: RoomState, events: readonly RoomEvent[], from: numbe
   try {
     return [state, evolveRoom(state, events.slice(from, to))]
   } catch (error) {
-    if (!(error instanceof FullHistoryRequired)) {
+    if (!(error instanceof FullHistoryRequiredError)) {
       throw error
     }
     return [foldRoom(events.slice(0, from)), foldRoom(events.slice(0, to))]
@@ -50,7 +50,7 @@ describe('compactRoom', () => {
     let compactions = 0
     fc.assert(
       fc.property(longRooms, fc.integer({ min: 1, max: 9 }), (events, batchSize) => {
-        let room = initialRoom
+        let room = initialRoomState
         const rows = new Map<string, string>()
         for (let from = 0; from < events.length; from += batchSize) {
           const [before, after] = applyEvents(room, events, from, from + batchSize)

@@ -6,7 +6,7 @@ import {
   evolveRoom,
   foldRoom,
   type IncomingFact,
-  type DecidedEvent,
+  type UncommittedRoomEvent,
   type RecordedFact,
   type RoomEvent,
 } from '../src/index.js'
@@ -47,7 +47,7 @@ const incomingOf = ({ id, type, data, metadata }: RecordedFact): IncomingFact =>
 }
 
 /** Converts a decided event to the form in which it is read back from the store. */
-const asWritten = ({ id, event, metadata }: DecidedEvent, revision: number): RoomEvent =>
+const asWritten = ({ id, event, metadata }: UncommittedRoomEvent, revision: number): RoomEvent =>
   recorded(event, { ...metadata, recordedAt: at(10_000 + revision) } as Partial<RecordedFact['metadata']>, { id, revision })
 
 it('produces the same events whether callbacks, including duplicates, are processed in a batch or one at a time', () => {

@@ -2,8 +2,8 @@ import {
   evolveRoom,
   toOwnerTrailEntry,
   type Fact,
-  type HistoryFact,
-  type DecidedEvent,
+  type HistoryProjectionEntry,
+  type UncommittedRoomEvent,
   type Observation,
   type Operation,
   type Outcome,
@@ -96,7 +96,7 @@ export const buildObservation = (answer: Omit<Partial<Observation>, 'observedAt'
 })
 
 /** Appends decided events with the recording time `ms` and folds them into the state, as the service does. */
-export const append = (state: RoomState, events: readonly DecidedEvent[], ms: number): RoomState =>
+export const append = (state: RoomState, events: readonly UncommittedRoomEvent[], ms: number): RoomState =>
   evolveRoom(
     state,
     events.map(({ id, event, metadata }) => recorded(event, { occurredAt: at(ms), recordedAt: at(ms), ...metadata }, { id })),
@@ -115,7 +115,7 @@ export const trailEntry = toOwnerTrailEntry
 export { summarizeFact } from '../src/index.js'
 
 /** Converts a fact to an entry of the `room-history` projection. */
-export const historyFact = (one: RecordedFact): HistoryFact => {
+export const historyFact = (one: RecordedFact): HistoryProjectionEntry => {
   const { occurredAt, timeSource, occurredAfter, claimedAt, recordedAt, source, actor, operationId, attribution } = one.metadata
   return {
     revision: one.revision,
@@ -132,6 +132,6 @@ export const historyFact = (one: RecordedFact): HistoryFact => {
     ...(attribution && { attribution }),
     ...('from' in one.data && one.data.from !== undefined && { from: one.data.from }),
     ...('exists' in one.data && { exists: one.data.exists }),
-    values: getReportedValues(one) as HistoryFact['values'],
+    values: getReportedValues(one) as HistoryProjectionEntry['values'],
   }
 }

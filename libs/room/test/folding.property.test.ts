@@ -6,7 +6,7 @@ import {
   foldFacts,
   foldRoom,
   toInMemoryFact,
-  initialRoom,
+  initialRoomState,
   type IncomingFact,
   type RecordedFact,
   type RoomEvent,
@@ -62,8 +62,8 @@ describe('folding events into room state', () => {
         const atOnce = foldRoom(again)
         // `foldFacts` skips the fast path for facts that are newer than all the others.
         expect({ facts: atOnce.facts, life: atOnce.life }).toEqual(foldFacts(again.map(toInMemoryFact)))
-        expect(again.reduce((state, fact) => evolveRoom(state, [fact]), initialRoom)).toEqual(atOnce)
-        let state = initialRoom
+        expect(again.reduce((state, fact) => evolveRoom(state, [fact]), initialRoomState)).toEqual(atOnce)
+        let state = initialRoomState
         for (let start = 0, i = 0; start < again.length; i += 1) {
           const end = start + (sizes[i % Math.max(1, sizes.length)] ?? 3)
           state = evolveRoom(state, again.slice(start, end))
@@ -93,7 +93,7 @@ describe('folding events into room state', () => {
   it('records each callback once if it is delivered up to three times in any order', () => {
     fc.assert(
       fc.property(arbitraryShuffledFacts, ({ once, again }) => {
-        const state = [...again, ...once].reduce(receive, initialRoom)
+        const state = [...again, ...once].reduce(receive, initialRoomState)
         expect(state.facts.map(({ id }) => id).toSorted()).toEqual(once.map(({ id }) => id).toSorted())
         expect(state.life).toEqual(foldRoom(once).life)
       }),
@@ -107,7 +107,7 @@ describe('folding events into room state', () => {
         fc.pre(first !== undefined)
         const received = { ...first!, metadata: { ...first!.metadata, timeSource: 'received' as const } }
         const again = { ...received, metadata: { ...received.metadata, occurredAt: at(9_999_999) } }
-        const state = [received, ...rest, ...later.map((fact) => ({ ...fact, id: `later ${fact.id}` }))].reduce(receive, initialRoom)
+        const state = [received, ...rest, ...later.map((fact) => ({ ...fact, id: `later ${fact.id}` }))].reduce(receive, initialRoomState)
         expect(decideFact(state, incoming(again))).toEqual([])
       }),
       runs,

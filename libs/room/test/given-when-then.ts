@@ -4,7 +4,7 @@ import {
   evolveRoom,
   foldRoom,
   type Life,
-  type DecidedEvent,
+  type UncommittedRoomEvent,
   type Observation,
   type RoomEvent,
   type RoomState,
@@ -24,12 +24,12 @@ const room = (state: RoomState) => ({
   /** Records more events. */
   and: (...events: readonly RoomEvent[]) => room(evolveRoom(state, events)),
   /** Runs a decision on the current state. */
-  when: (decide: (state: RoomState) => readonly DecidedEvent[]) => {
+  when: (decide: (state: RoomState) => readonly UncommittedRoomEvent[]) => {
     const decided = decide(state)
     return {
       decided,
       /** Asserts that the decision produced these events, and returns the room with the events appended. */
-      records: (...expected: readonly DecidedEvent['event'][]) => {
+      records: (...expected: readonly UncommittedRoomEvent['event'][]) => {
         expect(decided.map(({ event }) => event)).toEqual(expected)
         return room(append(state, decided, 900_001))
       },

@@ -1,6 +1,14 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { getRoomStateAsOf, foldRoom, wasOwnerAt, readHistory, readOwnerTrail, type RecordedFact, type AsOf } from '../src/index.js'
+import {
+  getRoomStateAsOf,
+  foldRoom,
+  wasOwnerAt,
+  readHistory,
+  readOwnerTrail,
+  type RecordedFact,
+  type PointInTimeFilter,
+} from '../src/index.js'
 import { historyFact, trailEntry } from './fixtures.js'
 import { arbitraryLedgers, getQueryTimes } from './ledgers.js'
 import { referenceHistory } from './reference/history.js'
@@ -22,7 +30,7 @@ const cases = arbitraryLedgers.chain((all) =>
     knownAt: fc.option(fc.constantFrom(...all.map(({ metadata }) => metadata.recordedAt)), { nil: undefined }),
   }),
 )
-const known = (all: readonly RecordedFact[], { knownAt }: AsOf): RecordedFact[] =>
+const known = (all: readonly RecordedFact[], { knownAt }: PointInTimeFilter): RecordedFact[] =>
   all.filter(({ metadata }) => knownAt === undefined || metadata.recordedAt <= knownAt)
 
 const inAnyOrder = <T>(items: readonly T[]): string[] => items.map((item) => JSON.stringify(item, keysSorted)).toSorted()
@@ -64,7 +72,7 @@ describe('historical queries on randomly generated events', () => {
     )
   })
 
-  it('returns the same ownership history, including gaps and time bounds, as the reference implementation', () => {
+  it('returns the same owner trail, including gaps and time bounds, as the reference implementation', () => {
     fc.assert(
       fc.property(cases, ({ all, read, at, knownAt }) => {
         const trail = readOwnerTrail(new Set(read.map(trailEntry)).values().toArray().filter(onceById()), { at, knownAt })
@@ -126,7 +134,7 @@ describe('historical queries on randomly generated events', () => {
     )
   })
 
-  it('shows the same owner changes in the room history and the ownership history', () => {
+  it('shows the same owner changes in the room history and the owner trail', () => {
     fc.assert(
       fc.property(cases, ({ all, at, knownAt }) => {
         const entries = new Map(readHistory(all.map(historyFact), { at, knownAt }).map((entry) => [entry.eventId, entry]))

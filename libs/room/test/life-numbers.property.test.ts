@@ -2,10 +2,10 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   evolveRoom,
-  initialRoom,
+  initialRoomState,
   assignLifeNumbers,
   buildRoomTimeline,
-  type DecidedEvent,
+  type UncommittedRoomEvent,
   type RecordedFact,
   type RoomState,
 } from '../src/index.js'
@@ -15,7 +15,7 @@ import { created, destroyed, summarizeFact, observed, requestedBy } from './fixt
 /** Deliberately injected bugs took up to 230 runs to find. */
 const runs = { numRuns: 1000 }
 
-const decided = ({ id, metadata, type, data }: RecordedFact): DecidedEvent => {
+const decided = ({ id, metadata, type, data }: RecordedFact): UncommittedRoomEvent => {
   const { occurredAt, timeSource, source, actor } = metadata
   return { id, event: { type, data } as RecordedFact, metadata: { occurredAt, timeSource, source, actor } }
 }
@@ -36,7 +36,7 @@ describe('assigning broadcast numbers to new events', () => {
   it('takes all previously stored events into account, for any event order and batch size', () => {
     fc.assert(
       fc.property(decisions, (batches) => {
-        let state: RoomState = initialRoom
+        let state: RoomState = initialRoomState
         const known: RecordedFact[] = []
         for (const batch of batches) {
           const stamped = assignLifeNumbers(state, batch.map(decided))
@@ -52,18 +52,18 @@ describe('assigning broadcast numbers to new events', () => {
   })
 
   it('returns 0 for a reconciliation check of a room that never existed', () => {
-    expect(assignLifeNumbers(initialRoom, [decided(observed(false).at(0))])).toEqual([0])
+    expect(assignLifeNumbers(initialRoomState, [decided(observed(false).at(0))])).toEqual([0])
   })
 
   it('gives reconciliation events that report a missing room the number of its last broadcast', () => {
-    const state = evolveRoom(initialRoom, [created('anna').at(0), destroyed().at(10), created('ben').at(20)])
+    const state = evolveRoom(initialRoomState, [created('anna').at(0), destroyed().at(10), created('ben').at(20)])
     expect(assignLifeNumbers(state, [decided(destroyed(null).at(30)), decided(observed(false).at(30))])).toEqual([2, 2])
   })
 
   it('returns undefined for command requests and vendor responses', () => {
     const metadata = { timeSource: 'received', source: 'command', actor: { kind: 'apiClient', id: 'dashboard' } } as const
-    const state = evolveRoom(initialRoom, [created('anna').at(0)])
-    const events: DecidedEvent[] = [
+    const state = evolveRoom(initialRoomState, [created('anna').at(0)])
+    const events: UncommittedRoomEvent[] = [
       {
         id: 'a',
         event: { type: 'RoomDestructionRequested', data: { operationId: 'o', roomId: 'r', parameters: {}, requestedBy } },

@@ -5,7 +5,7 @@ import {
   buildBroadcasts,
   evolveRoom,
   foldRoom,
-  initialRoom,
+  initialRoomState,
   readHistory,
   compactRoom,
   findOwnerAt,
@@ -53,7 +53,7 @@ describe('two destroy callbacks with no create callback in between', () => {
   it('assigns the events in between to the second broadcast, in any arrival order', () => {
     const facts = [...firstLife(), updated({ roomName: 'Encore' }).at(2 * hour), destroyed().at(3 * hour), created('cid').at(4 * hour)]
     for (const order of permute(facts)) {
-      const room = order.reduce((state, next) => evolveRoom(state, [next]), initialRoom)
+      const room = order.reduce((state, next) => evolveRoom(state, [next]), initialRoomState)
       expect(room.life?.life).toBe(3)
       expect(buildBroadcasts('r', room)[1]).toMatchObject({ roomName: 'Encore', startedWithin: { after: at(hour), by: at(2 * hour) } })
     }

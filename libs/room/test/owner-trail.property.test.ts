@@ -31,7 +31,7 @@ const chain = fc.uniqueArray(fc.stringMatching(/^[a-z]{1,3}$/), { minLength: 2, 
   }),
 )
 
-describe('the ownership history for any sequence of events', () => {
+describe('the owner trail for any sequence of events', () => {
   it('has the same items in any recording order, apart from the `revision` and `late` fields', () => {
     fc.assert(
       fc.property(inAnyOrder, ({ all, again }) => {

@@ -12,7 +12,7 @@ const annaAt = (ms: number) => created('anna').at(ms)
 const annaToBenAt = (ms: number) => ownerChanged('anna', 'ben').at(ms)
 const benToCarlaAt = (ms: number) => ownerChanged('ben', 'carla').at(ms)
 
-describe("a room's ownership history", () => {
+describe("a room's owner trail", () => {
   it('is empty and has no gaps if there are no events', () => {
     expect(trailOf()).toEqual({ items: [], continuous: true, gaps: [] })
   })
@@ -104,7 +104,7 @@ describe("a room's ownership history", () => {
   })
 })
 
-describe('the ownership history of a room that is destroyed and re-created', () => {
+describe('the owner trail of a room that is destroyed and re-created', () => {
   it('ends the last period when the room is destroyed, and ignores later changes', () => {
     const trail = trailOf(annaAt(0), annaToBenAt(10), destroyed().at(30), benToCarlaAt(40), destroyed().at(50))
     expect(rows(trail)).toEqual([

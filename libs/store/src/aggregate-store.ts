@@ -3,12 +3,12 @@ import { KeyedMutex } from '#async'
 import { AggregateCache, type AggregateCacheOptions } from './aggregate-cache.js'
 import { AggregateLoader, type AggregateLoaderOptions } from './aggregate-loader.js'
 import { noCompaction, type Compaction, type VersionedState } from './aggregate.js'
-import { StoreUnavailable, type AppendResult, type EventStore } from './event-store.js'
+import { StoreUnavailableError, type AppendResult, type EventStore } from './event-store.js'
 import type { EventToAppend, RecordedEvent } from './event.js'
 
 /** Thrown when every attempt to append conflicted with another writer. Clients get a 503, as they do when the store is unavailable. */
-export class ConcurrencyExhausted extends StoreUnavailable {
-  override readonly name = 'ConcurrencyExhausted'
+export class ConcurrencyExhaustedError extends StoreUnavailableError {
+  override readonly name = 'ConcurrencyExhaustedError'
 }
 
 export interface Decision<Result> {
@@ -98,8 +98,8 @@ export class AggregateStore<State> {
   /**
    * Runs a command: calls `decide` with the stream's current state and appends the resulting events.
    *
-   * @throws ConcurrencyExhausted after `maxAttempts` conflicts
-   * @throws StoreUnavailable if the store failed. The events may have been written, so retry with the same event IDs.
+   * @throws ConcurrencyExhaustedError after `maxAttempts` conflicts
+   * @throws StoreUnavailableError if the store failed. The events may have been written, so retry with the same event IDs.
    */
   handle<Result>(stream: string, decide: Decide<State, Result>, options: CommandOptions = {}): Promise<CommandOutcome<State, Result>> {
     return this.#commandMutex.runExclusive(stream, () =>
@@ -145,7 +145,7 @@ export class AggregateStore<State> {
 
       // 6. On a conflict, load the other writer's events, run the command again, and go back to step 3.
       if (attempt === this.#maxAttempts) {
-        throw new ConcurrencyExhausted(`Could not append to ${stream}: all ${attempt} attempts conflicted with other writers.`)
+        throw new ConcurrencyExhaustedError(`Could not append to ${stream}: all ${attempt} attempts conflicted with other writers.`)
       }
       const current = await this.#loadAfterConflict(stream, basis.revision, append.actual)
       proposal = await this.#decideOnLoadedState(stream, current, decide, beforeFullLoad)

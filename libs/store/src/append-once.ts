@@ -7,11 +7,11 @@ import { chunkForAppend } from './append-rules.js'
 /**
  * Appends events to a stream that has many writers, and stores each event ID only once. Resolves when all events are durable.
  *
- * @throws StoreUnavailable if the store failed. The events may or may not have been written.
+ * @throws StoreUnavailableError if the store failed. The events may or may not have been written.
  */
-export type AppendOnce = (stream: string, events: readonly EventToAppend[]) => Promise<void>
+export type DeduplicatingAppender = (stream: string, events: readonly EventToAppend[]) => Promise<void>
 
-export interface AppendOnceOptions {
+export interface DeduplicatingAppenderOptions {
   /**
    * Whether the same event ID may be appended again at any time. If true, all IDs in the stream are read and cached. If false, every call
    * must use new IDs, and only the last event of the stream is read. Default: true.
@@ -27,7 +27,10 @@ const maxCachedIds = 500_000
  * appends with the last known revision as the expected revision, so that the slower of two writers gets a conflict and reads the other
  * writer's events. Events that arrive while an append is in flight are batched into the next append.
  */
-export const createAppendOnce = (store: EventStore, { repeats = true }: AppendOnceOptions = {}): AppendOnce => {
+export const createDeduplicatingAppender = (
+  store: EventStore,
+  { repeats = true }: DeduplicatingAppenderOptions = {},
+): DeduplicatingAppender => {
   if (store.alwaysDeduplicates) {
     return (stream, events) => forEachConcurrent(events, (event) => store.append(stream, [event], 'any'))
   }

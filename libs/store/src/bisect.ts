@@ -6,7 +6,7 @@ import type { EventStore } from './event-store.js'
  *
  * @param isBefore must return true for all events before the target, and false for the target and all later events
  * @returns the revision of the first event for which `isBefore` is false, or the stream's next revision if there is no such event
- * @throws StoreUnavailable
+ * @throws StoreUnavailableError
  */
 export const bisectStream = async (store: EventStore, stream: string, isBefore: (event: RecordedEvent) => boolean): Promise<number> => {
   const [last] = await Array.fromAsync(store.readStream(stream, { direction: 'backwards', limit: 1 }))

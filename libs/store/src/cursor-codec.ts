@@ -76,7 +76,7 @@ const createCursorCipher = (secret: string): CursorCipher => {
  * The name of the first stream in every ledger. The ID of its first event is the secret used to encrypt cursors. That ID is random, is
  * preserved when the ledger moves to another store, and is not exposed by any endpoint.
  */
-export const ledgerStream = 'ledger'
+export const ledgerStreamName = 'ledger'
 
 /** The cursor ciphers of all ledgers that this process has opened, keyed by secret. */
 const ciphersBySecret = new Map<string, CursorCipher>()
@@ -87,11 +87,11 @@ let currentCipher: CursorCipher | undefined
  * Loads the cipher for a ledger's cursors, and makes `encryptCursor` use it. The cipher stays the same if the ledger moves to another
  * store.
  *
- * @throws StoreUnavailable
+ * @throws StoreUnavailableError
  */
 export const loadCursorCipher = async (store: EventLog): Promise<CursorCipher> => {
   let secret = ''
-  for await (const { id } of store.readStream(ledgerStream, { limit: 1 })) {
+  for await (const { id } of store.readStream(ledgerStreamName, { limit: 1 })) {
     secret = id
   }
   currentCipher = ciphersBySecret.get(secret) ?? createCursorCipher(secret)

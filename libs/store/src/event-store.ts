@@ -128,7 +128,7 @@ export interface EventStore extends EventLog {
    * Returns the revision of the stream's last event, or -1 if the stream is empty. This is usually an in-memory lookup. Absent if other
    * processes may write to the store, because the revision can then be found only by reading the stream.
    *
-   * @throws StoreUnavailable
+   * @throws StoreUnavailableError
    */
   readonly revisionOf?: (stream: string) => number
 
@@ -139,7 +139,7 @@ export interface EventStore extends EventLog {
    * See `checkAppend` for the full rules. An append without events only checks the expected revision. It returns the revision and
    * position of the stream's last event, or -1 and -1n if the stream is empty.
    *
-   * @throws StoreUnavailable if the store is unreachable or cannot write, as on a full disk. The events may still have been written.
+   * @throws StoreUnavailableError if the store is unreachable or cannot write, as on a full disk. The events may still have been written.
    * @throws StreamDeleted
    * @throws TypeError if a name is empty or not well-formed Unicode, or if `events` contains the same ID twice
    */
@@ -150,7 +150,7 @@ export interface EventStore extends EventLog {
    * stream changes atomically. The last event in the log cannot be rewritten. Absent if the store cannot change events.
    *
    * @returns false if another process rewrote one of the events after it was read. Nothing is changed in that case.
-   * @throws StoreUnavailable in which case any number of the streams may have been rewritten
+   * @throws StoreUnavailableError in which case any number of the streams may have been rewritten
    */
   readonly rewrite?: (events: readonly EventReplacement[]) => Promise<boolean>
 
@@ -163,7 +163,7 @@ export interface EventStore extends EventLog {
    * Loads the rewrites that other processes have made, and applies them to all later reads. Absent if no other process can rewrite events.
    *
    * @returns the position of the last rewrite, or -1n if there is none. Followers past that position have been notified of every rewrite.
-   * @throws StoreUnavailable
+   * @throws StoreUnavailableError
    */
   readonly syncRewrites?: () => Promise<bigint>
 
@@ -171,7 +171,7 @@ export interface EventStore extends EventLog {
    * Removes the old content of rewritten events from the disk. Reads and appends continue in the meantime. Absent if the store does not
    * control the disk.
    *
-   * @throws StoreUnavailable in which case nothing has changed
+   * @throws StoreUnavailableError in which case nothing has changed
    */
   readonly compact?: () => Promise<void>
 
@@ -179,14 +179,14 @@ export interface EventStore extends EventLog {
    * Checks that an append would succeed now. Unless an append succeeded recently, it makes a test write. Repeated checks do not make the
    * store grow.
    *
-   * @throws StoreUnavailable with the cause. The message also explains the fix if the problem is not transient.
+   * @throws StoreUnavailableError with the cause. The message also explains the fix if the problem is not transient.
    */
   assertWritable(): Promise<void>
 }
 
 /** The store is unreachable or cannot write. Clients get a 503 response. */
-export class StoreUnavailable extends Error {
-  override readonly name: string = 'StoreUnavailable'
+export class StoreUnavailableError extends Error {
+  override readonly name: string = 'StoreUnavailableError'
 }
 
 /** The stream was permanently deleted on the server (a hard delete), so it can never be written to again. */
@@ -198,8 +198,8 @@ export class StreamDeleted extends Error {
 }
 
 /** The log no longer contains events that were read earlier, because an older backup was restored while this process was running. */
-export class LogReplaced extends Error {
-  override readonly name = 'LogReplaced'
+export class LogReplacedError extends Error {
+  override readonly name = 'LogReplacedError'
   constructor() {
     super('The event log was truncated or replaced, which happens when an older backup is restored')
   }

@@ -4,20 +4,20 @@
  *
  * The adapters are in `sqlite/` and `eventstoredb/`. The room history and owner trail projections are in `projections/`.
  */
-export { createAppendOnce, type AppendOnce } from './append-once.js'
+export { createDeduplicatingAppender, type DeduplicatingAppender } from './append-once.js'
 export { assertAppendable, checkAppend, chunkForAppend } from './append-rules.js'
 export { createNonRoomEvent } from './non-room-event.js'
 export { bisectStream } from './bisect.js'
 export { createClock, createThrottle, pauseFor, type Clock } from './time.js'
 export type * from './event.js'
-export { LogReplaced, StoreUnavailable, StreamDeleted } from './event-store.js'
+export { LogReplacedError, StoreUnavailableError, StreamDeleted } from './event-store.js'
 export type * from './event-store.js'
 export { createLogGrowthSignal, followLog, type LogGrowthSignal } from './follow-log.js'
 export type { VersionedState } from './aggregate.js'
-export { AggregateStore, ConcurrencyExhausted, type AggregateStoreOptions, type CommandOptions } from './aggregate-store.js'
+export { AggregateStore, ConcurrencyExhaustedError, type AggregateStoreOptions, type CommandOptions } from './aggregate-store.js'
 export { getSaltPrefix } from './salt-prefix.js'
 export {
-  ledgerStream,
+  ledgerStreamName,
   decodeListCursor,
   encodeListCursor,
   decryptCursor,

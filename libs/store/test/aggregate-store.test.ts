@@ -2,9 +2,9 @@ import { randomUUID } from 'node:crypto'
 import * as fc from 'fast-check'
 import { describe, expect, it, vi } from 'vitest'
 import {
-  ConcurrencyExhausted,
+  ConcurrencyExhaustedError,
   AggregateStore,
-  StoreUnavailable,
+  StoreUnavailableError,
   type EventStore,
   type EventToAppend,
   type RecordedEvent,
@@ -111,15 +111,15 @@ describe('a command run by AggregateStore', () => {
     expect(getEventNumbers(await collect(store.readStream('sum-1')))).toEqual([100, 100, 100, 1])
   })
 
-  it('throws ConcurrencyExhausted after maxAttempts conflicts', async () => {
+  it('throws ConcurrencyExhaustedError after maxAttempts conflicts', async () => {
     const store = createMemoryStore()
     const handler = handlerOn(
       withInterference(store, (stream) => appendOk(store, stream, [numberedEvent(100)])),
       { maxAttempts: 5 },
     )
     const giving = handler.handle('sum-1', addOne())
-    await expect(giving).rejects.toThrow(ConcurrencyExhausted)
-    await expect(giving).rejects.toThrow(StoreUnavailable)
+    await expect(giving).rejects.toThrow(ConcurrencyExhaustedError)
+    await expect(giving).rejects.toThrow(StoreUnavailableError)
     expect(getEventNumbers(await collect(store.readStream('sum-1')))).toEqual([100, 100, 100, 100, 100])
   })
 
@@ -240,11 +240,11 @@ describe('an append whose outcome is unknown', () => {
             }
           }
           failing = false
-          throw new StoreUnavailable('the connection is gone')
+          throw new StoreUnavailableError('the connection is gone')
         },
       })
       const once = addOne('0b0f2a1e-0000-4000-8000-000000000001')
-      await expect(handler.handle('sum-1', once)).rejects.toThrow(StoreUnavailable)
+      await expect(handler.handle('sum-1', once)).rejects.toThrow(StoreUnavailableError)
       expect(await handler.handle('sum-1', once)).toMatchObject({ state: { total: 1 }, revision: 0 })
       expect(await collect(store.readStream('sum-1'))).toHaveLength(1)
     },

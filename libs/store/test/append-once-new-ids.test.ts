@@ -1,14 +1,14 @@
 import { randomUUID } from 'node:crypto'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { createAppendOnce, StoreUnavailable, type EventStore, type EventToAppend } from '../src/index.js'
+import { createDeduplicatingAppender, StoreUnavailableError, type EventStore, type EventToAppend } from '../src/index.js'
 import { createMemoryStore } from './memory-store.js'
 
 const event = (id: string = randomUUID()): EventToAppend => ({ id, type: 'Happened', data: {}, metadata: {} })
 const idsOf = async (store: EventStore) => (await Array.fromAsync(store.readStream('s'))).map(({ id }) => id)
 
 const appendTo = (store: EventStore) => {
-  const append = createAppendOnce(store, { repeats: false })
+  const append = createDeduplicatingAppender(store, { repeats: false })
   return (one: EventToAppend) => append('s', [one])
 }
 
@@ -43,7 +43,7 @@ describe.each([
       ...memory,
       append: async (...args) => {
         if (away) {
-          throw new StoreUnavailable('away')
+          throw new StoreUnavailableError('away')
         }
         return memory.append(...args)
       },
@@ -69,7 +69,7 @@ describe.each([
           append: async (...args) => {
             const result = await memory.append(...args)
             if (loses) {
-              throw new StoreUnavailable('the answer was lost')
+              throw new StoreUnavailableError('the answer was lost')
             }
             return result
           },

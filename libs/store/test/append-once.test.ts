@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { createAppendOnce, type EventStore, type EventToAppend } from '../src/index.js'
+import { createDeduplicatingAppender, type EventStore, type EventToAppend } from '../src/index.js'
 import { openEsdbEventStore } from '#store/eventstoredb'
 import { startDouble, type Double } from '../../../test/double/index.js'
 import { createMemoryStore } from './memory-store.js'
@@ -26,12 +26,12 @@ describe('appending events that may be duplicates', () => {
   })
 
   it('ignores a duplicate from another process after a server restart', async () => {
-    await createAppendOnce(store)('kept-a', [event(1)])
+    await createDeduplicatingAppender(store)('kept-a', [event(1)])
     await store.append('plain', [event(1)], 'any')
-    await createAppendOnce(store)('kept-a', [event(2)])
+    await createDeduplicatingAppender(store)('kept-a', [event(2)])
     await double.stop()
     await double.start()
-    await createAppendOnce(store)('kept-a', [event(1)])
+    await createDeduplicatingAppender(store)('kept-a', [event(1)])
     await store.append('plain', [event(1)], 'any')
     expect(await idsIn(store, 'kept-a')).toEqual([event(1).id, event(2).id])
     // Without createAppendOnce, the restarted server stores the duplicate.
@@ -39,7 +39,7 @@ describe('appending events that may be duplicates', () => {
   })
 
   it('stores each event once when two processes append the same events concurrently', async () => {
-    const both = [createAppendOnce(store), createAppendOnce(store)]
+    const both = [createDeduplicatingAppender(store), createDeduplicatingAppender(store)]
     await Promise.all(Array.from({ length: 30 }, (_, n) => both.map((once) => once('kept-b', [event(n)]))).flat())
     const ids = await idsIn(store, 'kept-b')
     expect(ids.toSorted()).toEqual(Array.from({ length: 30 }, (_, n) => event(n).id))
@@ -51,7 +51,7 @@ describe('appending events that may be duplicates', () => {
       ...store,
       append: (...args: Parameters<EventStore['append']>) => (appends.push(args[1].length), store.append(...args)),
     }
-    const once = createAppendOnce(counted)
+    const once = createDeduplicatingAppender(counted)
     await once('kept-e', [event(0), event(3)])
     const many = Array.from({ length: 300 }, (_, n) => event(n))
     await once('kept-e', [...many, ...many.slice(0, 5)])
@@ -62,7 +62,7 @@ describe('appending events that may be duplicates', () => {
 
   it('stores an event once per stream when the store has built-in deduplication', async () => {
     const memory = createMemoryStore()
-    const once = createAppendOnce(memory)
+    const once = createDeduplicatingAppender(memory)
     for (const n of [1, 2, 1]) {
       await once('kept-c', [event(n)])
     }

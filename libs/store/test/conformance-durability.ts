@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { StoreUnavailable } from '../src/index.js'
+import { StoreUnavailableError } from '../src/index.js'
 import {
   appendOk,
   collect,
@@ -23,7 +23,7 @@ export const describeDurabilityConformance = (makeStore: () => Promise<StoreUnde
       }
       expect(await collect(again.readAll({ after: before }))).toEqual([])
       await again.close()
-      await expect(again.assertWritable()).rejects.toThrow(StoreUnavailable)
+      await expect(again.assertWritable()).rejects.toThrow(StoreUnavailableError)
       await close()
     })
   })
@@ -56,8 +56,8 @@ export const describeDurabilityConformance = (makeStore: () => Promise<StoreUnde
       await store.close()
       await expectWithin('the end of the waiting subscription', waiting)
       expect(await expectWithin('the end of the busy subscription', busy.next())).toMatchObject({ done: true })
-      await expect(store.append(`${createUniqueCategory()}-1`, [numberedEvent()], 'any')).rejects.toThrow(StoreUnavailable)
-      await expect(collect(store.readStream(`${createUniqueCategory()}-1`))).rejects.toThrow(StoreUnavailable)
+      await expect(store.append(`${createUniqueCategory()}-1`, [numberedEvent()], 'any')).rejects.toThrow(StoreUnavailableError)
+      await expect(collect(store.readStream(`${createUniqueCategory()}-1`))).rejects.toThrow(StoreUnavailableError)
       await close()
     })
   })

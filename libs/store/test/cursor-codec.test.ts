@@ -1,12 +1,12 @@
 import { randomUUID } from 'node:crypto'
 import fc from 'fast-check'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { ledgerStream, decryptCursor, loadCursorCipher, rewriteCursor, encryptCursor, type CursorCipher } from '../src/index.js'
+import { ledgerStreamName, decryptCursor, loadCursorCipher, rewriteCursor, encryptCursor, type CursorCipher } from '../src/index.js'
 import { createMemoryStore } from './memory-store.js'
 
 const createLedgerCipher = async (id: string = randomUUID()): Promise<CursorCipher> => {
   const store = createMemoryStore()
-  await store.append(ledgerStream, [{ id, type: 'LedgerBegun', data: {}, metadata: {} }], 'noStream')
+  await store.append(ledgerStreamName, [{ id, type: 'LedgerBegun', data: {}, metadata: {} }], 'noStream')
   return loadCursorCipher(store)
 }
 /** Encodes a cursor in the legacy, unencrypted format. */

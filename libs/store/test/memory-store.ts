@@ -3,7 +3,7 @@ import {
   checkAppend,
   createLogGrowthSignal,
   followLog,
-  StoreUnavailable,
+  StoreUnavailableError,
   type EventStore,
   type FollowOptions,
   type LogBatch,
@@ -21,7 +21,7 @@ export const createMemoryStore = (): EventStore => {
   const inStream = (stream: string) => log.filter((event) => event.stream === stream)
   const assertOpen = () => {
     if (closing.signal.aborted) {
-      throw new StoreUnavailable('the store is closed')
+      throw new StoreUnavailableError('the store is closed')
     }
   }
 

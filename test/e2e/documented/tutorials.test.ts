@@ -73,7 +73,7 @@ needing(['bash', 'curl', 'jq', 'node'], 'the tutorials', () => {
       expect(await run(stepsPage, '/v1/broadcasts/summary')).toContain(seconds)
     })
 
-    it("changes a room's owner and returns the ownership history shown in the README", async () => {
+    it("changes a room's owner and returns the owner trail shown in the README", async () => {
       expect(await run('README.md', '"newOwner"')).toContain('"status":"confirmed"')
 
       const trail = JSON.parse(await run('README.md', '/owners'))

@@ -14,7 +14,7 @@ import {
   foldRoom,
   isFact,
   groupByRoomLife,
-  findLongestOwner,
+  findLongestServingOwner,
   summarizeFact,
   wasOwnerAt,
   buildRoomTimeline,
@@ -245,7 +245,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
         line(
           row.roomId,
           row.life,
-          findLongestOwner(getKnownOwnerPeriods(row)),
+          findLongestServingOwner(getKnownOwnerPeriods(row)),
           requested.has(row.roomId) ? null : row.statistics?.totalViewers,
         ),
       )

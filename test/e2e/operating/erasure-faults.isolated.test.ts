@@ -5,7 +5,14 @@ import { join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { toMerkleLeaf } from '#audit'
 import { createAccountErasureService, createRetentionService, createRoomLedger, projectionStreamPrefixes } from '#ledger'
-import { createNonRoomEvent, StoreUnavailable, type EventStore, type JsonObject, type RecordedEvent, type RewriteSummary } from '#store'
+import {
+  createNonRoomEvent,
+  StoreUnavailableError,
+  type EventStore,
+  type JsonObject,
+  type RecordedEvent,
+  type RewriteSummary,
+} from '#store'
 import { openEventStoreDb } from '#store/eventstoredb'
 import { openSqliteEventStore } from '#store/sqlite'
 import { deriveId } from '../../../libs/ledger/src/envelope.js'
@@ -130,7 +137,7 @@ describe('an erasure interrupted by a store failure', () => {
   const requestOf = ({ account, unique }: Fixture) => ({ account, reason: `Request ${unique}`, by: { ...by, onBehalfOf: account } })
   const listOwn = async (erasures: ReturnType<typeof createAccountErasureService>, fixture: Fixture) =>
     (await erasures.list()).filter(({ reason }) => reason === requestOf(fixture).reason)
-  const ignoreFault = (error: unknown): undefined => void expect(error).toBeInstanceOf(StoreUnavailable)
+  const ignoreFault = (error: unknown): undefined => void expect(error).toBeInstanceOf(StoreUnavailableError)
 
   const expectErased = async (fixture: Fixture, traces: readonly string[], count: number): Promise<void> => {
     const events = await fixture.events()

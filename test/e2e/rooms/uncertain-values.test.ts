@@ -67,7 +67,7 @@ describe('uncertain values', () => {
     expect(await owned('gap-anna', { at: at(10) })).toEqual([])
   })
 
-  it('removes the gap from the ownership history when the missing owner change arrives', async () => {
+  it('removes the gap from the owner trail when the missing owner change arrives', async () => {
     await created('unknown-closed', 0, 'anna')
     await changed('unknown-closed', 10, 'ben', 'carla')
     await changed('unknown-closed', 4, 'anna', 'ben')

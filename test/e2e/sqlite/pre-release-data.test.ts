@@ -160,7 +160,7 @@ describe('a data directory from a pre-release version', () => {
     ])
   })
 
-  it('keeps the state and ownership history of an ordinary room, including who requested each change', async () => {
+  it('keeps the state and owner trail of an ordinary room, including who requested each change', async () => {
     expect(await room('usual')).toMatchObject({ owner: 'ben', life: 1, status: 'active' })
     expect((await owners('usual')).items.at(-1)).toMatchObject({ to: 'ben', reason: 'holiday', requestedBy: { id: 'all' } })
   })

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { startService } from '../../../apps/service/src/startup/start.js'
 import type { RecordedEvent } from '#store'
-import { openSqliteEventStore, UnusableStoreFile } from '#store/sqlite'
+import { openSqliteEventStore, UnusableStoreFileError } from '#store/sqlite'
 import { buildLoadCallback, createCallbackClient } from '../vendor-load.js'
 import { settingsFor } from '../settings-for.js'
 import { createSeededRandom, type SeededRandom } from '../../double/seeded-random.js'
@@ -151,7 +151,7 @@ const storeRefuses = async (folder: string): Promise<Error | undefined> => {
     await (await openSqliteEventStore(join(folder, file))).close()
     return undefined
   } catch (error) {
-    if (error instanceof UnusableStoreFile) {
+    if (error instanceof UnusableStoreFileError) {
       return error
     }
     throw error

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { KeyedMutex } from '#async'
 import { reconcileRoom } from '#ledger'
-import { createLiveEngine, problemForVendorCode, type VendorFailure } from '#live-engine'
+import { createLiveEngine, getProblemTypeForVendorCode, type VendorFailure } from '#live-engine'
 import { loadSettings, type Environment } from '#platform/settings'
 import { UserError } from '../run-command.js'
 import type { ServiceFailure, ServiceClient } from '../service-client.js'
@@ -75,7 +75,7 @@ const fromVendorFailure = (failure: VendorFailure): AdoptionFailure => {
   if (!errorCode) {
     return { outcome: 'transient', reason: `no usable response from the vendor${cause}`, retryAfterMs }
   }
-  const { type } = problemForVendorCode(errorCode)
+  const { type } = getProblemTypeForVendorCode(errorCode)
   const reason = `the vendor returned error ${errorCode} ${errorInfo}`
   if (type === 'vendor-configuration') {
     return { outcome: 'fatal', reason }

@@ -17,7 +17,7 @@ import { print, UserError } from '../run-command.js'
 import { parseUrlOption } from '../service-client.js'
 import { readEnv } from '../settings.js'
 import { waitForVendorCallback } from './wait-for-callback.js'
-import { updateCallbackConfig, hasUrlAndCommands, hasSameToken } from './update-callback-config.js'
+import { updateCallbackConfig, hasDesiredUrlAndCallbackTypes, hasSameToken } from './update-callback-config.js'
 import { sendTestCallback } from './test-callback.js'
 
 interface ConnectOptions {
@@ -71,7 +71,7 @@ export const connectVendor = async ({ url, dryRun = false, yes = false, nonBlock
     }
     const testResult = await sendTestCallback(publicUrl, live)
     print(`\n${formatFinding(testResult)}`)
-    const isUpToDate = hasUrlAndCommands(config, desired) && hasSameToken(config, desired)
+    const isUpToDate = hasDesiredUrlAndCallbackTypes(config, desired) && hasSameToken(config, desired)
     if (isUpToDate) {
       print('Nothing to change at the vendor.\n')
     } else if (!dryRun) {

@@ -12,7 +12,7 @@ export const updateCallbackConfig = async (
 ): Promise<{ readonly failure: VendorFailure; readonly isUndone: boolean } | undefined> => {
   const tokenResult = hasSameToken(previous, desired) ? undefined : await vendor.setCallbackToken(desired.token)
   let failure = toFailure(tokenResult)
-  if (!failure && !hasUrlAndCommands(previous, desired)) {
+  if (!failure && !hasDesiredUrlAndCallbackTypes(previous, desired)) {
     failure = toFailure(await vendor.setCallback(desired, !previous.url))
   }
   if (!failure) {
@@ -23,7 +23,7 @@ export const updateCallbackConfig = async (
   if (current.outcome !== 'ok') {
     return { failure, isUndone: false }
   }
-  if (hasSameToken(current.config, desired) && hasUrlAndCommands(current.config, desired)) {
+  if (hasSameToken(current.config, desired) && hasDesiredUrlAndCallbackTypes(current.config, desired)) {
     return undefined
   }
   const rollbackResult = hasSameToken(current.config, previous) ? undefined : await vendor.setCallbackToken(previous.token)
@@ -33,7 +33,7 @@ export const updateCallbackConfig = async (
 export const hasSameToken = (config: CallbackConfig, desired: CallbackConfig): boolean => config.token === desired.token
 
 /** Returns true if the configuration has the desired URL and enables all desired callback types. */
-export const hasUrlAndCommands = (config: CallbackConfig, desired: CallbackConfig): boolean =>
+export const hasDesiredUrlAndCallbackTypes = (config: CallbackConfig, desired: CallbackConfig): boolean =>
   config.url === desired.url && desired.commands.every((command) => config.commands.includes(command))
 
 const toFailure = (result: VendorResult | undefined): VendorFailure | undefined => (result?.outcome === 'ok' ? undefined : result)

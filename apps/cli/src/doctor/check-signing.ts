@@ -3,7 +3,7 @@ import {
   verifyCheckpoint,
   openCheckpointStream,
   openCheckpointSink,
-  readAdoptedKeys,
+  readRegisteredSigningKeys,
   readKeyFile,
   createNoteVerifier,
   type NoteVerifier,
@@ -16,7 +16,7 @@ type SigningSettings = Pick<Settings, 'audit' | 'ledgerOrigin'>
 
 /** Checks that the signing key belongs to this ledger and matches the checkpoints in external storage. Does not write anything. */
 export const checkSigning = async (settings: SigningSettings, store: EventStore): Promise<readonly DoctorFinding[]> => {
-  const keys = (await readAdoptedKeys(store)).map(({ verifier }) => verifier)
+  const keys = (await readRegisteredSigningKeys(store)).map(({ verifier }) => verifier)
   const currentKey = keys.at(-1)
   const lastCheckpoint = await openCheckpointStream(store).last()
   const { checkpointSink } = settings.audit

@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { UnusableStoreFile, type StoreFileErrorReason } from '#store/sqlite'
+import { UnusableStoreFileError, type StoreFileErrorReason } from '#store/sqlite'
 import { readLedgerIdentity } from '#ledger'
 import { getLocalUrl, findVendorAppMismatch, checkFileAccess, checkDirectoryWritable, type Settings } from '#platform/settings'
 import type { Projections, ProjectionStatus } from '#store/projections'
-import { findOtherLedger, openStore } from '#ledger/open'
+import { detectMisplacedLedger, openStore } from '#ledger/open'
 import { checkSigning } from './check-signing.js'
 import { createErrorFinding, createOkFinding, createSkippedFinding, type DoctorFinding } from './finding.js'
 
@@ -22,7 +22,7 @@ export const checkEventStore = async (settings: StoreCheckSettings): Promise<rea
     // Do not open a missing database file, because that would create it. However, if the companion `-head` file still exists, the database
     // was lost, so open the store and let it report the loss.
     if (!existsSync(path) && !existsSync(`${path}-head`)) {
-      const otherLedger = await findOtherLedger(settings)
+      const otherLedger = await detectMisplacedLedger(settings)
       if (otherLedger) {
         return [createErrorFinding('store', `${otherLedger.variable} ${otherLedger.message}`)]
       }
@@ -48,7 +48,7 @@ export const checkEventStore = async (settings: StoreCheckSettings): Promise<rea
       await store.close()
     }
   } catch (error) {
-    const reason = error instanceof UnusableStoreFile ? error.reason : undefined
+    const reason = error instanceof UnusableStoreFileError ? error.reason : undefined
     if (reason === 'inUse') {
       return [await checkLockHolder(path!, settings)]
     }
@@ -85,7 +85,7 @@ const checkProjections = async (projections: Projections): Promise<readonly Doct
   } catch (error) {
     const { name, message } = error as Error
     // This error's message already names the setting.
-    return [createErrorFinding('projections', name === 'ProjectionRequestRejected' ? message : `EVENT_STORE_URL: ${message}`)]
+    return [createErrorFinding('projections', name === 'ProjectionRequestRejectedError' ? message : `EVENT_STORE_URL: ${message}`)]
   }
 }
 

@@ -1,4 +1,4 @@
-import { classifyErrorCode, createLiveEngine, problemForVendorCode, remedyForVendorCode, type VendorFailure } from '#live-engine'
+import { classifyErrorCode, createLiveEngine, getProblemTypeForVendorCode, getRemedyForVendorCode, type VendorFailure } from '#live-engine'
 import type { Settings } from '#platform/settings'
 import { createErrorFinding, createOkFinding, createSkippedFinding, type DoctorFinding } from './finding.js'
 
@@ -38,11 +38,11 @@ const throttledRemedy =
 const supportRemedy = "see the vendor's documentation or contact its support"
 
 const findRemedy = (errorCode: number): string | undefined => {
-  const knownRemedy = remedyForVendorCode(errorCode)
+  const knownRemedy = getRemedyForVendorCode(errorCode)
   if (knownRemedy !== undefined) {
     return knownRemedy
   }
-  if (problemForVendorCode(errorCode).type === 'vendor-configuration') {
+  if (getProblemTypeForVendorCode(errorCode).type === 'vendor-configuration') {
     return supportRemedy
   }
   return classifyErrorCode(errorCode) === 'unlisted' ? `undocumented error code: ${supportRemedy}` : undefined

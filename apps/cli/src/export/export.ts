@@ -78,8 +78,8 @@ const parseSize = (size: string): number => {
 }
 
 /** The response was missing or incomplete, and a retry may succeed. */
-class DownloadInterrupted extends Error {
-  override readonly name = 'DownloadInterrupted'
+class DownloadInterruptedError extends Error {
+  override readonly name = 'DownloadInterruptedError'
 }
 
 /** The maximum number of consecutive attempts without progress. */
@@ -155,29 +155,29 @@ const fetchExport = async (options: ExportOptions, partPath: string, advance: Pr
         return lines
       }
     } catch (error) {
-      if (!(error instanceof DownloadInterrupted) || attempt === maxAttempts) {
+      if (!(error instanceof DownloadInterruptedError) || attempt === maxAttempts) {
         throw error
       }
       await sleep(retryDelayMs)
     }
   }
-  throw new DownloadInterrupted(`${partPath} is incomplete: the final line of the export is missing.`)
+  throw new DownloadInterruptedError(`${partPath} is incomplete: the final line of the export is missing.`)
 }
 
 /**
  * Streams the body of the export.
- * @throws UserError if the failure is permanent, or DownloadInterrupted if a retry may succeed
+ * @throws UserError if the failure is permanent, or DownloadInterruptedError if a retry may succeed
  */
 async function* streamExport({ call }: ServiceClient, query: URLSearchParams): AsyncGenerator<Buffer> {
   const response = await call(`/v1/audit/export?${query}`)
   if (!(response instanceof Response)) {
-    throw response.retryAfterMs === undefined ? new UserError(response.message) : new DownloadInterrupted(response.message)
+    throw response.retryAfterMs === undefined ? new UserError(response.message) : new DownloadInterruptedError(response.message)
   }
   try {
     for await (const chunk of response.body!) {
       yield Buffer.from(chunk as Uint8Array)
     }
   } catch (error) {
-    throw new DownloadInterrupted(`The download was interrupted (${getErrorCode(error)})`, { cause: error })
+    throw new DownloadInterruptedError(`The download was interrupted (${getErrorCode(error)})`, { cause: error })
   }
 }

@@ -11,7 +11,7 @@ const toCanonicalText = ({ stream, revision, id, type, data, metadata }: Recorde
   toCanonicalJson([stream, revision, id, type, data, metadata])
 
 /** Counts the events in a log and computes a SHA-256 hash over all of them, in order. The result is the same for every type of store. */
-export const digestLog = async (events: AsyncIterable<RecordedEvent>, advance: ProgressCallback) => {
+export const computeLogDigest = async (events: AsyncIterable<RecordedEvent>, advance: ProgressCallback) => {
   const hash = createHash('sha256')
   let count = 0
   for await (const event of events) {

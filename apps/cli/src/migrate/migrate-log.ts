@@ -3,14 +3,14 @@ import type { EventStore, RecordedEvent } from '#store'
 import { groupIntoBatches } from '../batches.js'
 import type { ProgressCallback, RunWithProgress } from '../progress.js'
 import { UserError } from '../run-command.js'
-import { compareLogs, digestLog } from './compare-logs.js'
+import { compareLogs, computeLogDigest } from './compare-logs.js'
 
 /**
  * Copies the source's entire log to the target, preserving streams, IDs, data, metadata, and order. It is safe to interrupt, and a
  * second call resumes where the target ends. The target may contain unrelated streams.
  *
  * @throws UserError if the ledger's streams in the target are not a prefix of the source
- * @throws StoreUnavailable if a store becomes unreachable. Call the function again to resume.
+ * @throws StoreUnavailableError if a store becomes unreachable. Call the function again to resume.
  */
 export const migrateLog = async (source: EventStore, target: EventStore, runWithProgress: RunWithProgress) => {
   const sourceLog = (after = -1n) => filterByPrefix(source.readAll({ after }), (prefix) => !derivedPrefixes.has(prefix))
@@ -32,7 +32,7 @@ export const migrateLog = async (source: EventStore, target: EventStore, runWith
   }
 
   const [sourceDigest, targetDigest] = await runWithProgress('Verifying', count * 2, (advance) =>
-    Promise.all([digestLog(sourceLog(), advance), digestLog(targetLog(), advance)]),
+    Promise.all([computeLogDigest(sourceLog(), advance), computeLogDigest(targetLog(), advance)]),
   )
   const isSame = sourceDigest.count === targetDigest.count && sourceDigest.sha256 === targetDigest.sha256
   return {

@@ -1,24 +1,24 @@
 import { useQuery, useQueryClient } from '@tanstack/react-query'
 import { Link, useParams } from '@tanstack/react-router'
 import { useEffect, useState } from 'react'
-import { servicePath, api } from '../api/client.js'
+import { withBasePath, api } from '../api/client.js'
 import { flattenPages } from '../api/pagination.js'
 import { useHasScope } from '../api/session.js'
 import { BroadcastsTable } from '../broadcasts/broadcasts-table.js'
-import { Quantity, TotalsSection, useTotals } from '../broadcasts/totals.js'
+import { Quantity, TotalsSection, useBroadcastTotals } from '../broadcasts/totals.js'
 import { addDays, usePeriod } from '../broadcasts/period.js'
 import { useFilters } from '../components/filters.js'
 import { Dialog, Field, Form, SubmitButton } from '../components/form.js'
 import { Button, CopyButton, ErrorNotice, QueryResult, Notice, Page, Section } from '../components/page.js'
 import { DescriptionItem, RoomLink } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
-import { Time, useTexts } from '../preferences/preferences.js'
+import { Time, useUiStrings } from '../preferences/preferences.js'
 import { OwnedRooms } from './owned-rooms.js'
 
 /** Shows a vendor account: the rooms it owns now, its past broadcasts and their totals, and the events that mention it. */
 export const AccountPage = () => {
   const { account } = useParams({ from: '/accounts/$account' })
-  const texts = useTexts().account
+  const texts = useUiStrings().account
   const can = useHasScope()
   const [isErasing, setErasing] = useState(false)
   return (
@@ -44,12 +44,12 @@ export const AccountPage = () => {
 
 /** Shows the account's broadcasts in a date range (default: the last 30 days) as a summary, as a list, and grouped by room. */
 const AccountBroadcasts = ({ account }: { readonly account: string }) => {
-  const { broadcasts: texts, account: accountTexts, fields, layout } = useTexts()
+  const { broadcasts: texts, account: accountTexts, fields, layout } = useUiStrings()
   const [search, setFilters] = useFilters()
   const { from, to, dates, today } = usePeriod(search)
   const selection = { from, to, owner: account }
-  const { data } = useTotals('owner', selection)
-  const rooms = useTotals('room', selection)
+  const { data } = useBroadcastTotals('owner', selection)
+  const rooms = useBroadcastTotals('room', selection)
   const totals = data && flattenPages(data).find(({ key }) => key === account)
   const [first, last] = [dates[0]!, dates.at(-1)!]
   const setDate = (name: 'from' | 'to', date: string) => {
@@ -99,7 +99,7 @@ const AccountBroadcasts = ({ account }: { readonly account: string }) => {
 
 /** Previews an erasure with a dry run, then performs it. The user must enter a reason, which is stored permanently. */
 const EraseAccount = ({ account, onClose }: { readonly account: string; readonly onClose: () => void }) => {
-  const texts = useTexts().account.erasure
+  const texts = useUiStrings().account.erasure
   const queryClient = useQueryClient()
   const preview = api.useMutation('post', '/v1/erasures')
   const erasure = api.useMutation('post', '/v1/erasures', { onSuccess: () => queryClient.invalidateQueries() })
@@ -143,8 +143,8 @@ const maxShownEvents = 200
 
 /** Lists the events that mention the account as an owner, an admin, or the actor. */
 const AccountEvents = ({ account }: { readonly account: string }) => {
-  const { account: texts, history, rooms, eventTypes } = useTexts()
-  const exportUrl = (format: string) => servicePath(`/v1/audit/export?${new URLSearchParams({ format, account })}`)
+  const { account: texts, history, rooms, eventTypes } = useUiStrings()
+  const exportUrl = (format: string) => withBasePath(`/v1/audit/export?${new URLSearchParams({ format, account })}`)
   // Never refetch automatically, because every export request is recorded in the access log.
   const query = useQuery({
     queryKey: ['events of', account],

@@ -9,11 +9,11 @@ import { Button, QueryResult, Section } from '../components/page.js'
 import { IdField } from '../components/pickers.js'
 import { RoomLink } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
-import { Time, useTexts } from '../preferences/preferences.js'
+import { Time, useUiStrings } from '../preferences/preferences.js'
 
 /** Lists the rooms that an account currently owns. The user can transfer several at once and follow each transfer's progress. */
 export const OwnedRooms = ({ account }: { readonly account: string }) => {
-  const { account: texts, fields, rooms } = useTexts()
+  const { account: texts, fields, rooms } = useUiStrings()
   const canCommand = useHasScope()('rooms:command')
   const [selectedIds, setSelectedIds] = useState<readonly string[]>([])
   const [isTransferring, setTransferring] = useState(false)

@@ -11,10 +11,10 @@ export const basePath =
   location.pathname === configuredBasePath || location.pathname.startsWith(`${configuredBasePath}/`) ? configuredBasePath : ''
 
 /** Prepends the base path to a service path such as `/v1/rooms`. */
-export const servicePath = (path: string): string => basePath + path
+export const withBasePath = (path: string): string => basePath + path
 
 /** Returns the absolute URL of a service path, for use outside this page. */
-export const serviceUrl = (path: string): string => location.origin + servicePath(path)
+export const serviceUrl = (path: string): string => location.origin + withBasePath(path)
 
 export type Schemas = components['schemas']
 export type Problem = Schemas['Problem']

@@ -3166,7 +3166,7 @@ export interface components {
       /** @description The event that reports `found`. */
       eventId: string
     }
-    /** @description An entry in a room's ownership history. It includes the requester and the reason if the change was requested through this service. */
+    /** @description An entry in a room's owner trail. It includes the requester and the reason if the change was requested through this service. */
     OwnersItem: {
       /** Format: date-time */
       since: string | null

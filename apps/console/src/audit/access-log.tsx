@@ -1,11 +1,11 @@
 import { useState } from 'react'
-import { servicePath, api, type Schemas } from '../api/client.js'
+import { withBasePath, api, type Schemas } from '../api/client.js'
 import { paginationOptions, type PagedQuery } from '../api/pagination.js'
 import { Field, Form } from '../components/form.js'
 import { TextLines, Section } from '../components/page.js'
 import { Badge } from '../components/inline.js'
 import { PagedTable, type TableColumn } from '../components/table.js'
-import { Time, useTexts } from '../preferences/preferences.js'
+import { Time, useUiStrings } from '../preferences/preferences.js'
 
 type Page = Schemas['AccessPage']
 type AccessEntry = Page['items'][number]
@@ -17,7 +17,7 @@ const filters = ['by', 'onBehalfOf', 'roomId'] as const
 
 /** Lists who read audit data and who acted as an administrator. The list loads only on request, because viewing it is also logged. */
 export const AccessLog = () => {
-  const { audit: texts, fields } = useTexts()
+  const { audit: texts, fields } = useUiStrings()
   const [query, setQuery] = useState<Readonly<Record<string, string>>>()
   return (
     <Section title={texts.accessLog}>
@@ -31,7 +31,7 @@ export const AccessLog = () => {
         ))}
         <button type="submit">{texts.show}</button>
         {query && (
-          <a href={servicePath(`/v1/audit/access-log?${new URLSearchParams({ ...query, format: 'csv' })}`)} download="access-log.csv">
+          <a href={withBasePath(`/v1/audit/access-log?${new URLSearchParams({ ...query, format: 'csv' })}`)} download="access-log.csv">
             CSV
           </a>
         )}
@@ -42,7 +42,7 @@ export const AccessLog = () => {
 }
 
 const AccessTable = ({ query }: { readonly query: Readonly<Record<string, string>> }) => {
-  const { audit: texts, history } = useTexts()
+  const { audit: texts, history } = useUiStrings()
   const entries = api.useInfiniteQuery('get', '/v1/audit/access-log', { params: { query } }, options) as unknown as PagedQuery<AccessEntry>
   const columns: readonly TableColumn<AccessEntry>[] = [
     { title: history.time, className: 'when', cell: ({ at }) => <Time at={at} /> },

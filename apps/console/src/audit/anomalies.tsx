@@ -8,7 +8,7 @@ import { Checkbox, Field, Form, type FieldReader } from '../components/form.js'
 import { ErrorNotice, QueryResult, Section } from '../components/page.js'
 import { RoomLink } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
-import { Time, useTexts } from '../preferences/preferences.js'
+import { Time, useUiStrings } from '../preferences/preferences.js'
 
 type Anomaly = Schemas['AnomaliesItem']
 
@@ -19,7 +19,7 @@ const maxSelected = 100
 
 /** An inbox of anomalies, newest first. By default, it lists those that have not been reviewed. One note can cover several anomalies. */
 export const AnomalyInbox = () => {
-  const { anomalies, audit: texts, any, rooms, history, fields } = useTexts()
+  const { anomalies, audit: texts, any, rooms, history, fields } = useUiStrings()
   const [{ kind, roomId, reviewed }] = useFilters()
   const filter = { ...(kind && { kind }), ...(roomId && { roomId }), ...(reviewed !== 'any' && { reviewed: reviewed === 'true' }) }
   const query = api.useInfiniteQuery(
@@ -111,7 +111,7 @@ interface ReviewFormProps {
 
 /** Adds a review note to the selected anomalies. The form is visible even with nothing selected, so that the rows never shift. */
 const ReviewForm = ({ selected, onSelect: setSelected, selectable }: ReviewFormProps) => {
-  const texts = useTexts().audit
+  const texts = useUiStrings().audit
   const queryClient = useQueryClient()
   const { mutate, error, isPending } = api.useMutation('post', '/v1/audit/anomalies/reviews')
   const save = (read: FieldReader, form: HTMLFormElement) => {
@@ -142,7 +142,7 @@ const ReviewForm = ({ selected, onSelect: setSelected, selectable }: ReviewFormP
 }
 
 const AnomalyDescription = ({ anomaly: { kind, eventIds } }: { readonly anomaly: Anomaly }) => {
-  const texts = useTexts()
+  const texts = useUiStrings()
   return (
     <>
       <strong>{texts.anomalies[kind].title}</strong>

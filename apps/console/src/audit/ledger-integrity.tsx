@@ -8,10 +8,10 @@ import {
   parseNoteVerifier,
   type Checkpoint,
 } from '#audit/verify'
-import { servicePath, apiClient, type Schemas } from '../api/client.js'
+import { withBasePath, apiClient, type Schemas } from '../api/client.js'
 import { downloadText } from '../components/download.js'
 import { Button, QueryResult, Notice, Section } from '../components/page.js'
-import { useTexts, useTimeFormat } from '../preferences/preferences.js'
+import { useUiStrings, useTimeFormat } from '../preferences/preferences.js'
 
 /** Returns the polling interval. Polling stops once the first checkpoint exists, because every request adds an access log entry. */
 const pollUntilSigned = ({ state }: { readonly state: { readonly data?: IntegrityResult | undefined } }) =>
@@ -19,7 +19,7 @@ const pollUntilSigned = ({ state }: { readonly state: { readonly data?: Integrit
 
 /** Shows whether the ledger's history has been altered since the last visit, and offers the files for verifying exports offline. */
 export const LedgerIntegrity = () => {
-  const texts = useTexts().audit
+  const texts = useUiStrings().audit
   // Read the stored checkpoint before the integrity check replaces it with a newer one.
   const [stored] = useState(readStoredCheckpoint)
   const check = useQuery({ queryKey: ['log'], queryFn: checkIntegrity, staleTime: Infinity, refetchInterval: pollUntilSigned })
@@ -30,11 +30,11 @@ export const LedgerIntegrity = () => {
       actions={
         <>
           <span className="quiet">{texts.download}:</span>
-          <a href={servicePath('/v1/audit/public-key?format=vkey')} download="key.txt">
+          <a href={withBasePath('/v1/audit/public-key?format=vkey')} download="key.txt">
             {texts.key}
           </a>
           {note && <Button kind="plain" label={texts.checkpoint} onClick={() => downloadText('checkpoint.txt', 'text/plain', note)} />}
-          <a href={servicePath('/verify.html')} download="verify.html">
+          <a href={withBasePath('/verify.html')} download="verify.html">
             {texts.verifier}
           </a>
         </>
@@ -46,7 +46,7 @@ export const LedgerIntegrity = () => {
 }
 
 const IntegrityMessage = ({ verdict, storedAt: stored }: { readonly verdict: IntegrityResult; readonly storedAt: string | undefined }) => {
-  const texts = useTexts().audit
+  const texts = useUiStrings().audit
   const formatTime = useTimeFormat()
   if (verdict.status === 'none') {
     return <p>{texts.noCheckpoint}</p>

@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
-import { servicePath, apiClient } from '../api/client.js'
+import { withBasePath, apiClient } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
 import { useFilters } from '../components/filters.js'
 import { Form, type FieldReader } from '../components/form.js'
@@ -8,7 +8,7 @@ import { QueryResult, Section } from '../components/page.js'
 import { IdField, TimeField } from '../components/pickers.js'
 import { RoomLink } from '../components/inline.js'
 import { parseTime } from '../preferences/time-input.js'
-import { usePreferences, useTexts, useZoneName } from '../preferences/preferences.js'
+import { usePreferences, useUiStrings, useTimeZoneName } from '../preferences/preferences.js'
 import { OwnersTable } from '../room/owner-trail.js'
 
 interface OwnerQuery {
@@ -19,9 +19,9 @@ interface OwnerQuery {
 
 /** Looks up who owned a room at a given time. The inputs are stored in the URL so that the lookup can be shared. */
 export const OwnerLookup = () => {
-  const { audit: texts, rooms } = useTexts()
+  const { audit: texts, rooms } = useUiStrings()
   const { zone } = usePreferences()
-  const zoneName = useZoneName()
+  const zoneName = useTimeZoneName()
   const [{ room: roomId = '', at: atText = '', ...otherFilters }, setFilters] = useFilters()
   const at = parseTime(atText, zone)
   const queryId = `${roomId} ${at}`
@@ -51,7 +51,7 @@ const fetchOwner = async ({ roomId, at }: OwnerQuery, zone: string, language: st
   if (!data) {
     throw error
   }
-  // If the ledger does not know the room, there is no ownership history to fetch.
+  // If the ledger does not know the room, there is no owner trail to fetch.
   if (!canReadRooms || data.evidence.length === 0) {
     return { ...data, owners: [], roomName: undefined }
   }
@@ -71,9 +71,9 @@ const fetchOwner = async ({ roomId, at }: OwnerQuery, zone: string, language: st
  * received by then, which can differ if a callback arrived late.
  */
 const LookupResult = ({ roomId, at }: OwnerQuery) => {
-  const texts = useTexts().audit
+  const texts = useUiStrings().audit
   const { language } = usePreferences()
-  const zone = useZoneName()
+  const zone = useTimeZoneName()
   const canReadRooms = useHasScope()('rooms:read')
   const lookup = useQuery({
     queryKey: ['owned', roomId, at, zone, language],
@@ -96,10 +96,10 @@ const LookupResult = ({ roomId, at }: OwnerQuery) => {
           {owners.length > 0 && <OwnersTable owners={owners} />}
           <p className="row">
             {canReadRooms && <RoomLink roomId={roomId}>{texts.viewRoom}</RoomLink>}
-            <a href={servicePath(`/v1/audit/report?${report}`)} target="_blank" rel="noreferrer">
+            <a href={withBasePath(`/v1/audit/report?${report}`)} target="_blank" rel="noreferrer">
               {texts.printableReport}
             </a>
-            <a href={servicePath(`/v1/audit/export?${new URLSearchParams({ roomId })}`)} download={`${roomId}.ndjson`}>
+            <a href={withBasePath(`/v1/audit/export?${new URLSearchParams({ roomId })}`)} download={`${roomId}.ndjson`}>
               {texts.exportWithProof}
             </a>
           </p>

@@ -3,7 +3,7 @@ import { useRef, useState } from 'react'
 import { apiClient } from '../api/client.js'
 import { Checkbox, Field, Form, createFieldReader } from '../components/form.js'
 import { ErrorNotice, TextLines, Notice, Section } from '../components/page.js'
-import { usePreferences, useTexts, type Language } from '../preferences/preferences.js'
+import { usePreferences, useUiStrings, type Language } from '../preferences/preferences.js'
 import { verifierTexts } from '../texts/verifying.js'
 import { formatVerdict } from '../verifying/format-verdict.js'
 import { verifyFile, type FileVerdict } from '../verifying/verify-file.js'
@@ -20,7 +20,7 @@ const fetchLedgerKeys = async () => {
 /** Verifies an export in the browser, without uploading the file. */
 export const ExportVerifier = () => {
   const { language } = usePreferences()
-  const [auditTexts, texts] = [useTexts().audit, verifierTexts[language]]
+  const [auditTexts, texts] = [useUiStrings().audit, verifierTexts[language]]
   const [progress, setProgress] = useState(0)
   const abortController = useRef(new AbortController())
   const { mutate, data, error, isPending } = useMutation({

@@ -1,12 +1,12 @@
 import { keepPreviousData } from '@tanstack/react-query'
-import { getKnownOwnerPeriods, findLongestOwner } from '#room'
-import { servicePath, api, type Schemas } from '../api/client.js'
+import { getKnownOwnerPeriods, findLongestServingOwner } from '#room'
+import { withBasePath, api, type Schemas } from '../api/client.js'
 import { paginationOptions } from '../api/pagination.js'
 import { useFilters } from '../components/filters.js'
 import { Section } from '../components/page.js'
 import { Badge, RoomLink } from '../components/inline.js'
 import { PagedTable, type TableColumn } from '../components/table.js'
-import { useTexts } from '../preferences/preferences.js'
+import { useUiStrings } from '../preferences/preferences.js'
 import { TimeOrRange } from '../room/shared.js'
 import { formatDuration, Quantity, OwnerLink, type BroadcastFilter } from './totals.js'
 
@@ -25,7 +25,7 @@ const keyOf = ({ roomId, life }: Broadcast) => `${roomId} ${life}`
 
 /** Lists the broadcasts that match the filter, showing how much each adds to the totals on the page. */
 export const BroadcastsTable = ({ title, selection }: { readonly title: string; readonly selection: BroadcastFilter }) => {
-  const { broadcasts: texts, rooms, trail, fields, downloadCsv } = useTexts()
+  const { broadcasts: texts, rooms, trail, fields, downloadCsv } = useUiStrings()
   const { to, owner } = selection
   const [{ sort }] = useFilters()
   const params = Object.fromEntries(Object.entries({ ...selection, sort }).flatMap(([name, value]) => (value ? [[name, value]] : [])))
@@ -40,7 +40,7 @@ export const BroadcastsTable = ({ title, selection }: { readonly title: string; 
         return <span className="quiet">–</span>
       }
       const value = broadcast.statistics?.[name]
-      const longestOwner = findLongestOwner(getKnownOwnerPeriods(broadcast))
+      const longestOwner = findLongestServingOwner(getKnownOwnerPeriods(broadcast))
       const ended = broadcast.endedAt ?? broadcast.endedWithin?.by
       const countsForOtherOwner = owner !== undefined && longestOwner !== owner
       const countsAfterPeriod = Boolean(ended && ended >= to)
@@ -110,7 +110,10 @@ export const BroadcastsTable = ({ title, selection }: { readonly title: string; 
     <Section
       title={title}
       actions={
-        <a href={servicePath(`/v1/broadcasts?${new URLSearchParams({ ...params, format: 'csv', bom: 'true' })}`)} download="broadcasts.csv">
+        <a
+          href={withBasePath(`/v1/broadcasts?${new URLSearchParams({ ...params, format: 'csv', bom: 'true' })}`)}
+          download="broadcasts.csv"
+        >
           {downloadCsv}
         </a>
       }

@@ -2,7 +2,7 @@ import { flattenPages } from '../api/pagination.js'
 import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/filters.js'
 import { Field } from '../components/form.js'
 import { Button, QueryResult, Page, Section } from '../components/page.js'
-import { usePreferences, useTexts, useZoneName } from '../preferences/preferences.js'
+import { usePreferences, useUiStrings, useTimeZoneName } from '../preferences/preferences.js'
 import { BroadcastsTable } from './broadcasts-table.js'
 import {
   formatDuration,
@@ -10,7 +10,7 @@ import {
   downloadTotals,
   TotalsSection,
   TotalsTable,
-  useTotals,
+  useBroadcastTotals,
   type BroadcastFilter,
   type Totals,
 } from './totals.js'
@@ -18,7 +18,7 @@ import { usePeriod } from './period.js'
 
 /** Shows the broadcasts of a period as totals per day, totals per owner or room, and a list. */
 export const BroadcastsPage = () => {
-  const { layout, broadcasts: texts, room, rooms, fields } = useTexts()
+  const { layout, broadcasts: texts, room, rooms, fields } = useUiStrings()
   const [search, setFilters] = useFilters()
   const { from, to, dates, today, previousDate, nextDate } = usePeriod(search)
   const by = search['by'] === 'room' ? 'room' : 'owner'
@@ -46,7 +46,7 @@ export const BroadcastsPage = () => {
         <SelectFilter name="by" label={texts.groupBy} options={{ room: rooms.room }} emptyLabel={fields.owner} />
       </FilterBar>
       <p className="quiet">
-        {room.timeZoneHint(useZoneName())}. {texts.statisticsNote}
+        {room.timeZoneHint(useTimeZoneName())}. {texts.statisticsNote}
       </p>
       {dates.length > 1 && <DailyTotals dates={dates} selection={selection} />}
       <TotalsSection by={by} title={by === 'room' ? texts.byRoom : texts.byOwner} selection={selection} />
@@ -60,9 +60,9 @@ const emptyTotals = { ...zeroStatistics, withoutStatistics: 0, uncertain: 0 } as
 
 /** Shows the broadcast time per day as a chart and as an equivalent table. */
 const DailyTotals = ({ dates, selection }: { readonly dates: readonly string[]; readonly selection: BroadcastFilter }) => {
-  const { broadcasts: texts, downloadCsv, showAsTable } = useTexts()
+  const { broadcasts: texts, downloadCsv, showAsTable } = useUiStrings()
   const { language } = usePreferences()
-  const query = useTotals('day', selection)
+  const query = useBroadcastTotals('day', selection)
   const format = new Intl.DateTimeFormat(language === 'en' ? 'en-GB' : 'zh-CN', { dateStyle: 'full', timeZone: 'UTC' })
   const formatLabel = (date: string | null) => format.format(new Date(date!))
   return (

@@ -1,6 +1,6 @@
 import { useMemo, useState } from 'react'
 import type { SearchParams } from '../components/filters.js'
-import { parseTime, formatForInput } from '../preferences/time-input.js'
+import { parseTime, formatForDateTimeInput } from '../preferences/time-input.js'
 import { usePreferences, type TimeZoneChoice } from '../preferences/preferences.js'
 
 /** A range of days and its start and end times. */
@@ -45,7 +45,7 @@ const isDate = (text = ''): boolean => /^20\d\d-\d\d-\d\d$/.test(text) && !Numbe
  * month) selects the period that contains `date` (default: today). The fallback is the last 30 days.
  */
 const resolvePeriod = ({ period = '', date, from, to }: SearchParams, zone: TimeZoneChoice, now: Date): Period => {
-  const today = formatForInput(now.toISOString(), zone).slice(0, 10)
+  const today = formatForDateTimeInput(now.toISOString(), zone).slice(0, 10)
   const span = spans.get(period)
   const resolveRange = (): readonly [first: string, days: number] => {
     const hasDateRange = isDate(from) && isDate(to) && from! <= to! && from! <= today

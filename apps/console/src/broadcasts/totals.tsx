@@ -6,7 +6,7 @@ import { downloadCsv } from '../components/download.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { Button, QueryResult, Section } from '../components/page.js'
 import { AccountLink, RoomLink } from '../components/inline.js'
-import { usePreferences, useTexts, useZoneName } from '../preferences/preferences.js'
+import { usePreferences, useUiStrings, useTimeZoneName } from '../preferences/preferences.js'
 import type { Period } from './period.js'
 
 export type Totals = Schemas['BroadcastSum']
@@ -18,8 +18,8 @@ export interface BroadcastFilter extends Pick<Period, 'from' | 'to'> {
 }
 
 /** Fetches the totals of the selected broadcasts, grouped by owner, by room, or by day in the displayed time zone. */
-export const useTotals = (by: 'owner' | 'room' | 'day', { from, to, owner, roomId }: BroadcastFilter) => {
-  const query = { by, from, to, owner, roomId, zone: useZoneName() }
+export const useBroadcastTotals = (by: 'owner' | 'room' | 'day', { from, to, owner, roomId }: BroadcastFilter) => {
+  const query = { by, from, to, owner, roomId, zone: useTimeZoneName() }
   return api.useInfiniteQuery(
     'get',
     '/v1/broadcasts/summary',
@@ -36,8 +36,8 @@ interface TotalsSectionProps {
 
 /** Shows the totals per owner or per room, with a grand total. Renders nothing if no broadcasts match. */
 export const TotalsSection = ({ by, title, selection }: TotalsSectionProps) => {
-  const { fields, rooms, downloadCsv: csvLabel } = useTexts()
-  const query = useTotals(by, selection)
+  const { fields, rooms, downloadCsv: csvLabel } = useUiStrings()
+  const query = useBroadcastTotals(by, selection)
   const loadMore = useLoadMore(query)
   const save = async () => {
     const all = await loadAllPages(query)
@@ -99,7 +99,7 @@ const keyOf = ({ key, isTotal }: Row): string => (isTotal ? 'total' : `of ${key}
 
 /** A table of totals with a grand total row. Durations are rounded so that the column adds up exactly. */
 export const TotalsTable = ({ label, keyTitle, totals, renderKey, isComplete, onEnd, isDisjoint }: TotalsTableProps) => {
-  const { broadcasts: texts, fields } = useTexts()
+  const { broadcasts: texts, fields } = useUiStrings()
   const rows = useMemo(() => {
     const seconds = roundPreservingTotal(totals.map((sum) => sum.seconds))
     const rounded = totals.map((sum, index): Row => ({ ...sum, seconds: seconds[index]! }))
@@ -166,7 +166,7 @@ interface QuantityProps {
 
 /** Displays a number or a duration in whole seconds. An unknown value is shown as unknown, never as 0. */
 export const Quantity = ({ value, isLowerBound = false, isDuration = false }: QuantityProps) => {
-  const texts = useTexts().broadcasts
+  const texts = useUiStrings().broadcasts
   const { language } = usePreferences()
   if (value === null || value === undefined || (isLowerBound && value === 0)) {
     return <span className="unsure">{texts.unknown}</span>
@@ -176,6 +176,6 @@ export const Quantity = ({ value, isLowerBound = false, isDuration = false }: Qu
 }
 
 export const OwnerLink = ({ account }: { readonly account: string | null }) => {
-  const texts = useTexts().broadcasts
+  const texts = useUiStrings().broadcasts
   return account === null ? <span className="unsure">{texts.unknown}</span> : <AccountLink account={account} />
 }

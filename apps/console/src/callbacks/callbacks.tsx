@@ -4,14 +4,14 @@ import { paginationOptions } from '../api/pagination.js'
 import { Button, CopyButton, ErrorNotice, JsonBlock, QueryResult, Notice, Page, Section } from '../components/page.js'
 import { Badge, RoomLink } from '../components/inline.js'
 import { PagedTable, Table, type TableColumn } from '../components/table.js'
-import { Time, useTexts } from '../preferences/preferences.js'
+import { Time, useUiStrings } from '../preferences/preferences.js'
 import { CallbackActivity, callbackResultLabel } from './last-hour.js'
 
 type Report = Schemas['CallbackReport']
 
 /** Shows whether the vendor's callbacks are arriving and how they were processed. */
 export const CallbacksPage = () => {
-  const texts = useTexts()
+  const texts = useUiStrings()
   const report = api.useQuery('get', '/v1/callbacks', {}, { refetchInterval: 2_000 })
   const { unreportedChanges: missing, recent = [] } = report.data ?? {}
   return (
@@ -45,7 +45,7 @@ export const CallbacksPage = () => {
 
 /** Warns that rooms changed without the vendor sending a callback, and links to the affected rooms. */
 const MissingCallbacksNotice = ({ changes: { lastHour, lastFoundAt } }: { readonly changes: Report['unreportedChanges'] }) => {
-  const { callbacks, health, layout } = useTexts()
+  const { callbacks, health, layout } = useUiStrings()
   const { data } = api.useQuery('get', '/v1/callbacks/missing', {}, { staleTime: Infinity })
   return (
     <Notice role="alert" title={layout.healthStates.callbacksMissing}>
@@ -68,7 +68,7 @@ const CallbackUrl = ({ address }: Pick<Report, 'address'>) => (
 
 /** Lists the most recent callbacks and the delay of each. */
 const RecentCallbacks = ({ arrivals }: { readonly arrivals: Report['recent'] }) => {
-  const { callbacks: texts, history, sources } = useTexts()
+  const { callbacks: texts, history, sources } = useUiStrings()
   const columns: readonly TableColumn<Report['recent'][number]>[] = [
     { title: history.time, className: 'when', cell: ({ at }) => <Time at={at} /> },
     { title: sources.command, cell: ({ command }) => command },
@@ -91,7 +91,7 @@ const RecentCallbacks = ({ arrivals }: { readonly arrivals: Report['recent'] }) 
 
 /** Shows the callback URL to configure at the vendor, and the callback types that have never arrived. */
 const VendorSetup = ({ report: { address, neverReceived } }: { readonly report: Report }) => {
-  const texts = useTexts().callbacks
+  const texts = useUiStrings().callbacks
   return (
     <Section title={texts.callbackUrl}>
       <CallbackUrl address={address} />
@@ -111,7 +111,7 @@ const VendorSetup = ({ report: { address, neverReceived } }: { readonly report: 
 }
 
 const RejectedCallbacks = ({ refusals }: Pick<Report, 'refusals'>) => {
-  const { callbacks: texts, fields, history, sources } = useTexts()
+  const { callbacks: texts, fields, history, sources } = useUiStrings()
   const columns: readonly TableColumn<Report['refusals'][number]>[] = [
     { title: history.time, cell: ({ at }) => <Time at={at} /> },
     { title: fields.reason, cell: ({ reason }) => reason },
@@ -127,7 +127,7 @@ const RejectedCallbacks = ({ refusals }: Pick<Report, 'refusals'>) => {
 
 /** Lists the callbacks that could not be parsed, each with the reason, the body, and a replay button. */
 const Quarantine = () => {
-  const { callbacks: texts, history, sources } = useTexts()
+  const { callbacks: texts, history, sources } = useUiStrings()
   const query = api.useInfiniteQuery('get', '/v1/quarantine', {}, paginationOptions)
   const columns: readonly TableColumn<Schemas['QuarantinedCallback']>[] = [
     { title: history.time, cell: ({ recordedAt }) => <Time at={recordedAt} /> },
@@ -162,7 +162,7 @@ const Quarantine = () => {
 }
 
 const ReplayButton = ({ eventId }: { readonly eventId: string }) => {
-  const texts = useTexts().callbacks
+  const texts = useUiStrings().callbacks
   const queryClient = useQueryClient()
   const { mutate, data, error, isPending } = api.useMutation('post', '/v1/quarantine/{eventId}/replay', {
     onSuccess: () => queryClient.invalidateQueries({ queryKey: ['get', '/v1/quarantine'] }),

@@ -1,7 +1,7 @@
 import type { Schemas } from '../api/client.js'
 import { Section } from '../components/page.js'
 import { Table, type TableColumn } from '../components/table.js'
-import { Time, useShortTimeFormat, useTexts } from '../preferences/preferences.js'
+import { Time, useShortTimeFormat, useUiStrings } from '../preferences/preferences.js'
 
 type Minute = Schemas['CallbackReport']['minutes'][number]
 
@@ -24,7 +24,7 @@ interface CallbackActivityProps {
 
 /** Shows the number, results, and delay of callbacks per minute, as a chart and as an equivalent table. */
 export const CallbackActivity = ({ report: { minutes, recent }, fetchedAt }: CallbackActivityProps) => {
-  const { callbacks: texts, showAsTable } = useTexts()
+  const { callbacks: texts, showAsTable } = useUiStrings()
   const formatMinute = useShortTimeFormat()
   const minutesByTime = new Map(minutes.map((minute) => [Date.parse(minute.at), minute]))
   const current = Math.floor(fetchedAt / minuteMs)

@@ -3,7 +3,7 @@ import { toProblem, type Schemas } from '../api/client.js'
 import { useSession } from '../api/session.js'
 import { Dialog, Field, Form, createFieldReader, SubmitButton, type FieldReader } from '../components/form.js'
 import { Button, CodeBlock, CopyButton, ErrorNotice, Notice } from '../components/page.js'
-import { useTexts } from '../preferences/preferences.js'
+import { useUiStrings } from '../preferences/preferences.js'
 import { formatAsCurl, useSendCommands, type RoomCommand } from './command.js'
 
 interface CommandDialogProps {
@@ -22,7 +22,7 @@ interface CommandDialogProps {
 
 /** The dialog shared by all commands. It adds the reason and On-Behalf-Of fields, the equivalent curl command, and error handling. */
 export const CommandDialog = ({ title, room, command, isDangerous, reason, children, onClose, onSent }: CommandDialogProps) => {
-  const { commands: texts, fields, cancel } = useTexts()
+  const { commands: texts, fields, cancel } = useUiStrings()
   const user = useSession().data?.user
   const form = useRef<HTMLFormElement>(null)
   const [revision, setRevision] = useState(room?.revision)

@@ -3,7 +3,7 @@ import { useState } from 'react'
 import type { Schemas } from '../api/client.js'
 import { Field, Select } from '../components/form.js'
 import { IdField } from '../components/pickers.js'
-import { useTexts } from '../preferences/preferences.js'
+import { useUiStrings } from '../preferences/preferences.js'
 import { buildChangeOwnerCommand, roomPath } from './command.js'
 import { CommandDialog } from './command-dialog.js'
 
@@ -14,7 +14,7 @@ interface DialogProps {
 
 /** @param props.newOwner The initial value of the "New owner" field. */
 export const ChangeOwnerDialog = ({ room, newOwner, onClose }: DialogProps & { readonly newOwner?: string | undefined }) => {
-  const { commands: texts, fields, operations } = useTexts()
+  const { commands: texts, fields, operations } = useUiStrings()
   const command = (read: (name: string) => string) => buildChangeOwnerCommand(room.roomId, read('newOwner'))
   return (
     <CommandDialog title={operations.kinds['change-owner']} room={room} onClose={onClose} command={command}>
@@ -27,7 +27,7 @@ export const ChangeOwnerDialog = ({ room, newOwner, onClose }: DialogProps & { r
 export const DestroyRoomDialog = ({ room, onClose }: DialogProps) => {
   const command = () => ({ method: 'DELETE', path: roomPath(room.roomId) }) as const
   return (
-    <CommandDialog title={useTexts().operations.kinds['destroy-room']} room={room} isDangerous onClose={onClose} command={command}>
+    <CommandDialog title={useUiStrings().operations.kinds['destroy-room']} room={room} isDangerous onClose={onClose} command={command}>
       <ConfirmRoomIdField roomId={room.roomId} />
     </CommandDialog>
   )
@@ -35,7 +35,7 @@ export const DestroyRoomDialog = ({ room, onClose }: DialogProps) => {
 
 /** Requires the user to type the room ID, because destroying a room cannot be undone. */
 export const ConfirmRoomIdField = ({ roomId }: { readonly roomId: string }) => {
-  const texts = useTexts().commands
+  const texts = useUiStrings().commands
   const validate = (input: HTMLInputElement) => input.setCustomValidity(input.value.trim() === roomId ? '' : texts.typeToConfirm(roomId))
   return (
     <>
@@ -53,7 +53,7 @@ export const EditRoomDialog = ({ room, onClose }: DialogProps) => {
     return Object.keys(body).length > 0 ? ({ method: 'PATCH', path: roomPath(room.roomId), body } as const) : undefined
   }
   return (
-    <CommandDialog title={useTexts().operations.kinds['update-room']} room={room} onClose={onClose} command={command}>
+    <CommandDialog title={useUiStrings().operations.kinds['update-room']} room={room} onClose={onClose} command={command}>
       <InfoFields info={info} />
     </CommandDialog>
   )
@@ -61,7 +61,7 @@ export const EditRoomDialog = ({ room, onClose }: DialogProps) => {
 
 /** Creates a room, then navigates to the room's page, which shows the command's progress. */
 export const CreateRoomDialog = ({ onClose }: Pick<DialogProps, 'onClose'>) => {
-  const { commands: texts, fields, operations, more } = useTexts()
+  const { commands: texts, fields, operations, more } = useUiStrings()
   const navigate = useNavigate()
   return (
     <CommandDialog
@@ -131,7 +131,7 @@ const readChangedFields = (form: FormData, info: RoomInfo): Schemas['UpdateRoomB
 
 /** Renders an input for each editable room property. */
 const InfoFields = ({ info, omitField }: { readonly info: RoomInfo; readonly omitField?: string }) => {
-  const texts = useTexts()
+  const texts = useUiStrings()
   return infoFields
     .filter(([name]) => name !== omitField)
     .map(([name, kind]) => {

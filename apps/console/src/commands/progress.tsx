@@ -5,7 +5,7 @@ import { createRoomQueryPredicate } from '../api/live-events.js'
 import { useHasScope } from '../api/session.js'
 import { Button, TextLines } from '../components/page.js'
 import { Badge, fieldLabel, RoomLink, type StatusTone } from '../components/inline.js'
-import { useTexts } from '../preferences/preferences.js'
+import { useUiStrings } from '../preferences/preferences.js'
 import { buildChangeOwnerCommand, roomPath, useStartedOperations, type RoomCommand } from './command.js'
 import { CommandDialog } from './command-dialog.js'
 import { ConfirmRoomIdField } from './dialogs.js'
@@ -48,7 +48,7 @@ export const OperationProgress = ({
   roomId,
   withRoom,
 }: Pick<Operation, 'operationId' | 'roomId'> & { readonly withRoom?: boolean }) => {
-  const texts = useTexts().operations
+  const texts = useUiStrings().operations
   const { data } = api.useQuery(
     'get',
     '/v1/operations/{operationId}',
@@ -89,7 +89,7 @@ const toCommand = ({ kind, roomId, parameters }: Operation): RoomCommand => {
 
 /** A button that retries a rejected operation as a new operation, after showing its parameters for confirmation. */
 export const RetryButton = ({ operation }: { readonly operation: Operation }) => {
-  const { states, operations } = useTexts()
+  const { states, operations } = useUiStrings()
   const canCommand = useHasScope()('rooms:command')
   const [isOpen, setOpen] = useState(false)
   const { kind, roomId, status, reason } = operation
@@ -114,7 +114,7 @@ export const RetryButton = ({ operation }: { readonly operation: Operation }) =>
 
 /** Lists the parameters of an operation. */
 export const OperationParameters = ({ operation: { parameters } }: { readonly operation: Pick<Operation, 'parameters'> }) => {
-  const { fields } = useTexts()
+  const { fields } = useUiStrings()
   return (
     <TextLines
       className="line quiet"

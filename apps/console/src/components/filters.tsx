@@ -1,7 +1,7 @@
 import { useNavigate, useSearch } from '@tanstack/react-router'
 import { useEffect, useState, type ReactNode } from 'react'
 import { parseTime } from '../preferences/time-input.js'
-import { usePreferences, useTexts } from '../preferences/preferences.js'
+import { usePreferences, useUiStrings } from '../preferences/preferences.js'
 import { Field, Form, Select } from './form.js'
 import { Button } from './page.js'
 import { IdSuggestions } from './pickers.js'
@@ -79,7 +79,7 @@ interface SelectFilterProps extends FilterProps {
 }
 
 export const SelectFilter = ({ name, label, options, emptyLabel }: SelectFilterProps) => {
-  const { any } = useTexts()
+  const { any } = useUiStrings()
   const [search, setFilters] = useFilters()
   const select = (value: string) => setFilters({ ...search, [name]: value || undefined })
   return (
@@ -92,7 +92,7 @@ export const SelectFilter = ({ name, label, options, emptyLabel }: SelectFilterP
 
 /** Lays out a page's filter fields, with a button that clears them all. */
 export const FilterBar = ({ children }: { readonly children: ReactNode }) => {
-  const { clearFilters } = useTexts()
+  const { clearFilters } = useUiStrings()
   const [search, setFilters] = useFilters()
   return (
     <Form className="fields">

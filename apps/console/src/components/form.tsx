@@ -1,6 +1,6 @@
 import { useId, useLayoutEffect, useRef, type ComponentProps, type ReactNode } from 'react'
 import { createPortal } from 'react-dom'
-import { useTexts } from '../preferences/preferences.js'
+import { useUiStrings } from '../preferences/preferences.js'
 import { Button } from './page.js'
 
 /** Returns the trimmed value of a form field. */
@@ -74,7 +74,7 @@ interface DialogProps {
  * opened from anywhere, including a live region.
  */
 export const Dialog = ({ title, onClose, children }: DialogProps) => {
-  const { close } = useTexts()
+  const { close } = useUiStrings()
   const dialog = useRef<HTMLDialogElement>(null)
   const id = useId()
   // Use a layout effect. A regular effect cleans up after the dialog leaves the DOM, which is too late to restore the focus.
@@ -104,7 +104,7 @@ interface SubmitButtonProps extends ComponentProps<'button'> {
 
 /** A dialog's submit button, labeled with the name of the action. Screen readers announce the label followed by "Send". */
 export const SubmitButton = ({ label, isDangerous, ...props }: SubmitButtonProps) => (
-  <button type="submit" autoFocus className={isDangerous ? 'danger' : ''} aria-label={`${label}, ${useTexts().send}`} {...props}>
+  <button type="submit" autoFocus className={isDangerous ? 'danger' : ''} aria-label={`${label}, ${useUiStrings().send}`} {...props}>
     {label}
   </button>
 )

@@ -1,6 +1,6 @@
 import { Link } from '@tanstack/react-router'
 import type { ReactNode } from 'react'
-import { useTexts } from '../preferences/preferences.js'
+import { useUiStrings } from '../preferences/preferences.js'
 import { CopyButton } from './page.js'
 
 export type StatusTone = 'good' | 'warn' | 'bad' | 'busy' | 'quiet'
@@ -48,7 +48,7 @@ export const isEmptyValue = (value: unknown): boolean =>
 
 /** Formats the value of a room property for display. */
 export const FieldValue = ({ value }: { readonly value: unknown }) => {
-  const texts = useTexts()
+  const texts = useUiStrings()
   if (isEmptyValue(value)) {
     return <span className="quiet">–</span>
   }
@@ -74,7 +74,7 @@ export const DescriptionItem = ({ name, value }: { readonly name: string; readon
 /** Displays a secret that cannot be retrieved again, with a copy button. */
 export const SecretValue = ({ secret }: { readonly secret: string }) => (
   <>
-    <h3>{useTexts().keys.secret}</h3>
+    <h3>{useUiStrings().keys.secret}</h3>
     <p className="row">
       <code>{secret}</code> <CopyButton text={secret} />
     </p>

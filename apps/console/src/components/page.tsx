@@ -1,7 +1,7 @@
 import { Link } from '@tanstack/react-router'
 import { useEffect, useRef, useState, type ComponentProps, type ReactNode } from 'react'
 import { canRetry, toProblem } from '../api/client.js'
-import { useTexts, useTimeFormat } from '../preferences/preferences.js'
+import { useUiStrings, useTimeFormat } from '../preferences/preferences.js'
 
 interface PageProps {
   readonly title: string
@@ -78,7 +78,7 @@ export const Notice = ({ title, children, role, tone = role && 'bad' }: NoticePr
 
 /** Shows the service's error message and the request ID for finding it in the logs. Renders nothing if there is no error. */
 export const ErrorNotice = ({ error, onRetry }: { readonly error: unknown; readonly onRetry?: () => unknown }) => {
-  const texts = useTexts().states
+  const texts = useUiStrings().states
   if (!error) {
     return null
   }
@@ -117,7 +117,7 @@ interface Query<Data> {
 /** Renders a query's data, a loading indicator, or an error. If a refetch fails, the stale data stays visible below the error. */
 export const QueryResult = <Data,>({ query, children }: { readonly query: Query<Data>; readonly children: (data: Data) => ReactNode }) => {
   const { data, error, dataUpdatedAt, refetch } = query
-  const texts = useTexts().states
+  const texts = useUiStrings().states
   const formatTime = useTimeFormat()
   return (
     <>
@@ -129,7 +129,7 @@ export const QueryResult = <Data,>({ query, children }: { readonly query: Query<
 }
 
 export const LoadingIndicator = ({ text }: { readonly text?: string }) => {
-  const { loading } = useTexts().states
+  const { loading } = useUiStrings().states
   return (
     <p className={`quiet loading ${text ? 'waiting' : ''}`} aria-busy="true">
       {text ?? loading}
@@ -139,7 +139,7 @@ export const LoadingIndicator = ({ text }: { readonly text?: string }) => {
 
 /** A button that copies text to the clipboard and briefly confirms it. */
 export const CopyButton = ({ text }: { readonly text: string }) => {
-  const texts = useTexts()
+  const texts = useUiStrings()
   const [copied, setCopied] = useState(false)
   const copy = async () => {
     await navigator.clipboard.writeText(text)
@@ -165,7 +165,7 @@ export const JsonBlock = ({ value }: { readonly value: unknown }) => (
 
 /** Replaces a page that failed to load or threw an error. The rest of the console keeps working. */
 export const PageError = ({ error }: { readonly error: unknown }) => {
-  const texts = useTexts().states
+  const texts = useUiStrings().states
   return (
     <Notice role="alert" title={texts.pageError}>
       {error instanceof Error && error.message}
@@ -175,7 +175,7 @@ export const PageError = ({ error }: { readonly error: unknown }) => {
 }
 
 export const NotFoundPage = () => {
-  const texts = useTexts().states
+  const texts = useUiStrings().states
   return (
     <Page title={texts.pageNotFound}>
       <p>

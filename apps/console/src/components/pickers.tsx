@@ -2,8 +2,8 @@ import { keepPreviousData } from '@tanstack/react-query'
 import { useEffect, useRef, useState, type ReactNode } from 'react'
 import { api } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
-import { parseTime, parseTimeCandidates, formatForInput, appendUtcOffset } from '../preferences/time-input.js'
-import { usePreferences, useTexts } from '../preferences/preferences.js'
+import { parseTime, parseTimeCandidates, formatForDateTimeInput, appendUtcOffset } from '../preferences/time-input.js'
+import { usePreferences, useUiStrings } from '../preferences/preferences.js'
 import { Field } from './form.js'
 import { Button } from './page.js'
 
@@ -83,7 +83,7 @@ interface SuggestionsProps {
 
 /** Suggests known account or room IDs. Renders nothing once the text matches one of them exactly. */
 export const IdSuggestions = ({ suggest, text, onChoose }: SuggestionsProps) => {
-  const { suggestions } = useTexts()
+  const { suggestions } = useUiStrings()
   const { found: results } = useDebouncedSearch(text)
   const accounts = results?.accounts.map(({ account }) => [account] as const)
   const choices = suggest === 'accounts' ? accounts : results?.rooms.map(({ roomId, roomName }) => [roomId, roomName] as const)
@@ -102,7 +102,7 @@ interface PickerProps {
 
 /** An input for an account or room ID. It suggests known IDs and warns about an account that has never owned a room. */
 export const IdField = ({ suggest, value = '', ...field }: PickerProps & Pick<SuggestionsProps, 'suggest'>) => {
-  const texts = useTexts().commands
+  const texts = useUiStrings().commands
   const [id, setId] = useState(value)
   const { found: results, isCurrent } = useDebouncedSearch(id)
   const isNew = suggest === 'accounts' && isCurrent && !results?.accounts.some(({ account }) => account === id.trim())
@@ -123,7 +123,7 @@ export const IdField = ({ suggest, value = '', ...field }: PickerProps & Pick<Su
  */
 export const TimeField = ({ value, ...field }: PickerProps) => {
   const { zone } = usePreferences()
-  const texts = useTexts().timeInput
+  const texts = useUiStrings().timeInput
   const textInput = useRef<HTMLInputElement>(null)
   const calendarInput = useRef<HTMLInputElement>(null)
   const [choices, setChoices] = useState<readonly (readonly [string])[]>([])
@@ -146,7 +146,7 @@ export const TimeField = ({ value, ...field }: PickerProps) => {
         {...field}
         ref={textInput}
         key={`${value} ${zone}`}
-        defaultValue={value && formatForInput(value, zone).replace('T', ' ')}
+        defaultValue={value && formatForDateTimeInput(value, zone).replace('T', ' ')}
         placeholder="2026-03-26 17:29"
         onInput={({ currentTarget }) => validate(currentTarget.value)}
       />

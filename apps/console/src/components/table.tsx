@@ -1,7 +1,7 @@
 import { useWindowVirtualizer } from '@tanstack/react-virtual'
 import { useCallback, useEffect, useLayoutEffect, useMemo, useRef, useState, type ReactNode } from 'react'
 import { flattenPages, useLoadMore, type PagedQuery } from '../api/pagination.js'
-import { useTexts } from '../preferences/preferences.js'
+import { useUiStrings } from '../preferences/preferences.js'
 import { useFilters } from './filters.js'
 import { Button, QueryResult } from './page.js'
 
@@ -67,7 +67,7 @@ export const PagedTable = <Row,>({ query, ...table }: Omit<TableProps<Row>, 'row
 /** Renders only the visible rows. Spacers above and below them stand in for the rows that are off screen. */
 const VirtualTable = <Row,>(props: TableProps<Row>) => {
   const { label, columns, rows: allRows, keyOf, onEnd, rowHeight = 40, sort, getSearchText = toSearchText, hasExternalSearch } = props
-  const texts = useTexts()
+  const texts = useUiStrings()
   const [searchText, setSearchText] = useState('')
   const rows = useMatchingRows(allRows, getSearchText, searchText)
   const body = useRef<HTMLTableSectionElement>(null)

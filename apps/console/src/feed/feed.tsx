@@ -1,6 +1,6 @@
 import { useQueryClient } from '@tanstack/react-query'
 import { useRef, useState } from 'react'
-import { servicePath, api, serviceUrl, type Schemas } from '../api/client.js'
+import { withBasePath, api, serviceUrl, type Schemas } from '../api/client.js'
 import { useLiveEvents } from '../api/live-events.js'
 import { matchesFilter } from '../api/event-stream.js'
 import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/filters.js'
@@ -8,13 +8,13 @@ import { Dialog, Field, Form } from '../components/form.js'
 import { Button, CodeBlock, CopyButton, ErrorNotice, JsonBlock, QueryResult, LoadingIndicator, Page, Section } from '../components/page.js'
 import { Badge, RoomLink } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
-import { Time, useTexts } from '../preferences/preferences.js'
+import { Time, useUiStrings } from '../preferences/preferences.js'
 
 type FeedEvent = Schemas['CloudEvent']
 
 /** Shows the event feed as other programs receive it, and the consumers that read it. */
 export const FeedPage = () => {
-  const { layout, feed: texts, eventTypes, fields } = useTexts()
+  const { layout, feed: texts, eventTypes, fields } = useUiStrings()
   const [{ types, roomId }] = useFilters()
   const filter = new URLSearchParams({ ...(types && { types }), ...(roomId && { roomId }) }).toString()
   return (
@@ -40,7 +40,7 @@ const maxShownEvents = 500
 
 /** Shows events as they arrive, newest first. While the view is paused, new events are buffered. */
 const LiveEvents = ({ filter }: FilterProps) => {
-  const { feed: texts, eventTypes, rooms } = useTexts()
+  const { feed: texts, eventTypes, rooms } = useUiStrings()
   const [events, setEvents] = useState<readonly FeedEvent[]>([])
   const [paused, setPaused] = useState<readonly FeedEvent[]>()
   const isPaused = useRef(false)
@@ -71,7 +71,7 @@ const LiveEvents = ({ filter }: FilterProps) => {
         return (
           <details>
             <summary>{eventTypes[type as keyof typeof eventTypes] ?? type}</summary>
-            <a href={servicePath(event.dataschema.replace(/^.*(?=\/schemas\/)/, ''))}>{texts.schema}</a>
+            <a href={withBasePath(event.dataschema.replace(/^.*(?=\/schemas\/)/, ''))}>{texts.schema}</a>
             <JsonBlock value={event} />
           </details>
         )
@@ -113,7 +113,7 @@ for line in urllib.request.urlopen(request):
 
 /** Shows how to read the same events with curl, Node, and Python. */
 const Snippets = ({ filter }: FilterProps) => {
-  const texts = useTexts().feed
+  const texts = useUiStrings().feed
   const url = serviceUrl(`/v1/events/stream?after=now${filter && `&${filter}`}`)
   return (
     <Section title={texts.snippets}>
@@ -133,7 +133,7 @@ type Consumer = Schemas['Consumer']
 
 /** Lists the registered feed consumers and the lag of each. */
 const Consumers = () => {
-  const texts = useTexts().feed
+  const texts = useUiStrings().feed
   const [dialog, setDialog] = useState<{ readonly name: string; readonly Component: typeof SeekDialog }>()
   const consumers = api.useQuery('get', '/v1/consumers', {}, { refetchInterval: 5_000 })
   const columns: readonly TableColumn<Consumer>[] = [
@@ -184,7 +184,7 @@ const useRefetchAndClose = (onClose: () => void) => {
 }
 
 const SeekDialog = ({ name, onClose }: ConsumerDialogProps) => {
-  const { feed, send } = useTexts()
+  const { feed, send } = useUiStrings()
   const { mutate, error } = api.useMutation('post', '/v1/consumers/{name}/seek', useRefetchAndClose(onClose))
   return (
     <Dialog title={`${feed.seek}: ${name}`} onClose={onClose}>
@@ -198,7 +198,7 @@ const SeekDialog = ({ name, onClose }: ConsumerDialogProps) => {
 }
 
 const DeleteDialog = ({ name, onClose }: ConsumerDialogProps) => {
-  const { feed, cancel } = useTexts()
+  const { feed, cancel } = useUiStrings()
   const { mutate, error } = api.useMutation('delete', '/v1/consumers/{name}', useRefetchAndClose(onClose))
   return (
     <Dialog title={feed.delete} onClose={onClose}>

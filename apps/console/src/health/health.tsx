@@ -3,7 +3,7 @@ import { Link, type LinkProps } from '@tanstack/react-router'
 import { api, type Schemas } from '../api/client.js'
 import { Button, ErrorNotice, QueryResult, Page, Section } from '../components/page.js'
 import { Badge, DescriptionItem, RoomLink } from '../components/inline.js'
-import { Time, useShortTimeFormat, useTexts } from '../preferences/preferences.js'
+import { Time, useShortTimeFormat, useUiStrings } from '../preferences/preferences.js'
 
 interface StatusProps {
   readonly status: Schemas['ServiceStatus']
@@ -11,7 +11,7 @@ interface StatusProps {
 
 /** Summarizes whether the service is working and what is wrong, followed by the status of each component. */
 export const HealthPage = () => {
-  const { layout, production } = useTexts()
+  const { layout, production } = useUiStrings()
   const status = api.useQuery('get', '/v1/status', {}, { refetchInterval: 5_000 })
   return (
     <Page title={layout.health} actions={<Link to="/health/production">{production.title}</Link>}>
@@ -42,7 +42,7 @@ const maxNormalLag = 1_000
 
 /** Returns the service's current problems, most severe first. */
 const useProblems = (status: Schemas['ServiceStatus']): readonly HealthProblem[] => {
-  const texts = useTexts().health.problems
+  const texts = useUiStrings().health.problems
   const formatShortTime = useShortTimeFormat()
   const { store, projections, directory, tree, vendor, drift, checkpoint, sink, consumers, deliveries, forwards, callbacks } = status
   const candidates: readonly (HealthProblem | false)[] = [
@@ -67,7 +67,7 @@ const useProblems = (status: Schemas['ServiceStatus']): readonly HealthProblem[]
 }
 
 const HealthSummary = ({ status }: StatusProps) => {
-  const texts = useTexts().health
+  const texts = useUiStrings().health
   const problems = useProblems(status)
   return (
     <div role="status" className={`notice ${problems.length > 0 ? 'bad' : 'good'}`}>
@@ -84,7 +84,7 @@ const HealthSummary = ({ status }: StatusProps) => {
 }
 
 const ComponentStatus = ({ status }: StatusProps) => {
-  const { health: texts, layout, feed, callbacks: callbackTexts } = useTexts()
+  const { health: texts, layout, feed, callbacks: callbackTexts } = useUiStrings()
   const { store, projections, directory, tree, vendor, checkpoint, sink, consumers, deliveries, callbacks, drift } = status
   const formatProgress = ({ lag, rebuilding }: typeof tree): string => {
     if (rebuilding) {
@@ -148,7 +148,7 @@ const MissingRooms = () => (
 )
 
 const MissingRoomsPrompt = ({ hold: { since, looked, roomIds } }: { readonly hold: NonNullable<Schemas['DriftReport']['hold']> }) => {
-  const texts = useTexts().health
+  const texts = useUiStrings().health
   const queryClient = useQueryClient()
   const { mutate, error, isPending } = api.useMutation('post', '/v1/drift', { onSettled: () => queryClient.invalidateQueries() })
   const count = roomIds.length
@@ -174,7 +174,7 @@ const MissingRoomsPrompt = ({ hold: { since, looked, roomIds } }: { readonly hol
 }
 
 const RecordingProgress = ({ total, remaining }: { readonly total: number; readonly remaining: number }) => {
-  const texts = useTexts().health
+  const texts = useUiStrings().health
   return (
     <Section title={texts.driftStates.accepted}>
       <p role="status">
@@ -187,7 +187,7 @@ const RecordingProgress = ({ total, remaining }: { readonly total: number; reado
 
 /** Shows the production readiness checklist, with open items first. */
 export const ProductionChecklistPage = () => {
-  const texts = useTexts().production
+  const texts = useUiStrings().production
   const status = api.useQuery('get', '/v1/status')
   return (
     <Page title={texts.title}>

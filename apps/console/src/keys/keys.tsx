@@ -1,17 +1,17 @@
 import { useMutation } from '@tanstack/react-query'
 import { useState } from 'react'
 import { sha256 } from '#audit/crypto'
-import { servicePath, api, type Problem, type Schemas } from '../api/client.js'
+import { withBasePath, api, type Problem, type Schemas } from '../api/client.js'
 import type { Scope } from '../api/session.js'
 import { Checkbox, Field, Form } from '../components/form.js'
 import { CodeBlock, CopyButton, ErrorNotice, QueryResult, Notice, Page, Section } from '../components/page.js'
 import { Badge, SecretValue } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
-import { Time, useTexts } from '../preferences/preferences.js'
+import { Time, useUiStrings } from '../preferences/preferences.js'
 
 /** Lists the API keys and their scopes. Keys are defined in a file on the server, so this page can generate a key but not save it. */
 export const KeysPage = () => {
-  const { layout, keys: texts } = useTexts()
+  const { layout, keys: texts } = useUiStrings()
   const columns: readonly TableColumn<Schemas['KnownKey']>[] = [
     { title: texts.id, cell: ({ id }) => <strong>{id}</strong> },
     {
@@ -46,7 +46,7 @@ export const KeysPage = () => {
  * @throws A `Problem` that explains why the credential was rejected.
  */
 const testCredential = async (token: string): Promise<'valid' | 'validWithoutRoomAccess'> => {
-  const response = await fetch(servicePath('/v1/rooms?limit=1'), { headers: { Authorization: `Bearer ${token}` }, credentials: 'omit' })
+  const response = await fetch(withBasePath('/v1/rooms?limit=1'), { headers: { Authorization: `Bearer ${token}` }, credentials: 'omit' })
   if (response.ok) {
     return 'valid'
   }
@@ -58,7 +58,7 @@ const testCredential = async (token: string): Promise<'valid' | 'validWithoutRoo
 
 /** Helps debug a 401 response by showing whether the service accepts a credential, and if not, why. */
 const CredentialTester = () => {
-  const texts = useTexts().keys
+  const texts = useUiStrings().keys
   const { mutate, data, error } = useMutation({ mutationFn: testCredential, gcTime: 0 })
   return (
     <Section title={texts.testTitle}>
@@ -86,7 +86,7 @@ const generateKey = (form: FormData) => {
 
 /** Generates an API key in the browser, so that the service only ever sees its hash. */
 const KeyGenerator = () => {
-  const texts = useTexts().keys
+  const texts = useUiStrings().keys
   const [generated, setGenerated] = useState<ReturnType<typeof generateKey>>()
   const labelWithDetail = (name: string, detail: string) => (
     <>

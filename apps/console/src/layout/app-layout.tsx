@@ -5,7 +5,7 @@ import { api, canRetry, apiClient } from '../api/client.js'
 import { useHasScope, useSession, type Scope } from '../api/session.js'
 import { QueryResult, Notice } from '../components/page.js'
 import { Badge } from '../components/inline.js'
-import { useShortTimeFormat, useTexts } from '../preferences/preferences.js'
+import { useShortTimeFormat, useUiStrings } from '../preferences/preferences.js'
 import { GlobalSearch } from './global-search.js'
 import { SignInPage, UserMenu } from './user-menu.js'
 
@@ -18,7 +18,7 @@ export const AppLayout = () => (
 
 /** Shows the number of anomalies that have not been reviewed. */
 const AnomalyBadge = () => {
-  const texts = useTexts().audit
+  const texts = useUiStrings().audit
   const { data } = api.useQuery('get', '/v1/audit/anomalies/open', {}, { refetchInterval: 30_000 })
   if (!data?.open) {
     return null
@@ -31,7 +31,7 @@ const AnomalyBadge = () => {
 }
 
 const SignedInLayout = ({ isSandbox }: { readonly isSandbox: boolean }) => {
-  const texts = useTexts().layout
+  const texts = useUiStrings().layout
   const hasScope = useHasScope()
   const { pathname } = useLocation()
   return (
@@ -74,7 +74,7 @@ const SignedInLayout = ({ isSandbox }: { readonly isSandbox: boolean }) => {
 
 /** Summarizes the service's health with a color and a short label. The Health page has the details. */
 const HealthIndicator = () => {
-  const texts = useTexts().layout
+  const texts = useUiStrings().layout
   const formatShortTime = useShortTimeFormat()
   const hasScope = useHasScope()
   const queryClient = useQueryClient()
@@ -142,7 +142,7 @@ const requiredScopes: Readonly<Record<string, Scope>> = { ...Object.fromEntries(
 
 /** Redirects to the first page that the user is allowed to see. */
 export const HomeRedirect = () => {
-  const texts = useTexts().states
+  const texts = useUiStrings().states
   const hasScope = useHasScope()
   const first = menuPages.find(([, scope]) => hasScope(scope))
   return first ? <Navigate to={`/${first[0]}`} replace /> : <Notice title={texts.forbidden} />
@@ -153,7 +153,7 @@ export const HomeRedirect = () => {
  * would be denied and recorded in the access log.
  */
 const RequireScope = ({ children }: { readonly children: ReactNode }) => {
-  const texts = useTexts().states
+  const texts = useUiStrings().states
   const hasScope = useHasScope()
   const scope = requiredScopes[useLocation().pathname.split('/')[1]!]
   if (!scope || hasScope(scope)) {

@@ -5,14 +5,14 @@ import { useHasScope } from '../api/session.js'
 import { Form } from '../components/form.js'
 import { handlePickerArrowKeys, useDebouncedSearch } from '../components/pickers.js'
 import { AccountLink, Badge, RoomLink } from '../components/inline.js'
-import { useTexts } from '../preferences/preferences.js'
+import { useUiStrings } from '../preferences/preferences.js'
 
 const isUuid = (text: string) => /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i.test(text)
 const isTyping = (target: EventTarget | null) => target instanceof HTMLElement && target.matches('input, textarea, select')
 
 /** A global search box. It accepts an account, an operation ID, an event ID, or part of a room's ID, name, or owner. */
 export const GlobalSearch = () => {
-  const texts = useTexts().layout
+  const texts = useUiStrings().layout
   const navigate = useNavigate()
   const hasScope = useHasScope()
   const field = useRef<HTMLInputElement>(null)
@@ -76,7 +76,7 @@ export const GlobalSearch = () => {
 }
 
 const Results = ({ results, text }: { readonly results: Schemas['SearchAnswer']; readonly text: string }) => {
-  const { layout, rooms: texts, suggestions, operations: operationTexts, audit } = useTexts()
+  const { layout, rooms: texts, suggestions, operations: operationTexts, audit } = useUiStrings()
   const canAudit = useHasScope()('audit:read')
   const { rooms, accounts, operations } = results
   const hasNoResults = rooms.length + accounts.length + operations.length === 0

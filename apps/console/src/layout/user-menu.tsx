@@ -1,13 +1,13 @@
-import { servicePath, basePath } from '../api/client.js'
+import { withBasePath, basePath } from '../api/client.js'
 import { useSession, useSignIn, useSignOut, type Session } from '../api/session.js'
 import { Field, Form, Select } from '../components/form.js'
 import { Button, ErrorNotice } from '../components/page.js'
 import { Badge } from '../components/inline.js'
-import { Time, usePreferences, useTexts, type Language, type TimeZoneChoice } from '../preferences/preferences.js'
+import { Time, usePreferences, useUiStrings, type Language, type TimeZoneChoice } from '../preferences/preferences.js'
 
 /** The menu that shows the signed-in user, their scopes, and the language and time zone settings. */
 export const UserMenu = () => {
-  const { userMenu: texts, keys } = useTexts()
+  const { userMenu: texts, keys } = useUiStrings()
   const user = useSession().data?.user
   const signOut = useSignOut()
   if (!user) {
@@ -38,7 +38,7 @@ export const UserMenu = () => {
 
 export const PreferenceFields = () => {
   const { language, zone, change } = usePreferences()
-  const texts = useTexts().userMenu
+  const texts = useUiStrings().userMenu
   const languages = { en: 'English', zh: '中文' }
   const zones = { local: new Intl.DateTimeFormat().resolvedOptions().timeZone, utc: 'UTC' }
   return (
@@ -56,7 +56,7 @@ export const PreferenceFields = () => {
 }
 
 export const SignInPage = ({ session }: { readonly session: Session }) => {
-  const texts = useTexts().signIn
+  const texts = useUiStrings().signIn
   const { mutate, error, isPending } = useSignIn()
   // The path to return to after signing in. It excludes the base path, because the service does not see the proxy's prefix.
   const returnPath = location.pathname.slice(basePath.length) + location.search
@@ -70,7 +70,7 @@ export const SignInPage = ({ session }: { readonly session: Session }) => {
           {texts.signIn}
         </button>
       </Form>
-      {session.oidc && <a href={servicePath(`/session/oidc?to=${encodeURIComponent(returnPath)}`)}>{texts.withOidc}</a>}
+      {session.oidc && <a href={withBasePath(`/session/oidc?to=${encodeURIComponent(returnPath)}`)}>{texts.withOidc}</a>}
       <ErrorNotice error={error} />
       <p className="quiet">{session.sandbox ? texts.sandboxHint : texts.hint}</p>
       <PreferenceFields />

@@ -5,11 +5,11 @@ import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/f
 import { QueryResult, Page, Section } from '../components/page.js'
 import { Badge, RoomLink } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
-import { Time, useTexts } from '../preferences/preferences.js'
+import { Time, useUiStrings } from '../preferences/preferences.js'
 
 /** Lists the operations of all users, with pending operations at the top. */
 export const OperationsPage = () => {
-  const { layout, operations: texts, fields } = useTexts()
+  const { layout, operations: texts, fields } = useUiStrings()
   const [{ operationId, ...search }] = useFilters()
   const query = { ...search, limit: 100 } as object
   const operations = api.useInfiniteQuery('get', '/v1/operations', { params: { query } }, { ...paginationOptions, refetchInterval: 10_000 })
@@ -45,7 +45,7 @@ const SingleOperation = ({ operationId }: { readonly operationId: string }) => (
 
 /** Lists pending operations. Renders nothing if there are none. */
 const PendingOperations = () => {
-  const texts = useTexts().operations
+  const texts = useUiStrings().operations
   const query = { status: 'requested,accepted,unresolved', limit: 100 } as const
   const { data } = api.useQuery('get', '/v1/operations', { params: { query } }, { refetchInterval: 3_000 })
   if (!data?.items.length) {
@@ -61,7 +61,7 @@ const PendingOperations = () => {
 
 /** Lists one room's operations and their outcomes. */
 export const RoomOperations = ({ roomId }: { readonly roomId: string }) => {
-  const { layout, operations: texts } = useTexts()
+  const { layout, operations: texts } = useUiStrings()
   const query = api.useInfiniteQuery('get', '/v1/rooms/{roomId}/operations', { params: { path: { roomId } } }, paginationOptions)
   const loadMore = useLoadMore(query)
   return (
@@ -85,7 +85,7 @@ interface OperationsTableProps {
 
 /** A table of operations, showing each one's parameters, requester, reason, status, and vendor response. */
 const OperationsTable = ({ operations, withRoom, ...table }: OperationsTableProps) => {
-  const { operations: texts, rooms, layout, actor, fields } = useTexts()
+  const { operations: texts, rooms, layout, actor, fields } = useUiStrings()
   const columns: readonly TableColumn<Operation>[] = [
     {
       title: texts.operation,
@@ -137,7 +137,7 @@ const OperationsTable = ({ operations, withRoom, ...table }: OperationsTableProp
 }
 
 const Outcome = ({ operation: { status, cause, confirmation } }: { readonly operation: Operation }) => {
-  const { operations: texts, sources } = useTexts()
+  const { operations: texts, sources } = useUiStrings()
   return (
     <>
       <Badge tone={toneByStatus[status]}>{texts.statuses[status]}</Badge>

@@ -45,10 +45,11 @@ export const PreferencesProvider = ({ children }: { readonly children: ReactNode
 export const usePreferences = () => use(Context)
 
 /** Returns the console's UI strings in the user's language. */
-export const useTexts = () => texts[use(Context).language]
+export const useUiStrings = () => texts[use(Context).language]
 
 /** Returns the name of the displayed time zone, such as `Europe/Berlin`. */
-export const useZoneName = (): string => (usePreferences().zone === 'utc' ? 'UTC' : new Intl.DateTimeFormat().resolvedOptions().timeZone)
+export const useTimeZoneName = (): string =>
+  usePreferences().zone === 'utc' ? 'UTC' : new Intl.DateTimeFormat().resolvedOptions().timeZone
 
 const formats = new Map<string, Intl.DateTimeFormat>()
 
@@ -104,7 +105,7 @@ const currentTick = (): number => Math.floor(Date.now() / 10_000)
 
 /** Shows a relative time such as `3 min ago` and keeps it up to date. After a day, it shows the date and time instead. */
 const RelativeTime = ({ at, children }: { readonly at: string; readonly children: string }) => {
-  const { justNow } = useTexts()
+  const { justNow } = useUiStrings()
   const elapsedMs = useSyncExternalStore(subscribeToTicks, currentTick) * 10_000 - Date.parse(at)
   const date = useFormat({ ...(elapsedMs > 300 * dayMs && { year: 'numeric' }), ...dateOptions, ...timeOptions })
   const { language } = usePreferences()

@@ -49,7 +49,7 @@ export const appendUtcOffset = (text: string, instant: string): string => {
 }
 
 /** Formats a timestamp for a `datetime-local` input, in the displayed time zone and with millisecond precision. */
-export const formatForInput = (at: string, zone: TimeZoneChoice): string => {
+export const formatForDateTimeInput = (at: string, zone: TimeZoneChoice): string => {
   const time = new Date(at)
   const shifted = zone === 'utc' ? time : new Date(time.getTime() - time.getTimezoneOffset() * 60_000)
   return shifted.toISOString().slice(0, -1)

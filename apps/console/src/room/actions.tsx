@@ -4,7 +4,7 @@ import { ChangeOwnerDialog, DestroyRoomDialog, EditRoomDialog } from '../command
 import { api, toProblem, type Schemas } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
 import { Button } from '../components/page.js'
-import { useTexts } from '../preferences/preferences.js'
+import { useUiStrings } from '../preferences/preferences.js'
 
 const dialogs = { 'change-owner': ChangeOwnerDialog, 'update-room': EditRoomDialog, 'destroy-room': DestroyRoomDialog }
 const names = Object.keys(dialogs) as readonly (keyof typeof dialogs)[]
@@ -17,7 +17,7 @@ interface ReconcileButtonProps {
 
 /** A room's action buttons. For a destroyed room, the only action is "Check with the vendor", in case the ledger is out of date. */
 export const RoomActions = ({ room, onChecked }: Pick<ReconcileButtonProps, 'onChecked'> & { readonly room: Schemas['Room'] }) => {
-  const { kinds } = useTexts().operations
+  const { kinds } = useUiStrings().operations
   const canCommand = useHasScope()('rooms:command') && room.status !== 'destroyed'
   const [openDialog, setOpenDialog] = useState<keyof typeof dialogs>()
   const OpenDialog = openDialog && dialogs[openDialog]
@@ -35,7 +35,7 @@ export const RoomActions = ({ room, onChecked }: Pick<ReconcileButtonProps, 'onC
 
 /** A button that syncs a room with the vendor. If the room exists only at the vendor, the ledger starts tracking it. */
 export const ReconcileButton = ({ roomId, onChecked }: ReconcileButtonProps) => {
-  const { room: texts, states } = useTexts()
+  const { room: texts, states } = useUiStrings()
   const hasScope = useHasScope()
   const queryClient = useQueryClient()
   const { mutate, isPending } = api.useMutation('post', '/v1/rooms/{roomId}/reconcile', {

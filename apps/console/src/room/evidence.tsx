@@ -2,12 +2,12 @@ import { useParams } from '@tanstack/react-router'
 import { api } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
 import { JsonBlock, QueryResult, Page, Section } from '../components/page.js'
-import { Time, useTexts } from '../preferences/preferences.js'
+import { Time, useUiStrings } from '../preferences/preferences.js'
 import type { HistoryEntry } from './shared.js'
 
 /** Shows the stored event behind a history entry. Users without the `audit:read` scope see only the entry itself. */
 export const HistoryEntryDetails = ({ entry }: { readonly entry: HistoryEntry }) => {
-  const texts = useTexts()
+  const texts = useUiStrings()
   const canAudit = useHasScope()('audit:read')
   return (
     <div className="stack">
@@ -21,7 +21,7 @@ export const HistoryEntryDetails = ({ entry }: { readonly entry: HistoryEntry })
 
 /** Shows a stored event in full. For a callback, this includes the sender and the exact body. */
 export const RawEvent = ({ eventId }: { readonly eventId: string }) => {
-  const texts = useTexts().history
+  const texts = useUiStrings().history
   const event = api.useQuery('get', '/v1/audit/events/{eventId}', { params: { path: { eventId } } }, { staleTime: Infinity })
   return (
     <QueryResult query={event}>
@@ -44,7 +44,7 @@ export const RawEvent = ({ eventId }: { readonly eventId: string }) => {
 export const EventPage = () => {
   const { eventId } = useParams({ from: '/events/$eventId' })
   return (
-    <Page title={useTexts().audit.event}>
+    <Page title={useUiStrings().audit.event}>
       <Section title={eventId}>
         <RawEvent eventId={eventId} />
       </Section>

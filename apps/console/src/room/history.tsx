@@ -6,18 +6,18 @@ import { Select } from '../components/form.js'
 import { QueryResult, Section } from '../components/page.js'
 import { Badge, fieldLabel, isEmptyValue, FieldValue } from '../components/inline.js'
 import { Table, toSearchText, type TableColumn } from '../components/table.js'
-import { Time, useTexts } from '../preferences/preferences.js'
-import { TimeOrRange, wasRecordedLate, useAsOf, ActorLabel, type HistoryEntry, type RoomSectionProps } from './shared.js'
+import { Time, useUiStrings } from '../preferences/preferences.js'
+import { TimeOrRange, wasRecordedLate, usePointInTimeParams, ActorLabel, type HistoryEntry, type RoomSectionProps } from './shared.js'
 import { HistoryEntryDetails } from './evidence.js'
 
 /** Lists a room's events, newest first by default, with old and new values. Each command is grouped with its outcome. */
 export const RoomHistory = ({ roomId, position }: RoomSectionProps) => {
-  const texts = useTexts().history
+  const texts = useUiStrings().history
   const [search, setFilters] = useFilters()
   const order = search['order'] === 'asc' ? 'asc' : 'desc'
   const isScrolledDown = useIsScrolledDown()
   const [shownPosition, setShownPosition] = useState(position)
-  const query = { limit: 200, order, include: 'operations', minPosition: shownPosition, ...useAsOf() } as const
+  const query = { limit: 200, order, include: 'operations', minPosition: shownPosition, ...usePointInTimeParams() } as const
   const history = api.useInfiniteQuery('get', '/v1/rooms/{roomId}/history', { params: { path: { roomId }, query } }, livePaginationOptions)
   const isFrozen = isScrolledDown && (history.data?.pages.length ?? 0) > 1
   if (shownPosition !== position && !isFrozen) {
@@ -46,7 +46,7 @@ export const RoomHistory = ({ roomId, position }: RoomSectionProps) => {
 const keyOf = ({ key }: Group): string => key
 
 const HistoryTable = ({ entries, onEnd }: { readonly entries: readonly HistoryEntry[]; readonly onEnd: () => void }) => {
-  const { history: texts, eventTypes } = useTexts()
+  const { history: texts, eventTypes } = useUiStrings()
   const groups = useMemo(() => groupByOperation(entries), [entries])
   const columns: readonly TableColumn<Group>[] = [
     { title: texts.time, className: 'when', cell: (group) => <TimeCell entry={summarizeGroup(group).main} /> },
@@ -61,7 +61,7 @@ const HistoryTable = ({ entries, onEnd }: { readonly entries: readonly HistoryEn
 }
 
 const EventCell = ({ group }: { readonly group: Group }) => {
-  const { eventTypes, rooms, history, fields } = useTexts()
+  const { eventTypes, rooms, history, fields } = useUiStrings()
   const { main, outcome } = summarizeGroup(group)
   const changes = main.life === null ? [] : main.changes.filter(({ before, after }) => !isEmptyValue(before) || !isEmptyValue(after))
   return (
@@ -95,7 +95,7 @@ const EventCell = ({ group }: { readonly group: Group }) => {
 
 /** Shows when an event occurred, as an exact time or a range. Also shows when it was stored, if that was noticeably later. */
 const TimeCell = ({ entry }: { readonly entry: HistoryEntry }) => {
-  const texts = useTexts().trail
+  const texts = useUiStrings().trail
   const { type, occurredAt, recordedAt, late } = entry
   if ('occurredAfter' in entry && entry.occurredAfter !== undefined && type !== 'RoomObserved') {
     return <TimeOrRange at={null} within={{ after: entry.occurredAfter, by: occurredAt }} />
@@ -117,7 +117,7 @@ const Details = ({ entries }: { readonly entries: readonly HistoryEntry[] }) => 
   const [isOpen, setOpen] = useState(false)
   return (
     <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
-      <summary>{useTexts().history.eventCount(entries.length)}</summary>
+      <summary>{useUiStrings().history.eventCount(entries.length)}</summary>
       {isOpen && entries.map((entry) => <HistoryEntryDetails key={entry.eventId} entry={entry} />)}
     </details>
   )

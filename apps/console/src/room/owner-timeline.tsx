@@ -1,5 +1,5 @@
 import type { Schemas } from '../api/client.js'
-import { Time, useTexts, useTimeFormat } from '../preferences/preferences.js'
+import { Time, useUiStrings, useTimeFormat } from '../preferences/preferences.js'
 
 /**
  * Derives a stable color from the account ID. The lightness alternates so that adjacent segments differ. All of the colors are dark
@@ -26,7 +26,7 @@ interface OwnerTimelineProps {
 
 /** Draws a room's owners on a timeline. Periods with an unknown owner are hatched and list the possible owners. */
 export const OwnerTimeline = ({ owners, fetchedAt }: OwnerTimelineProps) => {
-  const texts = useTexts().trail
+  const texts = useUiStrings().trail
   const formatTime = useTimeFormat()
   // Use the latest known time as "now", because the service's clock may be ahead of the browser's.
   const now = [new Date(fetchedAt).toISOString(), ...owners.flatMap(({ since }) => since ?? [])].toSorted().at(-1)!
@@ -79,7 +79,7 @@ interface Segment {
 type Owner = Pick<Schemas['OwnersItem'], 'to' | 'since' | 'until' | 'sinceWithin' | 'untilWithin'>
 
 /**
- * Splits a broadcast's ownership history into segments. A new segment begins wherever the owner changed or may have changed.
+ * Splits a broadcast's owner trail into segments. A new segment begins wherever the owner changed or may have changed.
  *
  * @param owners The owners in chronological order.
  * @param now The end time for an ownership that is still ongoing.

@@ -6,15 +6,15 @@ import { Select } from '../components/form.js'
 import { Button, QueryResult, Section } from '../components/page.js'
 import { AccountLink, Badge } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
-import { Time, useTexts } from '../preferences/preferences.js'
-import { TimeOrRange, wasRecordedLate, useAsOf, ActorLabel, type RoomSectionProps } from './shared.js'
+import { Time, useUiStrings } from '../preferences/preferences.js'
+import { TimeOrRange, wasRecordedLate, usePointInTimeParams, ActorLabel, type RoomSectionProps } from './shared.js'
 import { OwnerTimeline } from './owner-timeline.js'
 
 type Owner = Schemas['OwnersItem']
 
-/** Fetches a room's full ownership history. The `at` filter is not applied, so that past owners still show their end times. */
+/** Fetches a room's full owner trail. The `at` filter is not applied, so that past owners still show their end times. */
 export const useOwnerTrail = ({ roomId, position }: RoomSectionProps) => {
-  const { knownAt } = useAsOf()
+  const { knownAt } = usePointInTimeParams()
   const params = { path: { roomId }, query: { limit: 500, minPosition: position, ...(knownAt && { knownAt }) } }
   const query = api.useInfiniteQuery('get', '/v1/rooms/{roomId}/owners', { params }, livePaginationOptions)
   const { hasNextPage, isFetching, fetchNextPage } = query
@@ -27,14 +27,18 @@ export const useOwnerTrail = ({ roomId, position }: RoomSectionProps) => {
 }
 
 /** Returns the owners of one broadcast. If `at` is given, accounts that became the owner after that time are excluded. */
-export const selectOwners = (data: Parameters<typeof flattenPages<Owner>>[0], life: number, at: string | undefined): readonly Owner[] =>
+export const selectBroadcastOwners = (
+  data: Parameters<typeof flattenPages<Owner>>[0],
+  life: number,
+  at: string | undefined,
+): readonly Owner[] =>
   flattenPages(data).filter((owner) => owner.life === life && (at === undefined || (owner.since ?? owner.sinceWithin?.after ?? '') <= at))
 
 /** Shows who owned the room and when, including the periods in which the owner is unknown. */
 export const OwnerTrail = ({ roomId, position, life: latestLife }: RoomSectionProps & { readonly life: number }) => {
-  const texts = useTexts().trail
+  const texts = useUiStrings().trail
   const [search, setFilters] = useFilters()
-  const { at } = useAsOf()
+  const { at } = usePointInTimeParams()
   const life = Number(search['life'] ?? latestLife)
   const query = useOwnerTrail({ roomId, position })
   const broadcastOptions = Object.fromEntries(
@@ -56,7 +60,7 @@ export const OwnerTrail = ({ roomId, position, life: latestLife }: RoomSectionPr
     >
       <QueryResult query={query}>
         {(data) => {
-          const owners = selectOwners(data, life, at)
+          const owners = selectBroadcastOwners(data, life, at)
           const events = new Set(owners.map(({ eventId }) => eventId))
           const gaps = data.pages[0]!.gaps.filter((gap) => gap.life === life && events.has(gap.eventId))
           return (
@@ -77,7 +81,7 @@ const initialRowCount = 20
 
 /** A table of owners. Each row shows the ownership period, who made the change, and the event that reported it. */
 export const OwnersTable = ({ owners }: { readonly owners: readonly Owner[] }) => {
-  const { rooms, trail: texts, sources, fields } = useTexts()
+  const { rooms, trail: texts, sources, fields } = useUiStrings()
   const [isExpanded, setExpanded] = useState(false)
   const isTruncated = owners.length > initialRowCount && !isExpanded
   const columns: readonly TableColumn<Owner>[] = [

@@ -5,17 +5,17 @@ import { Form, type FieldReader } from '../components/form.js'
 import { Button, Notice, Section } from '../components/page.js'
 import { TimeField } from '../components/pickers.js'
 import { parseTime } from '../preferences/time-input.js'
-import { usePreferences, useTexts, useTimeFormat, useZoneName } from '../preferences/preferences.js'
-import { useAsOf, type AsOf } from './shared.js'
+import { usePreferences, useUiStrings, useTimeFormat, useTimeZoneName } from '../preferences/preferences.js'
+import { usePointInTimeParams, type PointInTimeParams } from './shared.js'
 
 /** A form for viewing the room at a past time. It stores `at` and `knownAt` in the URL, where they apply to the whole room page. */
 export const PointInTimeForm = ({ roomId }: { readonly roomId: string }) => {
-  const { room: texts, timeInput } = useTexts()
+  const { room: texts, timeInput } = useUiStrings()
   const { zone } = usePreferences()
-  const zoneName = useZoneName()
-  const asOf = useAsOf()
+  const zoneName = useTimeZoneName()
+  const asOf = usePointInTimeParams()
   const [{ at, knownAt }, setFilters] = useFilters()
-  const show = (asOf: AsOf) => setFilters({ ...asOf }, true)
+  const show = (asOf: PointInTimeParams) => setFilters({ ...asOf }, true)
   const hasInvalidTime = (at && !asOf.at) || (knownAt && !asOf.knownAt)
   const send = (read: FieldReader) => show({ at: parseTime(read('at'), zone), knownAt: parseTime(read('knownAt'), zone) })
   const isNow = !asOf.at && !asOf.knownAt
@@ -40,7 +40,7 @@ interface SliderProps {
 }
 
 const Slider = ({ roomId, at, onChange }: SliderProps) => {
-  const texts = useTexts().room
+  const texts = useUiStrings().room
   const formatTime = useTimeFormat()
   const [dragValue, setDragValue] = useState<number>()
   const { data } = api.useQuery('get', '/v1/rooms/{roomId}/history', { params: { path: { roomId }, query: { order: 'asc', limit: 1 } } })

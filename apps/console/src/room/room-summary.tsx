@@ -4,9 +4,9 @@ import type { Schemas } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
 import { Button, CopyButton, Section } from '../components/page.js'
 import { AccountLink, Badge, fieldLabel, isEmptyValue, DescriptionItem, FieldValue } from '../components/inline.js'
-import { Time, useTexts, useTimeFormat } from '../preferences/preferences.js'
-import { TimeOrRange, useAsOf } from './shared.js'
-import { selectOwners, useOwnerTrail } from './owner-trail.js'
+import { Time, useUiStrings, useTimeFormat } from '../preferences/preferences.js'
+import { TimeOrRange, usePointInTimeParams } from './shared.js'
+import { selectBroadcastOwners, useOwnerTrail } from './owner-trail.js'
 
 interface RoomSummaryProps {
   readonly room: Schemas['Room']
@@ -15,7 +15,7 @@ interface RoomSummaryProps {
 
 /** Shows a room's state and flags the fields whose values are uncertain. */
 export const RoomSummary = ({ room, isNow }: RoomSummaryProps) => {
-  const { room: texts, rooms, fields } = useTexts()
+  const { room: texts, rooms, fields } = useUiStrings()
   const { status, admins, info, createdAt, updatedAt, destroyedAt, destroyCause, statistics, metadata } = room
   const withLabels = (values: object) => Object.entries(values).map(([name, value]) => [fieldLabel(fields, name), value] as const)
   const details = [...withLabels(info), ...Object.entries(metadata), ...withLabels(statistics ?? {})].filter(
@@ -59,14 +59,14 @@ export const RoomSummary = ({ room, isNow }: RoomSummaryProps) => {
 
 /** Shows the owner and when they took over, with an option to transfer the room back to the previous owner. */
 const OwnerHeadline = ({ room, isNow }: RoomSummaryProps) => {
-  const { room: texts, commands } = useTexts()
+  const { room: texts, commands } = useUiStrings()
   const formatTime = useTimeFormat()
   const canCommand = useHasScope()('rooms:command')
   const [isTransferringBack, setTransferringBack] = useState(false)
-  const { at, knownAt } = useAsOf()
+  const { at, knownAt } = usePointInTimeParams()
   const { data } = useOwnerTrail(room)
   const { roomId, life, owner, status, destroyedAt, uncertain } = room
-  const owners = data ? selectOwners(data, life, at) : []
+  const owners = data ? selectBroadcastOwners(data, life, at) : []
   const index = owners.findLastIndex(({ to }) => to === owner)
   const current = owners[index]
   const previousOwner = owners[index - 1]?.to
@@ -104,7 +104,7 @@ const OwnerHeadline = ({ room, isNow }: RoomSummaryProps) => {
  * vendor's last report instead.
  */
 const UncertaintyNotes = ({ room, isNow }: RoomSummaryProps) => {
-  const { room: texts, rooms, fields } = useTexts()
+  const { room: texts, rooms, fields } = useUiStrings()
   const formatTime = useTimeFormat()
   const { uncertain = [], vendorHeardAt, pendingOperations } = room
   return (

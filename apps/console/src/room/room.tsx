@@ -5,9 +5,9 @@ import { api, toProblem } from '../api/client.js'
 import { useLiveRoom } from '../api/live-events.js'
 import { RoomOperations } from '../operations/operations.js'
 import { ErrorNotice, QueryResult, LoadingIndicator, Notice, Page } from '../components/page.js'
-import { useTexts } from '../preferences/preferences.js'
+import { useUiStrings } from '../preferences/preferences.js'
 import { RoomActions, ReconcileButton } from './actions.js'
-import { useAsOf } from './shared.js'
+import { usePointInTimeParams } from './shared.js'
 import { RoomHistory } from './history.js'
 import { PointInTimeForm } from './point-in-time.js'
 import { OwnerTrail } from './owner-trail.js'
@@ -16,8 +16,8 @@ import { RoomSummary } from './room-summary.js'
 /** Shows everything that the ledger knows about a room, either now or at another point in time. */
 export const RoomPage = () => {
   const { roomId } = useParams({ from: '/rooms/$roomId' })
-  const texts = useTexts().room
-  const asOf = useAsOf()
+  const texts = useUiStrings().room
+  const asOf = usePointInTimeParams()
   const isNow = !asOf.at && !asOf.knownAt
   const [reconcileMessage, setReconcileMessage] = useState<string>()
   useLiveRoom(roomId)

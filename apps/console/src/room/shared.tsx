@@ -3,7 +3,7 @@ import type { paths } from '../api/schema.js'
 import { useFilters } from '../components/filters.js'
 import { AccountLink } from '../components/inline.js'
 import { parseTime } from '../preferences/time-input.js'
-import { Time, usePreferences, useTexts, useTimeFormat } from '../preferences/preferences.js'
+import { Time, usePreferences, useUiStrings, useTimeFormat } from '../preferences/preferences.js'
 
 export type HistoryEntry = paths['/v1/rooms/{roomId}/history']['get']['responses'][200]['content']['application/json']['items'][number]
 
@@ -18,7 +18,7 @@ interface TimeOrRangeProps {
 
 /** Displays an exact time if it is known, or else the earliest and latest possible times. */
 export const TimeOrRange = ({ at, within, openLabel, isRelative = false }: TimeOrRangeProps) => {
-  const texts = useTexts().trail
+  const texts = useUiStrings().trail
   const formatTime = useTimeFormat()
   if (at) {
     return <Time at={at} isRelative={isRelative} />
@@ -42,7 +42,7 @@ interface ActorLabelProps {
 
 /** Shows who made a change. For a command sent through this service, shows the requester, the person they acted for, and the reason. */
 export const ActorLabel = ({ actor, requestedBy, reason, attribution }: ActorLabelProps) => {
-  const texts = useTexts().actor
+  const texts = useUiStrings().actor
   return (
     <>
       {requestedBy ? (
@@ -61,13 +61,13 @@ export const ActorLabel = ({ actor, requestedBy, reason, attribution }: ActorLab
 }
 
 /** `at` selects the time of the room state to show. `knownAt` excludes events that were stored later. Both default to now. */
-export interface AsOf {
+export interface PointInTimeParams {
   readonly at?: string | undefined
   readonly knownAt?: string | undefined
 }
 
 /** Reads `at` and `knownAt` from the URL. An invalid time in a hand-edited URL is ignored here and reported by `PointInTimeForm`. */
-export const useAsOf = (): AsOf => {
+export const usePointInTimeParams = (): PointInTimeParams => {
   const { zone } = usePreferences()
   const [{ at: atText = '', knownAt: knownAtText = '' }] = useFilters()
   const [at, knownAt] = [parseTime(atText, zone), parseTime(knownAtText, zone)]

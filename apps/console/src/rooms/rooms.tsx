@@ -8,14 +8,14 @@ import { Table, type TableColumn } from '../components/table.js'
 import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/filters.js'
 import { Button, QueryResult, Notice, Page } from '../components/page.js'
 import { AccountLink, Badge, RoomLink } from '../components/inline.js'
-import { Time, useTexts } from '../preferences/preferences.js'
+import { Time, useUiStrings } from '../preferences/preferences.js'
 import { useRooms } from './use-rooms.js'
 
 type Room = Schemas['ListedRoom']
 
 /** Lists the rooms that match the filters. The filters are kept in the URL so that it can be shared. */
 export const RoomsPage = () => {
-  const { layout, rooms: texts, operations, downloadCsv: csvLabel } = useTexts()
+  const { layout, rooms: texts, operations, downloadCsv: csvLabel } = useUiStrings()
   const [search] = useFilters()
   const { rooms, changed, update } = useRooms(search)
   const [isCreating, setCreating] = useState(false)
@@ -64,7 +64,7 @@ const advancedFilters = ['category', 'activityStatus', 'isPublicVisible', 'updat
 
 /** The room filters that the API supports. */
 const RoomFilters = () => {
-  const { rooms: texts, fields } = useTexts()
+  const { rooms: texts, fields } = useUiStrings()
   const [search] = useFilters()
   return (
     <FilterBar>
@@ -87,7 +87,7 @@ const RoomFilters = () => {
 const keyOf = ({ roomId }: Room): string => roomId
 
 const RoomsTable = ({ rooms, onEnd }: { readonly rooms: readonly Room[]; readonly onEnd: () => void }) => {
-  const { layout, rooms: texts, fields } = useTexts()
+  const { layout, rooms: texts, fields } = useUiStrings()
   const columns: readonly TableColumn<Room>[] = [
     { title: texts.room, sort: 'roomId', cell: ({ roomId, info }) => <RoomLink roomId={roomId} name={info.roomName ?? ''} /> },
     { title: fields.owner, cell: ({ owner }) => <AccountLink account={owner} /> },

@@ -111,7 +111,7 @@ const translations = {
     pendingCount: (count: number) => [pluralize(count, 'operation', 'operations'), `${formatNumber(count)} 个操作`],
     flags: { gap: ['Gap', '缺失'], late: ['Late', '迟到'], uncertain: ['Uncertain', '不确定'], anomaly: ['Anomaly', '异常'] },
     flagDetails: {
-      gap: ['An owner change is missing from the ownership history.', '房主记录中缺少一次变更。'],
+      gap: ['An owner change is missing from the owner trail.', '房主记录中缺少一次变更。'],
       late: ['A callback arrived out of order.', '有回调未按顺序到达。'],
       uncertain: ['The exact time of a change is unknown.', '某次变更的时间只知道大致范围。'],
       anomaly: ['See Anomalies on the Audit page.', '请查看“审计”页面中的“异常”。'],
@@ -306,7 +306,7 @@ const translations = {
     ownerCount: (count: number) => [`${formatNumber(count)} owners`, `${formatNumber(count)} 位房主`],
     showAll: (count: number) => [`Show all ${formatNumber(count)}`, `显示全部 ${formatNumber(count)} 条`],
     gaps: (count: number) => [
-      `The ownership history has ${pluralize(count, 'gap', 'gaps')} where at least one owner change was never reported.`,
+      `The owner trail has ${pluralize(count, 'gap', 'gaps')} where at least one owner change was never reported.`,
       `${formatNumber(count)} 处缺口：每处至少有一次房主变更从未上报。`,
     ],
     start: ['Start', '开始'],
@@ -605,7 +605,7 @@ const translations = {
       ],
     },
     'owner-gap': {
-      title: ['Gap in ownership history', '房主记录有缺口'],
+      title: ['Gap in the owner trail', '房主记录有缺口'],
       detail: [
         'An owner change names a previous owner who was never reported as taking over the room.',
         '服务商提到了一位此前从未上报的前任房主。',

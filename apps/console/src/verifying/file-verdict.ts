@@ -1,6 +1,6 @@
 import type { VerifierMessage, ExportVerdict } from '#audit/export/verify'
 
-export interface TrustOptions {
+export interface VerificationTrustOptions {
   /** The ledger's public keys, each in PEM or verifier key format. At least one must be valid. */
   readonly keys: readonly string[]
   /** An earlier checkpoint (a signed note) that the export must be consistent with. */
@@ -22,7 +22,7 @@ export type FileVerdict =
 /** The message that starts the verification worker. */
 export interface VerifyRequest {
   readonly file: File
-  readonly trusted: TrustOptions
+  readonly trusted: VerificationTrustOptions
 }
 /** A message from the verification worker: a progress update or the final verdict. */
 export type VerifyMessage = { readonly bytesRead: number } | FileVerdict

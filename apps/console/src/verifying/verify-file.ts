@@ -1,6 +1,6 @@
-import type { FileVerdict, VerifyMessage, VerifyRequest, TrustOptions } from './file-verdict.js'
+import type { FileVerdict, VerifyMessage, VerifyRequest, VerificationTrustOptions } from './file-verdict.js'
 
-export type { FileVerdict, TrustOptions as Trusted }
+export type { FileVerdict, VerificationTrustOptions as Trusted }
 
 /**
  * Verifies an export in a web worker, using the same code as `room-ledger verify`. The file is read in chunks and never leaves
@@ -12,7 +12,7 @@ export type { FileVerdict, TrustOptions as Trusted }
  */
 export const verifyFile = (
   file: File,
-  trusted: TrustOptions,
+  trusted: VerificationTrustOptions,
   onProgress: (bytesRead: number, total: number) => void = () => {},
   signal?: AbortSignal,
 ): Promise<FileVerdict> => {

@@ -3,7 +3,7 @@ import { api, apiClient, type Schemas } from '../api/client.js'
 import { Dialog, Field, Form } from '../components/form.js'
 import { Button, ErrorNotice } from '../components/page.js'
 import { Badge, SecretValue } from '../components/inline.js'
-import { Time, useTexts } from '../preferences/preferences.js'
+import { Time, useUiStrings } from '../preferences/preferences.js'
 
 export type Webhook = Schemas['Webhook']
 
@@ -20,7 +20,7 @@ interface ManageWebhookDialogProps {
 
 /** A dialog for managing a webhook: test, pause, or delete it, change its feed position, rotate its secret, or skip failed events. */
 export const ManageWebhookDialog = ({ webhook: { name, state, types, lastAnswers, waitingRooms }, onClose }: ManageWebhookDialogProps) => {
-  const { webhooks: texts, feed } = useTexts()
+  const { webhooks: texts, feed } = useUiStrings()
   const onSuccess = useRefetchWebhooks()
   const params = { path: { name } }
   const pause = api.useMutation('post', '/v1/webhooks/{name}/pause', { onSuccess })
@@ -74,7 +74,7 @@ export const ManageWebhookDialog = ({ webhook: { name, state, types, lastAnswers
           <summary>{texts.recentResponses}</summary>
           {lastAnswers.map((attempt) => (
             <p key={attempt.at + attempt.eventId}>
-              <AttemptResult attempt={attempt} />
+              <DeliveryAttemptResult attempt={attempt} />
             </p>
           ))}
         </details>
@@ -91,19 +91,19 @@ export const ManageWebhookDialog = ({ webhook: { name, state, types, lastAnswers
 export const WebhookSecret = ({ secret }: { readonly secret: string }) => (
   <>
     <SecretValue secret={secret} />
-    <p className="quiet">{useTexts().webhooks.secretDetail}</p>
+    <p className="quiet">{useUiStrings().webhooks.secretDetail}</p>
   </>
 )
 
 /** A button that sends a test event to the webhook and shows whether the endpoint accepted it. */
 export const SendTestButton = ({ name }: { readonly name: string }) => {
-  const texts = useTexts().webhooks
+  const texts = useUiStrings().webhooks
   const { mutate, data, error, isPending } = api.useMutation('post', '/v1/webhooks/{name}/test')
   return (
     <>
       <Button kind="main" label={texts.sendTest} disabled={isPending} onClick={() => mutate({ params: { path: { name } } })} />
       <span role="status">
-        {data && (data.ok ? texts.delivered : texts.deliveryFailed)} {data && <AttemptResult attempt={data} />}
+        {data && (data.ok ? texts.delivered : texts.deliveryFailed)} {data && <DeliveryAttemptResult attempt={data} />}
       </span>
       <ErrorNotice error={error} />
     </>
@@ -111,7 +111,7 @@ export const SendTestButton = ({ name }: { readonly name: string }) => {
 }
 
 /** Shows the result and time of a delivery attempt. */
-export const AttemptResult = ({ attempt: { ok, answer, at } }: { readonly attempt: Schemas['Attempt'] }) => (
+export const DeliveryAttemptResult = ({ attempt: { ok, answer, at } }: { readonly attempt: Schemas['Attempt'] }) => (
   <>
     <Badge tone={ok ? 'good' : 'bad'}>{answer}</Badge>{' '}
     <span className="quiet">

@@ -4,12 +4,19 @@ import { Dialog, Field, Form, Select, SubmitButton, type FieldReader } from '../
 import { Button, ErrorNotice, QueryResult, Page, Section } from '../components/page.js'
 import { Badge, RoomLink } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
-import { Time, useTexts } from '../preferences/preferences.js'
-import { AttemptResult, ManageWebhookDialog, SendTestButton, useRefetchWebhooks, WebhookSecret, type Webhook } from './manage-webhook.js'
+import { Time, useUiStrings } from '../preferences/preferences.js'
+import {
+  DeliveryAttemptResult,
+  ManageWebhookDialog,
+  SendTestButton,
+  useRefetchWebhooks,
+  WebhookSecret,
+  type Webhook,
+} from './manage-webhook.js'
 
 /** Lists the webhooks and the delivery status of each. */
 export const WebhooksPage = () => {
-  const { layout, webhooks: texts, feed } = useTexts()
+  const { layout, webhooks: texts, feed } = useUiStrings()
   const [isCreating, setCreating] = useState(false)
   const [managedName, setManagedName] = useState<string>()
   const webhooks = api.useQuery('get', '/v1/webhooks', { params: { query: { limit: 500 } } }, { refetchInterval: 5_000 })
@@ -26,7 +33,7 @@ export const WebhooksPage = () => {
     },
     { title: texts.state, cell: (webhook) => <WebhookState webhook={webhook} /> },
     { title: feed.lag, cell: ({ lag }) => (lag === null ? '–' : lag === 0 ? feed.upToDate : feed.behind(lag, lag >= 10_000)) },
-    { title: texts.lastResponse, cell: ({ lastAnswers: [last] }) => (last ? <AttemptResult attempt={last} /> : '–') },
+    { title: texts.lastResponse, cell: ({ lastAnswers: [last] }) => (last ? <DeliveryAttemptResult attempt={last} /> : '–') },
     {
       title: feed.actions,
       cell: ({ name }) => <Button label={texts.manage} aria-label={`${texts.manage} ${name}`} onClick={() => setManagedName(name)} />,
@@ -51,7 +58,7 @@ export const WebhooksPage = () => {
 const tones = { active: 'good', paused: 'quiet', failed: 'bad' } as const
 
 const WebhookState = ({ webhook: { state, why, waitingRooms } }: { readonly webhook: Webhook }) => {
-  const texts = useTexts().webhooks
+  const texts = useUiStrings().webhooks
   const failing = state === 'active' ? waitingRooms[0] : undefined
   return (
     <>
@@ -68,7 +75,7 @@ const WebhookState = ({ webhook: { state, why, waitingRooms } }: { readonly webh
 
 /** Lists the rooms whose next event cannot be delivered. Deliveries for other rooms continue. */
 const BlockedRooms = ({ webhooks }: { readonly webhooks: readonly Webhook[] }) => {
-  const { webhooks: texts, rooms, feed } = useTexts()
+  const { webhooks: texts, rooms, feed } = useUiStrings()
   const rows = webhooks.flatMap(({ name, waitingRooms }) => waitingRooms.map((room) => ({ name, ...room })))
   const columns: readonly TableColumn<(typeof rows)[0]>[] = [
     { title: rooms.room, cell: ({ roomId }) => <RoomLink roomId={roomId} /> },
@@ -101,7 +108,7 @@ const buildRequestBody = (read: FieldReader, form: HTMLFormElement): Schemas['We
 
 /** Asks for a webhook's URL and filters, creates the webhook, and then shows its signing secret. */
 const NewWebhookDialog = ({ onClose }: { readonly onClose: () => void }) => {
-  const { webhooks: texts, feed, eventTypes, fields, more } = useTexts()
+  const { webhooks: texts, feed, eventTypes, fields, more } = useUiStrings()
   const { mutate, data, error } = api.useMutation('put', '/v1/webhooks/{name}', { onSuccess: useRefetchWebhooks() })
   if (data) {
     return (

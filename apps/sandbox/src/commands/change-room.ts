@@ -51,7 +51,7 @@ export const changeOwner = withRoom((context, actor, room, body) => {
 /** `destroy_room`: returns the room's totals, as newer API versions do (vendor docs: cn 647/110040). A second call fails with 100004. */
 export const destroyRoom = withRoom((context, actor, room) => {
   assertOwnerOrAppAdmin(context, actor, room)
-  return endRoom(context, actor, room, 'DestroyByUser')
+  return destroyRoomWithCause(context, actor, room, 'DestroyByUser')
 })
 
 const destroyCallbackFields = `RoomName RoomType Owner_Account IsSeatEnabled TakeSeatMode MaxMemberCount MaxSeatCount Category CustomInfo
@@ -61,7 +61,7 @@ const destroyCallbackFields = `RoomName RoomType Owner_Account IsSeatEnabled Tak
  * Destroys a room. No member callbacks are sent for users who are still in it (vendor docs: trtc 64424).
  * @param cause `DestroyByUser` (a client or the REST API) or `DestroyBySystem`. The vendor documents no other value.
  */
-export function endRoom(context: SandboxContext, actor: SandboxActor, room: SandboxRoom, cause: string) {
+export function destroyRoomWithCause(context: SandboxContext, actor: SandboxActor, room: SandboxRoom, cause: string) {
   const at = context.rooms.nextEventTime(room.roomId)
   room.destroyed = { at, cause, operator: actor.account }
   context.rooms.markDestroyed(room)

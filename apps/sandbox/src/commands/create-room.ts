@@ -1,6 +1,6 @@
 import { callbackCommands } from '#live-engine/wire'
 import { invalidParameterError, VendorApiError } from '../vendor-api-error.js'
-import { creatableFields, readRoomInfoFields, readRoomId } from '../rooms/info-rules.js'
+import { roomCreationFields, readRoomInfoFields, readRoomId } from '../rooms/info-rules.js'
 import { toVendorRoomInfo, type SandboxActor, type SandboxRoom, type SandboxRoomInfo } from '../rooms/room.js'
 import { readAccount, sendCallback, type CommandHandler, type SandboxContext } from '../rooms/context.js'
 import { isJsonObject } from '../read-json.js'
@@ -23,7 +23,7 @@ export const createRoom: CommandHandler = (context, actor, { RoomInfo: roomInfo 
   if (roomInfo['SeatTemplate'] === undefined || roomInfo['SeatTemplate'] === '') {
     throw invalidParameterError('SeatTemplate is missing')
   }
-  const info = readRoomInfoFields(roomInfo, creatableFields)
+  const info = readRoomInfoFields(roomInfo, roomCreationFields)
   const owner = readAccount(context, roomInfo['Owner_Account'] === undefined ? actor.account : roomInfo['Owner_Account'], 'Owner_Account')
   assertRoomIdAvailable(context, actor, roomId, owner)
   const at = context.rooms.nextEventTime(roomId)

@@ -1,5 +1,5 @@
-import { systemOperator } from '#live-engine/wire'
-import { endRoom } from '../commands/change-room.js'
+import { vendorSystemAccount } from '#live-engine/wire'
+import { destroyRoomWithCause } from '../commands/change-room.js'
 import type { SandboxActor, SandboxRoom } from './room.js'
 import type { SandboxContext } from './context.js'
 
@@ -70,7 +70,7 @@ export function createAutoDestroyScheduler(context: SandboxContext, timers: Auto
       if (destroyAt > context.now()) {
         scheduleSweepAt(destroyAt)
       } else {
-        endRoom(context, systemActor, room, 'DestroyBySystem')
+        destroyRoomWithCause(context, systemActor, room, 'DestroyBySystem')
         onDestroyed()
       }
     }
@@ -84,4 +84,9 @@ export function createAutoDestroyScheduler(context: SandboxContext, timers: Auto
 }
 
 /** The vendor does not document ClientIP and OptPlatform for automatic destruction, so use its generic `Unknown` platform. */
-const systemActor: SandboxActor = { account: systemOperator, platform: 'Unknown', clientIp: '127.0.0.1', responseSent: Promise.resolve() }
+const systemActor: SandboxActor = {
+  account: vendorSystemAccount,
+  platform: 'Unknown',
+  clientIp: '127.0.0.1',
+  responseSent: Promise.resolve(),
+}

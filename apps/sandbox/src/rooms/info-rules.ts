@@ -62,7 +62,7 @@ const rules: Readonly<Record<keyof SandboxRoomInfo, Rule>> = {
 }
 
 const allFields = Object.keys(rules) as (keyof SandboxRoomInfo)[]
-export const creatableFields = allFields.filter((name) => name !== 'Notice')
+export const roomCreationFields = allFields.filter((name) => name !== 'Notice')
 const createOnlyFields: readonly (keyof SandboxRoomInfo)[] = [
   'BackgroundURL',
   'SeatTemplate',

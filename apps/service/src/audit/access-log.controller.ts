@@ -5,7 +5,7 @@ import type { FastifyReply } from 'fastify'
 import { type AuthenticatedRequest, RequireScopes } from '#platform'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import { attachmentHeaders, DownloadSender } from '../common/streaming/download-sender.js'
-import { ListAccessesDto } from './dto/list-accesses.dto.js'
+import { ListAccessLogDto } from './dto/list-accesses.dto.js'
 import { ExportAccessLogQuery } from './queries/export-accesses.handler.js'
 import { ListAccessLogQuery } from './queries/list-accesses.handler.js'
 
@@ -24,7 +24,7 @@ export class AccessLogController {
     description:
       'Each request was recorded before its response was sent, or before it changed anything. At most 20,000 entries are scanned per page, so a page may be short or empty even if more results exist. Continue until `nextCursor` is null.',
   })
-  async listAccesses(@Query() query: ListAccessesDto, @Req() request: AuthenticatedRequest, @Res() reply: FastifyReply): Promise<void> {
+  async listAccesses(@Query() query: ListAccessLogDto, @Req() request: AuthenticatedRequest, @Res() reply: FastifyReply): Promise<void> {
     const { format, limit, cursor, ...filter } = query
     if (format === 'csv') {
       const lines = unwrapOrThrow(await this.queryBus.execute(new ExportAccessLogQuery(filter, limit, cursor)))

@@ -10,8 +10,8 @@ import {
   type GuardRoutesOptions,
   type Scope,
 } from '#platform'
-import { ErasedNamesService } from '../erasure/erased-names.service.js'
-import { describeAccess, maskErasedNames, roomAndAccountParameters } from './describe-access.js'
+import { ErasedIdentifierDetector } from '../erasure/erased-names.service.js'
+import { describeAccess, maskErasedIdentifiers, roomAndAccountParameters } from './describe-access.js'
 import { ACCESS_LOG } from './tokens.js'
 
 /** These status routes are not logged. They expose no room or account, and the console polls them often enough to flood the log. */
@@ -38,7 +38,7 @@ export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog
 
   constructor(
     @Inject(ACCESS_LOG) private readonly accessLog: AccessLog,
-    private readonly erasedNames: ErasedNamesService,
+    private readonly erasedNames: ErasedIdentifierDetector,
     @Inject(LOGGER) rootLogger: Logger,
   ) {
     const logger = rootLogger.child({ context: 'audit' })
@@ -68,7 +68,7 @@ export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog
     }
     const access = {
       requestId: request.id,
-      ...maskErasedNames(describeAccess(request), (name) => this.erasedNames.mayBeErased(name)),
+      ...maskErasedIdentifiers(describeAccess(request), (name) => this.erasedNames.mayBeErased(name)),
       ...(isAutomaticRead(request) && { automatic: true }),
       requestedBy: { ...requester },
     }

@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common'
-import { type AuditLog, type CheckpointSigner, CheckpointRefused, type CheckpointStream, type SignedCheckpoint } from '#audit'
+import { type AuditLog, type CheckpointSigner, CheckpointRefusedError, type CheckpointStream, type SignedCheckpoint } from '#audit'
 import { isRefusal } from '#ledger'
 import type { ApiErrorResult } from '../common/errors/refusals.js'
 import { AUDIT_LOG } from '../infrastructure/tokens.js'
@@ -22,7 +22,7 @@ export class CheckpointsService {
     try {
       return await this.signer.checkpointNow()
     } catch (error) {
-      if (error instanceof CheckpointRefused) {
+      if (error instanceof CheckpointRefusedError) {
         return { refused: 'no-checkpoint', kind: error.kind, reason: error.message }
       }
       throw error

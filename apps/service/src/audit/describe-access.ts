@@ -52,7 +52,7 @@ export const describeAccess = ({ method, url, routeOptions, query, headers }: Au
 }
 
 /** Masks path and query parameters that may identify an erased account or room, so that the access log does not store them again. */
-export const maskErasedNames = (access: AccessDescription, mayBeErased: (name: string) => boolean): AccessDescription => {
+export const maskErasedIdentifiers = (access: AccessDescription, mayBeErased: (name: string) => boolean): AccessDescription => {
   const routeSegments = access.route.split('/')
   const pathSegments = access.path.split('/').map((segment, index) => {
     const isParameter = routeSegments[index]?.startsWith('{')

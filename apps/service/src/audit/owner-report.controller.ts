@@ -14,7 +14,7 @@ export class OwnerReportController {
   constructor(private readonly queryBus: QueryBus) {}
 
   @Get()
-  @ApiOperation({ summary: "Get a room's ownership history as a printable report with a signed checkpoint" })
+  @ApiOperation({ summary: "Get a room's owner trail as a printable report with a signed checkpoint" })
   async getReport(@Query() query: OwnerLookupDto, @CurrentRequester() requester: Requester, @Res() reply: FastifyReply): Promise<void> {
     const { page, contentSecurityPolicy } = unwrapOrThrow(await this.queryBus.execute(new GetOwnerReportQuery(query, requester)))
     await reply

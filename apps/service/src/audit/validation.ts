@@ -2,11 +2,11 @@
 import type { ApiErrorResult } from '../common/errors/refusals.js'
 import { validateRoomId } from '../common/path-parameter.js'
 
-export const invalidField = (field: string, message: string): ApiErrorResult => ({ refused: 'bad-field', field, message })
+export const invalidFieldError = (field: string, message: string): ApiErrorResult => ({ refused: 'bad-field', field, message })
 
 export const checkRoomId = (roomId: string): ApiErrorResult | undefined => {
   const message = validateRoomId(roomId)
-  return message === undefined ? undefined : invalidField('roomId', message)
+  return message === undefined ? undefined : invalidFieldError('roomId', message)
 }
 
 export const checkTimeRange = ({
@@ -16,7 +16,7 @@ export const checkTimeRange = ({
   readonly from?: string | undefined
   readonly to?: string | undefined
 }): ApiErrorResult | undefined =>
-  from !== undefined && to !== undefined && from >= to ? invalidField('to', 'must be later than from') : undefined
+  from !== undefined && to !== undefined && from >= to ? invalidFieldError('to', 'must be later than from') : undefined
 
 interface TreeSizeLimits {
   readonly min: number

@@ -4,13 +4,13 @@ import {
   createCredentialResolver,
   createSealedCookie,
   createSessionManager,
-  loadCodeFlow,
+  loadAuthorizationCodeFlow,
   loadOidc,
   LOGGER,
   createThrottledReporter,
   type ApiKeys,
-  type CodeFlow,
-  type CodeFlowSecrets,
+  type AuthorizationCodeFlow,
+  type AuthorizationCodeFlowSecrets,
   type CredentialResolver,
   type Logger,
   type SealedCookie,
@@ -22,9 +22,9 @@ import { API_KEYS, SETTINGS, SIGNING_KEY } from '../infrastructure/tokens.js'
 import { CREDENTIAL_RESOLVER, OIDC_SIGN_IN, SESSION_MANAGER } from './tokens.js'
 
 export interface OidcSignIn {
-  readonly flow: CodeFlow
+  readonly flow: AuthorizationCodeFlow
   /** Stores the sign-in state while the user is at the identity provider. `to` is the path to open after signing in. */
-  readonly pendingCookie: SealedCookie<CodeFlowSecrets & { readonly to: string }>
+  readonly pendingCookie: SealedCookie<AuthorizationCodeFlowSecrets & { readonly to: string }>
 }
 
 /** Cookies are encrypted with a key derived from the signing key, because that secret is already shared by all instances. */
@@ -59,9 +59,9 @@ export const authProviders: Provider[] = [
       if (!oidc || !oidcClient) {
         return undefined
       }
-      const { createCodeFlow } = await loadCodeFlow()
+      const { createAuthorizationCodeFlow } = await loadAuthorizationCodeFlow()
       return {
-        flow: createCodeFlow({ ...oidc, client: oidcClient }),
+        flow: createAuthorizationCodeFlow({ ...oidc, client: oidcClient }),
         // Use SameSite=Lax, because the browser must send this cookie when the identity provider redirects back.
         pendingCookie: createSealedCookie({ name: 'room-ledger-sign-in', sameSite: 'Lax', secret: cookieSecret(signingKey), publicUrl }),
       }

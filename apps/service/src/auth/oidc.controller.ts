@@ -6,7 +6,7 @@ import {
   createThrottledReporter,
   Problem,
   Public,
-  type CodeFlowSecrets,
+  type AuthorizationCodeFlowSecrets,
   type CredentialResolver,
   type Logger,
   type SessionManager,
@@ -14,7 +14,7 @@ import {
 import { html } from '../common/html.js'
 import { PublicUrl } from '../infrastructure/public-url.js'
 import type { OidcSignIn } from './auth.providers.js'
-import { BeginOidcDto } from './dto/begin-oidc.dto.js'
+import { StartOidcSignInDto } from './dto/begin-oidc.dto.js'
 import { CREDENTIAL_RESOLVER, OIDC_SIGN_IN, SESSION_MANAGER } from './tokens.js'
 
 /** How long a user has to complete the sign-in at the identity provider. */
@@ -38,7 +38,7 @@ export class OidcController {
   ) {}
 
   @Get()
-  async begin(@Query() { to = '/' }: BeginOidcDto, @Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
+  async begin(@Query() { to = '/' }: StartOidcSignInDto, @Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
     const { flow, pendingCookie } = this.requireOidc()
     const { url: authorizationUrl, secrets } = await flow.begin(this.redirectUri).catch((error: unknown) => {
       this.logFailure((error as Error).message, request.ip)
@@ -75,7 +75,11 @@ export class OidcController {
     }
   }
 
-  private async exchangeCodeForToken(query: Readonly<Record<string, string>>, secrets: CodeFlowSecrets, clientIp: string): Promise<string> {
+  private async exchangeCodeForToken(
+    query: Readonly<Record<string, string>>,
+    secrets: AuthorizationCodeFlowSecrets,
+    clientIp: string,
+  ): Promise<string> {
     const callbackUrl = new URL(`${this.redirectUri}?${new URLSearchParams(query)}`)
     const { flow } = this.requireOidc()
     const token = await flow.finish(callbackUrl, secrets).catch((error: Error & { error?: string }) => {

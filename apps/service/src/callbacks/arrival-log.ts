@@ -35,7 +35,7 @@ const maxRecent = 50
 const saveIntervalMs = 5_000
 
 /** Tracks the 50 most recent callbacks, and callback counts per minute for the last hour. The data is saved to disk to survive restarts. */
-export class ArrivalLog {
+export class ReceivedCallbackLog {
   private minutes: MinuteCounts[]
   private readonly recent: Arrival[]
   private isDirty = false

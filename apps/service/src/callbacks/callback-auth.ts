@@ -1,6 +1,6 @@
 import { createParamDecorator, Inject, Injectable, type ExecutionContext } from '@nestjs/common'
 import type { FastifyInstance, FastifyReply, FastifyRequest, onErrorHookHandler, onRequestHookHandler } from 'fastify'
-import { ConcurrencyLimiter, type Slot } from '#async'
+import { ConcurrencyLimiter, type ConcurrencySlot } from '#async'
 import { callbackPath, type VerifiedSender } from '#live-engine'
 import {
   maxBodyBytes,
@@ -32,7 +32,7 @@ declare module 'fastify' {
 export interface IncomingCallback {
   readonly sender: VerifiedSender
   /** The slot that this callback occupies in the concurrency limiter. */
-  readonly slot: Slot
+  readonly slot: ConcurrencySlot
   readonly clientIp: string
   readonly requestId: string
   /** The body exactly as it was sent, which may be compressed. */
@@ -129,7 +129,7 @@ export class CallbackAuth {
     done()
   }
 
-  private acquireSlot(sender: VerifiedSender, request: FastifyRequest, reply: FastifyReply): Slot {
+  private acquireSlot(sender: VerifiedSender, request: FastifyRequest, reply: FastifyReply): ConcurrencySlot {
     const limiter = isBeforeHookCommand(sender.command) ? this.beforeHookLimiter : this.callbackLimiter
     const slot = limiter.tryAcquire({ weight: expectedBodyBytes(request) })
     if (!slot.acquired) {

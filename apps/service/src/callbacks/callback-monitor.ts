@@ -4,7 +4,7 @@ import { buildCallbackUrl, toCanonicalCommand, listRequiredCommands } from '#liv
 import { registerCounter, registerHistogram, LOGGER, createThrottledReporter, type Logger, type Problem, type Settings } from '#platform'
 import { Clock } from '../infrastructure/clock.js'
 import { SETTINGS } from '../infrastructure/tokens.js'
-import { ArrivalLog } from './arrival-log.js'
+import { ReceivedCallbackLog } from './arrival-log.js'
 
 /**
  * The results are `recorded`, `duplicate`, `ignored`, `kept`, `quarantined`, `test` (sent by the CLI), `refused` (not authenticated, too
@@ -53,7 +53,7 @@ export class CallbackMonitor {
   constructor(
     @Inject(SETTINGS) private readonly settings: Settings,
     @Inject(LOGGER) logger: Logger,
-    private readonly arrivals: ArrivalLog,
+    private readonly arrivals: ReceivedCallbackLog,
     private readonly clock: Clock,
   ) {
     this.neverReceived = new Set(listRequiredCommands(settings.live))

@@ -1,7 +1,7 @@
 import { Module } from '@nestjs/common'
 import { DeliveriesModule } from '../deliveries/deliveries.module.js'
 import { ReconciliationModule } from '../reconciliation/reconciliation.module.js'
-import { ArrivalLog } from './arrival-log.js'
+import { ReceivedCallbackLog } from './arrival-log.js'
 import { BeforeHookService } from './before-hook.service.js'
 import { CallbackAdminController } from './callback-admin.controller.js'
 import { CallbackAuth } from './callback-auth.js'
@@ -31,6 +31,6 @@ import { VendorCallbackController } from './vendor-callback.controller.js'
     MissingCallbacksService,
     CallbacksHealthCheck,
   ],
-  exports: [ArrivalLog, BeforeHookService, CallbackMonitor, MissingCallbacksService, CallbacksHealthCheck],
+  exports: [ReceivedCallbackLog, BeforeHookService, CallbackMonitor, MissingCallbacksService, CallbacksHealthCheck],
 })
 export class CallbacksModule {}

@@ -18,7 +18,7 @@ import type { EventStore } from '#store'
 import { Clock } from '../infrastructure/clock.js'
 import { EVENT_STORE, ROOM_LEDGER, SETTINGS } from '../infrastructure/tokens.js'
 import { IMPORT_MARK, RECONCILER } from '../reconciliation/tokens.js'
-import { ArrivalLog } from './arrival-log.js'
+import { ReceivedCallbackLog } from './arrival-log.js'
 import { BeforeHookService } from './before-hook.service.js'
 import { CALLBACK_IMPORT, CALLBACK_READER, CALLBACK_RECEIVER, QUARANTINE } from './tokens.js'
 
@@ -67,8 +67,8 @@ export const callbackProviders: Provider[] = [
     },
   },
   {
-    provide: ArrivalLog,
+    provide: ReceivedCallbackLog,
     inject: [SETTINGS],
-    useFactory: ({ dataDir }: Settings) => new ArrivalLog(join(dataDir, 'derived', 'callbacks.json')),
+    useFactory: ({ dataDir }: Settings) => new ReceivedCallbackLog(join(dataDir, 'derived', 'callbacks.json')),
   },
 ]

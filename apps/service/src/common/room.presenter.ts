@@ -1,6 +1,14 @@
 import { SerializedJson } from '#formats'
 import { encodeRoomPosition, type Refusal } from '#ledger'
-import { getRoomStateAsOf, toRoomView, type RoomInfo, type RoomState, type RoomView, type AsOf, type UncertainField } from '#room'
+import {
+  getRoomStateAsOf,
+  toRoomView,
+  type RoomInfo,
+  type RoomState,
+  type RoomView,
+  type PointInTimeFilter,
+  type UncertainField,
+} from '#room'
 import { memoizeByObject } from './memoize.js'
 
 export interface PresentedRoom extends NonNullable<ReturnType<typeof toResponse>> {}
@@ -19,7 +27,7 @@ export const presentRoom = (roomId: string, state: RoomState, uncertain: readonl
   uncertain.length > 0 ? toResponse(roomId, state, uncertain) : toCachedResponse(state, roomId)
 
 /** Reconstructs the room at an earlier point in time from the events in its current state. */
-export const roomAsOf = (roomId: string, currentState: RoomState, asOf: AsOf): PresentedRoom | Refusal => {
+export const roomAsOf = (roomId: string, currentState: RoomState, asOf: PointInTimeFilter): PresentedRoom | Refusal => {
   const { state, uncertain } = getRoomStateAsOf(currentState, asOf)
   const room = presentRoom(roomId, state, uncertain)
   if (room) {

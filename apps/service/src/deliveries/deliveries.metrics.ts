@@ -18,9 +18,9 @@ const webhookAttempts = registerCounter(
   ['webhook', 'result'],
 )
 
-export const countForwardAttempt = (target: string, result: string): void => forwardAttempts.inc({ target, result })
+export const recordForwardingAttempt = (target: string, result: string): void => forwardAttempts.inc({ target, result })
 
-export const countWebhookAttempt = (webhook: string, result: string): void => webhookAttempts.inc({ webhook, result })
+export const recordWebhookAttempt = (webhook: string, result: string): void => webhookAttempts.inc({ webhook, result })
 
 const secondsSince = (time: string | undefined): number => (time === undefined ? 0 : Math.max(0, (Date.now() - Date.parse(time)) / 1000))
 

@@ -15,10 +15,10 @@ import { DeliveriesMetrics } from './deliveries.metrics.js'
 import { deliveriesProviders } from './deliveries.providers.js'
 import { DeliveriesService } from './deliveries.service.js'
 import { DeliveryStatusService } from './delivery-status.service.js'
-import { ForwardsController } from './forwards.controller.js'
+import { ForwardingTargetsController } from './forwards.controller.js'
 import { OutgoingWebhooksController } from './outgoing-webhooks.controller.js'
 import { GetWebhookHandler } from './queries/get-webhook.handler.js'
-import { ListForwardsHandler } from './queries/list-forwards.handler.js'
+import { ListForwardingTargetsHandler } from './queries/list-forwards.handler.js'
 import { ListWebhookAttemptsHandler } from './queries/list-webhook-attempts.handler.js'
 import { ListWebhooksHandler } from './queries/list-webhooks.handler.js'
 import { SetWebhookController } from './set-webhook.controller.js'
@@ -36,12 +36,12 @@ const commandHandlers = [
   SkipEventHandler,
   TestWebhookHandler,
 ]
-const queryHandlers = [GetWebhookHandler, ListForwardsHandler, ListWebhookAttemptsHandler, ListWebhooksHandler]
+const queryHandlers = [GetWebhookHandler, ListForwardingTargetsHandler, ListWebhookAttemptsHandler, ListWebhooksHandler]
 
 /** Pushes data to other systems: events to outgoing webhooks, and the vendor's callbacks to existing backends. */
 @Module({
   imports: [FeedModule],
-  controllers: [OutgoingWebhooksController, SetWebhookController, ForwardsController],
+  controllers: [OutgoingWebhooksController, SetWebhookController, ForwardingTargetsController],
   providers: [
     ...deliveriesProviders,
     WebhookRegistry,

@@ -6,8 +6,8 @@ import {
   createCallbackForwarder,
   createDeliveryClient,
   createWebhookDispatcher,
-  forwardStreams,
-  webhookStreams,
+  forwardingStreamNames,
+  webhookStreamNames,
   type CallbackForwarder,
 } from '#feed/deliveries'
 import { callbackStreams } from '#ledger'
@@ -16,7 +16,7 @@ import type { EventStore } from '#store'
 import { FEED } from '../feed/tokens.js'
 import { Clock } from '../infrastructure/clock.js'
 import { EVENT_STORE, SETTINGS } from '../infrastructure/tokens.js'
-import { countForwardAttempt, countWebhookAttempt } from './deliveries.metrics.js'
+import { recordForwardingAttempt, recordWebhookAttempt } from './deliveries.metrics.js'
 import {
   FORWARDING,
   INSTANCE_ID,
@@ -31,7 +31,7 @@ export const deliveriesProviders: Provider[] = [
   {
     provide: BeforeHookRelay,
     inject: [SETTINGS],
-    useFactory: (settings: Settings) => new BeforeHookRelay(settings.live.callbackForwardUrls, countForwardAttempt),
+    useFactory: (settings: Settings) => new BeforeHookRelay(settings.live.callbackForwardUrls, recordForwardingAttempt),
   },
   {
     provide: INSTANCE_ID,
@@ -42,7 +42,7 @@ export const deliveriesProviders: Provider[] = [
     provide: WEBHOOK_CONSUMERS,
     inject: [EVENT_STORE, FEED, Clock],
     useFactory: (store: EventStore, feed: Feed, clock: Clock): ConsumerStore =>
-      createConsumerStore({ store, locate: feed.locate, now: clock.now, streams: webhookStreams }),
+      createConsumerStore({ store, locate: feed.locate, now: clock.now, streams: webhookStreamNames }),
   },
   {
     provide: WEBHOOK_HTTP_CLIENT,
@@ -67,7 +67,7 @@ export const deliveriesProviders: Provider[] = [
         sdkAppId: settings.live.sdkAppId,
         instanceId,
         logger: logger.child({ context: 'webhooks' }),
-        onAttempt: countWebhookAttempt,
+        onAttempt: recordWebhookAttempt,
       })
     },
   },
@@ -84,13 +84,13 @@ export const deliveriesProviders: Provider[] = [
     ): CallbackForwarder => {
       return createCallbackForwarder({
         store,
-        consumers: createConsumerStore({ store, locate: feed.locate, now: clock.now, streams: forwardStreams }),
+        consumers: createConsumerStore({ store, locate: feed.locate, now: clock.now, streams: forwardingStreamNames }),
         prefixes: callbackStreams,
         since: feed.locateTime,
         urls: settings.live.callbackForwardUrls,
         instanceId,
         logger: logger.child({ context: 'forwarding' }),
-        onAttempt: countForwardAttempt,
+        onAttempt: recordForwardingAttempt,
       })
     },
   },

@@ -14,7 +14,7 @@ export class DeliveriesService {
   /**
    * Registers the backends in `LIVE_CALLBACK_FORWARD_URL`. A new backend starts at the end of the log, so call this before the service
    * accepts callbacks.
-   * @throws StoreUnavailable
+   * @throws StoreUnavailableError
    */
   registerForwardTargets(): Promise<void> {
     return this.forwarding.register()

@@ -6,13 +6,13 @@ import { unwrapOrThrow } from '../common/errors/refusals.js'
 import { PathParameter } from '../common/path-parameter.js'
 import { SkipCallbackCommand } from './commands/skip-callback.handler.js'
 import { SkipCallbackDto } from './dto/skip-callback.dto.js'
-import { ListForwardsQuery } from './queries/list-forwards.handler.js'
+import { ListForwardingTargetsQuery } from './queries/list-forwards.handler.js'
 
 /** Manages the backends in `LIVE_CALLBACK_FORWARD_URL`, to which the service forwards the vendor's callbacks. */
 @ApiTags('operating')
 @RequireScopes('admin')
 @Controller('v1/forwards')
-export class ForwardsController {
+export class ForwardingTargetsController {
   constructor(
     private readonly commandBus: CommandBus,
     private readonly queryBus: QueryBus,
@@ -24,7 +24,7 @@ export class ForwardsController {
     description: 'The backends are set in `LIVE_CALLBACK_FORWARD_URL`. URLs are shown without their query string.',
   })
   async listForwards() {
-    return { items: await this.queryBus.execute(new ListForwardsQuery()) }
+    return { items: await this.queryBus.execute(new ListForwardingTargetsQuery()) }
   }
 
   @Post(':name/skip')

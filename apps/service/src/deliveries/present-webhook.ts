@@ -1,4 +1,4 @@
-import { listFailingDeliveryLanes, getWebhookSettings, getDeliveryState, type DeliveryAttempt } from '#feed/deliveries'
+import { listFailingStreams, getWebhookSettings, getDeliveryState, type DeliveryAttempt } from '#feed/deliveries'
 import { parseRoomStreamName, type Requester } from '#room'
 import type { ConsumerWithLag } from '../feed/subscriber-registry.js'
 import { calculateBacklog } from './webhook-status.js'
@@ -29,7 +29,7 @@ export const presentWebhook = (webhook: ConsumerWithLag, recentAttempts: readonl
     lag: backlog.lag ?? null,
     oldestWaiting: backlog.since ?? null,
     /** The rooms whose deliveries are failing, sorted by longest wait first. A failing room does not delay deliveries for other rooms. */
-    waitingRooms: listFailingDeliveryLanes(deliveryState).map((room) => ({
+    waitingRooms: listFailingStreams(deliveryState).map((room) => ({
       roomId: parseRoomStreamName(room.lane),
       /** The room's events have been delivered up to this cursor. */
       position: room.after,

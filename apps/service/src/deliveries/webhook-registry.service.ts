@@ -23,7 +23,7 @@ const maxProgressRecords = 100
 /** The number of recent delivery attempts to include in a webhook's `lastAnswers` field. */
 const recentAttemptCount = 5
 
-/** The stored settings and progress of the outgoing webhooks. Every method can throw `StoreUnavailable`. */
+/** The stored settings and progress of the outgoing webhooks. Every method can throw `StoreUnavailableError`. */
 @Injectable()
 export class WebhookRegistry extends SubscriberRegistry {
   constructor(@Inject(FEED) feed: Feed, @Inject(WEBHOOK_CONSUMERS) consumers: ConsumerStore) {

@@ -1,4 +1,4 @@
-import { listFailingDeliveryLanes, getWebhookSettings, getDeliveryState } from '#feed/deliveries'
+import { listFailingStreams, getWebhookSettings, getDeliveryState } from '#feed/deliveries'
 import type { ConsumerWithLag } from '../feed/subscriber-registry.js'
 
 export interface WebhookBacklog {
@@ -24,7 +24,7 @@ export const calculateBacklog = ({ progress, waiting }: ConsumerWithLag): Webhoo
 
 export const toWebhookStatus = (webhook: ConsumerWithLag): WebhookStatus => {
   const { state } = getWebhookSettings(webhook.registration)
-  const isFailing = state === 'active' && listFailingDeliveryLanes(getDeliveryState(webhook)).length > 0
+  const isFailing = state === 'active' && listFailingStreams(getDeliveryState(webhook)).length > 0
   return { name: webhook.registration.name, state: isFailing ? 'failing' : state, ...calculateBacklog(webhook) }
 }
 

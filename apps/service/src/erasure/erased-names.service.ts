@@ -6,7 +6,7 @@ import { ERASURES } from './tokens.js'
 
 /** Detects room IDs and accounts that may have been erased, so that later requests do not write them back into the access log. */
 @Injectable()
-export class ErasedNamesService {
+export class ErasedIdentifierDetector {
   constructor(
     @Inject(ERASURES) private readonly erasures: AccountErasureService,
     @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,

@@ -83,7 +83,7 @@ export class ErasureSync {
   /**
    * Polls once, and then in the background. Call it before the service accepts requests.
    * @param onErasureApplied Called after the caches have been cleared for a newly found erasure.
-   * @throws StoreUnavailable
+   * @throws StoreUnavailableError
    */
   async start(onErasureApplied: () => void): Promise<void> {
     if (!this.isEnabled) {

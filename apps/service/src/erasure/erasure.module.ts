@@ -2,7 +2,7 @@ import { Module } from '@nestjs/common'
 import { DeliveriesModule } from '../deliveries/deliveries.module.js'
 import { FeedModule } from '../feed/feed.module.js'
 import { EraseAccountHandler } from './commands/erase-account.handler.js'
-import { ErasedNamesService } from './erased-names.service.js'
+import { ErasedIdentifierDetector } from './erased-names.service.js'
 import { ErasureSync } from './erasure-sync.service.js'
 import { erasureProviders } from './erasure.providers.js'
 import { ErasureService } from './erasure.service.js'
@@ -16,7 +16,7 @@ import { RETENTION } from './tokens.js'
 @Module({
   imports: [FeedModule, DeliveriesModule],
   controllers: [ErasuresController],
-  providers: [...erasureProviders, EraseAccountHandler, ErasureService, ErasureSync, ErasedNamesService],
-  exports: [RETENTION, ErasureService, ErasureSync, ErasedNamesService],
+  providers: [...erasureProviders, EraseAccountHandler, ErasureService, ErasureSync, ErasedIdentifierDetector],
+  exports: [RETENTION, ErasureService, ErasureSync, ErasedIdentifierDetector],
 })
 export class ErasureModule {}

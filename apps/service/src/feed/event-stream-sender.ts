@@ -1,7 +1,7 @@
 import type { FastifyReply } from 'fastify'
 import { PeriodicTask } from '#async'
 import { registerCounter, Problem, type AuthenticatedRequest } from '#platform'
-import { CredentialQuota } from '../common/streaming/credential-quota.js'
+import { ConcurrentStreamLimiter } from '../common/streaming/credential-quota.js'
 import { respondToHead, streamResponse, type StreamOutcome } from '../common/streaming/stream-response.js'
 
 /** Produces the bytes of a server-sent event stream until the signal aborts. */
@@ -41,12 +41,12 @@ const streamHeaders = {
 
 /** Sends server-sent event streams to clients. */
 export class EventStreamSender {
-  private readonly quota: CredentialQuota
+  private readonly quota: ConcurrentStreamLimiter
   private readonly responses = new Set<FastifyReply['raw']>()
 
   constructor(private readonly options: EventStreamSenderOptions = {}) {
     const { maxTotal = 5_000, maxPerCredential = 2_000 } = options
-    this.quota = new CredentialQuota({ subject: 'open event streams', maxTotal, maxPerCredential, retryAfterSeconds: 10 })
+    this.quota = new ConcurrentStreamLimiter({ subject: 'open event streams', maxTotal, maxPerCredential, retryAfterSeconds: 10 })
   }
 
   get openCount(): number {

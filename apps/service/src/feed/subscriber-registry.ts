@@ -1,7 +1,7 @@
 import { forEachConcurrent } from '#async'
 import {
   getConsumerOwner,
-  type BacklogBudget,
+  type BacklogScanLimits,
   type ConsumerStore,
   type Feed,
   type ConsumerRecord,
@@ -27,9 +27,9 @@ export interface ConsumerWithLag extends ConsumerWithProgress {
 }
 
 /** Limits on the events read and the time spent when calculating one subscriber's lag. */
-const singleLagBudget: BacklogBudget = { events: 100_000, ms: 2_000 }
+const singleLagBudget: BacklogScanLimits = { events: 100_000, ms: 2_000 }
 /** Limits on the events read and the time spent when calculating the lag of all subscribers in a list. */
-const listLagBudget: BacklogBudget = { events: 20_000, ms: 1_000 }
+const listLagBudget: BacklogScanLimits = { events: 20_000, ms: 1_000 }
 const maxConcurrentReads = 20
 
 /** A subscriber belongs to the credential that created it. Administrators can access all subscribers. */
@@ -46,7 +46,7 @@ const mapConcurrent = async <Item, Result>(items: readonly Item[], load: (item: 
   return results
 }
 
-/** Wraps the storage for consumers or webhooks, adding access checks and lag calculation. Every method can throw `StoreUnavailable`. */
+/** Wraps the storage for consumers or webhooks, adding access checks and lag calculation. Every method can throw `StoreUnavailableError`. */
 export abstract class SubscriberRegistry {
   /** Returns all subscribers with their lag. Concurrent callers share one result. */
   readonly listAllWithLag: () => Promise<readonly ConsumerWithLag[]> = singleFlight(async () => this.withLagForEach(await this.list()))
@@ -131,7 +131,7 @@ export abstract class SubscriberRegistry {
     return this.countLag(subscribers, listLagBudget)
   }
 
-  private async countLag(subscribers: readonly ConsumerWithProgress[], budget: BacklogBudget): Promise<readonly ConsumerWithLag[]> {
+  private async countLag(subscribers: readonly ConsumerWithProgress[], budget: BacklogScanLimits): Promise<readonly ConsumerWithLag[]> {
     const ranges = await mapConcurrent(subscribers, async ({ registration: { types, target }, progress }) => {
       const located = await this.feed.locate(progress.acked)
       return located.ok ? { from: located.place, types, roomId: target?.['roomId'] as string | undefined } : undefined

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { Inject, Injectable } from '@nestjs/common'
 import type { HealthCheck, HealthResult } from '#platform'
-import { StoreUnavailable } from '#store'
+import { StoreUnavailableError } from '#store'
 import type { Projections, ProjectionStatus } from '#store/projections'
 import { calculateLag } from '../common/lag.js'
 import { singleFlight } from '../common/single-flight.js'
@@ -44,7 +44,7 @@ export class ProjectionsHealthCheck implements HealthCheck {
     try {
       return await Promise.race([this.loadStatuses(), delay(statusTimeoutMs, undefined, { ref: false })])
     } catch (error) {
-      if (error instanceof StoreUnavailable) {
+      if (error instanceof StoreUnavailableError) {
         return undefined
       }
       throw error

@@ -1,5 +1,5 @@
 import type { Provider } from '@nestjs/common'
-import { createLiveEngine, remedyForVendorCode, type LiveEngine } from '#live-engine'
+import { createLiveEngine, getRemedyForVendorCode, type LiveEngine } from '#live-engine'
 import { registerCounter, LOGGER, type Logger, type Settings } from '#platform'
 import { LIVE_ENGINE, SETTINGS, TRACING } from './tokens.js'
 import type { Tracing } from './tracing/tracing.js'
@@ -28,7 +28,7 @@ export const liveEngineProvider: Provider<LiveEngine> = {
       },
       onNotSent: (api, cause) => unsentVendorCalls.inc({ api, cause }),
       onConfigurationFault: ({ command, errorCode, errorInfo }) => {
-        const remedy = remedyForVendorCode(errorCode) ?? 'run room-ledger doctor for details'
+        const remedy = getRemedyForVendorCode(errorCode) ?? 'run room-ledger doctor for details'
         logger.error(
           { context: 'vendor', api: command, errorCode, errorInfo },
           `The vendor rejected ${command} with ${errorCode}: ${remedy}`,

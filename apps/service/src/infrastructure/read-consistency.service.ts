@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common'
 import type { RoomIndex } from '#index'
-import { createPositionWaiter, maxCatchUpWaitMs, type PositionWaiter, type Refusal, type RoomLedger } from '#ledger'
+import { createReadConsistencyBarrier, maxCatchUpWaitMs, type ReadConsistencyBarrier, type Refusal, type RoomLedger } from '#ledger'
 import type { EventStore } from '#store'
 import { calculateReadModelLag } from '../common/lag.js'
 import { EVENT_STORE, ROOM_INDEX, ROOM_LEDGER } from './tokens.js'
@@ -21,14 +21,14 @@ export interface RecordedUntil {
 /** Gives queries read-your-writes consistency (`minPosition`), and reports when the room index is behind. */
 @Injectable()
 export class ReadConsistencyService {
-  private readonly waitForPosition: PositionWaiter
+  private readonly waitForPosition: ReadConsistencyBarrier
 
   constructor(
     @Inject(EVENT_STORE) private readonly store: EventStore,
     @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
     @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
   ) {
-    this.waitForPosition = createPositionWaiter({ store, ledger, roomIndex })
+    this.waitForPosition = createReadConsistencyBarrier({ store, ledger, roomIndex })
   }
 
   /** Waits until the store has reached `minPosition`. Returns an error result if the position is invalid or is not reached in time. */

@@ -1,7 +1,7 @@
 import type { AuditLog } from '#audit'
 import type { RoomIndex } from '#index'
 import { moveLegacyReadModelFiles, removeReadModelFile } from '#index/derived'
-import { withStoreSettingHint, openLedger } from '#ledger/open'
+import { addSettingNameToStoreError, openLedger } from '#ledger/open'
 import type { Logger } from '#platform/logging'
 import type { Settings } from '#platform/settings'
 import type { EventStore } from '#store'
@@ -48,6 +48,6 @@ export const openResources = async (settings: Settings, logger: Logger, whileWai
     return { store, projections, roomIndex, auditLog, signingKey, close }
   } catch (error) {
     await store.close()
-    throw withStoreSettingHint(error)
+    throw addSettingNameToStoreError(error)
   }
 }

@@ -1,7 +1,15 @@
 import { createPublicKey, type KeyObject } from 'node:crypto'
 import { readFileSync, statSync } from 'node:fs'
 import type { Logger } from 'pino'
-import { adoptKey, createKeyFile, readAdoptedKeys, readKeyFile, getRotationFilePath, createNoteVerifier, type NoteVerifier } from '#audit'
+import {
+  registerSigningKey,
+  createKeyFile,
+  readRegisteredSigningKeys,
+  readKeyFile,
+  getRotationFilePath,
+  createNoteVerifier,
+  type NoteVerifier,
+} from '#audit'
 import type { EventStore } from '#store'
 import { SettingsError, type Settings } from '#platform/settings'
 
@@ -15,7 +23,7 @@ type SigningKeySettings = Pick<Settings, 'audit' | 'eventStore' | 'ledgerOrigin'
 /**
  * Reads the checkpoint signing key, or generates one for a new ledger, and verifies that the key belongs to this ledger.
  * @throws SettingsError that names the setting. It never includes the content of the file.
- * @throws StoreUnavailable
+ * @throws StoreUnavailableError
  */
 export const openSigningKey = async (settings: SigningKeySettings, store: EventStore, logger: Logger): Promise<SigningKey> => {
   const file = settings.audit.signingKeyFile
@@ -28,7 +36,7 @@ export const openSigningKey = async (settings: SigningKeySettings, store: EventS
   if (process.platform !== 'win32' && (statSync(file).mode & 0o077) !== 0) {
     logger.warn({ file }, `${keySetting}: other users can access the signing key ${file}. Run: chmod 600 ${file}`)
   }
-  const adopted = await adoptKey({ store, verifier, statements: readStatements(file), now: () => new Date().toISOString() })
+  const adopted = await registerSigningKey({ store, verifier, statements: readStatements(file), now: () => new Date().toISOString() })
   if (adopted.ok) {
     return { privateKey, verifier }
   }
@@ -53,7 +61,7 @@ const settingsError = (message: string, variable = keySetting): SettingsError =>
 /** Generates a key only for a new ledger. A lost key must never be replaced silently. */
 const generateKey = async ({ audit, eventStore, sandbox }: SigningKeySettings, store: EventStore, logger: Logger): Promise<KeyObject> => {
   const file = audit.signingKeyFile
-  const current = (await readAdoptedKeys(store)).at(-1)?.verifier
+  const current = (await readRegisteredSigningKeys(store)).at(-1)?.verifier
   if (current) {
     throw settingsError(
       `${file} does not exist, but this ledger's checkpoints are signed with key ${current.keyId}. Restore the file from a backup`,

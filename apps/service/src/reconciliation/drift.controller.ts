@@ -4,8 +4,8 @@ import { ApiOperation, ApiTags } from '@nestjs/swagger'
 import { CurrentRequester, RequireScopes, type Requester } from '#platform'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import { ResolveMassDeletionHoldCommand } from './commands/decide-drift.handler.js'
-import { DecideDriftDto } from './dto/decide-drift.dto.js'
-import { GetDriftQuery, type DriftReport } from './queries/get-drift.handler.js'
+import { ResolveMassDeletionHoldDto } from './dto/decide-drift.dto.js'
+import { GetDriftStatusQuery, type DriftReport } from './queries/get-drift.handler.js'
 
 /** If the vendor cannot find many rooms at once, an administrator must confirm here before they are marked as destroyed. */
 @ApiTags('operating')
@@ -24,13 +24,16 @@ export class DriftController {
       'The scan goes on hold when too many rooms are missing at the vendor. `state` is `running`, `held`, or `accepted` (an administrator has confirmed that the rooms no longer exist, and they are being marked as destroyed). `hold` describes the latest hold and lists up to 5,000 missing rooms. `decision` shows what the administrator decided. `remaining` is the number of missing rooms not yet marked as destroyed.',
   })
   getDrift(): Promise<DriftReport> {
-    return this.queryBus.execute(new GetDriftQuery())
+    return this.queryBus.execute(new GetDriftStatusQuery())
   }
 
   @Post()
   @HttpCode(200)
   @ApiOperation({ summary: 'Decide whether to mark missing rooms as destroyed' })
-  async decideDrift(@Body() { decision, since }: DecideDriftDto, @CurrentRequester() requester: Requester): Promise<DriftReport> {
+  async decideDrift(
+    @Body() { decision, since }: ResolveMassDeletionHoldDto,
+    @CurrentRequester() requester: Requester,
+  ): Promise<DriftReport> {
     return unwrapOrThrow(await this.commandBus.execute(new ResolveMassDeletionHoldCommand(decision, since, requester)))
   }
 }

@@ -15,7 +15,7 @@ const driftFacts = registerCounter(
   ['type'],
 )
 
-export const countDriftCheck = (result: DriftCheckResult, factTypes: readonly string[]): void => {
+export const recordDriftCheck = (result: DriftCheckResult, factTypes: readonly string[]): void => {
   driftChecks.inc({ result })
   for (const type of factTypes) {
     driftFacts.inc({ type })

@@ -4,7 +4,7 @@ import { ReconcileRoomHandler } from './commands/reconcile-room.handler.js'
 import { DriftController } from './drift.controller.js'
 import { DriftHealthCheck } from './drift.health.js'
 import { DriftMetrics } from './drift.metrics.js'
-import { GetDriftHandler } from './queries/get-drift.handler.js'
+import { GetDriftStatusHandler } from './queries/get-drift.handler.js'
 import { ListVendorRoomsHandler } from './queries/list-vendor-rooms.handler.js'
 import { ReconciliationController } from './reconciliation.controller.js'
 import { reconciliationProviders } from './reconciliation.providers.js'
@@ -17,7 +17,7 @@ import { IMPORT_MARK, RECONCILER } from './tokens.js'
     ...reconciliationProviders,
     ReconcileRoomHandler,
     ResolveMassDeletionHoldHandler,
-    GetDriftHandler,
+    GetDriftStatusHandler,
     ListVendorRoomsHandler,
     DriftHealthCheck,
     DriftMetrics,

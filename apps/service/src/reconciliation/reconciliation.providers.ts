@@ -7,7 +7,7 @@ import { LOGGER, type Logger, type Settings } from '#platform'
 import type { EventStore } from '#store'
 import { Clock } from '../infrastructure/clock.js'
 import { EVENT_STORE, LIVE_ENGINE, ROOM_INDEX, ROOM_LEDGER, ROOM_MUTEX, SETTINGS } from '../infrastructure/tokens.js'
-import { countDriftCheck } from './drift.metrics.js'
+import { recordDriftCheck } from './drift.metrics.js'
 import { IMPORT_MARK, RECONCILER } from './tokens.js'
 
 export const reconciliationProviders: Provider[] = [
@@ -42,7 +42,7 @@ export const reconciliationProviders: Provider[] = [
         // Worst case: the call waits for the rate limiter, spends `timeoutMs` on retries, and then waits `timeoutMs` for its last attempt.
         maxCallMs: maxQueueMs + 2 * settings.live.timeoutMs,
         reconcileRate: settings.reconcileRate,
-        onCheck: countDriftCheck,
+        onCheck: recordDriftCheck,
         logger: logger.child({ context: 'reconciliation' }),
       }),
   },

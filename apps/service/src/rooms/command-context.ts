@@ -32,7 +32,7 @@ export const CurrentCommandContext = createParamDecorator((_: unknown, context: 
 })
 
 /** Returns the `Preference-Applied` header value, or undefined if nothing in the `Prefer` header was honored. */
-export const appliedPreferences = (headers: RequestHeaders, status: number): string | undefined => {
+export const getPreferenceAppliedHeader = (headers: RequestHeaders, status: number): string | undefined => {
   const applied: string[] = []
   if (status === 202 && parsePrefer(headers).has('respond-async')) {
     applied.push('respond-async')

@@ -6,7 +6,7 @@ import { RequireScopes } from '#platform'
 import type { Operation } from '#room'
 import { unwrapOrThrow, type ApiErrorResult } from '../common/errors/refusals.js'
 import { RoomIdParam } from '../common/path-parameter.js'
-import { appliedPreferences, CurrentCommandContext, type CommandContext } from './command-context.js'
+import { getPreferenceAppliedHeader, CurrentCommandContext, type CommandContext } from './command-context.js'
 import { ChangeOwnerCommand } from './commands/change-owner.handler.js'
 import { CreateRoomCommand } from './commands/create-room.handler.js'
 import { DestroyRoomCommand } from './commands/destroy-room.handler.js'
@@ -100,7 +100,7 @@ const respondWithOperation = (reply: FastifyReply, result: Operation | ApiErrorR
   }
   const body = presentOperation(operation)
   const status = operation.status === 'confirmed' ? 200 : 202
-  const preferences = appliedPreferences(reply.request.headers, status)
+  const preferences = getPreferenceAppliedHeader(reply.request.headers, status)
   if (preferences !== undefined) {
     void reply.header('Preference-Applied', preferences)
   }

@@ -65,7 +65,7 @@ export class RoomQueriesController {
   }
 
   @Get(':roomId/owners')
-  @ApiOperation({ summary: "Get a room's ownership history, in chronological order" })
+  @ApiOperation({ summary: "Get a room's owner trail, in chronological order" })
   async getRoomOwners(@RoomIdParam() roomId: string, @Query() options: PointInTimePageDto): Promise<SerializedJson<OwnersPage>> {
     return unwrapOrThrow(await this.queryBus.execute(new GetOwnerTrailQuery(roomId, options)))
   }

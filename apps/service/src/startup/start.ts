@@ -1,4 +1,4 @@
-import { withStoreSettingHint } from '#ledger/open'
+import { addSettingNameToStoreError } from '#ledger/open'
 import { createLogger, type Logger } from '#platform/logging'
 import { openApiKeys, type ApiKeys, type Environment, type Settings } from '#platform/settings'
 import { openResources } from '../infrastructure/resources.js'
@@ -45,7 +45,7 @@ export const startWithSettings = async (settings: Settings): Promise<RunningServ
     }
     return { url, reloadKeys: () => reloadApiKeys(apiKeys, logger), stop: () => lifecycle.stop(http) }
   } catch (error) {
-    throw withStoreSettingHint(error)
+    throw addSettingNameToStoreError(error)
   }
 }
 

@@ -3,21 +3,21 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { Logger } from 'pino'
 import { KeyedMutex, PeriodicTask } from '#async'
 import { type EventStore } from '#store'
-import { readAdoptedKeys } from '../keys/key-stream.js'
+import { readRegisteredSigningKeys } from '../keys/key-stream.js'
 import type { AuditLog } from '../log/audit-log.js'
 import { formatCheckpoint } from '../notes/checkpoint.js'
 import { signNote } from '../notes/sign.js'
 import type { NoteVerifier } from '../notes/verifier.js'
 import type { CheckpointSink } from './sink.js'
-import { CheckpointRefused, createContinuityCheck, type SigningRefusalReason } from './continuity.js'
+import { CheckpointRefusedError, createLogConsistencyCheck, type SigningRefusalReason } from './continuity.js'
 import { openCheckpointStream, type SignedCheckpoint } from './checkpoint-stream.js'
-import { createSinkPublisher } from './sink-publisher.js'
+import { createCheckpointPublisher } from './sink-publisher.js'
 
 export interface CheckpointSignerOptions {
   readonly auditLog: AuditLog
   readonly store: EventStore
   readonly privateKey: KeyObject
-  /** The public key for `privateKey`, already registered with `adoptKey`. The key's name is used as each checkpoint's `origin`. */
+  /** The public key for `privateKey`, already registered with `registerSigningKey`. The key's name is used as each checkpoint's `origin`. */
   readonly verifier: NoteVerifier
   readonly sink?: CheckpointSink | undefined
   readonly intervalMs: number
@@ -41,8 +41,8 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
   const { auditLog, store, privateKey, verifier, intervalMs, now, logger } = options
   const { name: origin } = verifier
   const checkpoints = openCheckpointStream(store)
-  const sink = options.sink && createSinkPublisher(options.sink, checkpoints, origin, logger)
-  const assertContinuity = createContinuityCheck(auditLog, logger)
+  const sink = options.sink && createCheckpointPublisher(options.sink, checkpoints, origin, logger)
+  const assertContinuity = createLogConsistencyCheck(auditLog, logger)
   let last: SignedCheckpoint | undefined
   /**
    * The largest checkpoint that this process has seen. It reveals whether the store was replaced with an older copy while the process was
@@ -56,9 +56,9 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
 
   /** Returns false if another instance saved a checkpoint first. */
   const trySign = async (mode: SigningMode): Promise<boolean> => {
-    const keys = (await readAdoptedKeys(store)).map((key) => key.verifier)
+    const keys = (await readRegisteredSigningKeys(store)).map((key) => key.verifier)
     if (keys.at(-1)?.vkey !== verifier.vkey) {
-      throw new CheckpointRefused(
+      throw new CheckpointRefusedError(
         'key-replaced',
         `the signing key has been replaced by ${keys.at(-1)?.vkey}; restart this instance with the new key`,
       )
@@ -111,7 +111,7 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
         setRefusal(undefined)
         return last
       } catch (error) {
-        if (error instanceof CheckpointRefused) {
+        if (error instanceof CheckpointRefusedError) {
           setRefusal({ kind: error.kind, reason: error.message })
         }
         throw error
@@ -126,8 +126,8 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
     },
     run: () => sign('if-due'),
     onError: (error) => {
-      // `sign` has already logged `CheckpointRefused` errors.
-      if (!(error instanceof CheckpointRefused)) {
+      // `sign` has already logged `CheckpointRefusedError` errors.
+      if (!(error instanceof CheckpointRefusedError)) {
         logger.warn({ err: error }, 'Could not sign a checkpoint')
       }
     },
@@ -164,8 +164,8 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
     status: () => ({ last, refused, sinkFailure: sink?.failure(), sinkReachedAt }),
     /**
      * Returns a checkpoint that covers every event now in the log. It reuses the last checkpoint if no event has been added since.
-     * @throws CheckpointRefused
-     * @throws StoreUnavailable
+     * @throws CheckpointRefusedError
+     * @throws StoreUnavailableError
      */
     checkpointNow: async (): Promise<SignedCheckpoint> => (await sign('now'))!,
   }

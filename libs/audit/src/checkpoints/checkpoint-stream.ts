@@ -18,7 +18,7 @@ export interface SignedCheckpoint {
 /** Reads and appends the checkpoints in the event store. Each checkpoint covers more events than the previous checkpoint. */
 export type CheckpointStream = ReturnType<typeof openCheckpointStream>
 
-/** Every method can throw `StoreUnavailable`. */
+/** Every method can throw `StoreUnavailableError`. */
 export const openCheckpointStream = (store: EventStore) => {
   const page = async (limit: number, from?: number): Promise<readonly SignedCheckpoint[]> => {
     const events = store.readStream(checkpointStreamName, { direction: 'backwards', limit, ...(from !== undefined && { from }) })

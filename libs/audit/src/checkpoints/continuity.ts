@@ -12,8 +12,8 @@ import type { Checkpoint } from '../notes/checkpoint.js'
 export type SigningRefusalReason = 'inconsistent' | 'sink-away' | 'key-replaced' | 'behind'
 
 /** Thrown when the signer refuses to sign a checkpoint. The message is shown to operators, so it must not contain secrets. */
-export class CheckpointRefused extends Error {
-  override readonly name = 'CheckpointRefused'
+export class CheckpointRefusedError extends Error {
+  override readonly name = 'CheckpointRefusedError'
   constructor(
     readonly kind: SigningRefusalReason,
     message: string,
@@ -32,16 +32,16 @@ const catchUpTimeoutMs = 10_000
 /**
  * Creates a function that checks the log against earlier checkpoints. Every signed event must still be present and in its original
  * position. On a mismatch, the function rebuilds the Merkle tree once, in case only the tree's file is corrupt. It throws
- * `CheckpointRefused` if the mismatch remains, and can also throw `StoreUnavailable`.
+ * `CheckpointRefusedError` if the mismatch remains, and can also throw `StoreUnavailableError`.
  */
-export const createContinuityCheck = (auditLog: AuditLog, logger: Logger) => {
+export const createLogConsistencyCheck = (auditLog: AuditLog, logger: Logger) => {
   let hasRebuilt = false
 
   const findMismatch = async (heads: TreeHeadsBySource): Promise<string | undefined> => {
     const isCaughtUp = await auditLog.catchUp(catchUpTimeoutMs)
     const { size: treeSize } = auditLog.status()
     if (!isCaughtUp) {
-      throw new CheckpointRefused('behind', `the Merkle tree has not caught up with the log yet (it has ${treeSize} events)`)
+      throw new CheckpointRefusedError('behind', `the Merkle tree has not caught up with the log yet (it has ${treeSize} events)`)
     }
     for (const [source, head] of Object.entries(heads)) {
       if (!head) {
@@ -67,7 +67,7 @@ export const createContinuityCheck = (auditLog: AuditLog, logger: Logger) => {
       mismatch = await findMismatch(heads)
     }
     if (mismatch !== undefined) {
-      throw new CheckpointRefused('inconsistent', `${mismatch}; the store is either a restored backup or has been altered`)
+      throw new CheckpointRefusedError('inconsistent', `${mismatch}; the store is either a restored backup or has been altered`)
     }
     hasRebuilt = false
   }

@@ -3,14 +3,14 @@ import { errorMessageOf } from '#index/derived'
 import { verifyCheckpoint } from '../notes/checkpoint.js'
 import type { NoteVerifier } from '../notes/verifier.js'
 import type { CheckpointSink } from './sink.js'
-import { CheckpointRefused, type TreeHead } from './continuity.js'
+import { CheckpointRefusedError, type TreeHead } from './continuity.js'
 import type { CheckpointStream, SignedCheckpoint } from './checkpoint-stream.js'
 
 /** The maximum number of missed checkpoints to upload after an outage. Older checkpoints are skipped. */
 const maxBackfill = 500
 
 /** Publishes checkpoints to external storage (the sink), and tracks the newest checkpoint known to be stored there. */
-export const createSinkPublisher = (sink: CheckpointSink, checkpoints: CheckpointStream, origin: string, logger: Logger) => {
+export const createCheckpointPublisher = (sink: CheckpointSink, checkpoints: CheckpointStream, origin: string, logger: Logger) => {
   let hasResponded = false
   let latest: TreeHead | undefined
   let failure: string | undefined
@@ -24,7 +24,7 @@ export const createSinkPublisher = (sink: CheckpointSink, checkpoints: Checkpoin
   }
   const verifySinkNote = (note: string, verifiers: readonly NoteVerifier[]): TreeHead => {
     const result = verifyCheckpoint(note, verifiers)
-    const refusal = (reason: string) => new CheckpointRefused('inconsistent', `the sink ${sink.name} ${reason}`)
+    const refusal = (reason: string) => new CheckpointRefusedError('inconsistent', `the sink ${sink.name} ${reason}`)
     if (!result.ok) {
       throw refusal(`does not contain a checkpoint signed by one of this ledger's keys (${result.problem})`)
     }
@@ -50,7 +50,7 @@ export const createSinkPublisher = (sink: CheckpointSink, checkpoints: Checkpoin
      * Returns the newest checkpoint in the sink. If the sink is down but has responded before, this returns the last known checkpoint.
      * That is safe because the log is append-only.
      * @param last The store's last checkpoint. If there is one, the sink has been used before and must exist.
-     * @throws CheckpointRefused
+     * @throws CheckpointRefusedError
      */
     readLatest: async (verifiers: readonly NoteVerifier[], last: SignedCheckpoint | undefined): Promise<TreeHead | undefined> => {
       try {
@@ -59,11 +59,11 @@ export const createSinkPublisher = (sink: CheckpointSink, checkpoints: Checkpoin
         hasResponded = true
       } catch (error) {
         recordFailure(error)
-        if (error instanceof CheckpointRefused) {
+        if (error instanceof CheckpointRefusedError) {
           throw error
         }
         if (!hasResponded) {
-          throw new CheckpointRefused('sink-away', `the latest checkpoint could not be read from the sink: ${failure}`)
+          throw new CheckpointRefusedError('sink-away', `the latest checkpoint could not be read from the sink: ${failure}`)
         }
       }
       return latest

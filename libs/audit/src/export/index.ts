@@ -3,4 +3,4 @@ export { formatExportRow, type ExportFooter, type ExportHeader, type ExportRow }
 export * from './verify/index.js'
 export { readVerifierPage, readVerifierScript } from './verify-program.js'
 export { csvColumns, writeCsv } from './write/csv.js'
-export { ResumePointNotFound, writeNdjson } from './write/write-export.js'
+export { ResumePointNotFoundError, writeNdjson } from './write/write-export.js'

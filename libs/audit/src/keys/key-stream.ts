@@ -15,9 +15,9 @@ interface AdoptedKey {
 
 /**
  * Returns the ledger's keys, oldest first. The last key is the current signing key.
- * @throws StoreUnavailable
+ * @throws StoreUnavailableError
  */
-export const readAdoptedKeys = async (store: EventStore): Promise<readonly AdoptedKey[]> => {
+export const readRegisteredSigningKeys = async (store: EventStore): Promise<readonly AdoptedKey[]> => {
   const keys: AdoptedKey[] = []
   for await (const { data, metadata } of store.readStream(keyStream)) {
     const parsed = parseNoteVerifier(String(data['vkey']))
@@ -45,11 +45,11 @@ const maxAttempts = 100
  * Makes a key the ledger's signing key. The first key is accepted unconditionally. Every later key needs a rotation statement signed by
  * the key before it. Several instances may call this concurrently.
  * @returns If the key is rejected, the result includes the `current` signing key.
- * @throws StoreUnavailable
+ * @throws StoreUnavailableError
  */
-export const adoptKey = async ({ store, verifier, statements, now }: AdoptKeyOptions) => {
+export const registerSigningKey = async ({ store, verifier, statements, now }: AdoptKeyOptions) => {
   for (let attempt = 0; attempt < maxAttempts; attempt += 1) {
-    const keys = await readAdoptedKeys(store)
+    const keys = await readRegisteredSigningKeys(store)
     const current = keys.at(-1)?.verifier
     if (current?.vkey === verifier.vkey) {
       return { ok: true } as const

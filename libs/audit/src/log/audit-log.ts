@@ -18,7 +18,7 @@ export type AuditLog = ReturnType<typeof openAuditLogReader>
  * Opens the projector that adds new events to the tree. It may run in a worker thread, and `start` resumes from its saved position.
  * If the file is missing, is corrupt, has another format version, or was built from another log, the projector logs why and rebuilds it.
  *
- * @throws StoreUnavailable
+ * @throws StoreUnavailableError
  * @throws Error if another process has the file open, or the file cannot be written.
  */
 export const openAuditLogWriter = (options: AuditLogOptions): Promise<Projector> =>

@@ -13,7 +13,7 @@ interface FindEventDeps {
  * Finds an event by its ID. The store has no index on IDs, so this looks up the event's leaf index in the Merkle tree, and then scans the
  * log from the last checkpoint before that leaf. The checkpoint is usually close to the event.
  * @returns Undefined if the event is not in the tree yet.
- * @throws StoreUnavailable
+ * @throws StoreUnavailableError
  */
 export const findEventById = async ({ store, log, checkpoints }: FindEventDeps, eventId: string): Promise<RecordedEvent | undefined> => {
   const index = log.indexOf(eventId)

@@ -4,7 +4,7 @@ import type { JsonObject, RecordedEvent } from '#store'
 import { toMerkleLeaf } from '#audit'
 import { describeVerdict, formatVerifierMessage, writeCsv, writeNdjson, type ExportFilter, type ExportRow } from '../../src/export/index.js'
 import { createErasedEventIndex } from '../../src/export/verify/erasures.js'
-import { ErasedAfterCheckpoint } from '../../src/export/write/select-leaves.js'
+import { ErasedAfterCheckpointError } from '../../src/export/write/select-leaves.js'
 import {
   redactEvent,
   buildNumberedEvent,
@@ -119,11 +119,11 @@ describe('an export of a ledger with erased events', () => {
 
   it('fails if the events were erased after the checkpoint was signed', async () => {
     for (const filter of [{}, { roomId: 'r1' }, { types: ['OwnerChanged'] }]) {
-      await expect(ledger.export(filter, { size: before.length })).rejects.toThrow(ErasedAfterCheckpoint)
+      await expect(ledger.export(filter, { size: before.length })).rejects.toThrow(ErasedAfterCheckpointError)
     }
   })
 
-  it('throws ErasedAfterCheckpoint while an erasure is in progress', async () => {
+  it('throws ErasedAfterCheckpointError while an erasure is in progress', async () => {
     const erasureId = buildNumberedEvent(-3, '', 0).id
     const halfway = createFakeLedger(events.with(3, redactEvent(events[3]!, erasureId)), signer)
     const readStream: FakeLedger['store']['readStream'] = (stream, options) =>
@@ -133,17 +133,17 @@ describe('an export of a ledger with erased events', () => {
     }
     const request = { filter: {}, checkpoint: { size: events.length, origin, note: '' } }
     const source = { ...halfway, store: { ...halfway.store, readStream } }
-    await expect(Array.fromAsync(writeNdjson(source, request))).rejects.toThrow(ErasedAfterCheckpoint)
+    await expect(Array.fromAsync(writeNdjson(source, request))).rejects.toThrow(ErasedAfterCheckpointError)
   })
 
-  it('throws ErasedAfterCheckpoint if an erased event is not yet indexed in the Merkle tree', async () => {
+  it('throws ErasedAfterCheckpointError if an erased event is not yet indexed in the Merkle tree', async () => {
     const source = {
       ...ledger,
       log: { ...ledger.log, indexOf: (id: string) => (id === events[7]!.id ? undefined : ledger.log.indexOf(id)) },
     }
     const request = { filter: { roomId: 'r1' }, checkpoint: { size: events.length, origin, note: '' } }
     for (const write of [writeCsv, writeNdjson]) {
-      await expect(Array.fromAsync(write(source, request))).rejects.toThrow(ErasedAfterCheckpoint)
+      await expect(Array.fromAsync(write(source, request))).rejects.toThrow(ErasedAfterCheckpointError)
     }
   })
 

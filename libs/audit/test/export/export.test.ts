@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
-import { ResumePointNotFound, writeNdjson } from '../../src/export/index.js'
-import { LedgerAltered } from '../../src/export/write/select-leaves.js'
+import { ResumePointNotFoundError, writeNdjson } from '../../src/export/index.js'
+import { LedgerAlteredError } from '../../src/export/write/select-leaves.js'
 import { verifyCheckpoint } from '#audit'
 import {
   buildNumberedEvent,
@@ -128,7 +128,7 @@ describe('an export', () => {
       const after = JSON.parse(had.at(-1)!).content.id
       expect(had.join('') + (await ledger.export(filter, { after }))).toBe(whole)
     }
-    await expect(ledger.export({ roomId: 'r2' }, { after: buildEvents(1)[0]!.id })).rejects.toThrow(ResumePointNotFound)
+    await expect(ledger.export({ roomId: 'r2' }, { after: buildEvents(1)[0]!.id })).rejects.toThrow(ResumePointNotFoundError)
   })
 
   it('fails before writing the footer if the store does not match the Merkle tree', async () => {
@@ -141,10 +141,10 @@ describe('an export', () => {
       for await (const line of writeNdjson(source, request)) {
         lines.push(line)
       }
-    }).rejects.toThrow(LedgerAltered)
+    }).rejects.toThrow(LedgerAlteredError)
     expect(await ledger.verify(lines.join(''))).toMatchObject({ ok: false, findings: [{ kind: 'truncated' }] })
     const shorter = { ...ledger, store: createFakeLedger(buildEvents(5)).store }
-    await expect(Array.fromAsync(writeNdjson(shorter, request))).rejects.toThrow(LedgerAltered)
+    await expect(Array.fromAsync(writeNdjson(shorter, request))).rejects.toThrow(LedgerAlteredError)
   })
 
   it('passes verification when events have unusual content', async () => {

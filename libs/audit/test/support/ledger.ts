@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { expect, onTestFinished } from 'vitest'
 import type { EventStore, EventToAppend } from '#store'
 import { openSqliteEventStore } from '#store/sqlite'
-import { adoptKey, hashLeaf, isAuditedStream, toMerkleLeaf, createNoteVerifier, type AuditLog } from '../../src/index.js'
+import { registerSigningKey, hashLeaf, isAuditedStream, toMerkleLeaf, createNoteVerifier, type AuditLog } from '../../src/index.js'
 import type { AuditLogOptions } from '../../src/log/audit-log.js'
 import { buildTree } from '../fixtures.js'
 import { openAuditLog } from './open-audit-log.js'
@@ -76,6 +76,8 @@ export const expectCaughtUp = async (auditLog: AuditLog): Promise<void> => expec
 export const adoptTestKey = async (store: EventStore) => {
   const { privateKey } = generateKeyPairSync('ed25519')
   const verifier = createNoteVerifier(origin, createPublicKey(privateKey))
-  expect(await adoptKey({ store, verifier, statements: undefined, now: () => new Date().toISOString() })).toMatchObject({ ok: true })
+  expect(await registerSigningKey({ store, verifier, statements: undefined, now: () => new Date().toISOString() })).toMatchObject({
+    ok: true,
+  })
   return { privateKey, verifier }
 }

@@ -1,12 +1,12 @@
 import { KeyedMutex } from '#async'
-import { createNonRoomEvent, ConcurrencyExhausted, AggregateStore, type EventStore, type Json, type JsonObject } from '#store'
+import { createNonRoomEvent, ConcurrencyExhaustedError, AggregateStore, type EventStore, type Json, type JsonObject } from '#store'
 import { feedStart, type LocateCursorResult, type FeedLocation } from '../cursor.js'
 import {
   checkConsumerRegistration,
   evolveConsumerRegistry,
   type ConsumerRegistration,
   type ConsumerRegistry,
-  type RegistrationRequest,
+  type ConsumerRegistrationRequest,
 } from './registry.js'
 
 /** The names of the streams for one kind of consumer, such as webhooks. Consumers of different kinds may have the same name. */
@@ -75,7 +75,7 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
 
   /**
    * Returns a consumer with its progress.
-   * @throws StoreUnavailable
+   * @throws StoreUnavailableError
    */
   const find = async (name: string): Promise<ConsumerRecord | undefined> => {
     // Read the progress before the registry. This guarantees that the registry already contains the consumer that wrote the progress.
@@ -89,7 +89,7 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
    * Saves a consumer's progress with optimistic concurrency.
    * @param revision The revision at which the progress was last read or saved.
    * @returns The new revision, or undefined if another writer has saved progress in the meantime.
-   * @throws StoreUnavailable
+   * @throws StoreUnavailableError
    */
   const saveProgress = async ({ id, name }: ConsumerRegistration, progress: Progress, revision: number, type = 'ConsumerPushed') => {
     const event = createEvent(type, { registration: id, ...(progress as unknown as JsonObject) })
@@ -116,7 +116,7 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
           return { ok: true, ...next }
         }
       }
-      throw new ConcurrencyExhausted(
+      throw new ConcurrencyExhaustedError(
         `Could not update the cursor of consumer ${name}: all ${maxAttempts} attempts conflicted with other writers`,
       )
     })
@@ -155,9 +155,9 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
     /**
      * Registers a consumer. An existing consumer with the same name is left unchanged.
      * @param request `request.types` may be in any order. `request.cursor` must be the cursor that `request.from` currently resolves to.
-     * @throws StoreUnavailable
+     * @throws StoreUnavailableError
      */
-    register: async (request: RegistrationRequest) => {
+    register: async (request: ConsumerRegistrationRequest) => {
       const types = request.types && [...new Set(request.types)].toSorted()
       const { name, from, cursor, target, push, createdBy: by } = request
       const data = { name, from, cursor, ...(types && { types }), ...(target && { target, push }), by }
@@ -169,31 +169,31 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
     },
     /**
      * @returns Whether the consumer existed.
-     * @throws StoreUnavailable
+     * @throws StoreUnavailableError
      */
     remove: (name: string, by: Json) => appendToRegistry(name, 'ConsumerRemoved', ({ id }) => ({ name, registration: id, by })),
     /**
      * Merges the given fields into a consumer's push settings.
      * @returns Whether the consumer exists.
-     * @throws StoreUnavailable
+     * @throws StoreUnavailableError
      */
     updatePushSettings: (name: string, push: JsonObject, by: Json = null) =>
       appendToRegistry(name, 'ConsumerChanged', () => ({ name, push, by })),
     /**
      * Lists all consumers, sorted by name.
-     * @throws StoreUnavailable
+     * @throws StoreUnavailableError
      */
     list: async (): Promise<readonly ConsumerRegistration[]> =>
       [...(await registry.load(streams.registry)).state.values()].toSorted((a, b) => (a.name < b.name ? -1 : 1)),
     /**
      * Returns a consumer's saved progress records, newest first.
-     * @throws StoreUnavailable
+     * @throws StoreUnavailableError
      */
     readHistory: async ({ id, name }: ConsumerRegistration, limit: number): Promise<readonly JsonObject[]> =>
       (await readNewestEvents(name, limit)).map(({ data }) => data).filter(({ registration }) => registration === id),
     /**
      * Returns the progress of a consumer that `list` returned.
-     * @throws StoreUnavailable
+     * @throws StoreUnavailableError
      */
     readProgress: async (registration: ConsumerRegistration) => {
       const [last] = await readNewestEvents(registration.name, 1)
@@ -204,7 +204,7 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
      * service restarts in between.
      * @param from Where the read started. If this is ahead of `delivered`, the consumer was rewound during the read. The call is then
      *   ignored, because the events in between still have to be delivered.
-     * @throws StoreUnavailable
+     * @throws StoreUnavailableError
      */
     markDelivered: (name: string, upTo: FeedLocation, from: FeedLocation = feedStart): Promise<ConsumerProgressResult> =>
       moveByPosition(name, 'ConsumerDelivered', ({ acked, delivered }) =>
@@ -214,7 +214,7 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
       ),
     /**
      * Acknowledges every event up to a location.
-     * @throws StoreUnavailable
+     * @throws StoreUnavailableError
      */
     acknowledge: (name: string, upTo: FeedLocation): Promise<ConsumerProgressResult> =>
       moveByPosition(name, 'ConsumerAcknowledged', ({ acked, delivered }) => {
@@ -229,7 +229,7 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
     /**
      * Moves a consumer to any location, even if its current cursor points to an event that is no longer in the ledger. Events after the
      * location are delivered again, and earlier deliveries can no longer be acknowledged.
-     * @throws StoreUnavailable
+     * @throws StoreUnavailableError
      */
     seek: (name: string, { cursor }: FeedLocation): Promise<ConsumerProgressResult> =>
       move(name, 'ConsumerMoved', async ({ acked, delivered }) =>

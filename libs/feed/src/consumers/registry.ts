@@ -30,12 +30,12 @@ export interface ConsumerRegistration {
 export type ConsumerRegistry = ReadonlyMap<string, ConsumerRegistration>
 
 /** A request to register a consumer. `id` and `createdAt` are assigned when the registration is stored. */
-export type RegistrationRequest = Omit<ConsumerRegistration, 'id' | 'createdAt'>
+export type ConsumerRegistrationRequest = Omit<ConsumerRegistration, 'id' | 'createdAt'>
 
 export const evolveConsumerRegistry = (registry: ConsumerRegistry, events: readonly RecordedEvent[]): ConsumerRegistry => {
   const next = new Map(registry)
   for (const { id, type, data, metadata } of events) {
-    const { name, from, cursor, types, target, push, by = null } = data as unknown as RegistrationRequest & { readonly by?: Json }
+    const { name, from, cursor, types, target, push, by = null } = data as unknown as ConsumerRegistrationRequest & { readonly by?: Json }
     if (type === 'ConsumerRegistered') {
       next.set(name, { id, name, from, cursor, types, target, push, createdAt: String(metadata['recordedAt']), createdBy: by })
     }
@@ -61,7 +61,7 @@ export const getConsumerOwner = ({ createdBy }: Pick<ConsumerRegistration, 'crea
 /** Checks whether a consumer can be registered. If the name is taken, returns `same` for identical settings and `exists` otherwise. */
 export const checkConsumerRegistration = (
   registry: ConsumerRegistry,
-  { name, from, cursor, types, target, createdBy }: RegistrationRequest,
+  { name, from, cursor, types, target, createdBy }: ConsumerRegistrationRequest,
 ): 'new' | 'same' | 'exists' | 'too-many' | 'too-many-of-one' => {
   const existing = registry.get(name)
   if (existing) {

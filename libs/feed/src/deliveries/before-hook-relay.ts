@@ -1,6 +1,6 @@
 import { Agent, request } from 'undici'
 import type { ForwardedCallback } from './callback-source.js'
-import { getForwardTargetName, appendQueryString } from './forward-target.js'
+import { getForwardingTargetName, appendQueryString } from './forward-target.js'
 import type { ForwardResult } from './best-effort-forwarder.js'
 
 /** The vendor waits 2 s for our response. The timeout covers connecting, sending, and reading the whole response. */
@@ -43,7 +43,7 @@ export class BeforeHookRelay {
     // Each target gets its own connection pool, so that an unresponsive target or other queued callbacks cannot delay an approval request.
     this.targets = [...new Set(urls)].map((url) => ({
       url,
-      name: getForwardTargetName(url),
+      name: getForwardingTargetName(url),
       agent: new Agent({ connections: maxConnections, allowH2: false }),
     }))
   }

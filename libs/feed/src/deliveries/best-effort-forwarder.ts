@@ -1,6 +1,6 @@
 import { pauseFor } from '#store'
 import type { ForwardedCallback } from './callback-source.js'
-import { isSuccessResponse, type PostResult } from './delivery-client.js'
+import { isSuccessResponse, type HttpPostResult } from './delivery-client.js'
 
 /** The start time of each attempt, relative to the first. An attempt times out when the next one is due. */
 const attemptOffsetsMs = [0, 3_000, 6_500]
@@ -19,7 +19,7 @@ export type ForwardResult = 'taken' | 'failed' | 'lost'
  * @param shutdownSignal After this signal aborts, callbacks are no longer retried.
  */
 export const createBestEffortForwarder = (
-  send: (callback: ForwardedCallback, timeoutMs: number) => Promise<PostResult>,
+  send: (callback: ForwardedCallback, timeoutMs: number) => Promise<HttpPostResult>,
   onResult: (result: ForwardResult) => void,
   shutdownSignal: AbortSignal,
 ) => {

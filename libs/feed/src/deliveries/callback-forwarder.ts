@@ -13,17 +13,17 @@ import {
 } from './callback-source.js'
 import { createDeliveryClient } from './delivery-client.js'
 import { updateDeliveryState, runDeliveryLoop, getDeliveryState } from './delivery-loop.js'
-import { listFailingDeliveryLanes } from './delivery-state.js'
-import { getForwardTargetName, appendQueryString } from './forward-target.js'
-import { SharedPause } from './shared-pause.js'
+import { listFailingStreams } from './delivery-state.js'
+import { getForwardingTargetName, appendQueryString } from './forward-target.js'
+import { DeliveryPauseController } from './shared-pause.js'
 import { skipDelivery, type SkipFailureReason } from './skip.js'
 
 /** The event streams that store the delivery progress of each URL in LIVE_CALLBACK_FORWARD_URL. */
-export const forwardStreams = { registry: 'forwards', progress: 'forward-' }
+export const forwardingStreamNames = { registry: 'forwards', progress: 'forward-' }
 
 interface CallbackForwarderOptions extends CallbackSourceDeps {
   readonly urls: readonly string[]
-  /** A consumer store that uses `forwardStreams`. */
+  /** A consumer store that uses `forwardingStreamNames`. */
   readonly consumers: ConsumerStore
   readonly instanceId: string | undefined
   readonly logger: Logger
@@ -40,7 +40,7 @@ export const createCallbackForwarder = ({ urls, consumers, instanceId, logger, o
   const shutdown = new AbortController()
   // Each target has its own connection pool, so that a hanging target does not delay the others.
   const targets = urls.map((url) => {
-    const name = getForwardTargetName(url)
+    const name = getForwardingTargetName(url)
     const client = createDeliveryClient(undefined)
     const send = ({ query, headers, body }: ForwardedCallback, timeoutMs?: number) =>
       client.post(appendQueryString(url, query), headers, body, { timeoutMs })
@@ -77,7 +77,7 @@ export const createCallbackForwarder = ({ urls, consumers, instanceId, logger, o
       })
     })
   }
-  const pause = new SharedPause({
+  const pause = new DeliveryPauseController({
     suspend: () => {
       loopController.abort()
       return Promise.all(loops)
@@ -88,7 +88,7 @@ export const createCallbackForwarder = ({ urls, consumers, instanceId, logger, o
   /** Yields each registered target with its delivery state. */
   async function* readTargetStates() {
     for (const url of urls) {
-      const name = getForwardTargetName(url)
+      const name = getForwardingTargetName(url)
       const consumer = await consumers.find(name)
       if (consumer) {
         yield { name, url, state: getDeliveryState(consumer) }
@@ -103,11 +103,11 @@ export const createCallbackForwarder = ({ urls, consumers, instanceId, logger, o
 
   return {
     /** The names of the forwarding targets. */
-    targets: urls.map(getForwardTargetName),
+    targets: urls.map(getForwardingTargetName),
     /**
      * Registers the targets. A new target starts at the end of the log, and a known target resumes from its saved cursor. Call this
      * before accepting callbacks.
-     * @throws StoreUnavailable
+     * @throws StoreUnavailableError
      */
     register: async (): Promise<void> => {
       const last = targets.length > 0 ? await store.last(prefixes) : undefined
@@ -144,7 +144,7 @@ export const createCallbackForwarder = ({ urls, consumers, instanceId, logger, o
     },
     /**
      * Returns how many seconds each target's oldest pending callback has waited, or 0 if nothing is pending.
-     * @throws StoreUnavailable
+     * @throws StoreUnavailableError
      */
     measureLag: () =>
       Array.fromAsync(readTargetStates(), async ({ name, state: { place, lanes } }) => {
@@ -155,11 +155,11 @@ export const createCallbackForwarder = ({ urls, consumers, instanceId, logger, o
         }
         return { name, seconds: Math.max(0, ...times.map((time) => (Date.now() - Date.parse(time)) / 1000)) }
       }),
-    /** @throws StoreUnavailable */
+    /** @throws StoreUnavailableError */
     list: () =>
       Array.fromAsync(readTargetStates(), async ({ name, url, state }) => {
         const waiting = []
-        for (const { lane, after, since, failures, retryAt, why } of listFailingDeliveryLanes(state)) {
+        for (const { lane, after, since, failures, retryAt, why } of listFailingStreams(state)) {
           waiting.push({ stream: lane, next: await findNextCallback(after, lane), since, failures, retryAt, answer: why })
         }
         const { attempts = [] } = state
@@ -183,7 +183,7 @@ export const createCallbackForwarder = ({ urls, consumers, instanceId, logger, o
      * Skips a callback and all earlier pending callbacks in its stream.
      * @param cursor A cursor returned by `list`, or `now` to skip all pending callbacks.
      * @returns Undefined on success, `target` for an unknown target, `callback` for an unknown callback, or another failure reason.
-     * @throws StoreUnavailable
+     * @throws StoreUnavailableError
      */
     skip: async (name: string, cursor: string): Promise<'target' | 'callback' | SkipFailureReason | undefined> => {
       if (!targets.some((target) => target.name === name)) {

@@ -26,11 +26,11 @@ const parseHttpDate = (text: string): number =>
   /^(Mon|Tue|Wed|Thu|Fri|Sat|Sun)/.test(text) ? Date.parse(text.endsWith('GMT') ? text : `${text} GMT`) : NaN
 
 /** The response status, or the reason why there was no response. `retryAfter` is the delay that the target asked for, in milliseconds. */
-export type PostResult = ({ readonly status: number } | { readonly failure: string }) & {
+export type HttpPostResult = ({ readonly status: number } | { readonly failure: string }) & {
   readonly retryAfter?: number | undefined
 }
 
-export const isSuccessResponse = (result: PostResult): result is Extract<PostResult, { status: number }> =>
+export const isSuccessResponse = (result: HttpPostResult): result is Extract<HttpPostResult, { status: number }> =>
   'status' in result && result.status >= 200 && result.status < 300
 
 /** The timeout for a whole attempt, from the DNS lookup to the end of the response. */
@@ -83,7 +83,7 @@ export const createDeliveryClient = (allowlist: DeliveryAllowlist | undefined, {
       headers: Readonly<Record<string, string>>,
       body: string | Uint8Array,
       options: PostOptions = {},
-    ): Promise<PostResult> => {
+    ): Promise<HttpPostResult> => {
       const { timeoutMs = defaultTimeoutMs } = options
       // undici does not reject an aborted request that is still waiting for a connection, so the timeout needs its own promise.
       // Aborting still ensures that the request is not sent later.

@@ -1,11 +1,11 @@
 import type { Logger } from 'pino'
 import { Backoff, PeriodicTask } from '#async'
 import type { ConsumerStore, ConsumerRecord, ConsumerRegistration } from '#feed'
-import { ConcurrencyExhausted, pauseFor, type JsonObject } from '#store'
-import { isSuccessResponse, type PostResult } from './delivery-client.js'
+import { ConcurrencyExhaustedError, pauseFor, type JsonObject } from '#store'
+import { isSuccessResponse, type HttpPostResult } from './delivery-client.js'
 import type { DeliveryItem, DeliveryOutcome } from './delivery-source.js'
 import { createDeliveryState, isTargetThrottled, type DeliveryState } from './delivery-state.js'
-import { hasTooManyWaitingLanes, runPusher, type PusherOptions } from './pusher.js'
+import { hasTooManyDelayedStreams, runPusher, type PusherOptions } from './pusher.js'
 
 /**
  * The stored record of one delivery attempt.
@@ -27,7 +27,7 @@ export interface DeliveryAttempt {
  * Builds the record of an attempt that has just finished.
  * @param startedAt Unix time in milliseconds.
  */
-export const toDeliveryAttempt = (result: PostResult, startedAt: number, eventId: string, events: number): DeliveryAttempt => ({
+export const toDeliveryAttempt = (result: HttpPostResult, startedAt: number, eventId: string, events: number): DeliveryAttempt => ({
   at: new Date(startedAt).toISOString(),
   eventId,
   events,
@@ -42,7 +42,7 @@ interface DeliveryOptions<Payload> extends Omit<PusherOptions<Payload>, 'saveSta
   /** Identifies this instance. Undefined if no other instance can share the store. */
   readonly instanceId: string | undefined
   /** Sends the items in one request. It must not throw. */
-  readonly send: (items: readonly DeliveryItem<Payload>[]) => Promise<PostResult>
+  readonly send: (items: readonly DeliveryItem<Payload>[]) => Promise<HttpPostResult>
   /** Returns the ID that identifies an item in the stored attempts. */
   readonly idOf: (item: DeliveryItem<Payload>) => string
   /** The maximum number of recent delivery attempts to include each time the delivery state is saved. */
@@ -84,7 +84,7 @@ const maxUpdateAttempts = 20
  * Updates a consumer's delivery state. The delivering instance detects the update and continues from the new state.
  * @param update Returns the new state, the same object if nothing changes, or the reason why the update is not possible.
  * @returns The reason that `update` returned, if any.
- * @throws ConcurrencyExhausted
+ * @throws ConcurrencyExhaustedError
  */
 export const updateDeliveryState = async <Reason extends string = never>(
   consumers: ConsumerStore,
@@ -105,7 +105,7 @@ export const updateDeliveryState = async <Reason extends string = never>(
       return undefined
     }
   }
-  throw new ConcurrencyExhausted(
+  throw new ConcurrencyExhaustedError(
     `Could not update the delivery state of ${name}: all ${maxUpdateAttempts} attempts conflicted with other writers`,
   )
 }
@@ -134,7 +134,7 @@ export const runDeliveryLoop = async <Payload>(signal: AbortSignal, options: Del
     if (Object.values(state.lanes).some(isRetryDue)) {
       return true
     }
-    if (hasTooManyWaitingLanes(state)) {
+    if (hasTooManyDelayedStreams(state)) {
       return false
     }
     return (await source.read({ after: state.place, limit: 1, waitMs: 0, signal })).items.length > 0

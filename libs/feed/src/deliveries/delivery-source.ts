@@ -22,7 +22,7 @@ interface ReadOptions {
 export interface DeliverySource<Payload> {
   /**
    * Returns a page of items and the cursor for the next read. The cursor advances even if no item matches.
-   * @throws StoreUnavailable
+   * @throws StoreUnavailableError
    */
   read(options: ReadOptions): Promise<{ readonly items: readonly DeliveryItem<Payload>[]; readonly cursor: string }>
 }

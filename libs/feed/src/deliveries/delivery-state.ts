@@ -15,7 +15,7 @@ export interface FailureStreak {
  * queue, called a lane. The target's overall cursor continues past the lane's undelivered items. Those items form the lane's backlog, and
  * are read again later.
  */
-export interface WaitingDeliveryLane extends FailureStreak {
+export interface StreamRetryState extends FailureStreak {
   /** The cursor up to which this stream's items have been delivered. */
   readonly after: string
   /** The revision of the last item in the backlog, or -1 if the backlog is empty. */
@@ -31,7 +31,7 @@ export interface DeliveryState {
    * `lanes`.
    */
   readonly place: string
-  readonly lanes: Readonly<Record<string, WaitingDeliveryLane>>
+  readonly lanes: Readonly<Record<string, StreamRetryState>>
   /** The ID of the service instance that currently delivers to this target. If it is null, any instance may take over. */
   readonly by: string | null
   /** No requests are sent until this RFC 3339 time, because the target responded with `Retry-After`. */
@@ -47,14 +47,14 @@ export const createDeliveryState = (place: string): DeliveryState => ({ place, l
  * because their items will be read again from the main cursor. Keeping those lanes could stall deliveries: reading pauses while too many
  * lanes are waiting, so their items might never be reached.
  */
-export const getDeliveryLanesWithBacklog = ({ lanes }: DeliveryState): DeliveryState['lanes'] =>
+export const getStreamsWithBacklog = ({ lanes }: DeliveryState): DeliveryState['lanes'] =>
   Object.fromEntries(Object.entries(lanes).filter(([, { waiting }]) => waiting > 0))
 
 /**
  * Creates the retry state for a stream that has fallen behind. Its first attempt is due immediately.
  * @param after The cursor up to which the stream's items have been delivered.
  */
-export const createWaitingDeliveryLane = (after: string, now: string): WaitingDeliveryLane => ({
+export const createStreamRetryState = (after: string, now: string): StreamRetryState => ({
   after,
   upTo: -1,
   waiting: 0,
@@ -87,7 +87,7 @@ export const expediteRetriesAfterOutage = (state: DeliveryState, downSince: numb
 })
 
 /** Lists the lanes (per-stream delivery queues) whose last delivery failed, starting with the oldest failure. */
-export const listFailingDeliveryLanes = ({ lanes }: DeliveryState): readonly (WaitingDeliveryLane & { readonly lane: string })[] =>
+export const listFailingStreams = ({ lanes }: DeliveryState): readonly (StreamRetryState & { readonly lane: string })[] =>
   Object.entries(lanes)
     .filter(([, { failures }]) => failures > 0)
     .map(([lane, waitingLane]) => ({ ...waitingLane, lane }))

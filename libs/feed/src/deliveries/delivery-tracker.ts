@@ -1,11 +1,11 @@
 import type { DeliveryItem } from './delivery-source.js'
 import {
   isTargetThrottled,
-  getDeliveryLanesWithBacklog,
-  createWaitingDeliveryLane,
+  getStreamsWithBacklog,
+  createStreamRetryState,
   type FailureStreak,
   type DeliveryState,
-  type WaitingDeliveryLane,
+  type StreamRetryState,
 } from './delivery-state.js'
 
 /**
@@ -14,7 +14,7 @@ import {
  * @param onChange Called with the new state whenever it needs to be saved.
  */
 export const createDeliveryTracker = <Payload>(initialState: DeliveryState, onChange: (state: DeliveryState) => void) => {
-  let state: DeliveryState = { ...initialState, lanes: getDeliveryLanesWithBacklog(initialState) }
+  let state: DeliveryState = { ...initialState, lanes: getStreamsWithBacklog(initialState) }
   let readCursor = initialState.place
   /** The undelivered items in recording order. Each item maps to the cursor that directly precedes it. */
   const pending = new Map<DeliveryItem<Payload>, string>()
@@ -90,8 +90,8 @@ export const createDeliveryTracker = <Payload>(initialState: DeliveryState, onCh
      * Records a failed delivery, and marks the item's stream as waiting for a retry.
      * @param addFailure Computes the new failure streak from the stream's previous retry state.
      */
-    markFailed: (item: DeliveryItem<Payload>, now: string, addFailure: (previous: WaitingDeliveryLane) => FailureStreak): void => {
-      const waitingLane = state.lanes[item.lane] ?? createWaitingDeliveryLane(pending.get(item)!, now)
+    markFailed: (item: DeliveryItem<Payload>, now: string, addFailure: (previous: StreamRetryState) => FailureStreak): void => {
+      const waitingLane = state.lanes[item.lane] ?? createStreamRetryState(pending.get(item)!, now)
       advance({ ...state.lanes, [item.lane]: { ...waitingLane, ...addFailure(waitingLane) } })
     },
     /** Returns the stream name of the oldest pending item. */
@@ -101,7 +101,7 @@ export const createDeliveryTracker = <Payload>(initialState: DeliveryState, onCh
       const [oldest] = pending.entries()
       if (oldest) {
         const [item, cursorBeforeItem] = oldest
-        advance({ ...state.lanes, [item.lane]: createWaitingDeliveryLane(cursorBeforeItem, now) })
+        advance({ ...state.lanes, [item.lane]: createStreamRetryState(cursorBeforeItem, now) })
       }
     },
     /** Removes a stream's retry state once its backlog has been delivered. */

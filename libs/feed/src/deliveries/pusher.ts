@@ -13,7 +13,7 @@ export interface PusherOptions<Payload> {
   /**
    * Saves the delivery state.
    * @returns False if another writer has changed the state and taken over.
-   * @throws StoreUnavailable
+   * @throws StoreUnavailableError
    */
   readonly saveState: (state: DeliveryState) => Promise<boolean>
   readonly source: DeliverySource<Payload>
@@ -40,7 +40,7 @@ const maxConcurrentLanes = 32
  * state.
  */
 const maxWaitingLanes = 100
-export const hasTooManyWaitingLanes = ({ lanes }: DeliveryState): boolean => Object.keys(lanes).length >= maxWaitingLanes
+export const hasTooManyDelayedStreams = ({ lanes }: DeliveryState): boolean => Object.keys(lanes).length >= maxWaitingLanes
 /** How often to check whether a retry is due. */
 const tickIntervalMs = 250
 /**
@@ -53,7 +53,7 @@ const maxSaveIntervalMs = 2_000
  * aborts or another instance takes over. After a failed delivery, only that lane waits for a retry, and the other lanes continue. At most
  * two pages of items and the delivery state are kept in memory.
  * @returns The final delivery state.
- * @throws StoreUnavailable Items sent since the last save will be delivered again.
+ * @throws StoreUnavailableError Items sent since the last save will be delivered again.
  */
 export const runPusher = async <Payload>(
   initialState: DeliveryState,
@@ -167,7 +167,7 @@ export const runPusher = async <Payload>(
         continue
       }
       const waitingLane = state.lanes[lane]
-      const isReady = waitingLane ? waitingLane.waiting === 0 && waitingLane.retryAt <= now : !hasTooManyWaitingLanes(state)
+      const isReady = waitingLane ? waitingLane.waiting === 0 && waitingLane.retryAt <= now : !hasTooManyDelayedStreams(state)
       const firstLane = selected[0]?.lane ?? lane
       const canJoinBatch = lane === firstLane || !(isolatedLanes.has(lane) || isolatedLanes.has(firstLane))
       if (isReady && canJoinBatch) {
@@ -224,7 +224,7 @@ export const runPusher = async <Payload>(
       }
       occupyLanes(new Set(items.map(({ lane }) => lane)), deliver(items))
     }
-    if (tracker.pending.size < pageSize && !hasTooManyWaitingLanes(tracker.state())) {
+    if (tracker.pending.size < pageSize && !hasTooManyDelayedStreams(tracker.state())) {
       readCapacity.resolve()
     }
   }

@@ -7,7 +7,7 @@ interface Pausable {
 /**
  * Pauses deliveries while at least one task is running. Tasks may be nested or concurrent, and deliveries resume when the last task ends.
  */
-export class SharedPause {
+export class DeliveryPauseController {
   readonly #deliveries: Pausable
   #tasks = 0
   #suspended: Promise<unknown> = Promise.resolve()

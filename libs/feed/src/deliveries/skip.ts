@@ -1,5 +1,5 @@
 import type { RecordedEvent } from '#store'
-import { getDeliveryLanesWithBacklog, createWaitingDeliveryLane, type DeliveryState } from './delivery-state.js'
+import { getStreamsWithBacklog, createStreamRetryState, type DeliveryState } from './delivery-state.js'
 
 /** The event to skip, usually one that the target keeps rejecting. All earlier events in its stream are skipped too. */
 interface SkippedEvent extends Pick<RecordedEvent, 'stream' | 'revision' | 'position'> {
@@ -46,14 +46,14 @@ export const skipDelivery = async (
     return 'lost'
   }
   const isAhead = position > currentPosition
-  const lanes = new Map(Object.entries(getDeliveryLanesWithBacklog(state)))
+  const lanes = new Map(Object.entries(getStreamsWithBacklog(state)))
   if (isAhead) {
     const maxLanes = lanes.size + maxStreamsDeferredPerSkip + 1
     for await (const event of after(currentPosition)) {
       if (event.position > position) {
         break
       }
-      const lane = lanes.get(event.stream) ?? createWaitingDeliveryLane(state.place, now)
+      const lane = lanes.get(event.stream) ?? createStreamRetryState(state.place, now)
       if (event.revision > lane.upTo) {
         lanes.set(event.stream, { ...lane, upTo: event.revision, waiting: lane.waiting + 1 })
       }
@@ -76,7 +76,7 @@ export const skipDelivery = async (
     }
   }
   if (remaining > 0) {
-    lanes.set(stream, { ...createWaitingDeliveryLane(cursor, now), upTo: lane.upTo, waiting: remaining })
+    lanes.set(stream, { ...createStreamRetryState(cursor, now), upTo: lane.upTo, waiting: remaining })
   } else {
     lanes.delete(stream)
   }

@@ -12,7 +12,7 @@ interface UnerasedCopiesDeps {
 /**
  * Returns the manual steps that the operator must take after an erasure. They cover the copies of the account's data that the service
  * cannot delete itself.
- * @throws StoreUnavailable
+ * @throws StoreUnavailableError
  */
 export const listManualErasureSteps = async ({ consumers, webhooks, keepsOriginals }: UnerasedCopiesDeps): Promise<readonly string[]> => {
   const [allConsumers, allWebhooks] = await Promise.all([consumers.list(), webhooks.list()])

@@ -2,11 +2,11 @@ import { createHash, randomUUID } from 'node:crypto'
 import type { Logger } from 'pino'
 import { KeyedMutex, PeriodicTask } from '#async'
 import type { ConsumerStore, Feed, ConsumerRegistration } from '#feed'
-import type { PostResult, DeliveryClient } from './delivery-client.js'
+import type { HttpPostResult, DeliveryClient } from './delivery-client.js'
 import { toDeliveryAttempt, runDeliveryLoop, type DeliveryAttempt } from './delivery-loop.js'
 import type { RetryDelays } from './delivery-state.js'
 import { createFeedSource, type SerializedFeedEvent } from './feed-source.js'
-import { SharedPause } from './shared-pause.js'
+import { DeliveryPauseController } from './shared-pause.js'
 import { createSignatureHeaders } from './signature.js'
 
 /**
@@ -26,7 +26,7 @@ type WebhookSettings = {
 }
 
 /** Webhooks are stored in the same way as feed consumers, but in their own streams. */
-export const webhookStreams = { registry: 'webhooks', progress: 'webhook-' }
+export const webhookStreamNames = { registry: 'webhooks', progress: 'webhook-' }
 
 export const getWebhookSettings = ({ target, push }: ConsumerRegistration): WebhookSettings => ({ ...target, ...push }) as WebhookSettings
 
@@ -38,7 +38,7 @@ export const getActiveSecrets = ({ secrets }: WebhookSettings, now: number) =>
   secrets.filter(({ until }) => until === null || Date.parse(until) > now)
 
 interface WebhookDispatcherOptions {
-  /** A consumer store that uses `webhookStreams`. */
+  /** A consumer store that uses `webhookStreamNames`. */
   readonly consumers: ConsumerStore
   readonly feed: Feed
   readonly post: DeliveryClient['post']
@@ -76,7 +76,7 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
   } = options
   const loops = new Map<string, { readonly settings: string; readonly controller: AbortController; readonly done: Promise<void> }>()
 
-  const send = (settings: WebhookSettings, events: readonly SerializedFeedEvent[]): Promise<PostResult> => {
+  const send = (settings: WebhookSettings, events: readonly SerializedFeedEvent[]): Promise<HttpPostResult> => {
     const { url, batch } = settings
     const texts = events.map(({ text }) => text)
     const ids = events.map(({ id }) => id)
@@ -182,7 +182,7 @@ export const createWebhookDispatcher = (options: WebhookDispatcherOptions) => {
       state = 'started'
     }
   }
-  const pause = new SharedPause({ suspend: stopLoops, resume: sync })
+  const pause = new DeliveryPauseController({ suspend: stopLoops, resume: sync })
   return {
     start: (): void => {
       activate()

@@ -6,7 +6,7 @@ import { createClock } from '#store'
 import { createConsumerStore, createFeed } from '#feed'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { buildEvent, appendEvents } from '../fixtures.js'
-import { createCallbackForwarder, forwardStreams } from '../../src/deliveries/index.js'
+import { createCallbackForwarder, forwardingStreamNames } from '../../src/deliveries/index.js'
 import { silentLogger } from '../../../../test/support/test-logger.js'
 
 const cleanups: (() => Promise<unknown>)[] = []
@@ -43,7 +43,7 @@ const createFixture = async (answer: (body: string) => number, { isStarted = tru
   const store = createMemoryStore()
   const { timestamp: now } = createClock()
   const { locate, locateTime: since } = createFeed({ store })
-  const consumers = createConsumerStore({ store, locate, now, streams: forwardStreams })
+  const consumers = createConsumerStore({ store, locate, now, streams: forwardingStreamNames })
   const parts = { store, consumers, prefixes: ['room-'], since }
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/im?app=ours`
   const forwarding = createCallbackForwarder({ ...parts, urls: [url], instanceId: undefined, logger: silentLogger })

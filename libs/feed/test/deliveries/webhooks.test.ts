@@ -1,6 +1,6 @@
 import { setImmediate as nextRound } from 'node:timers/promises'
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { createClock, StoreUnavailable, type EventStore } from '#store'
+import { createClock, StoreUnavailableError, type EventStore } from '#store'
 import { createConsumerStore, createFeed } from '#feed'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
 import { buildEvent, appendEvents } from '../fixtures.js'
@@ -10,7 +10,7 @@ import {
   generateWebhookSecret,
   resetRetries,
   getWebhookSettings,
-  webhookStreams,
+  webhookStreamNames,
 } from '../../src/deliveries/index.js'
 import { silentLogger } from '../../../../test/support/test-logger.js'
 
@@ -18,7 +18,7 @@ import { silentLogger } from '../../../../test/support/test-logger.js'
 const createFixture = async (store: EventStore, answer: (eventId: string) => number, retryAfter?: number) => {
   const { timestamp: now } = createClock()
   const feed = createFeed({ store })
-  const consumers = createConsumerStore({ store, locate: feed.locate, now, streams: webhookStreams })
+  const consumers = createConsumerStore({ store, locate: feed.locate, now, streams: webhookStreamNames })
   const delivered: string[] = []
   const webhooks = createWebhookDispatcher({
     consumers,
@@ -138,7 +138,7 @@ describe('webhook delivery loops', () => {
   it('can be paused while the list of webhooks cannot be read', { timeout: 10_000 }, async () => {
     const { webhooks, consumers } = await setUp()
     await webhooks.syncNow()
-    vi.spyOn(consumers, 'list').mockRejectedValue(new StoreUnavailable('down'))
+    vi.spyOn(consumers, 'list').mockRejectedValue(new StoreUnavailableError('down'))
     const task = vi.fn<() => Promise<void>>(noTask)
     await webhooks.pauseDuring(task)
     expect(task).toHaveBeenCalledOnce()

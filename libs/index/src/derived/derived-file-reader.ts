@@ -1,5 +1,5 @@
 import { DatabaseSync } from 'node:sqlite'
-import { StoreUnavailable } from '#store'
+import { StoreUnavailableError } from '#store'
 import { isSqliteCorruptionError, acquireFileSwapLock } from '#store/sqlite-file'
 import type { ReadModelFileOptions } from './derived-file.js'
 import type { Projector } from './projector.js'
@@ -24,7 +24,7 @@ export const openReadModelReader = <Reader>(
   }
   const currentReader = (): Reader => {
     if (isClosed) {
-      throw new StoreUnavailable(`${file} was closed`)
+      throw new StoreUnavailableError(`${file} was closed`)
     }
     const { fileId } = projector.status()
     return connection?.fileId === fileId ? connection.reader : reopen(fileId)
@@ -56,7 +56,7 @@ export const openReadModelReader = <Reader>(
     fileId: (): string => projector.status().fileId,
     /**
      * Waits until the projector has processed every event that is currently in the log. Returns false on timeout.
-     * @throws StoreUnavailable
+     * @throws StoreUnavailableError
      */
     catchUp: async (timeoutMs: number): Promise<boolean> => projector.waitFor(await store.head(), timeoutMs),
     stop: async (): Promise<void> => {

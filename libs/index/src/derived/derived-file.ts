@@ -33,7 +33,7 @@ export interface ReadModelFileOptions {
  * Opens a read-model database: a SQLite file that can be rebuilt from the event log at any time. The file is replaced with an empty one if
  * it is missing, corrupt, or modified, has a different version, or was built from a different log. The reason for discarding a file is
  * logged.
- * @throws StoreUnavailable
+ * @throws StoreUnavailableError
  * @throws Error if another process has the file open, or its directory is not writable
  */
 export const openReadModelFile = async (options: ReadModelFileOptions, schema: ReadModelSchema) => {

@@ -27,7 +27,7 @@ export const createLogCheckpointWriter = (db: DatabaseSync): ((checkpoint: LogCh
 /**
  * Checks that the file was built from this store, by looking up the checkpoint's event. Comparing positions is not enough: a restored
  * backup or a different ledger may have a longer log and still lack that event.
- * @throws StoreUnavailable
+ * @throws StoreUnavailableError
  */
 export const isBuiltFromStore = async (store: EventLog, db: DatabaseSync): Promise<boolean> => {
   const checkpoint = readLogCheckpoint(db)

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto'
 import type { DatabaseSync } from 'node:sqlite'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Backoff, KeyedMutex } from '#async'
-import { markErrorAsSensitive, LogReplaced, pauseFor, type RecordedEvent, type RewriteSummary } from '#store'
+import { markErrorAsSensitive, LogReplacedError, pauseFor, type RecordedEvent, type RewriteSummary } from '#store'
 import { isSqliteCorruptionError } from '#store/sqlite-file'
 import { openReadModelFile, type ReadModelFileOptions, type ReadModelSchema } from './derived-file.js'
 import type { ProjectorStatus, Projector } from './projector.js'
@@ -40,7 +40,7 @@ export interface ProjectorOptions extends ReadModelFileOptions {
  * `openReadModelReader` to query the database.
  * @param prefixes selects the streams that the file is built from
  * @param createWriter is called again whenever the file has been replaced
- * @throws StoreUnavailable
+ * @throws StoreUnavailableError
  * @throws Error if another process has the file open, or its directory is not writable
  */
 export const openProjector = async (
@@ -142,7 +142,7 @@ export const openProjector = async (
         if (stopSignal.aborted) {
           return
         }
-        needsReplacement ||= isSqliteCorruptionError(error) || error instanceof LogReplaced
+        needsReplacement ||= isSqliteCorruptionError(error) || error instanceof LogReplacedError
         updateStatus({ caughtUp: false })
         if (status.position !== startPosition) {
           backoff.reset()

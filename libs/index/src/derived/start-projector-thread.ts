@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { MessagePort, Worker } from 'node:worker_threads'
 import type { Level, Logger } from 'pino'
 import { Backoff } from '#async'
-import { createThrottle, StoreUnavailable } from '#store'
+import { createThrottle, StoreUnavailableError } from '#store'
 import type { ProjectorStatus, Projector } from './projector.js'
 import { createPositionTracker } from './position-tracker.js'
 import type { ProjectorRequest, ProjectorThreadMessage } from './serve-projectors.js'
@@ -35,7 +35,7 @@ const relayLogLine = (line: string, logger: Logger): void => {
 
 /** Recreates an error that was thrown in the thread, with its original stack. */
 const restoreError = ({ name, message, stack }: Pick<Error, 'name' | 'message' | 'stack'>): Error => {
-  const error = name === 'StoreUnavailable' ? new StoreUnavailable(message) : new Error(message)
+  const error = name === 'StoreUnavailableError' ? new StoreUnavailableError(message) : new Error(message)
   return stack ? Object.assign(error, { stack }) : error
 }
 

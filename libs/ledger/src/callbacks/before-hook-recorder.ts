@@ -1,7 +1,14 @@
 import { randomUUID } from 'node:crypto'
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises'
 import type { Logger } from 'pino'
-import { createAppendOnce, pauseFor, StoreUnavailable, type AppendOnce, type EventStore, type EventToAppend } from '#store'
+import {
+  createDeduplicatingAppender,
+  pauseFor,
+  StoreUnavailableError,
+  type DeduplicatingAppender,
+  type EventStore,
+  type EventToAppend,
+} from '#store'
 import type { EnvelopeContext } from '../envelope.js'
 import { toRawCallbackEvent, getRawCallbackStreamName, type PassthroughCallback, type BeforeHookResponse } from './raw-callback.js'
 
@@ -24,9 +31,9 @@ interface QueuedHook {
  * delays the response to the vendor.
  */
 export class BeforeHookRecorder {
-  private readonly appendNew: AppendOnce
+  private readonly appendNew: DeduplicatingAppender
   /** The append function for retries. It checks for duplicates, which requires reading the whole stream on EventStoreDB. */
-  private readonly appendAgain: AppendOnce
+  private readonly appendAgain: DeduplicatingAppender
   private readonly closing = new AbortController()
   private readonly queue = new Set<QueuedHook>()
   private queueSize = 0
@@ -38,8 +45,8 @@ export class BeforeHookRecorder {
     private readonly stamp: EnvelopeContext,
     private readonly logger: Logger,
   ) {
-    this.appendNew = createAppendOnce(store, { repeats: false })
-    this.appendAgain = createAppendOnce(store)
+    this.appendNew = createDeduplicatingAppender(store, { repeats: false })
+    this.appendAgain = createDeduplicatingAppender(store)
   }
 
   /** Queues the callback to be stored as a new event, even if an identical callback is already stored. */
@@ -92,7 +99,7 @@ export class BeforeHookRecorder {
     try {
       await append(stream, events)
     } catch (error) {
-      if (error instanceof StoreUnavailable) {
+      if (error instanceof StoreUnavailableError) {
         for (const hook of hooks) {
           hook.isRetry = true
         }

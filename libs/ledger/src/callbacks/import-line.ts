@@ -1,5 +1,5 @@
 import { readRawJsonMembers, tryParseJson } from '#formats'
-import { importSource, toRfc3339, toUnixMs, type RawCallback } from '#live-engine'
+import { importedCallbackSource, toRfc3339, toUnixMs, type RawCallback } from '#live-engine'
 import { earliestPlausibleTime } from '#room'
 import { hasLogFields, extractLoggedCallback, type LoggedCallback } from './log-line.js'
 
@@ -102,7 +102,7 @@ const validateCallback = (
     return invalid('body contains an unpaired surrogate, which is not valid Unicode')
   }
   const { command, clientIp, optPlatform } = fields as LoggedCallback
-  return { command, clientIp, optPlatform, receivedFrom: importSource, receivedAt, body }
+  return { command, clientIp, optPlatform, receivedFrom: importedCallbackSource, receivedAt, body }
 }
 
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>

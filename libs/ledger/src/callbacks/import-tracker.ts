@@ -25,7 +25,7 @@ export const createImportTracker = (store: EventStore, now: () => string) => {
   return {
     /**
      * Runs the task, and marks an import as in progress until it ends.
-     * @throws StoreUnavailable
+     * @throws StoreUnavailableError
      */
     runImport: async <Result>(task: () => Promise<Result>): Promise<Result> => {
       await writeMarker()
@@ -39,7 +39,7 @@ export const createImportTracker = (store: EventStore, now: () => string) => {
         await writeMarker()
       }
     },
-    /** @throws StoreUnavailable */
+    /** @throws StoreUnavailableError */
     isImporting: async (): Promise<boolean> => {
       for await (const { metadata } of store.readStream(importStream, { direction: 'backwards', limit: 1 })) {
         return Date.parse(now()) - Date.parse(String(metadata['recordedAt'])) < idleTimeoutMs + heartbeatIntervalMs

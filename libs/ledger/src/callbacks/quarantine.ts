@@ -1,7 +1,7 @@
 import { validate as isUuid } from 'uuid'
 import type { Page } from '#index'
 import { decodeListCursor, encodeListCursor, type EventStore, type RecordedEvent } from '#store'
-import { importSource } from '#live-engine'
+import { importedCallbackSource } from '#live-engine'
 import type { CallbackEvidence } from '#room'
 import { deriveId, createActionMetadata } from '../envelope.js'
 import type { Refusal } from '../refusal.js'
@@ -68,7 +68,7 @@ export const createQuarantine = (store: EventStore, receive: CallbackReceiver['r
       }
       const { callback, recordedAt } = toQuarantinedCallback(event)
       // For an imported callback, `recordedAt` is the time of the import and cannot serve as the receipt time.
-      const receivedAt = callback.receivedAt ?? (callback.receivedFrom === importSource ? undefined : recordedAt)
+      const receivedAt = callback.receivedAt ?? (callback.receivedFrom === importedCallbackSource ? undefined : recordedAt)
       const response = event.data['response'] as BeforeHookResponse | undefined
       // Omit the HTTP request so that the callback is not forwarded again. The original quarantined event already triggers forwarding.
       const receipt = await receive({ ...callback, receivedAt, request: undefined, occurrence: eventId, response })

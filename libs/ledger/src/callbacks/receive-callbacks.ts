@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { createKeyedBatcher, forEachConcurrent } from '#async'
-import { createAppendOnce, chunkForAppend, StreamDeleted, type EventStore } from '#store'
+import { createDeduplicatingAppender, chunkForAppend, StreamDeleted, type EventStore } from '#store'
 import type { CallbackRoomEvent, ParsedCallback, RawCallback } from '#live-engine'
 import {
   decideFacts,
@@ -53,7 +53,7 @@ export interface CallbackReceiverDeps {
  * the events are durable.
  */
 export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
-  const appendOnce = createAppendOnce(deps.store)
+  const appendOnce = createDeduplicatingAppender(deps.store)
   const parse = (incoming: IncomingCallback): ParsedCallback & BeforeHookDetails => {
     const callback = deps.read(incoming, deps.now())
     if (!isPassthroughCallback(callback) || !isBeforeHook(incoming.command, callback.callback.body)) {
@@ -99,7 +99,7 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
   const recordBatched = createKeyedBatcher(recordAll)
 
   return {
-    /** @throws StoreUnavailable if the store failed. The callback may or may not have been recorded, so it should be sent again. */
+    /** @throws StoreUnavailableError if the store failed. The callback may or may not have been recorded, so it should be sent again. */
     receive: async (incoming: IncomingCallback): Promise<CallbackReceipt> => {
       const callback = parse(incoming)
       return recordBatched(streamOf(callback), callback)

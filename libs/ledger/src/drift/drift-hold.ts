@@ -16,7 +16,7 @@ export const massDeletionDecisions = ['accept', 'discard'] as const
 export type MassDeletionDecision = (typeof massDeletionDecisions)[number]
 
 /** The drift scan's results at the time it was paused because too many rooms were missing. */
-export interface MissingRoomFindings {
+export interface MissingRoomsReport {
   /** The number of rooms that the vendor reported as not found. */
   readonly missing: number
   /** The number of rooms that were checked in the preceding hour. */
@@ -34,7 +34,7 @@ export interface MissingRoomFindings {
 export interface DriftScanState {
   readonly state: 'running' | 'held' | 'accepted'
   /** Details of the most recent pause caused by too many missing rooms, or null if the scan has never been paused. */
-  readonly hold: (MissingRoomFindings & { readonly since: string }) | null
+  readonly hold: (MissingRoomsReport & { readonly since: string }) | null
   /** Whether the administrator approved or discarded the latest mass deletion, or null if there is no decision yet. */
   readonly decision: { readonly decision: MassDeletionDecision; readonly at: string; readonly by: JsonObject } | null
 }
@@ -44,7 +44,7 @@ const initialState: DriftScanState = { state: 'running', hold: null, decision: n
 const evolve = (state: DriftScanState, { type, data, metadata }: RecordedEvent): DriftScanState => {
   const at = String(metadata['recordedAt'])
   if (type === 'DriftHeld') {
-    return { state: 'held', hold: { since: at, ...(data as unknown as MissingRoomFindings) }, decision: null }
+    return { state: 'held', hold: { since: at, ...(data as unknown as MissingRoomsReport) }, decision: null }
   }
   if (type === 'DriftResumed') {
     return { ...state, state: 'running' }
@@ -81,13 +81,13 @@ export const createMassDeletionHold = (store: EventStore, now: () => string) => 
   }
 
   return {
-    /** @throws StoreUnavailable */
+    /** @throws StoreUnavailableError */
     read: async (): Promise<DriftScanState> => applyExpiry((await aggregate.load(driftStream)).state),
     /**
      * Pauses the drift scan until an administrator reviews the missing rooms. Returns false if another instance has already paused it.
-     * @throws StoreUnavailable
+     * @throws StoreUnavailableError
      */
-    hold: ({ roomIds, looked }: Omit<MissingRoomFindings, 'missing'>): Promise<boolean> => {
+    hold: ({ roomIds, looked }: Omit<MissingRoomsReport, 'missing'>): Promise<boolean> => {
       const includedIds = roomIds.slice(0, maxRoomsPerMassDeletion)
       return transition('running', 'DriftHeld', { missing: includedIds.length, looked, roomIds: includedIds })
     },
@@ -95,13 +95,13 @@ export const createMassDeletionHold = (store: EventStore, now: () => string) => 
      * Stores an administrator's decision to approve or discard a mass deletion.
      * @param since is the start time of the hold to resolve. Default: the latest hold.
      * @returns false if that hold is not waiting for a decision
-     * @throws StoreUnavailable
+     * @throws StoreUnavailableError
      */
     decide: (decision: MassDeletionDecision, by: Requester, since?: string): Promise<boolean> =>
       transition('held', 'DriftDecided', { decision, by: { ...by } }, since),
     /**
      * Returns the drift scan to the `running` state after an approved mass deletion has been applied.
-     * @throws StoreUnavailable
+     * @throws StoreUnavailableError
      */
     resume: (): Promise<boolean> => transition('accepted', 'DriftResumed', {}),
   }

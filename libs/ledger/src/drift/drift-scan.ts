@@ -1,7 +1,7 @@
 import { backoffDelay, PeriodicTask } from '#async'
 import type { RoomIndex } from '#index'
 import { pauseFor } from '#store'
-import { decideObservation, type DecidedEvent, type Observation, getOpenOperations, type RecordedFact, type RoomState } from '#room'
+import { decideObservation, type UncommittedRoomEvent, type Observation, getOpenOperations, type RecordedFact, type RoomState } from '#room'
 import { reconcileInBackground, type BackgroundReconciliationDeps } from '../reconciliation/reconcile-room.js'
 import type { MassDeletionGuard } from './mass-deletion-guard.js'
 
@@ -9,7 +9,7 @@ import type { MassDeletionGuard } from './mass-deletion-guard.js'
  * Works like `decideObservation`, but ignores the result if the only differences are empty fields that no callback has ever reported. Such
  * fields do not indicate a missed callback, and would otherwise produce a spurious event for every healthy room.
  */
-const decideDrift = (state: RoomState, observation: Observation): readonly DecidedEvent[] => {
+const decideDrift = (state: RoomState, observation: Observation): readonly UncommittedRoomEvent[] => {
   const knownInfo = state.life?.info ?? {}
   const significantFields = Object.entries(observation.info ?? {}).filter(([field, value]) => field in knownInfo || !isEmpty(value))
   const filtered = { ...observation, ...(observation.info && { info: Object.fromEntries(significantFields) }) }

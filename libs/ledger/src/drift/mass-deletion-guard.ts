@@ -1,4 +1,4 @@
-import { maxRoomsPerMassDeletion, type MassDeletionHold, type DriftScanState, type MissingRoomFindings } from './drift-hold.js'
+import { maxRoomsPerMassDeletion, type MassDeletionHold, type DriftScanState, type MissingRoomsReport } from './drift-hold.js'
 import { createMissingRoomTracker, missingRoomThreshold } from './missing-rooms.js'
 
 /** How long to cache the drift scan's state, depending on that state. It is always reloaded before a room is marked as destroyed. */
@@ -16,7 +16,7 @@ const roundsToSurvey = 2
  * connected to the wrong application. The guard then pauses the drift scan until an administrator approves or discards the deletion.
  * @param onHeld is called when this instance detects a new mass-deletion hold
  */
-export const createMassDeletionGuard = (hold: MassDeletionHold, onHeld: (findings: MissingRoomFindings) => void) => {
+export const createMassDeletionGuard = (hold: MassDeletionHold, onHeld: (findings: MissingRoomsReport) => void) => {
   let tracker = createMissingRoomTracker()
   /** Missing rooms that are checked again before any other room. They are marked as destroyed if they are still missing. */
   let recheckQueue: string[] = []

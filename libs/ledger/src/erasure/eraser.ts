@@ -209,7 +209,7 @@ const hasContentDerivedId = ({ id, data }: RecordedEvent): boolean => id.charAt(
 
 /**
  * Replaces content-derived event IDs with random ones. Events with the same `occurredAt` are sorted by ID, so the new IDs must preserve
- * that order. Otherwise, the room's ownership history could change.
+ * that order. Otherwise, the room's owner trail could change.
  */
 const assignNewIds = (events: readonly RecordedEvent[], namingEvents: ReadonlySet<RecordedEvent>): ReadonlyMap<string, string> => {
   const ids = new Map<string, string>()

@@ -36,7 +36,7 @@ const toPending = ({ data, metadata, revision, position }: RecordedEvent): Pendi
   requestedAt: String(metadata['recordedAt']),
 })
 
-/** The write-ahead journal that lets any instance resume an erasure after a failure or a crash. Every method can throw StoreUnavailable. */
+/** The write-ahead journal that lets any instance resume an erasure after a failure or a crash. Every method can throw StoreUnavailableError. */
 export class ErasureJournal {
   readonly #store: EventStore
   readonly #now: () => string

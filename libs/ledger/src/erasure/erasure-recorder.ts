@@ -1,5 +1,12 @@
 import { hash, randomBytes } from 'node:crypto'
-import { createAppendOnce, getSaltPrefix, type EventStore, type EventToAppend, type JsonObject, type RecordedEvent } from '#store'
+import {
+  createDeduplicatingAppender,
+  getSaltPrefix,
+  type EventStore,
+  type EventToAppend,
+  type JsonObject,
+  type RecordedEvent,
+} from '#store'
 import { roomStreamPrefix } from '#room'
 import { toMerkleLeaf } from '#audit'
 import { deriveId, createActionMetadata, type EnvelopeContext } from '../envelope.js'
@@ -37,7 +44,7 @@ export const createErasureRecorder = (
   { sdkAppId, now }: EnvelopeContext,
   loadCursorEncoder?: () => Promise<(event: RecordedEvent) => string>,
 ) => {
-  const append = createAppendOnce(store)
+  const append = createDeduplicatingAppender(store)
   const recordStreamOf = (stream: string): string => (stream.startsWith(roomStreamPrefix) ? stream : erasuresStream)
 
   /**

@@ -4,7 +4,7 @@ import type { Logger } from 'pino'
 import { Backoff, KeyedMutex, PeriodicTask, type BackoffPolicy } from '#async'
 import type { Projector } from '#index/derived'
 import { roomStreamPrefix, type Requester } from '#room'
-import { markErrorAsSensitive, createAppendOnce, StoreUnavailable, type EventStore, type RecordedEvent } from '#store'
+import { markErrorAsSensitive, createDeduplicatingAppender, StoreUnavailableError, type EventStore, type RecordedEvent } from '#store'
 import { deriveId, createActionMetadata, type EnvelopeContext } from '../envelope.js'
 import { erasuresStream } from '../streams.js'
 import { createEraser } from './eraser.js'
@@ -75,7 +75,7 @@ export const createAccountErasureService = (deps: AccountErasureServiceDeps) => 
   const { withDeliveriesPaused = (task) => task(), retryPolicy = defaultErasureRetryPolicy, takeoverCheckMs = 30_000 } = deps
   const journal = new ErasureJournal(store, stamp.now)
   const recorder = createErasureRecorder(store, stamp, loadCursorEncoder)
-  const append = createAppendOnce(store)
+  const append = createDeduplicatingAppender(store)
   const compactionMutex = new KeyedMutex()
   const backoff = new Backoff(retryPolicy)
   /** The changes made so far by each unfinished erasure that this process began, by erasure ID. */
@@ -295,7 +295,7 @@ export const createAccountErasureService = (deps: AccountErasureServiceDeps) => 
     },
     onError: (error) => {
       // Ignore store outages. The health checks already report them, and the next poll tries again.
-      if (!(error instanceof StoreUnavailable)) {
+      if (!(error instanceof StoreUnavailableError)) {
         logger.error({ err: markErrorAsSensitive(error) }, 'Could not check for abandoned erasures')
       }
     },
@@ -306,15 +306,15 @@ export const createAccountErasureService = (deps: AccountErasureServiceDeps) => 
     isAnyRecorded: (): boolean => isAnyRecorded,
     /**
      * Lists all erasures, oldest first.
-     * @throws StoreUnavailable
+     * @throws StoreUnavailableError
      */
     list,
-    /** Counts the events that mention an account, without changing anything. @throws StoreUnavailable */
+    /** Counts the events that mention an account, without changing anything. @throws StoreUnavailableError */
     count: (account: string): Promise<ErasureCounts> => countAccountMentions(store, account),
     /**
      * Erases an account, and resolves once no API response contains it. The disk is compacted later. Repeating a failed request continues
      * the same erasure.
-     * @throws StoreUnavailable if the store failed. If the erasure had already started, it continues in the background.
+     * @throws StoreUnavailableError if the store failed. If the erasure had already started, it continues in the background.
      */
     erase: async (request: ErasureRequest): Promise<ErasureResult> => {
       if (mentionsAccount(request.reason, request.account)) {
@@ -334,7 +334,7 @@ export const createAccountErasureService = (deps: AccountErasureServiceDeps) => 
         throw markErrorAsSensitive(error)
       }
     },
-    /** Finishes the erasures that a crash has interrupted. Call this once, before serving requests. @throws StoreUnavailable */
+    /** Finishes the erasures that a crash has interrupted. Call this once, before serving requests. @throws StoreUnavailableError */
     resume: async (): Promise<void> => {
       await withRewriteLock(store, continuePending)
       await list()

@@ -13,7 +13,7 @@ const maskLegacyCursor = (text: string): string =>
  * Finds stored cursors from earlier releases and computes their replacements. These cursors contain parts of event IDs, which could be
  * used to guess the erased content.
  * @param position events at or after this position are left unchanged
- * @throws StoreUnavailable
+ * @throws StoreUnavailableError
  */
 export const planLegacyCursorRewrites = async (store: EventStore, position: bigint): Promise<readonly EventReplacement[]> => {
   const changes: EventReplacement[] = []

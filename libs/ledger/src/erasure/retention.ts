@@ -224,7 +224,7 @@ export const createRetentionService = (deps: RetentionDeps) => {
   return {
     /** Returns null if retention is disabled and rooms are stored indefinitely. */
     status: (): RetentionStatus | null => (days === 0 ? null : { days, before: getCutoff(), rooms }),
-    /** Finishes the batches that a crash has interrupted. Call this before serving requests. @throws StoreUnavailable */
+    /** Finishes the batches that a crash has interrupted. Call this before serving requests. @throws StoreUnavailableError */
     resume,
     start: (): void => task.start(),
     stop: async (): Promise<void> => {

@@ -49,7 +49,7 @@ const redactClaims = async (store: EventStore, erasedEvents: readonly RecordedEv
 /**
  * Replaces the account with its alias in the given streams. Safe to repeat after a failure at any point.
  * @returns the current names of these streams
- * @throws StoreUnavailable
+ * @throws StoreUnavailableError
  */
 export const replaceAccountInStreams = async (
   store: EventStore,

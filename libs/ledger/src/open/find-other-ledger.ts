@@ -14,7 +14,7 @@ const legacyLedgerPath = 'data/room-ledger.db'
  * for read-model databases, which indicate that a ledger exists somewhere else.
  * @returns the problem and how to fix it, or undefined if it is safe to create a new ledger
  */
-export const findOtherLedger = async (settings: LedgerSettings): Promise<SettingProblem | undefined> => {
+export const detectMisplacedLedger = async (settings: LedgerSettings): Promise<SettingProblem | undefined> => {
   const { dataDir, eventStore } = settings
   const storesInDataDir = (existsSync(dataDir) ? readdirSync(dataDir) : []).map((name) => resolve(dataDir, name)).filter(isSqliteEventStore)
   for (const path of new Set([...storesInDataDir, resolve(legacyLedgerPath)])) {

@@ -1,4 +1,4 @@
 /** Opens the event store that the settings select. This is the only place that chooses between SQLite and EventStoreDB. */
-export { findOtherLedger } from './find-other-ledger.js'
-export { withStoreSettingHint, openLedger } from './open-ledger.js'
+export { detectMisplacedLedger } from './find-other-ledger.js'
+export { addSettingNameToStoreError, openLedger } from './open-ledger.js'
 export { openEventLog, openStore, type OpenedStore, type OpenStoreOptions } from './open-store.js'

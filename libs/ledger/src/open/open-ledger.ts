@@ -1,10 +1,10 @@
 import { lookup } from 'node:dns/promises'
 import { existsSync } from 'node:fs'
 import type { Logger } from 'pino'
-import { loadCursorCipher, StoreUnavailable } from '#store'
+import { loadCursorCipher, StoreUnavailableError } from '#store'
 import { initializeLedger, readLedgerIdentity } from '#ledger'
 import { SettingsError, findVendorAppMismatch, type EventStoreSettings, type Settings } from '#platform/settings'
-import { findOtherLedger } from './find-other-ledger.js'
+import { detectMisplacedLedger } from './find-other-ledger.js'
 import { openStore, type OpenedStore, type OpenStoreOptions } from './open-store.js'
 
 /**
@@ -39,19 +39,20 @@ export const openLedger = async (settings: Settings, logger: Logger, onWaiting?:
     return opened
   } catch (error) {
     await opened.store.close()
-    throw withStoreSettingHint(error)
+    throw addSettingNameToStoreError(error)
   }
 }
 
 const assertNoOtherLedger = async (settings: Settings): Promise<void> => {
-  const problem = await findOtherLedger(settings)
+  const problem = await detectMisplacedLedger(settings)
   if (problem) {
     throw new SettingsError([problem])
   }
 }
 
-/** Prefixes a `StoreUnavailable` error with the setting's name. A store can disappear or deny access even after it was opened. */
-export const withStoreSettingHint = (error: unknown): unknown => (error instanceof StoreUnavailable ? prefixWithSetting(error) : error)
+/** Prefixes a `StoreUnavailableError` error with the setting's name. A store can disappear or deny access even after it was opened. */
+export const addSettingNameToStoreError = (error: unknown): unknown =>
+  error instanceof StoreUnavailableError ? prefixWithSetting(error) : error
 
 const prefixWithSetting = (error: Error): Error => new Error(`EVENT_STORE_URL: ${error.message}`, { cause: error })
 
@@ -60,7 +61,7 @@ const isInvalidStoreUrl = async (eventStore: EventStoreSettings, { name }: Error
   if (eventStore.kind === 'sqlite') {
     return false
   }
-  if (name === 'InvalidConnectionString') {
+  if (name === 'InvalidConnectionStringError') {
     return true
   }
   const hosts = /^[^:]+:\/\/(?:.*@)?([^/?]*)/s.exec(eventStore.connectionString)?.[1]?.split(',') ?? []

@@ -24,9 +24,9 @@ export interface OpenStoreOptions {
 
 /**
  * Opens the configured store. A missing SQLite file is created.
- * @throws UnusableStoreFile if the file is in use or is not a Room Ledger store
- * @throws InvalidConnectionString
- * @throws StoreUnavailable
+ * @throws UnusableStoreFileError if the file is in use or is not a Room Ledger store
+ * @throws InvalidConnectionStringError
+ * @throws StoreUnavailableError
  */
 export const openStore = async (
   settings: EventStoreSettings,

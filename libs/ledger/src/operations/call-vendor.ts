@@ -9,7 +9,7 @@ import {
   type VendorAnswer,
 } from '#room'
 import { deriveId } from '../envelope.js'
-import { observeRoom, type RoomReconciliationDeps } from '../reconciliation/reconcile-room.js'
+import { fetchRoomObservation, type RoomReconciliationDeps } from '../reconciliation/reconcile-room.js'
 
 /** Makes the vendor REST call for a command. `permit` is the rate limit slot that was reserved for the call. */
 export type VendorCall = (permit: CallPermit) => Promise<VendorCallResult>
@@ -63,7 +63,7 @@ const toOutcome = (operationId: string, result: VendorCallResult): Outcome => {
  */
 const checkExistingRoom = async (deps: VendorCallDeps, operation: Operation, vendor: VendorAnswer) => {
   const { roomId, operationId } = operation
-  const observation = await observeRoom(deps, roomId, operationId)
+  const observation = await fetchRoomObservation(deps, roomId, operationId)
   if ('failure' in observation) {
     const outcome: Outcome = { type: 'RequestUnresolved', data: { operationId, cause: `vendor-${vendor.errorCode}`, vendor } }
     return ['unknown', 'held', 'throttled'].includes(observation.failure.outcome) ? { outcome } : undefined

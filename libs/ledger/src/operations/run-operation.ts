@@ -2,7 +2,7 @@ import { v7 as uuidV7 } from 'uuid'
 import { ConcurrencyLimiter, type KeyedMutex } from '#async'
 import type { CallPermit, WriteCommand } from '#live-engine'
 import { type OperationCommand, decideRequest, isOperationOpen, type Operation, type OperationKind } from '#room'
-import { type EventStore, StoreUnavailable } from '#store'
+import { type EventStore, StoreUnavailableError } from '#store'
 import { deriveId } from '../envelope.js'
 import { isRefusal, type Refusal } from '../refusal.js'
 import { claimIdempotencyKey, findIdempotencyKeyClaim, deriveOperationId } from './idempotency.js'
@@ -52,7 +52,7 @@ interface OperationRunnerDeps extends VendorCallDeps {
   /** Stops waiting for operations to complete. During shutdown, the service no longer accepts the callbacks that would complete them. */
   readonly shutdownSignal: AbortSignal
   /** Called if the store fails after the vendor call. The operation stays open until a callback or a reconciliation check resolves it. */
-  readonly onOutcomeNotRecorded: (operation: Operation, error: StoreUnavailable) => void
+  readonly onOutcomeNotRecorded: (operation: Operation, error: StoreUnavailableError) => void
 }
 
 /**
@@ -90,7 +90,7 @@ export const createOperationRunner = (deps: OperationRunnerDeps) => {
     const operation = state.operations.find(({ operationId }) => operationId === command.operationId)!
     if (appended.length > 0) {
       await callVendorAndRecordOutcome(deps, operation, callVendor, permit).catch((error: unknown) => {
-        if (!(error instanceof StoreUnavailable)) {
+        if (!(error instanceof StoreUnavailableError)) {
           throw error
         }
         // The vendor may have carried out the command, so return the open operation instead of an error that invites a retry.
@@ -141,7 +141,7 @@ export const createOperationRunner = (deps: OperationRunnerDeps) => {
 export type OperationRunner = ReturnType<typeof createOperationRunner>
 
 const ignoreUnavailable = (error: unknown): undefined => {
-  if (!(error instanceof StoreUnavailable)) {
+  if (!(error instanceof StoreUnavailableError)) {
     throw error
   }
 }

@@ -7,20 +7,20 @@ import {
   type OwnerTrailEntry,
   type OwnerTrailItem,
   type RoomState,
-  type AsOf,
+  type PointInTimeFilter,
 } from '#room'
 import { encodeRoomPosition } from '../envelope.js'
 import { isRefusal, type Refusal } from '../refusal.js'
 import { createRequestLookup, type RequestAttribution } from './request-lookup.js'
 import type { LoadedSegment, RoomReader } from './room-reader.js'
 
-interface OwnersQuery extends AsOf {
-  /** Default: no limit, because an incomplete ownership history is of little use in an audit. */
+interface OwnersQuery extends PointInTimeFilter {
+  /** Default: no limit, because an incomplete owner trail is of little use in an audit. */
   readonly limit?: number | undefined
   readonly cursor?: string | undefined
 }
 
-/** An entry in a room's ownership history. It includes the requester and the reason if the change was requested through this service. */
+/** An entry in a room's owner trail. It includes the requester and the reason if the change was requested through this service. */
 type OwnersItem = Omit<OwnerTrailItem, 'revision'> & RequestAttribution & { readonly position: string }
 
 export interface OwnersPage extends Page<OwnersItem> {
@@ -29,7 +29,7 @@ export interface OwnersPage extends Page<OwnersItem> {
   readonly notes?: readonly string[]
 }
 
-/** Builds a page of a room's owners in chronological order, including any gaps in the ownership history. */
+/** Builds a page of a room's owners in chronological order, including any gaps in the owner trail. */
 export const buildOwnerPage = (
   roomId: string,
   room: RoomState,
@@ -100,7 +100,7 @@ export const readOwnerPage = async (
 }
 
 type AttributedItem = OwnerTrailItem & RequestAttribution
-/** The ownership history of one segment of a room's stream. */
+/** The owner trail of one segment of a room's stream. */
 type Trail = ReturnType<typeof buildTrail>
 
 const startOf = ({ from }: RoomSegment): number => from?.revision ?? 0
@@ -108,7 +108,7 @@ const endOf = ({ to }: RoomSegment): number => to?.revision ?? Infinity
 const covers = ({ from, to }: RoomSegment, { by, first }: Pick<SegmentRequest, 'by' | 'first'>): boolean =>
   (from?.[by] ?? 0) <= first && first < (to?.[by] ?? Infinity)
 
-const buildTrail = ({ from, to, room, entries, lifecycle }: LoadedSegment<OwnerTrailEntry>, { at, knownAt }: AsOf) => {
+const buildTrail = ({ from, to, room, entries, lifecycle }: LoadedSegment<OwnerTrailEntry>, { at, knownAt }: PointInTimeFilter) => {
   const { items, gaps } = readOwnerTrail(entries, { at, knownAt }, lifecycle)
   const findRequest = createRequestLookup(room)
   const notes = describeOwnerGaps(items).map(({ text }) => text)
@@ -116,7 +116,7 @@ const buildTrail = ({ from, to, room, entries, lifecycle }: LoadedSegment<OwnerT
 }
 
 /**
- * Builds a page of the ownership history.
+ * Builds a page of the owner trail.
  * @param remaining are the items that follow the previous page
  */
 const toPage = (roomId: string, trails: readonly Trail[], remaining: readonly AttributedItem[], limit: number): OwnersPage => {

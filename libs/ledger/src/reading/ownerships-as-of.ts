@@ -1,6 +1,6 @@
 import { decodeListCursor, encodeListCursor } from '#store'
 import type { RoomIndex, Page, PageRequest } from '#index'
-import { wasOwnerAt, getRoomOwnerships, type Ownership, type AsOf } from '#room'
+import { wasOwnerAt, getRoomOwnerships, type Ownership, type PointInTimeFilter } from '#room'
 import type { Refusal } from '../refusal.js'
 import type { RoomLedger } from '../room-ledger.js'
 
@@ -9,7 +9,7 @@ const maxRooms = 200
 const maxFacts = 50_000
 
 /** The cursor contains the room to continue with, and how many of its items were already returned. */
-type OwnershipsQuery = AsOf & PageRequest
+type OwnershipsQuery = PointInTimeFilter & PageRequest
 
 /**
  * A period during which an account owned a room. `certain` is set only if the query has an `at` time. It is false if the period's start or

@@ -6,7 +6,7 @@ import type { Refusal } from '../refusal.js'
 import type { RoomLedger } from '../room-ledger.js'
 import { erasuresStream } from '../streams.js'
 
-export interface PositionWaiterDeps {
+export interface ReadConsistencyBarrierDeps {
   readonly store: EventStore
   readonly ledger: RoomLedger
   readonly roomIndex: Pick<RoomIndex, 'status' | 'waitFor'>
@@ -27,7 +27,7 @@ const pollIntervalMs = 50
  * an earlier response. It returns a `Refusal` if the position is invalid or is not reached within 5 s. Without `minPosition`, it waits up
  * to 500 ms for this instance's own writes, and then lets the read proceed.
  */
-export const createPositionWaiter = ({ store, ledger, roomIndex }: PositionWaiterDeps) => {
+export const createReadConsistencyBarrier = ({ store, ledger, roomIndex }: ReadConsistencyBarrierDeps) => {
   /**
    * An erasure can rename a room's stream, after which its old positions can no longer be found. Those positions are treated as already
    * reached.
@@ -76,4 +76,4 @@ export const createPositionWaiter = ({ store, ledger, roomIndex }: PositionWaite
     return position !== undefined && (await waitForModel(model, position, deadline)) ? undefined : { refused: 'not-caught-up' }
   }
 }
-export type PositionWaiter = ReturnType<typeof createPositionWaiter>
+export type ReadConsistencyBarrier = ReturnType<typeof createReadConsistencyBarrier>

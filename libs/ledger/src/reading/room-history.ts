@@ -1,13 +1,20 @@
 import type { PageRequest } from '#index'
 import { decodeListCursor, encodeListCursor, type JsonObject } from '#store'
-import { matchesOccurredAtFilter, matchesKnownAtFilter, readHistory, type HistoryFact, type RoomEvent, type AsOf } from '#room'
+import {
+  matchesOccurredAtFilter,
+  matchesKnownAtFilter,
+  readHistory,
+  type HistoryProjectionEntry,
+  type RoomEvent,
+  type PointInTimeFilter,
+} from '#room'
 import { encodeRoomPosition } from '../envelope.js'
 import { isRefusal, type Refusal } from '../refusal.js'
 import { createRequestLookup, type RequestAttribution } from './request-lookup.js'
 import type { LoadedSegment, RoomReader } from './room-reader.js'
 
 /** The cursor contains the room stream revision of the last returned entry, so it stays valid when the projection is rebuilt. */
-export interface HistoryQuery extends AsOf, PageRequest {
+export interface HistoryQuery extends PointInTimeFilter, PageRequest {
   readonly order: 'asc' | 'desc'
   readonly types?: readonly string[] | undefined
   /** Filters by `occurredAt`. `from` is inclusive and `to` is exclusive. Both are RFC 3339, in UTC, with milliseconds. */
@@ -18,7 +25,7 @@ export interface HistoryQuery extends AsOf, PageRequest {
 }
 
 /** Reads a page of a room's history in the order in which it was stored. Loads only the part of the stream that the page needs. */
-export const readHistoryPage = async (reader: RoomReader<HistoryFact>, roomId: string, query: HistoryQuery) => {
+export const readHistoryPage = async (reader: RoomReader<HistoryProjectionEntry>, roomId: string, query: HistoryQuery) => {
   const { order, limit, cursor } = query
   // Also accept cursors from release 9db1f1e, which contain a second number after the revision.
   const cursorKey = cursor === undefined ? undefined : (decodeListCursor(cursor, ['count']) ?? decodeListCursor(cursor, ['count', 'count']))
@@ -50,7 +57,7 @@ export const readHistoryPage = async (reader: RoomReader<HistoryFact>, roomId: s
 }
 
 const buildEntries = (
-  { room, entries, lifecycle }: LoadedSegment<HistoryFact>,
+  { room, entries, lifecycle }: LoadedSegment<HistoryProjectionEntry>,
   query: HistoryQuery,
 ): readonly (Entry & RequestAttribution)[] => {
   const calls = query.includeOperations ? room.calls.filter((call) => isVisibleAsOf(call, query)).map(toCallEntry) : []
@@ -63,7 +70,7 @@ const buildEntries = (
 
 type Entry = ReturnType<typeof readHistory>[number] | ReturnType<typeof toCallEntry>
 
-const isVisibleAsOf = ({ metadata }: RoomEvent, asOf: AsOf): boolean =>
+const isVisibleAsOf = ({ metadata }: RoomEvent, asOf: PointInTimeFilter): boolean =>
   matchesKnownAtFilter(metadata.recordedAt, asOf) && matchesOccurredAtFilter(metadata.occurredAt, asOf)
 
 /** Converts an event that records an API request or its outcome to a history entry. */

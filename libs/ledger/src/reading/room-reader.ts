@@ -7,7 +7,7 @@ import {
   type SplitPoint,
   type RoomState,
   type LifecycleState,
-  type AsOf,
+  type PointInTimeFilter,
 } from '#room'
 import { isRefusal, type Refusal } from '../refusal.js'
 import type { RoomLedger } from '../room-ledger.js'
@@ -57,7 +57,7 @@ const afterAllTimes = '~'
 export const openRoomReader = async <Entry extends ProjectedEntry>(
   { ledger, projections, roomIndex }: RoomReaderDeps,
   target: ProjectionTarget,
-  { at, knownAt }: AsOf,
+  { at, knownAt }: PointInTimeFilter,
 ): Promise<RoomReader<Entry> | Refusal> => {
   const { roomId } = target
   // Read the index before the room. Otherwise, the index could include events that are newer than the loaded room.

@@ -16,7 +16,7 @@ export interface RoomReconciliationDeps {
 type UnansweredCheck = { readonly outcome: 'unanswered'; readonly failure: VendorFailure }
 
 /** Reads a room's current state from the vendor, without recording anything. */
-export const observeRoom = async (
+export const fetchRoomObservation = async (
   { live, ledger, now }: RoomReconciliationDeps,
   roomId: string,
   operationId?: string,
@@ -39,7 +39,7 @@ export const observeRoom = async (
 /** Runs a reconciliation check: reads the room from the vendor and records any change that no callback reported. */
 export const reconcileRoom = (deps: RoomReconciliationDeps, roomId: string) =>
   deps.roomMutex.runExclusive(roomId, async () => {
-    const observation = await observeRoom(deps, roomId)
+    const observation = await fetchRoomObservation(deps, roomId)
     return 'failure' in observation ? observation : recordObservation(deps, observation)
   })
 
@@ -64,7 +64,7 @@ export const reconcileInBackground = (deps: BackgroundReconciliationDeps, roomId
     if (!shouldCheck(room) || (isBackfilled(room) && (await isImporting()))) {
       return { outcome: 'skipped' } as const
     }
-    const observation = await observeRoom(deps, roomId)
+    const observation = await fetchRoomObservation(deps, roomId)
     if ('failure' in observation) {
       return observation
     }

@@ -5,14 +5,14 @@ import {
   isAsRequested,
   isOperationContradicted,
   isOperationOpen,
-  type DecidedEvent,
+  type UncommittedRoomEvent,
   type Observation,
   type Operation,
   type RoomState,
   type VendorAnswer,
 } from '#room'
 import { deriveId } from '../envelope.js'
-import { observeRoom, type BackgroundReconciliationDeps } from './reconcile-room.js'
+import { fetchRoomObservation, type BackgroundReconciliationDeps } from './reconcile-room.js'
 
 export interface ResolveOperationDeps extends BackgroundReconciliationDeps {
   /** How long after an inconclusive call the vendor might still execute it, in milliseconds. */
@@ -36,7 +36,7 @@ export const resolveOperation = (deps: ResolveOperationDeps, { roomId, operation
     if (!findOpenOperation(await ledger.loadCurrent(roomId))) {
       return 'ended'
     }
-    const observation = await observeRoom(deps, roomId, operationId)
+    const observation = await fetchRoomObservation(deps, roomId, operationId)
     if ('failure' in observation) {
       return 'open'
     }
@@ -67,10 +67,10 @@ const decideResolution = (
   observation: Observation,
   graceMs: number,
   wasContradictedBefore: boolean,
-): readonly DecidedEvent[] | 'contradicted' => {
+): readonly UncommittedRoomEvent[] | 'contradicted' => {
   const { operationId, status, answeredAt, requestedAt } = operation
   /** Rejects the operation. Any other observed changes are stored without being attributed to the operation. */
-  const reject = (vendor: VendorAnswer, cause: string): readonly DecidedEvent[] => {
+  const reject = (vendor: VendorAnswer, cause: string): readonly UncommittedRoomEvent[] => {
     const { operationId: _, ...unattributed } = observation
     const rejected = { type: 'RequestRejected', data: { operationId, vendor, cause } } as const
     const stateWithoutOperation = { ...state, operations: state.operations.filter((other) => other.operationId !== operationId) }

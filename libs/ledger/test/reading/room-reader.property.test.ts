@@ -5,7 +5,7 @@ import fc from 'fast-check'
 import { expect, it, onTestFinished } from 'vitest'
 import { openRoomIndex } from '#index'
 import { createEmbeddedProjections, projectionDefinitions } from '#store/projections'
-import type { HistoryFact, OwnerTrailEntry } from '#room'
+import type { HistoryProjectionEntry, OwnerTrailEntry } from '#room'
 import { casesOf } from '../../../../test/support/random-cases.js'
 import { callbackAt, type CallbackSeries } from '../../../../test/bench/generator/series.js'
 import { createMemoryStore } from '../../../store/test/memory-store.js'
@@ -93,7 +93,7 @@ it('returns the same pages whether the stream is read in segments or in full, ev
 
         const historyBy = async (index: RoomReaderDeps['roomIndex'], order: 'asc' | 'desc', limit: number) => {
           const pages = await everyPage(async (cursor) => {
-            const room = await openRoomReader<HistoryFact>(
+            const room = await openRoomReader<HistoryProjectionEntry>(
               { ledger, projections, roomIndex: index },
               { emitted: 'roomHistory', roomId },
               {},

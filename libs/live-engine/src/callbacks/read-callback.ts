@@ -3,7 +3,7 @@ import { stringify } from 'safe-stable-stringify'
 import type { Actor, CallbackEvidence, CallbackRequest, IncomingFact } from '#room'
 import { FieldReader, isObject } from '../translate/field-reader.js'
 import { readOccurrenceTime } from '../translate/time.js'
-import { callbackCommands, restPlatform, systemOperator } from '../wire/commands.js'
+import { callbackCommands, restApiPlatformName, vendorSystemAccount } from '../wire/commands.js'
 import { decodeUtf8, parseVendorJson, type InvalidJson, type VendorJson, type VendorObject } from '../wire/json.js'
 import { vendorLimits } from '../wire/limits.js'
 import { classifyCallback, includesCommand, roomEventParsers, toUnrecognizedCallback, type UnrecognizedCallback } from './commands.js'
@@ -56,7 +56,7 @@ export const createCallbackReader = ({ sdkAppId, adminAccount, keep = [], isPlau
     }
     const withEvidence = <Result extends { readonly command: string }>(result: Result) => ({
       ...result,
-      callback: toCallbackEvidence(raw, text, result.command, parsed.value),
+      callback: toStoredCallback(raw, text, result.command, parsed.value),
     })
     if (!parsed.ok) {
       return withEvidence(toUnrecognizedCallback(raw.command, parsed.problem))
@@ -74,7 +74,7 @@ export const createCallbackReader = ({ sdkAppId, adminAccount, keep = [], isPlau
 
     const info = body.object('RoomInfo')
     const roomId = readRoomId(body, info)
-    const defaultReceivedAt = raw.receivedFrom === importSource ? undefined : now
+    const defaultReceivedAt = raw.receivedFrom === importedCallbackSource ? undefined : now
     const receivedAt = raw.receivedAt === undefined ? defaultReceivedAt : new Date(raw.receivedAt).toISOString()
     const isCreate = command === callbackCommands.created
     const occurrence = readOccurrenceTime(body, info, { isCreate, now, receivedAt, isPlausible })
@@ -86,7 +86,7 @@ export const createCallbackReader = ({ sdkAppId, adminAccount, keep = [], isPlau
     if (!occurrence) {
       return { kind: 'refused', why: missingTimeReason }
     }
-    const callback = toCallbackEvidence(raw, text, command, parsed.value)
+    const callback = toStoredCallback(raw, text, command, parsed.value)
     const ids = computeCallbackIds({ sdkAppId, command, roomId, body: parsed.value, callback })
     const ours = actor.kind === 'apiClient' && actor.id === adminAccount
     return { kind: 'fact', fact: { ...ids, fact, ...occurrence, ignored: [...body.ignored], source: 'callback', actor, ours, callback } }
@@ -123,20 +123,20 @@ const readActor = (operator: string | undefined, optPlatform: string | undefined
   if (operator === undefined) {
     return { kind: 'system', id: 'unknown' }
   }
-  if (operator === systemOperator) {
+  if (operator === vendorSystemAccount) {
     return { kind: 'system', id: operator }
   }
   const platform = optPlatform?.toUpperCase() || 'UNKNOWN'
   const isOurs = platform === 'UNKNOWN' && operator === adminAccount
-  return { kind: platform === restPlatform || isOurs ? 'apiClient' : 'account', id: operator }
+  return { kind: platform === restApiPlatformName || isOurs ? 'apiClient' : 'account', id: operator }
 }
 
 /** The value stored in `receivedFrom` for imported callbacks. Their original receipt time is unknown unless `receivedAt` is set. */
-export const importSource = 'import'
+export const importedCallbackSource = 'import'
 
 /** A callback whose sender has been verified. A stored callback (`CallbackEvidence`) also matches this type, so it can be parsed again. */
 export interface RawCallback extends Omit<VerifiedSender, 'refused'> {
-  /** The sender's IP address, or `importSource`. */
+  /** The sender's IP address, or `importedCallbackSource`. */
   readonly receivedFrom: string
   /** The original receipt time (RFC 3339) of an imported or replayed callback. It is stored with the callback. */
   readonly receivedAt?: string | undefined
@@ -153,7 +153,7 @@ export interface RawCallback extends Omit<VerifiedSender, 'refused'> {
  * stored callback gives the same result.
  * @param content the parsed body, or undefined if it cannot be parsed unambiguously
  */
-export const toCallbackEvidence = (raw: RawCallback, text: string, command: string, content: VendorJson | undefined): CallbackEvidence => ({
+export const toStoredCallback = (raw: RawCallback, text: string, command: string, content: VendorJson | undefined): CallbackEvidence => ({
   command: raw.command || command,
   ...(raw.clientIp !== undefined && { clientIp: raw.clientIp }),
   ...(raw.optPlatform !== undefined && { optPlatform: raw.optPlatform }),

@@ -1,7 +1,7 @@
 import type { VendorAnswer } from '#room'
 import { omitUndefined } from '../room-info.js'
 import { FieldReader } from '../translate/field-reader.js'
-import { problemForVendorCode } from '../vendor-codes.js'
+import { getProblemTypeForVendorCode } from '../vendor-codes.js'
 import { classifyErrorCode, vendorErrorCodes } from '../wire/error-codes.js'
 import { parseVendorJson } from '../wire/json.js'
 import type { HttpResult } from './transport.js'
@@ -93,7 +93,7 @@ const readEnvelopeFields = (envelope: FieldReader, secrets: readonly string[]): 
 export const isConfigurationFault = ({ outcome, vendor }: VendorResult): boolean => {
   const code = vendor?.errorCode
   if (outcome === 'refused') {
-    return code !== undefined && problemForVendorCode(code).type === 'vendor-configuration'
+    return code !== undefined && getProblemTypeForVendorCode(code).type === 'vendor-configuration'
   }
   return outcome === 'configuration' || code === vendorErrorCodes.userSigRefusedTooOften
 }

@@ -1,6 +1,6 @@
 /** Paths of the vendor's REST commands are `/v4/{service}/{command}` (vendor docs: tc 1071/76832). */
-export const roomService = 'live_engine_http_srv'
-export const configService = 'live_config'
+export const roomApiServiceName = 'live_engine_http_srv'
+export const configApiServiceName = 'live_config'
 
 export const restCommands = {
   createRoom: 'create_room',
@@ -27,7 +27,8 @@ export const configCommands = {
 const configCommandNames: ReadonlySet<string> = new Set(Object.values(configCommands))
 
 /** Returns the REST path of a room command or a configuration command. No command name exists in both services. */
-export const getCommandPath = (command: string): string => `/v4/${configCommandNames.has(command) ? configService : roomService}/${command}`
+export const getCommandPath = (command: string): string =>
+  `/v4/${configCommandNames.has(command) ? configApiServiceName : roomApiServiceName}/${command}`
 
 /** The callback types that report a room change (vendor docs: trtc 64413). Note that the vendor writes `Del`, not `Delete`. */
 export const callbackCommands = {
@@ -91,6 +92,6 @@ export const testCallbackCommand = 'RoomLedger.Test'
 export const callbackAcknowledgement = { ActionStatus: 'OK', ErrorInfo: '', ErrorCode: 0 } as const
 
 /** The account that callbacks report for actions that the vendor performs automatically. */
-export const systemOperator = '@TIM#SYSTEM'
+export const vendorSystemAccount = '@TIM#SYSTEM'
 /** The `OptPlatform` of actions requested through the REST API. */
-export const restPlatform = 'RESTAPI'
+export const restApiPlatformName = 'RESTAPI'

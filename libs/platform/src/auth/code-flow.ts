@@ -7,7 +7,7 @@ interface CodeFlowOptions {
 }
 
 /** The values that the browser keeps while the user signs in at the issuer. They tie the issuer's response to that browser. */
-export interface CodeFlowSecrets {
+export interface AuthorizationCodeFlowSecrets {
   readonly state: string
   readonly nonce: string
   readonly verifier: string
@@ -28,7 +28,7 @@ const getAuthMethods = ({ token_endpoint_auth_methods_supported: advertised = ['
  * Signs users in at the issuer, using the authorization code flow with PKCE (RFC 6749, RFC 7636). The issuer is not contacted until the
  * first sign-in.
  */
-export const createCodeFlow = ({ issuer, audience, client }: CodeFlowOptions) => {
+export const createAuthorizationCodeFlow = ({ issuer, audience, client }: CodeFlowOptions) => {
   // The settings allow plain HTTP only for an issuer on this machine.
   const execute = issuer.startsWith('http:') ? [openid.allowInsecureRequests] : []
 
@@ -57,7 +57,7 @@ export const createCodeFlow = ({ issuer, audience, client }: CodeFlowOptions) =>
      * @returns the URL to redirect the browser to, and the secrets that the browser must keep until it returns.
      * @throws Error if the issuer is unreachable.
      */
-    begin: async (redirectUri: string): Promise<{ url: string; secrets: CodeFlowSecrets }> => {
+    begin: async (redirectUri: string): Promise<{ url: string; secrets: AuthorizationCodeFlowSecrets }> => {
       const secrets = { state: openid.randomState(), nonce: openid.randomNonce(), verifier: openid.randomPKCECodeVerifier() }
       const [configuration] = await getConfigurations()
       const url = openid.buildAuthorizationUrl(configuration, {
@@ -78,7 +78,7 @@ export const createCodeFlow = ({ issuer, audience, client }: CodeFlowOptions) =>
      * @returns the access token, which the caller must still verify.
      * @throws Error if the issuer rejects the code, is unreachable, or sends a response that belongs to another sign-in.
      */
-    finish: async (callbackUrl: URL, { state, nonce, verifier }: CodeFlowSecrets): Promise<string> => {
+    finish: async (callbackUrl: URL, { state, nonce, verifier }: AuthorizationCodeFlowSecrets): Promise<string> => {
       const checks = { expectedState: state, expectedNonce: nonce, pkceCodeVerifier: verifier }
       const [first, ...others] = await getConfigurations()
       const exchangeCode = async (configuration: openid.Configuration) =>
@@ -94,4 +94,4 @@ export const createCodeFlow = ({ issuer, audience, client }: CodeFlowOptions) =>
 
 const isClientRejected = ({ status, error }: { status?: number; error?: string }): boolean => status === 401 || error === 'invalid_client'
 
-export type CodeFlow = ReturnType<typeof createCodeFlow>
+export type AuthorizationCodeFlow = ReturnType<typeof createAuthorizationCodeFlow>

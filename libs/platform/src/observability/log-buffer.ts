@@ -2,7 +2,7 @@ const retryIntervalMs = 25
 const lineFeed = 0x0a
 
 /** Writes without waiting. Returns the number of bytes written, or throws a system error such as EAGAIN, ENOSPC, or EPIPE. */
-export type WriteBytes = (bytes: Buffer) => number
+export type ByteWriter = (bytes: Buffer) => number
 
 /**
  * Writes log lines immediately while the destination accepts them. Otherwise, it buffers them up to a limit, retries on a timer, and
@@ -15,7 +15,7 @@ export class LogBuffer {
   private retryTimer: NodeJS.Timeout | undefined
 
   constructor(
-    private readonly writeBytes: WriteBytes,
+    private readonly writeBytes: ByteWriter,
     private readonly maxBytes: number,
   ) {}
 

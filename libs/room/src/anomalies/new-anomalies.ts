@@ -79,7 +79,7 @@ const hasActedBefore = (
 const typesWithoutOwner = new Set<RecordedFact['type']>(['RoomUpdated', 'RoomMetadataSet', 'RoomMetadataDeleted', 'RoomAdminsChanged'])
 
 /**
- * True if an event leaves the ownership history unchanged or only appends to it. An owner change in the same millisecond as the previous
+ * True if an event leaves the owner trail unchanged or only appends to it. An owner change in the same millisecond as the previous
  * event does not qualify, because the two may be reordered.
  */
 const continuesOwnerChain = (fact: RecordedFact, owner: string | null, { metadata: { occurredAt } }: RecordedFact): boolean => {

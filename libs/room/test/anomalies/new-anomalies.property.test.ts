@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { findNewAnomalies, findRoomAnomalies, evolveRoom, initialRoom } from '../../src/index.js'
+import { findNewAnomalies, findRoomAnomalies, evolveRoom, initialRoomState } from '../../src/index.js'
 import { recordedRooms } from '../recorded-rooms.js'
 import { casesOf } from '../../../../test/support/random-cases.js'
 
@@ -10,7 +10,7 @@ describe('findNewAnomalies', () => {
     let incrementalSearches = 0
     fc.assert(
       fc.property(recordedRooms, fc.integer({ min: 1, max: 3 }), (events, batchSize) => {
-        let room = initialRoom
+        let room = initialRoomState
         for (let from = 0; from < events.length; from += batchSize) {
           const next = evolveRoom(room, events.slice(from, from + batchSize))
           const whole = findRoomAnomalies('r', next, { lateMs })

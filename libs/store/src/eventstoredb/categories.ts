@@ -1,7 +1,7 @@
 import { BACKWARDS, END, type ResolvedEvent } from '@eventstore/db-client'
 import type { RecordedEvent } from '#store'
 import type { EsdbConnection } from './connection.js'
-import { iterateCall } from './iterate-call.js'
+import { iterateStreamingCall } from './iterate-call.js'
 import { readLogRange } from './read-range.js'
 import { toRecordedEvent } from './recorded-event.js'
 import { withRetry } from './retry.js'
@@ -35,7 +35,7 @@ export const createCategoryReader = (connection: EsdbConnection, retryForMs: num
     withRetry(connection, retryForMs, async () => {
       const options = { direction: BACKWARDS, fromRevision: END, resolveLinkTos: true } as const
       const startCall = () => connection.client.readStream(`$ce-${category}`, options)
-      for await (const resolved of iterateCall<ResolvedEvent>(startCall, connection.closing, idleTimeoutMs)) {
+      for await (const resolved of iterateStreamingCall<ResolvedEvent>(startCall, connection.closing, idleTimeoutMs)) {
         const event = toRecordedEvent(resolved)
         if (event && resolved.link && (!types || types.has(event.type))) {
           return { event, linkRevision: Number(resolved.link.revision) }

@@ -1,5 +1,5 @@
 import { ErrorType, isCommandError, type StreamDeletedError } from '@eventstore/db-client'
-import { StoreUnavailable, StreamDeleted } from '#store'
+import { StoreUnavailableError, StreamDeleted } from '#store'
 import { passwordEncodingHint } from './connection.js'
 
 /**
@@ -41,7 +41,7 @@ export const classifyClientError = (error: unknown): ClientErrorKind => {
     return 'other'
   }
   // This error comes from a nested call that has already used up its retries.
-  if (error instanceof StoreUnavailable) {
+  if (error instanceof StoreUnavailableError) {
     return 'other'
   }
   const kind = isCommandError(error) ? kindsByErrorType.get(error.type) : undefined
@@ -70,7 +70,7 @@ export const isTransient = (error: unknown): boolean => ['unavailable', 'stuck']
 
 /** Converts a client error that will not be retried to the error that the `EventStore` port documents. */
 export const translateClientError = (error: unknown): unknown => {
-  const createUnavailableError = (problem: string) => new StoreUnavailable(`EventStoreDB store: ${problem}`, { cause: error })
+  const createUnavailableError = (problem: string) => new StoreUnavailableError(`EventStoreDB store: ${problem}`, { cause: error })
   switch (classifyClientError(error)) {
     case 'unavailable':
     case 'stuck':
@@ -90,7 +90,7 @@ export const translateClientError = (error: unknown): unknown => {
 
 /** Returns true if the server is not responding and nothing points to a wrong setting, so it may still be starting. */
 export const isServerStarting = (error: unknown): boolean =>
-  error instanceof StoreUnavailable && isTransient(error.cause) && !diagnoseMisconfiguration(error.cause)
+  error instanceof StoreUnavailableError && isTransient(error.cause) && !diagnoseMisconfiguration(error.cause)
 
 const defaultConnectionHint = 'Check host, port, tls, and tlsCAFile in the connection string, and make sure that the server is running'
 

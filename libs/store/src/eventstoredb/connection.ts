@@ -3,8 +3,8 @@ import { EventStoreDBClient } from '@eventstore/db-client'
 import type { Logger } from 'pino'
 
 /** The connection string is unusable. The message explains why, and never contains the password. */
-export class InvalidConnectionString extends Error {
-  override readonly name = 'InvalidConnectionString'
+export class InvalidConnectionStringError extends Error {
+  override readonly name = 'InvalidConnectionStringError'
 }
 
 /** This hint is needed because the client silently truncates a password at a colon. */
@@ -28,7 +28,7 @@ export interface EsdbConnection {
  * Creates the one client that a store uses for all calls.
  *
  * @param logger receives the client's warnings about the connection string
- * @throws InvalidConnectionString
+ * @throws InvalidConnectionStringError
  */
 export const openEsdbConnection = (connectionString: string, logger?: Logger): EsdbConnection => {
   const closing = new AbortController()
@@ -73,8 +73,8 @@ const withRedactedWarnings = <T>(connectionString: string, logger: Logger | unde
   }
 }
 
-const createInvalidError = (problem: string): InvalidConnectionString =>
-  new InvalidConnectionString(`EventStoreDB connection string: ${problem}. Example: esdb://user:password@host:2113?tls=true`)
+const createInvalidError = (problem: string): InvalidConnectionStringError =>
+  new InvalidConnectionStringError(`EventStoreDB connection string: ${problem}. Example: esdb://user:password@host:2113?tls=true`)
 
 const createClient = (connectionString: string, logger?: Logger): EventStoreDBClient => {
   if (!/^esdb(\+discover)?:\/\//.test(connectionString)) {

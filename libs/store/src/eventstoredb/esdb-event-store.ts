@@ -1,4 +1,4 @@
-import { assertAppendable, StoreUnavailable, type EventStore, type EventToAppend } from '#store'
+import { assertAppendable, StoreUnavailableError, type EventStore, type EventToAppend } from '#store'
 import { createRetryingAppender } from './append.js'
 import type { EsdbConnection } from './connection.js'
 import type { EsdbReader } from './read.js'
@@ -59,7 +59,7 @@ export const createEsdbEventStore = ({ connection, reader, retryForMs, head }: E
     append: async (stream, events, expected) => {
       assertAppendable(stream, events, expected)
       if (appendsInFlight.size >= maxAppendsInFlight) {
-        throw new StoreUnavailable('EventStoreDB store: the write queue is full because the server cannot keep up')
+        throw new StoreUnavailableError('EventStoreDB store: the write queue is full because the server cannot keep up')
       }
       const result = append(stream, events, expected)
       appendsInFlight.add(result)

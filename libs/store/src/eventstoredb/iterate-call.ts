@@ -18,7 +18,11 @@ const ticksPerTimeout = 4
  * @param idleTimeoutMs how long to wait for the next message. The client sets no deadline on reads, so it would wait forever for a frozen
  * server. Omit it for a call that may stay silent.
  */
-export async function* iterateCall<T>(startCall: () => CancelableCall, signal: AbortSignal, idleTimeoutMs?: number): AsyncGenerator<T> {
+export async function* iterateStreamingCall<T>(
+  startCall: () => CancelableCall,
+  signal: AbortSignal,
+  idleTimeoutMs?: number,
+): AsyncGenerator<T> {
   const call = startCall()
   // The call is a Readable, but the client declares it with older stream types.
   const stream = call as unknown as Readable

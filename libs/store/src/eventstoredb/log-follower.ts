@@ -2,15 +2,15 @@ import { Backoff } from '#async'
 import {
   createLogGrowthSignal,
   followLog,
-  LogReplaced,
+  LogReplacedError,
   pauseFor,
-  StoreUnavailable,
+  StoreUnavailableError,
   type FollowOptions,
   type LogBatch,
   type RecordedEvent,
 } from '#store'
 import type { EsdbConnection } from './connection.js'
-import { iterateCall } from './iterate-call.js'
+import { iterateStreamingCall } from './iterate-call.js'
 import { classifyClientError } from './client-errors.js'
 import { subscribeToLogGrowth } from './filtered-read.js'
 import type { EsdbReader } from './read.js'
@@ -108,7 +108,7 @@ export const createLogFollower = (
       try {
         // The first message confirms the subscription. The second one means that the log has grown.
         let isSubscribed = false
-        for await (const _ of iterateCall<true>(() => subscribe(connection.client), closing, idleTimeoutMs)) {
+        for await (const _ of iterateStreamingCall<true>(() => subscribe(connection.client), closing, idleTimeoutMs)) {
           reconnectBackoff.reset()
           if (isSubscribed) {
             break
@@ -153,14 +153,14 @@ export const createLogFollower = (
     const read = async (position: bigint): Promise<LogBatch> => {
       while (!signal.aborted) {
         if (logReplacementCount !== replacementCountAtStart) {
-          throw new LogReplaced()
+          throw new LogReplacedError()
         }
         try {
           const batch = await sharedReads.read(position)
           return { ...batch, events: batch.events.filter(({ stream }) => isMatch(stream)), deleted: batch.deleted?.filter(isMatch) ?? [] }
         } catch (error) {
           // A read throws once its retries are exhausted, but a subscriber must keep waiting until the server is back.
-          if (!signal.aborted && !(error instanceof StoreUnavailable)) {
+          if (!signal.aborted && !(error instanceof StoreUnavailableError)) {
             throw error
           }
           await pauseFor(retryDelayMs, signal)

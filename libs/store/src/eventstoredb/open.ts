@@ -1,5 +1,5 @@
 import type { Logger } from 'pino'
-import { StoreUnavailable, type EventStore } from '#store'
+import { StoreUnavailableError, type EventStore } from '#store'
 import type { ProjectionDefinition, Projections } from '#store/projections'
 import { diagnoseCertificates } from './certificate.js'
 import { hasUnsentCredentials, openEsdbConnection } from './connection.js'
@@ -14,7 +14,7 @@ export interface EsdbEventStoreOptions {
   readonly connectionString: string
   /** Receives warnings about the connection string, which never include the password. */
   readonly logger?: Logger | undefined
-  /** How long a call is retried while the server is unavailable, before it throws `StoreUnavailable`. Default: 10,000. */
+  /** How long a call is retried while the server is unavailable, before it throws `StoreUnavailableError`. Default: 10,000. */
   readonly retryForMs?: number | undefined
   /**
    * If set, opening waits indefinitely for a server that is not up yet, instead of failing. The callback receives the connection error
@@ -35,8 +35,8 @@ const retryAtStartupForMs = 6_000
  * Opens the event store and the projections over one shared connection, because the client library is unreliable with several clients in
  * one process. It reads the head of the log right away, so that a connection problem shows up at startup.
  *
- * @throws InvalidConnectionString
- * @throws StoreUnavailable if access is denied, or if the server does not respond and `onWaiting` is not set
+ * @throws InvalidConnectionStringError
+ * @throws StoreUnavailableError if access is denied, or if the server does not respond and `onWaiting` is not set
  * @example
  * const { store, projections } = await openEventStoreDb({ connectionString: 'esdb://127.0.0.1:2113?tls=false' })
  * const running = projections(projectionDefinitions, { check: validateProjection })
@@ -55,10 +55,10 @@ export const openEventStoreDb = async (options: EsdbEventStoreOptions) => {
     try {
       head = await createEsdbReader(connection, Math.min(retryForMs, retryAtStartupForMs)).head()
     } catch (error) {
-      const certificateProblem = error instanceof StoreUnavailable ? await diagnoseCertificates(connectionString) : undefined
+      const certificateProblem = error instanceof StoreUnavailableError ? await diagnoseCertificates(connectionString) : undefined
       if (certificateProblem !== undefined) {
         await connection.close()
-        throw new StoreUnavailable(`EventStoreDB store: cannot connect. ${certificateProblem}`, { cause: error })
+        throw new StoreUnavailableError(`EventStoreDB store: cannot connect. ${certificateProblem}`, { cause: error })
       }
       if (!onWaiting || !isServerStarting(error)) {
         await connection.close()

@@ -1,7 +1,7 @@
 import type { ResolvedEvent } from '@eventstore/db-client'
 import type { RecordedEvent } from '#store'
 import type { EsdbConnection } from './connection.js'
-import { iterateCall } from './iterate-call.js'
+import { iterateStreamingCall } from './iterate-call.js'
 import { readLogFiltered, type LogRange } from './filtered-read.js'
 import { toRecordedEvent } from './recorded-event.js'
 import { withRetry } from './retry.js'
@@ -25,7 +25,7 @@ export const readLogRange = async (
   for (let { limit } = range; ; limit *= 4) {
     const startCall = () => readLogFiltered(connection.client, { ...range, limit })
     const received = await withRetry(connection, retryForMs, () =>
-      Array.fromAsync(iterateCall<ResolvedEvent>(startCall, connection.closing, idleTimeoutMs), toRecordedEvent),
+      Array.fromAsync(iterateStreamingCall<ResolvedEvent>(startCall, connection.closing, idleTimeoutMs), toRecordedEvent),
     )
     const events = received.filter((event) => event !== undefined)
     if (events.length >= range.limit || received.length < limit) {

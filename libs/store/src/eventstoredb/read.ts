@@ -2,7 +2,7 @@ import { BACKWARDS, END, FORWARDS, START, type ReadRevision, type ResolvedEvent,
 import type { ReadAllOptions, ReadStreamOptions, RecordedEvent } from '#store'
 import { createCategoryReader } from './categories.js'
 import type { EsdbConnection } from './connection.js'
-import { iterateCall, type CancelableCall } from './iterate-call.js'
+import { iterateStreamingCall, type CancelableCall } from './iterate-call.js'
 import { classifyClientError } from './client-errors.js'
 import { readLogFiltered } from './filtered-read.js'
 import { readLogRange } from './read-range.js'
@@ -35,7 +35,7 @@ export const createEsdbReader = (connection: EsdbConnection, retryForMs: number)
     const retryPolicy = createRetryPolicy(connection, retryForMs)
     while (!isDone()) {
       try {
-        for await (const resolved of iterateCall<ResolvedEvent>(startCall, closing, idleTimeoutMs)) {
+        for await (const resolved of iterateStreamingCall<ResolvedEvent>(startCall, closing, idleTimeoutMs)) {
           const event = toRecordedEvent(resolved)
           if (isTombstone(resolved)) {
             onDeleted(resolved.event!.streamId, resolved.event!.position?.commit)

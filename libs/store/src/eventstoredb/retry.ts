@@ -1,6 +1,6 @@
 import { NotLeaderError } from '@eventstore/db-client'
 import { Backoff } from '#async'
-import { pauseFor, StoreUnavailable } from '#store'
+import { pauseFor, StoreUnavailableError } from '#store'
 import type { EsdbConnection } from './connection.js'
 import { translateClientError, classifyClientError, isTransient } from './client-errors.js'
 
@@ -21,7 +21,7 @@ export const createJitteredBackoff = (signal: AbortSignal): JitteredBackoff => {
   }
 }
 
-export const createStoreClosedError = (): StoreUnavailable => new StoreUnavailable('EventStoreDB store: the store is closed')
+export const createStoreClosedError = (): StoreUnavailableError => new StoreUnavailableError('EventStoreDB store: the store is closed')
 
 interface RetryPolicy {
   /** Waits for the backoff delay if the call should be retried. Otherwise, throws the translated error. */
@@ -34,7 +34,7 @@ interface RetryPolicy {
  * Creates the retry state for one call.
  *
  * @param retryForMs how long to keep retrying without progress
- * @throws StoreUnavailable if the store is closed
+ * @throws StoreUnavailableError if the store is closed
  */
 export const createRetryPolicy = ({ closing, renew }: EsdbConnection, retryForMs: number, isRetryable = isTransient): RetryPolicy => {
   const assertOpen = (): void => {

@@ -8,7 +8,7 @@ export class ProjectionFault extends Error {
 }
 
 /** An event that a handler passed to `emit`. */
-export interface Emission {
+export interface CapturedEmitCall {
   /** The event that the handler was processing. */
   readonly cause: RecordedEvent
   readonly stream: string
@@ -29,7 +29,7 @@ export interface CompiledProjection {
    * @throws ProjectionFault if a handler throws. The message names the event.
    * @throws Error if the run timed out because the machine was busy
    */
-  run(events: readonly RecordedEvent[]): readonly Emission[]
+  run(events: readonly RecordedEvent[]): readonly CapturedEmitCall[]
 }
 
 type Handler = (state: object, event: object) => void
@@ -79,7 +79,7 @@ export const compileProjection = (definition: ProjectionDefinition, runScript = 
   const handlers = new Map<string, Handler>()
   let category = ''
   let currentEvent: RecordedEvent | undefined
-  let emissions: Emission[] = []
+  let emissions: CapturedEmitCall[] = []
 
   const when = (handlersByType: Readonly<Record<string, Handler>>): void => {
     for (const [type, handler] of Object.entries(handlersByType)) {

@@ -1,7 +1,7 @@
 import { LRUCache } from 'lru-cache'
 import { v5 } from 'uuid'
 import type { EventLog, Json, JsonObject, RecordedEvent } from '#store'
-import { compileProjection, ProjectionFault, type CompiledProjection, type Emission } from './compile.js'
+import { compileProjection, ProjectionFault, type CompiledProjection, type CapturedEmitCall } from './compile.js'
 import type { ProjectionDefinition } from './definitions.js'
 import type { EmittedEvent, Projections } from './projections.js'
 
@@ -22,7 +22,7 @@ interface CachedOutput {
 /** A projection applied to the stream of one room. */
 interface RoomProjection {
   readonly sourceStream: string
-  readonly project: (events: readonly RecordedEvent[]) => readonly Emission[]
+  readonly project: (events: readonly RecordedEvent[]) => readonly CapturedEmitCall[]
 }
 
 /**
@@ -76,7 +76,7 @@ export const createEmbeddedProjections = (store: EventLog, definitions: readonly
     const { sourceStream, project } = projection
     const generationAtStart = generation
     const cached = outputs.get(stream) ?? { revision: -1, entries: [], characters: 0 }
-    const emissions: Emission[] = []
+    const emissions: CapturedEmitCall[] = []
     const batch: RecordedEvent[] = []
     let { revision } = cached
     for await (const event of store.readStream(sourceStream, { from: revision + 1 })) {
@@ -134,7 +134,7 @@ export const createEmbeddedProjections = (store: EventLog, definitions: readonly
 const toCamelCase = (name: string): string => name.replace(/-./g, ([, letter]) => letter!.toUpperCase())
 
 /** Retries a run that timed out because the machine was busy or suspended. */
-const runWithRetries = (run: CompiledProjection['run'], events: readonly RecordedEvent[], retriesLeft = 3): readonly Emission[] => {
+const runWithRetries = (run: CompiledProjection['run'], events: readonly RecordedEvent[], retriesLeft = 3): readonly CapturedEmitCall[] => {
   try {
     return run(events)
   } catch (error) {
@@ -145,7 +145,7 @@ const runWithRetries = (run: CompiledProjection['run'], events: readonly Recorde
   }
 }
 
-const toEntry = ({ cause, stream, type, data }: Emission, revision: number): EmittedEvent => {
+const toEntry = ({ cause, stream, type, data }: CapturedEmitCall, revision: number): EmittedEvent => {
   const { $correlationId } = cause.metadata
   const metadata: JsonObject = { $causedBy: cause.id, ...($correlationId !== undefined && { $correlationId }) }
   return {

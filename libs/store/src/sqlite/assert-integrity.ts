@@ -31,7 +31,7 @@ interface PendingIntegrityCheck extends BackgroundIntegrityCheck {
  * @param format the format version of the file
  * @returns a check that continues in the background, if the file is too large to wait for or is unchanged since a clean shutdown.
  * Returns undefined if the check is complete.
- * @throws UnusableStoreFile with the reason `damaged`
+ * @throws UnusableStoreFileError with the reason `damaged`
  */
 export const assertStoreIntegrity = async (
   path: string,

@@ -10,7 +10,7 @@ import { addChecksumColumnSql, sqliteApplicationId, storeFormatVersion, eventsTa
 /**
  * Creates an empty store. The file is written under a temporary name and then renamed, so a crash never leaves a partial store.
  *
- * @throws UnusableStoreFile with the reason `damaged`, if the head file shows that a store existed but its file is missing or empty
+ * @throws UnusableStoreFileError with the reason `damaged`, if the head file shows that a store existed but its file is missing or empty
  */
 export const createStoreFile = (path: string): void => {
   const head = readLastPositionFile(path)

@@ -1,7 +1,7 @@
 import { closeSync, constants, existsSync, fsyncSync, openSync, readFileSync, statSync, writeSync } from 'node:fs'
 import { crc32 } from 'node:zlib'
 import type { Logger } from 'pino'
-import { StoreUnavailable } from '#store'
+import { StoreUnavailableError } from '#store'
 
 // Detects two ways to lose acknowledged events silently: a truncated write-ahead log, and a database that is deleted while it is open.
 
@@ -80,7 +80,7 @@ const identityCheckIntervalMs = 200
  * @param path the path as configured, so that a retargeted symbolic link is detected too
  * @param walPath the write-ahead log, which exists after the first read
  * @param logger receives one error for each loss
- * @returns an assertion that is cheap enough to run on every commit. It throws StoreUnavailable if either file is missing or was replaced.
+ * @returns an assertion that is cheap enough to run on every commit. It throws StoreUnavailableError if either file is missing or was replaced.
  */
 export const createFileIdentityCheck = (path: string, walPath: string, logger: Logger | undefined): (() => void) => {
   const openFiles = [path, walPath].map((name) => ({ name, identity: getFileIdentity(name) }))
@@ -103,7 +103,7 @@ export const createFileIdentityCheck = (path: string, walPath: string, logger: L
       logger?.error({ file: lostFile.name }, message)
     }
     isReported = true
-    throw new StoreUnavailable(message)
+    throw new StoreUnavailableError(message)
   }
 }
 

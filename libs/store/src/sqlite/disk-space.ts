@@ -1,5 +1,5 @@
 import { rm, writeFile } from 'node:fs/promises'
-import { StoreUnavailable } from '#store'
+import { StoreUnavailableError } from '#store'
 
 /** The content of the test file. It is larger than one page, because some disk limits still allow a file's first page to be written. */
 const probeContent = Buffer.alloc(64 * 1024)
@@ -15,7 +15,7 @@ const reasonsByErrorCode: Readonly<Record<string, string>> = {
  * Writes a small file next to the database, then deletes it. An append alone would not reveal a full disk, because the write-ahead log
  * can reuse its existing space for a while.
  *
- * @throws StoreUnavailable
+ * @throws StoreUnavailableError
  */
 export const assertDiskHasSpace = async (path: string): Promise<void> => {
   const probePath = `${path}-probe`
@@ -23,7 +23,7 @@ export const assertDiskHasSpace = async (path: string): Promise<void> => {
     await writeFile(probePath, probeContent, { mode: 0o600 })
   } catch (error) {
     const { code = '', message } = error as NodeJS.ErrnoException
-    throw new StoreUnavailable(`SQLite store: ${reasonsByErrorCode[code] ?? message}`, { cause: error })
+    throw new StoreUnavailableError(`SQLite store: ${reasonsByErrorCode[code] ?? message}`, { cause: error })
   } finally {
     await rm(probePath, { force: true }).catch(() => undefined)
   }

@@ -1,11 +1,11 @@
-import { StoreUnavailable } from '#store'
+import { StoreUnavailableError } from '#store'
 import { getSqliteResultCode } from '#store/sqlite-file'
 
 export type StoreFileErrorReason = 'notADatabase' | 'notOurs' | 'newerFormat' | 'inUse' | 'inaccessible' | 'damaged'
 
 /** The file cannot be used as this service's event store. It has not been modified. */
-export class UnusableStoreFile extends Error {
-  override readonly name = 'UnusableStoreFile'
+export class UnusableStoreFileError extends Error {
+  override readonly name = 'UnusableStoreFileError'
   readonly reason: StoreFileErrorReason
 
   constructor(reason: StoreFileErrorReason, message: string, options?: ErrorOptions) {
@@ -16,8 +16,8 @@ export class UnusableStoreFile extends Error {
 
 const damagedFileRemedy = 'The file was not modified. Restore a backup, or see docs/how-to/repair-a-damaged-store.md to salvage its events'
 
-export const createDamagedFileError = (path: string, problem: string, cause?: unknown): UnusableStoreFile =>
-  new UnusableStoreFile('damaged', `${path} is damaged: ${problem}. ${damagedFileRemedy}`, { cause })
+export const createDamagedFileError = (path: string, problem: string, cause?: unknown): UnusableStoreFileError =>
+  new UnusableStoreFileError('damaged', `${path} is damaged: ${problem}. ${damagedFileRemedy}`, { cause })
 
 /** The SQLite result codes for failures caused by the disk, the operating system, or another program: https://sqlite.org/rescode.html */
 const unavailableReasonsByCode = new Map([
@@ -31,8 +31,8 @@ const unavailableReasonsByCode = new Map([
   [14, 'the file cannot be opened'],
 ])
 
-/** Converts a disk or locking error to `StoreUnavailable`. Any other error indicates a bug and is returned unchanged. */
+/** Converts a disk or locking error to `StoreUnavailableError`. Any other error indicates a bug and is returned unchanged. */
 export const translateSqliteError = (error: unknown): unknown => {
   const reason = unavailableReasonsByCode.get(getSqliteResultCode(error) ?? -1)
-  return reason ? new StoreUnavailable(`SQLite store: ${reason}`, { cause: error }) : error
+  return reason ? new StoreUnavailableError(`SQLite store: ${reason}`, { cause: error }) : error
 }

@@ -1,7 +1,7 @@
 import { closeSync, openSync, readSync, statSync } from 'node:fs'
 import { DatabaseSync } from 'node:sqlite'
 import { getSqliteResultCode } from '#store/sqlite-file'
-import { createDamagedFileError, UnusableStoreFile } from './errors.js'
+import { createDamagedFileError, UnusableStoreFileError } from './errors.js'
 import { sqliteApplicationId, storeFormatVersion } from './schema.js'
 
 interface DatabaseHeader {
@@ -15,7 +15,7 @@ const notADatabaseCode = 26
  * Checks that a file is a Room Ledger store that this release can open. Does not modify the file.
  *
  * @returns the format version, or `absent` if the file is missing or empty
- * @throws UnusableStoreFile
+ * @throws UnusableStoreFileError
  */
 export const readStoreFormat = (path: string): 'absent' | number => {
   const size = getFileSize(path)
@@ -29,10 +29,10 @@ export const readStoreFormat = (path: string): 'absent' | number => {
   }
   const { applicationId, format } = walSize ? readHeaderWithSqlite(path) : readHeaderFromFile(path)
   if (applicationId !== sqliteApplicationId) {
-    throw new UnusableStoreFile('notOurs', `${path} is a SQLite database, but not a Room Ledger store`)
+    throw new UnusableStoreFileError('notOurs', `${path} is a SQLite database, but not a Room Ledger store`)
   }
   if (format > storeFormatVersion) {
-    throw new UnusableStoreFile(
+    throw new UnusableStoreFileError(
       'newerFormat',
       `${path} was written by a newer release (format ${format}; this release supports up to ${storeFormatVersion}). Run that release or a later one`,
     )
@@ -55,7 +55,7 @@ export const isSqliteEventStore = (path: string): boolean => {
 const getFileSize = (path: string): number | undefined => {
   const stats = statSync(path, { throwIfNoEntry: false })
   if (stats && !stats.isFile()) {
-    throw new UnusableStoreFile('notADatabase', `${path} is not a file`)
+    throw new UnusableStoreFileError('notADatabase', `${path} is not a file`)
   }
   return stats?.size
 }
@@ -92,5 +92,5 @@ const readHeaderWithSqlite = (path: string): DatabaseHeader => {
   }
 }
 
-const createNotADatabaseError = (path: string, cause?: unknown): UnusableStoreFile =>
-  new UnusableStoreFile('notADatabase', `${path} is not a SQLite database`, { cause })
+const createNotADatabaseError = (path: string, cause?: unknown): UnusableStoreFileError =>
+  new UnusableStoreFileError('notADatabase', `${path} is not a SQLite database`, { cause })

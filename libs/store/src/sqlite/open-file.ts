@@ -6,7 +6,7 @@ import { assertStoreIntegrity, type IntegrityCheckLimits } from './assert-integr
 import { createStoreFile, syncDirectory, upgradeStoreFile } from './create-file.js'
 import { openLastPositionFile, type LastAcknowledgedEvent, type LastPositionFile } from './detect-loss.js'
 import { readStoreFormat } from './inspect-file.js'
-import { UnusableStoreFile } from './errors.js'
+import { UnusableStoreFileError } from './errors.js'
 import { storeFormatVersion } from './schema.js'
 
 export interface StoreFile {
@@ -33,7 +33,7 @@ export interface StoreFile {
 /**
  * Opens the store file and locks it for this process. Creates the file and its directory if needed, and upgrades an older format.
  *
- * @throws UnusableStoreFile without modifying the file
+ * @throws UnusableStoreFileError without modifying the file
  */
 export const openStoreFile = async (path: string, limits?: IntegrityCheckLimits): Promise<StoreFile> => {
   try {
@@ -41,10 +41,10 @@ export const openStoreFile = async (path: string, limits?: IntegrityCheckLimits)
     return await lockAndOpen(resolve(path), limits)
   } catch (error) {
     const isSystemError = error instanceof Error && (isSqliteError(error) || 'syscall' in error)
-    if (!isSystemError || error instanceof UnusableStoreFile) {
+    if (!isSystemError || error instanceof UnusableStoreFileError) {
       throw error
     }
-    throw new UnusableStoreFile('inaccessible', `${path} cannot be opened: ${error.message}`, { cause: error })
+    throw new UnusableStoreFileError('inaccessible', `${path} cannot be opened: ${error.message}`, { cause: error })
   }
 }
 
@@ -140,7 +140,7 @@ const lockStore = (path: string): Disposable => {
       throw error
     }
     const remedy = 'Only one process at a time can open a SQLite store. Stop the service first, or use a different file'
-    throw new UnusableStoreFile('inUse', `${path} is in use by another process. ${remedy}`, { cause: error })
+    throw new UnusableStoreFileError('inUse', `${path} is in use by another process. ${remedy}`, { cause: error })
   }
 }
 

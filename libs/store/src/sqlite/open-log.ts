@@ -1,9 +1,9 @@
 import { realpathSync } from 'node:fs'
 import { DatabaseSync } from 'node:sqlite'
 import { BroadcastChannel } from 'node:worker_threads'
-import { createLogGrowthSignal, StoreUnavailable, type EventLog } from '#store'
+import { createLogGrowthSignal, StoreUnavailableError, type EventLog } from '#store'
 import { acquireFileSwapLock } from '#store/sqlite-file'
-import { createSqliteLogReader, guardLogReader, type LogPage, type SqliteLogReader } from './read-log.js'
+import { createSqliteLogReader, wrapReaderWithErrorHandling, type LogPage, type SqliteLogReader } from './read-log.js'
 import { createPagedEventLog } from './read-pages.js'
 
 /** The number of recent log pages to cache, so that subscribers at the same position can share a read. */
@@ -25,7 +25,7 @@ export const openCommitChannel = (path: string): BroadcastChannel => {
 /**
  * Opens a read-only view of a store that another thread of this process writes to.
  *
- * @throws StoreUnavailable
+ * @throws StoreUnavailableError
  */
 export const openSqliteEventLog = (path: string): EventLog => {
   const closing = new AbortController()
@@ -48,10 +48,10 @@ export const openSqliteEventLog = (path: string): EventLog => {
   const reportCorruption = ({ message }: Error): void => commitChannel.postMessage(message)
   const assertOpen = (): void => {
     if (closing.signal.aborted) {
-      throw new StoreUnavailable('SQLite store: the store is closed')
+      throw new StoreUnavailableError('SQLite store: the store is closed')
     }
   }
-  const reader = guardLogReader(() => connection.reader, assertOpen, reportCorruption)
+  const reader = wrapReaderWithErrorHandling(() => connection.reader, assertOpen, reportCorruption)
   return {
     ...createPagedEventLog(reader, growth, closing.signal),
     close: async () => {

@@ -1,5 +1,5 @@
 import type { DatabaseSync, StatementSync } from 'node:sqlite'
-import { StoreUnavailable, type JsonObject, type RecordedEvent } from '#store'
+import { StoreUnavailableError, type JsonObject, type RecordedEvent } from '#store'
 import { translateSqliteError } from './errors.js'
 import { computeRowChecksum, type EventRow } from './integrity.js'
 
@@ -114,7 +114,7 @@ type RowTuple = readonly [
 ]
 
 /** Thrown when a read finds corrupt data in the file, so that incorrect events are never returned. */
-export class StoreCorruptedError extends StoreUnavailable {}
+export class StoreCorruptedError extends StoreUnavailableError {}
 
 const readPage = (
   rows: Iterable<unknown>,
@@ -157,7 +157,7 @@ const parseRow = (row: EventRow, checksum: number): RecordedEvent => {
  *
  * @param getReader returns the current reader, which changes when the file is replaced
  */
-export const guardLogReader = (
+export const wrapReaderWithErrorHandling = (
   getReader: () => SqliteLogReader,
   assertOpen: () => void,
   onCorruption: (error: StoreCorruptedError) => void = () => undefined,

@@ -4,7 +4,7 @@ import { setImmediate as yieldToEventLoop, setTimeout as delay } from 'node:time
 import { LRUCache } from 'lru-cache'
 import type { Logger } from 'pino'
 import { Backoff, KeyedMutex } from '#async'
-import { createThrottle, createLogGrowthSignal, StoreUnavailable, type EventStore, type RecordedEvent } from '#store'
+import { createThrottle, createLogGrowthSignal, StoreUnavailableError, type EventStore, type RecordedEvent } from '#store'
 import type { IntegrityCheckLimits } from './assert-integrity.js'
 import { createCompactedCopy } from './copy-file.js'
 import { createGroupCommit, createSqliteLogWriter, prepareAppend } from './write-log.js'
@@ -12,7 +12,7 @@ import { createFileIdentityCheck } from './detect-loss.js'
 import { assertDiskHasSpace } from './disk-space.js'
 import { openStoreFile, type StoreFile } from './open-file.js'
 import { openCommitChannel, eventsRewrittenMessage } from './open-log.js'
-import { createSqliteLogReader, guardLogReader } from './read-log.js'
+import { createSqliteLogReader, wrapReaderWithErrorHandling } from './read-log.js'
 import { createPagedEventLog } from './read-pages.js'
 import { translateSqliteError } from './errors.js'
 
@@ -33,7 +33,7 @@ export interface SqliteEventStoreOptions {
  * the store opens after ten seconds and the check continues in the background. If the check then finds corruption, all later calls fail.
  * Each read also verifies the checksums of its rows.
  *
- * @throws UnusableStoreFile if the file belongs to another application, has a newer format, or is damaged, in use, or inaccessible. The
+ * @throws UnusableStoreFileError if the file belongs to another application, has a newer format, or is damaged, in use, or inaccessible. The
  * file is not modified.
  * @example
  * const store = await openSqliteEventStore('data/room-ledger.db')
@@ -103,8 +103,8 @@ export const createSqliteEventStore = (
     return results
   })
 
-  let corruptionError: StoreUnavailable | undefined
-  const markCorrupted = (error: StoreUnavailable): void => {
+  let corruptionError: StoreUnavailableError | undefined
+  const markCorrupted = (error: StoreUnavailableError): void => {
     if (!corruptionError) {
       logger?.error({ file: path }, `${error.message}. See docs/how-to/repair-a-damaged-store.md`)
     }
@@ -113,26 +113,26 @@ export const createSqliteEventStore = (
   commitChannel.addEventListener('message', (event) => {
     const { data: description } = event as unknown as { readonly data: string | null }
     if (description !== null) {
-      markCorrupted(new StoreUnavailable(description))
+      markCorrupted(new StoreUnavailableError(description))
     }
   })
   corruption.then(
     (description) =>
       description !== undefined &&
       !closing.signal.aborted &&
-      markCorrupted(new StoreUnavailable(`SQLite store: the file is damaged: ${description}`)),
+      markCorrupted(new StoreUnavailableError(`SQLite store: the file is damaged: ${description}`)),
     (err: unknown) => logger?.error({ file: path, err }, 'Could not check the SQLite store for damage'),
   )
 
   const assertOpen = (): void => {
     if (closing.signal.aborted) {
-      throw new StoreUnavailable('SQLite store: the store is closed')
+      throw new StoreUnavailableError('SQLite store: the store is closed')
     }
     if (corruptionError) {
       throw corruptionError
     }
   }
-  const reader = guardLogReader(() => connection.reader, assertOpen, markCorrupted)
+  const reader = wrapReaderWithErrorHandling(() => connection.reader, assertOpen, markCorrupted)
 
   const rewriteBatch = async (events: readonly RecordedEvent[]): Promise<void> => {
     assertOpen()

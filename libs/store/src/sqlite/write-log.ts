@@ -2,7 +2,7 @@ import type { DatabaseSync } from 'node:sqlite'
 import {
   assertAppendable,
   checkAppend,
-  StoreUnavailable,
+  StoreUnavailableError,
   type AppendResult,
   type EventToAppend,
   type ExpectedRevision,
@@ -145,7 +145,7 @@ export const createGroupCommit = (write: (appends: readonly PreparedAppend[]) =>
     } catch (error) {
       const translatedError = translateSqliteError(error)
       // A disk error affects every append. Any other error comes from one append, so each is retried alone to let the others succeed.
-      const affectsAll = translatedError instanceof StoreUnavailable || group.length === 1
+      const affectsAll = translatedError instanceof StoreUnavailableError || group.length === 1
       for (const queued of group) {
         if (affectsAll) {
           queued.reject(translatedError)
@@ -181,7 +181,7 @@ export const createGroupCommit = (write: (appends: readonly PreparedAppend[]) =>
     append: (append) => {
       const exceedsSizeLimit = queue.length > 0 && queuedCharacters + append.characters > queueLimit.characters
       if (queue.length >= queueLimit.appends || exceedsSizeLimit) {
-        return Promise.reject(new StoreUnavailable('SQLite store: the write queue is full because the disk cannot keep up'))
+        return Promise.reject(new StoreUnavailableError('SQLite store: the write queue is full because the disk cannot keep up'))
       }
       const { promise, resolve, reject } = Promise.withResolvers<AppendResult>()
       if (queue.length === 0) {

@@ -1,6 +1,6 @@
 import { ANY, EventStoreDBClient, isCommandError, jsonEvent } from '@eventstore/db-client'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { StoreUnavailable } from '#store'
+import { StoreUnavailableError } from '#store'
 import { startDouble, type Double } from '../../../../test/double/index.js'
 import { appendOk, collect, numberedEvent, expectWithin } from '../store-fixture.js'
 import { openEsdbEventStore } from '../../src/eventstoredb/index.js'
@@ -36,7 +36,7 @@ describe('a server with users and TLS', () => {
   it('fails to open with a wrong password, without revealing the password', async () => {
     const opening = expectWithin('a response', opened('service', 'wrong-secret'))
     const error: unknown = await opening.catch((error: unknown) => error)
-    expect(error).toBeInstanceOf(StoreUnavailable)
+    expect(error).toBeInstanceOf(StoreUnavailableError)
     expect(String(error)).toMatch(/access denied. Check the user and password/)
     expect(String(error)).not.toContain('wrong-secret')
   })
@@ -81,7 +81,7 @@ describe('a server without TLS', () => {
   it('denies access because the client silently omits the credentials', async () => {
     const double = await startDouble({ users: { admin: { password: 'changeit', groups: ['$admins'] } } })
     const store = await openEsdbEventStore({ connectionString: double.urlAs('admin', 'wrong') }).catch((error: unknown) => error)
-    expect(store).toBeInstanceOf(StoreUnavailable)
+    expect(store).toBeInstanceOf(StoreUnavailableError)
     expect(String(store)).toContain('access denied')
     await double.close()
   })

@@ -1,6 +1,6 @@
 import { UnavailableError, UnknownError } from '@eventstore/db-client'
 import { describe, expect, it } from 'vitest'
-import { StoreUnavailable } from '#store'
+import { StoreUnavailableError } from '#store'
 import { translateClientError, classifyClientError } from '../../src/eventstoredb/client-errors.js'
 
 const withCode = (code: number | string) => Object.assign(new Error('of the client'), { code })
@@ -22,10 +22,10 @@ describe('errors from the EventStoreDB client', () => {
     expect(classifyClientError(error)).toBe(fault)
   })
 
-  it('translates connection and access errors to StoreUnavailable, and leaves other errors unchanged', () => {
+  it('translates connection and access errors to StoreUnavailableError, and leaves other errors unchanged', () => {
     const defect = withCode(3)
-    expect(translateClientError(withCode(14))).toBeInstanceOf(StoreUnavailable)
-    expect(translateClientError(withCode(16))).toBeInstanceOf(StoreUnavailable)
+    expect(translateClientError(withCode(14))).toBeInstanceOf(StoreUnavailableError)
+    expect(translateClientError(withCode(16))).toBeInstanceOf(StoreUnavailableError)
     expect(translateClientError(defect)).toBe(defect)
   })
 })

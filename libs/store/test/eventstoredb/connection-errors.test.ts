@@ -1,25 +1,25 @@
 import { createServer, type AddressInfo } from 'node:net'
 import { describe, expect, it, vi } from 'vitest'
-import { StoreUnavailable } from '#store'
+import { StoreUnavailableError } from '#store'
 import { makeCertificate } from '../../../../test/double/certificate.js'
 import { startCluster, startDouble } from '../../../../test/double/index.js'
 import { expectWithin } from '../store-fixture.js'
-import { InvalidConnectionString, openEsdbEventStore } from '../../src/eventstoredb/index.js'
+import { InvalidConnectionStringError, openEsdbEventStore } from '../../src/eventstoredb/index.js'
 import { collectMessages } from '../../../../test/support/test-logger.js'
 
 // These tests run concurrently, because each one waits for the whole startup retry budget.
 describe.concurrent('opening the store when the server does not respond', () => {
-  it('throws StoreUnavailable if nothing listens on the port', async () => {
+  it('throws StoreUnavailableError if nothing listens on the port', async () => {
     const opening = openEsdbEventStore({ connectionString: 'esdb://127.0.0.1:1?tls=false' })
-    await expect(expectWithin('a response', opening)).rejects.toThrow(StoreUnavailable)
+    await expect(expectWithin('a response', opening)).rejects.toThrow(StoreUnavailableError)
   })
 
-  it('throws StoreUnavailable if the server accepts connections but stays silent', async () => {
+  it('throws StoreUnavailableError if the server accepts connections but stays silent', async () => {
     const silent = createServer(() => undefined)
     await new Promise<void>((resolve) => silent.listen(0, '127.0.0.1', resolve))
     const { port } = silent.address() as AddressInfo
     const opening = openEsdbEventStore({ connectionString: `esdb://127.0.0.1:${port}?tls=false` })
-    await expect(expectWithin('a response', opening)).rejects.toThrow(StoreUnavailable)
+    await expect(expectWithin('a response', opening)).rejects.toThrow(StoreUnavailableError)
     silent.close()
   })
 
@@ -89,7 +89,7 @@ describe('an invalid connection string', () => {
     ['esdb://user:secret@host:2113?tls=true&tlsCAFile=/nowhere/ca.crt', /userKeyFile does not exist/],
   ])('rejects %s with an explanation that omits the password', async (connectionString, message) => {
     const error: unknown = await openEsdbEventStore({ connectionString }).catch((error: unknown) => error)
-    expect(error).toBeInstanceOf(InvalidConnectionString)
+    expect(error).toBeInstanceOf(InvalidConnectionStringError)
     expect(String(error)).toMatch(message)
     expect(String(error)).not.toContain('secret')
   })

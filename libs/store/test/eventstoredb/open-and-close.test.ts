@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { StoreUnavailable } from '#store'
+import { StoreUnavailableError } from '#store'
 import { numberedEvent } from '../store-fixture.js'
 import { useEsdbDoubles } from './support.js'
 
@@ -20,7 +20,7 @@ describe('waiting for the server at startup', () => {
   it('fails instead of waiting if access is denied', async () => {
     const double = await start()
     double.faults.next({ on: 'read', kind: 'denied' })
-    await expect(openStore(double, { onWaiting: () => undefined })).rejects.toThrow(StoreUnavailable)
+    await expect(openStore(double, { onWaiting: () => undefined })).rejects.toThrow(StoreUnavailableError)
   })
 })
 
@@ -31,5 +31,5 @@ it('finishes an in-flight append when the store is closed, and rejects later app
   const appending = store.append('room-1', [numberedEvent()], 'noStream')
   await expect.poll(() => double.log.stream('room-1'), { interval: 5 }).toHaveLength(1)
   await Promise.all([expect(appending).resolves.toMatchObject({ ok: true, revision: 0 }), store.close()])
-  await expect(store.append('room-1', [numberedEvent()], 0)).rejects.toThrow(StoreUnavailable)
+  await expect(store.append('room-1', [numberedEvent()], 0)).rejects.toThrow(StoreUnavailableError)
 })

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { describe, expect, it } from 'vitest'
-import { StoreUnavailable, type ExpectedRevision } from '#store'
+import { StoreUnavailableError, type ExpectedRevision } from '#store'
 import { startCluster, type FaultKind } from '../../../../test/double/index.js'
 import { appendOk, collect, numberedEvent, numberedEvents, getEventNumbers, expectWithin, flattenBatches } from '../store-fixture.js'
 import { openEsdbEventStore } from '../../src/eventstoredb/index.js'
@@ -54,12 +54,12 @@ describe('an append that fails', () => {
     expect(await store.append('room-1', [numberedEvent(9)], 1)).toEqual({ ok: false, expected: 1, actual: 2 })
   })
 
-  it('throws StoreUnavailable when retries are exhausted, and does not duplicate the event if the caller tries again', async () => {
+  it('throws StoreUnavailableError when retries are exhausted, and does not duplicate the event if the caller tries again', async () => {
     const double = await start()
     const store = await openStore(double, { retryForMs: 300 })
     await double.stop()
     const again = numberedEvent(1)
-    await expect(expectWithin('an end', store.append('room-1', [again], 'noStream'))).rejects.toThrow(StoreUnavailable)
+    await expect(expectWithin('an end', store.append('room-1', [again], 'noStream'))).rejects.toThrow(StoreUnavailableError)
     await double.start()
     await appendOk(store, 'room-1', [again], 'noStream')
     expect(await collect(store.readStream('room-1'))).toHaveLength(1)
@@ -130,13 +130,13 @@ describe('a read that fails', () => {
     expect(await expectWithin('the events', collect(store.readStream('room-1')))).toHaveLength(3)
   })
 
-  it('throws StoreUnavailable when retries are exhausted', async () => {
+  it('throws StoreUnavailableError when retries are exhausted', async () => {
     const double = await start()
     const store = await openStore(double, { retryForMs: 300 })
     await double.stop()
-    await expect(collect(store.readStream('room-1'))).rejects.toThrow(StoreUnavailable)
-    await expect(collect(store.readAll())).rejects.toThrow(StoreUnavailable)
-    await expect(store.head()).rejects.toThrow(StoreUnavailable)
+    await expect(collect(store.readStream('room-1'))).rejects.toThrow(StoreUnavailableError)
+    await expect(collect(store.readAll())).rejects.toThrow(StoreUnavailableError)
+    await expect(store.head()).rejects.toThrow(StoreUnavailableError)
   })
 })
 
@@ -213,7 +213,7 @@ describe('a store on an EventStoreDB cluster', () => {
     const cluster = await startCluster(2)
     const store = await openEsdbEventStore({ connectionString: cluster.url, retryForMs: 2_500 })
     await Promise.all([cluster.stop(0), cluster.stop(1)])
-    await expect(store.append('room-1', [numberedEvent(0)], 'any')).rejects.toThrow(StoreUnavailable)
+    await expect(store.append('room-1', [numberedEvent(0)], 'any')).rejects.toThrow(StoreUnavailableError)
     await cluster.start(1)
     cluster.lead(1)
     await appendOk(store, 'room-1', [numberedEvent(1)])

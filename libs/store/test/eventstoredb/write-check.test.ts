@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { StoreUnavailable } from '#store'
+import { StoreUnavailableError } from '#store'
 import { appendOk, numberedEvent } from '../store-fixture.js'
 import { useEsdbDoubles } from './support.js'
 
@@ -13,7 +13,7 @@ describe('assertWritable on EventStoreDB', () => {
       const store = await openStore(double, { retryForMs: 100 })
       double.faults.always({ on: 'append', kind })
       expect(await store.head()).toBeTypeOf('bigint')
-      await expect(store.assertWritable()).rejects.toThrow(StoreUnavailable)
+      await expect(store.assertWritable()).rejects.toThrow(StoreUnavailableError)
       double.faults.clear()
       for (let times = 0; times < 3; times += 1) {
         await store.assertWritable()

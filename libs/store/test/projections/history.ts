@@ -1,6 +1,6 @@
 import type { JsonObject } from '#store'
 import { projectionDefinitions } from '#store/projections'
-import { readHistory, type HistoryFact } from '#room'
+import { readHistory, type HistoryProjectionEntry } from '#room'
 import { createProjectionRunner, type ProjectionInputEvent } from './projection-runner.js'
 
 const { source } = projectionDefinitions.find(({ name }) => name === 'room-history')!
@@ -37,6 +37,6 @@ export const observedMissingFact = (ms: number): ProjectionInputEvent => createH
 export const projectHistory = (...facts: ProjectionInputEvent[]) => {
   const run = createProjectionRunner(source)
   run.feed(...facts)
-  const entries = readHistory(run.emitted.map(({ data }) => data as unknown as HistoryFact))
+  const entries = readHistory(run.emitted.map(({ data }) => data as unknown as HistoryProjectionEntry))
   return { entries, last: entries.at(-1)!, emitted: run.emitted, run }
 }

@@ -64,7 +64,7 @@ it('keeps every acknowledged event exactly once when the process is killed', asy
 it('reopens the store immediately after the process that was using it is killed', async () => {
   const path = join(createDirectoryForTest(), 'store.db')
   const kill = await startAppending(path)
-  await expect(openSqliteEventStore(path)).rejects.toMatchObject({ name: 'UnusableStoreFile', reason: 'inUse' })
+  await expect(openSqliteEventStore(path)).rejects.toMatchObject({ name: 'UnusableStoreFileError', reason: 'inUse' })
   await kill()
   const store = await openSqliteEventStore(path)
   expect(await store.head()).toBeGreaterThan(0n)

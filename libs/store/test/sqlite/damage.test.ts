@@ -59,7 +59,7 @@ describe('a damaged database file', () => {
     const before = contents(path)
     for (const _ of [1, 2]) {
       await expect(openSqliteEventStore(path)).rejects.toMatchObject({
-        name: 'UnusableStoreFile',
+        name: 'UnusableStoreFileError',
         reason: 'damaged',
         message: expect.stringMatching(new RegExp(`${path}.*${expectedMessage.source}.*backup`)),
       })
@@ -151,7 +151,7 @@ describe('a large file', () => {
     const store = await openSqliteEventStore({ path, integrityLimits: { maxInlineBytes: 0, waitMs: 0 }, logger: collectMessages(logged) })
     onTestFinished(() => store.close())
     await expect.poll(() => logged).toEqual([expect.stringMatching(/position 8 is corrupt.*docs\/how-to/)])
-    const unavailable = { name: 'StoreUnavailable', message: expect.stringMatching(/damaged/) }
+    const unavailable = { name: 'StoreUnavailableError', message: expect.stringMatching(/damaged/) }
     await expect(store.head()).rejects.toMatchObject(unavailable)
     await expect(store.append('room-1', [numberedEvent()], 'any')).rejects.toMatchObject(unavailable)
   })
@@ -171,7 +171,7 @@ describe('corruption while the store is open', () => {
     corrupt(path)
     const reading = collect(where === 'log' ? store.readAll() : store.readStream('room-1'))
     await expect(reading).rejects.toMatchObject({ message: expect.stringMatching(/position (8|9)/) })
-    await expect(reading).rejects.toHaveProperty('name', 'StoreUnavailable')
+    await expect(reading).rejects.toHaveProperty('name', 'StoreUnavailableError')
     expect(logged).toHaveLength(1)
   })
 })
@@ -187,7 +187,7 @@ describe('corruption found by a reader thread', () => {
     alter(path, 'DELETE FROM events WHERE position = 8')
     await expect(collect(log.readAll())).rejects.toThrow(/position 9/)
     await expect.poll(() => logged).toEqual([expect.stringMatching(/position 9/)])
-    await expect(store.append('room-1', [numberedEvent()], 'any')).rejects.toHaveProperty('name', 'StoreUnavailable')
+    await expect(store.append('room-1', [numberedEvent()], 'any')).rejects.toHaveProperty('name', 'StoreUnavailableError')
   })
 })
 

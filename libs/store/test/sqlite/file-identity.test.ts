@@ -3,7 +3,7 @@ import { copyFileSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSyn
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { StoreUnavailable } from '#store'
+import { StoreUnavailableError } from '#store'
 import { appendOk, collect, numberedEvent } from '../store-fixture.js'
 import { openSqliteEventStore } from '../../src/sqlite/index.js'
 import { createDirectoryForTest } from './temporary-directory.js'
@@ -55,7 +55,7 @@ describe('a database file that is deleted or moved while the store is open', () 
       store.assertWritable(),
     ]
     for (const outcome of await Promise.allSettled(attempts)) {
-      expect(outcome).toMatchObject({ status: 'rejected', reason: expect.any(StoreUnavailable) })
+      expect(outcome).toMatchObject({ status: 'rejected', reason: expect.any(StoreUnavailableError) })
     }
     expect((await collect(store.readAll())).map(({ data }) => data['n'])).toEqual([1])
     expect(logged).toEqual([expect.stringMatching(expectedMessage)])
@@ -65,7 +65,7 @@ describe('a database file that is deleted or moved while the store is open', () 
     const { path, store } = await openForTest()
     renameSync(path, `${path}.away`)
     await sleep(detectionDelayMs)
-    await expect(store.append('room-1', [numberedEvent(2)], 'any')).rejects.toThrow(StoreUnavailable)
+    await expect(store.append('room-1', [numberedEvent(2)], 'any')).rejects.toThrow(StoreUnavailableError)
     renameSync(`${path}.away`, path)
     await appendOk(store, 'room-1', [numberedEvent(3)], 0)
     await store.assertWritable()

@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { setImmediate } from 'node:timers/promises'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { StoreUnavailable } from '#store'
+import { StoreUnavailableError } from '#store'
 import { appendOk, collect, numberedEvent, numberedEvents, flattenBatches } from '../store-fixture.js'
 import { openStoreFile } from '../../src/sqlite/open-file.js'
 import { createSqliteEventStore } from '../../src/sqlite/sqlite-event-store.js'
@@ -67,7 +67,7 @@ describe('the write queue', () => {
     const { store } = await openForTest()
     const appends = Array.from({ length: 10_000 }, (_, n) => store.append(`room-${n % 7}`, [numberedEvent(n)], 'any'))
     await expect(store.append('room-1', [numberedEvent()], 'any')).rejects.toThrow(
-      new StoreUnavailable('SQLite store: the write queue is full because the disk cannot keep up'),
+      new StoreUnavailableError('SQLite store: the write queue is full because the disk cannot keep up'),
     )
     expect((await Promise.all(appends)).every(({ ok }) => ok)).toBe(true)
     expect(await store.append('room-8', [numberedEvent()], 'any')).toMatchObject({ ok: true, position: 10_001n })
@@ -78,7 +78,7 @@ describe('the write queue', () => {
     const huge = () => numberedEvent(0, { data: { filling: 'x'.repeat(20_000_000) } })
     const [first, second] = await Promise.allSettled([store.append('room-1', [huge()], 'any'), store.append('room-2', [huge()], 'any')])
     expect(first).toMatchObject({ status: 'fulfilled' })
-    expect(second).toMatchObject({ status: 'rejected', reason: expect.any(StoreUnavailable) })
+    expect(second).toMatchObject({ status: 'rejected', reason: expect.any(StoreUnavailableError) })
     await appendOk(store, 'room-2', [huge()])
   })
 })
@@ -96,7 +96,7 @@ describe('when the disk is full', () => {
       store.append('room-3', [numberedEvent(2)], 'any'),
     ]
     for (const outcome of await Promise.allSettled(appends)) {
-      expect(outcome).toMatchObject({ status: 'rejected', reason: expect.any(StoreUnavailable) })
+      expect(outcome).toMatchObject({ status: 'rejected', reason: expect.any(StoreUnavailableError) })
       expect(outcome).toMatchObject({ reason: { message: 'SQLite store: the disk is full' } })
     }
     expect((await collect(store.readAll())).map(({ data }) => data['n'])).toEqual([0])
@@ -122,7 +122,7 @@ describe('when the disk is full', () => {
         }
       }
     })()
-    await expect(store.append('room-1', [large(1)], 'any')).rejects.toThrow(StoreUnavailable)
+    await expect(store.append('room-1', [large(1)], 'any')).rejects.toThrow(StoreUnavailableError)
     db.exec('PRAGMA max_page_count = 1000000')
     await appendOk(store, 'room-1', [large(2)])
     await following
@@ -131,12 +131,12 @@ describe('when the disk is full', () => {
 })
 
 describe('when another program holds the write lock', () => {
-  it('throws StoreUnavailable, and recovers once the lock is released', async () => {
+  it('throws StoreUnavailableError, and recovers once the lock is released', async () => {
     const { path, store } = await openForTest()
     using other = new DatabaseSync(path)
     other.exec('BEGIN IMMEDIATE')
     await expect(store.append('room-1', [numberedEvent()], 'any')).rejects.toThrow(
-      new StoreUnavailable('SQLite store: the file is locked by another program'),
+      new StoreUnavailableError('SQLite store: the file is locked by another program'),
     )
     other.exec('ROLLBACK')
     expect(await store.append('room-1', [numberedEvent()], 'any')).toMatchObject({ ok: true, revision: 0 })

@@ -78,7 +78,7 @@ describe('opening a file that is not a usable store', () => {
     const contents = () => [path, `${path}-wal`].map((file) => (existsSync(file) ? readFileSync(file).toString('base64') : ''))
     const before = contents()
     await expect(openSqliteEventStore(path)).rejects.toThrow(
-      expect.objectContaining({ name: 'UnusableStoreFile', reason, message: expect.stringMatching(expectedMessage) }),
+      expect.objectContaining({ name: 'UnusableStoreFileError', reason, message: expect.stringMatching(expectedMessage) }),
     )
     expect(contents()).toEqual(before)
     // The second attempt fails for the same reason, which shows that the lock was released.
@@ -88,14 +88,14 @@ describe('opening a file that is not a usable store', () => {
   it('rejects a directory', async () => {
     const path = join(createDirectoryForTest(), 'store.db')
     mkdirSync(path)
-    await expect(openSqliteEventStore(path)).rejects.toMatchObject({ name: 'UnusableStoreFile', reason: 'notADatabase' })
+    await expect(openSqliteEventStore(path)).rejects.toMatchObject({ name: 'UnusableStoreFileError', reason: 'notADatabase' })
   })
 
   it('rejects a path whose parent is a file', async () => {
     const directory = createDirectoryForTest()
     writeFileSync(join(directory, 'file'), '')
     await expect(openSqliteEventStore(join(directory, 'file', 'store.db'))).rejects.toMatchObject({
-      name: 'UnusableStoreFile',
+      name: 'UnusableStoreFileError',
       reason: 'inaccessible',
     })
   })
@@ -123,7 +123,7 @@ describe('opening a usable file', () => {
     const path = join(directory, 'store.db')
     const store = await openSqliteEventStore(path)
     symlinkSync(path, join(directory, 'other-name.db'))
-    const inUse = { name: 'UnusableStoreFile', reason: 'inUse', message: expect.stringContaining('in use by another process') }
+    const inUse = { name: 'UnusableStoreFileError', reason: 'inUse', message: expect.stringContaining('in use by another process') }
     await expect(openSqliteEventStore(path)).rejects.toMatchObject(inUse)
     await expect(openSqliteEventStore(join(directory, 'other-name.db'))).rejects.toMatchObject(inUse)
     expect(await store.append('room-1', [numberedEvent()], 'noStream')).toMatchObject({ ok: true })

@@ -1,7 +1,7 @@
 import { OptionalEnum } from '../../common/dto/optional-field.js'
 import { OptionalString, OptionalTime, QueryBoolean, QueryInteger } from '../../common/dto/query-fields.js'
 
-export class ListAccessesDto {
+export class ListAccessLogDto {
   @OptionalString(Infinity, 'Return only requests made with the credential that has this ID.')
   by?: string
 

@@ -4,7 +4,7 @@ import type { AccessFilter, AccessLog } from '#ledger'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { accessLogToCsv } from '../accesses-csv.js'
 import { ACCESS_LOG } from '../tokens.js'
-import { checkTimeRange, invalidField } from '../validation.js'
+import { checkTimeRange, invalidFieldError } from '../validation.js'
 
 /** Returns the access log as lines of CSV. */
 export class ExportAccessLogQuery extends Query<AsyncGenerator<string> | ApiErrorResult> {
@@ -29,7 +29,7 @@ export class ExportAccessLogHandler implements IQueryHandler<ExportAccessLogQuer
       return refusal
     }
     if (cursor !== undefined) {
-      return invalidField('cursor', 'can be used only with format=json')
+      return invalidFieldError('cursor', 'can be used only with format=json')
     }
     return accessLogToCsv(this.accessLog.listAll(filter), limit)
   }

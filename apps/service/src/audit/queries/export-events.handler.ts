@@ -1,31 +1,31 @@
 import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
 import type { AuditLog } from '#audit'
-import { ResumePointNotFound, writeCsv, writeNdjson } from '#audit/export'
+import { ResumePointNotFoundError, writeCsv, writeNdjson } from '#audit/export'
 import { erasuresStream, isRefusal } from '#ledger'
-import { foldRoom, describeOwnerGaps, type OwnerNote, readOwnerTrail, toRoomStreamName, toRoomEvent, toOwnerTrailEntry } from '#room'
+import { foldRoom, describeOwnerGaps, type OwnershipGapNote, readOwnerTrail, toRoomStreamName, toRoomEvent, toOwnerTrailEntry } from '#room'
 import type { EventStore } from '#store'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import type { SigningKey } from '../../infrastructure/signing-key.js'
 import { AUDIT_LOG, EVENT_STORE, SIGNING_KEY } from '../../infrastructure/tokens.js'
 import { CheckpointsService } from '../checkpoints.service.js'
 import type { ExportEventsDto } from '../dto/export-events.dto.js'
-import { checkRoomId, checkTimeRange, invalidField } from '../validation.js'
+import { checkRoomId, checkTimeRange, invalidFieldError } from '../validation.js'
 
 /** An export that has been validated and is ready to stream. Its first line has already been generated. */
-export interface StartedExport {
+export interface EventExportStream {
   /** The size of the checkpoint that the export is based on. */
   readonly size: number
   readonly lines: AsyncGenerator<string>
 }
 
-export class ExportEventsQuery extends Query<StartedExport | ApiErrorResult> {
+export class ExportEventsQuery extends Query<EventExportStream | ApiErrorResult> {
   constructor(readonly options: ExportEventsDto) {
     super()
   }
 }
 
-const afterNotInExport = invalidField('after', 'is not the ID of an event in this export')
+const afterNotInExport = invalidFieldError('after', 'is not the ID of an event in this export')
 
 @QueryHandler(ExportEventsQuery)
 export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
@@ -36,7 +36,7 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
     private readonly checkpoints: CheckpointsService,
   ) {}
 
-  async execute({ options }: ExportEventsQuery): Promise<StartedExport | ApiErrorResult> {
+  async execute({ options }: ExportEventsQuery): Promise<EventExportStream | ApiErrorResult> {
     const { format = 'ndjson', size: requestedSize, bom, after, roomId, account, from, to, types } = options
     const refusal = checkOptions(options)
     if (refusal) {
@@ -54,7 +54,7 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
     // Reject a checkpoint that was signed before an erasure. The export would omit the erasure's own record, so any redacted
     // events in it would appear to have been tampered with.
     if (format === 'ndjson' && requestedSize !== undefined && (await this.hasErasureAfter(size))) {
-      return invalidField('size', 'is from before the last erasure. Omit it to export at a new checkpoint')
+      return invalidFieldError('size', 'is from before the last erasure. Omit it to export at a new checkpoint')
     }
     if (after !== undefined && !this.isInTree(after, size)) {
       return afterNotInExport
@@ -88,8 +88,8 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
     return index !== undefined && index < treeSize
   }
 
-  /** Describes the gaps in a room's ownership history. It ignores events after the checkpoint, so that exports are reproducible. */
-  private async readOwnerNotes(roomId: string, treeSize: number): Promise<readonly OwnerNote[]> {
+  /** Describes the gaps in a room's owner trail. It ignores events after the checkpoint, so that exports are reproducible. */
+  private async readOwnerNotes(roomId: string, treeSize: number): Promise<readonly OwnershipGapNote[]> {
     const events = await Array.fromAsync(this.store.readStream(toRoomStreamName(roomId)))
     const room = foldRoom(events.filter(({ id }) => this.isInTree(id, treeSize)).map(toRoomEvent))
     return describeOwnerGaps(readOwnerTrail(room.facts.map(toOwnerTrailEntry)).items)
@@ -102,13 +102,13 @@ const checkOptions = ({ format, bom, size, after, roomId, from, to }: ExportEven
     return invalidRoomId
   }
   if (bom !== undefined && format !== 'csv') {
-    return invalidField('bom', 'can be used only with format=csv')
+    return invalidFieldError('bom', 'can be used only with format=csv')
   }
   if (after !== undefined && format === 'csv') {
-    return invalidField('after', 'can be used only with format=ndjson')
+    return invalidFieldError('after', 'can be used only with format=ndjson')
   }
   if (after !== undefined && size === undefined) {
-    return invalidField('after', 'requires size, which must be the size of the export to resume')
+    return invalidFieldError('after', 'requires size, which must be the size of the export to resume')
   }
   return checkTimeRange({ from, to })
 }
@@ -118,7 +118,7 @@ const prefetchFirstLine = async (lines: AsyncGenerator<string>): Promise<AsyncGe
   try {
     return prepend(await lines.next(), lines)
   } catch (error) {
-    if (error instanceof ResumePointNotFound) {
+    if (error instanceof ResumePointNotFoundError) {
       return afterNotInExport
     }
     throw error

@@ -1,6 +1,6 @@
 import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
-import { readAdoptedKeys } from '#audit'
+import { readRegisteredSigningKeys } from '#audit'
 import type { Page } from '#ledger'
 import type { EventStore } from '#store'
 import { paginate, type InMemoryPageDto } from '../../common/dto/short-list.js'
@@ -31,7 +31,7 @@ export class ListPublicKeysHandler implements IQueryHandler<ListPublicKeysQuery>
   constructor(@Inject(EVENT_STORE) private readonly store: EventStore) {}
 
   async execute({ paging }: ListPublicKeysQuery): Promise<Page<PublicKeysItem> | ApiErrorResult> {
-    const keys = await readAdoptedKeys(this.store)
+    const keys = await readRegisteredSigningKeys(this.store)
     const items = keys.map(({ verifier, statement, adoptedAt }, index) => ({
       keyId: verifier.keyId,
       vkey: verifier.vkey,

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto'
 import type { OwnersPage } from '#ledger'
-import type { AsOf } from '#room'
+import type { PointInTimeFilter } from '#room'
 import { toCanonicalJson } from '#audit'
 import type { PresentedRoom } from '../../common/room.presenter.js'
 import { html, Html } from '../../common/html.js'
@@ -8,7 +8,7 @@ import { createTimeFormatter } from '../time-formatter.js'
 import { renderRoomDestroyedRow, renderOwnerRow, type RoomDestroyedRow, type OwnerRow } from './report-rows.js'
 import { buildStylesheet } from './report-style.js'
 
-interface OwnerReport extends Pick<OwnersPage, 'gaps' | 'notes'>, AsOf {
+interface OwnerReport extends Pick<OwnersPage, 'gaps' | 'notes'>, PointInTimeFilter {
   readonly room: PresentedRoom
   /** A sentence that says who owned the room at the requested time. `GET /v1/audit/owner` returns the same sentence. */
   readonly sentence: string
@@ -47,7 +47,7 @@ const glossary = {
   life: 'One use of a room ID, from creation to destruction. An ID can be reused after its room is destroyed.',
 }
 
-/** Renders a room's ownership history as a printable page. The page has no scripts and loads no other resources. */
+/** Renders a room's owner trail as a printable page. The page has no scripts and loads no other resources. */
 export const renderOwnerReport = (report: OwnerReport): ReportPage => {
   const {
     room,

@@ -2,7 +2,7 @@ import { OptionalString, OptionalTime } from '../../common/dto/query-fields.js'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 
 /** The filters shared by the broadcast list and summary endpoints. */
-export class BroadcastSelectionDto {
+export class BroadcastFilterDto {
   @OptionalTime('Only broadcasts that had not ended by this time.')
   from?: string
 
@@ -17,7 +17,7 @@ export class BroadcastSelectionDto {
 }
 
 /** Returns a validation error if the time range is empty or reversed. */
-export const validateTimeRange = ({ from, to }: BroadcastSelectionDto): ApiErrorResult | undefined => {
+export const validateTimeRange = ({ from, to }: BroadcastFilterDto): ApiErrorResult | undefined => {
   if (from !== undefined && to !== undefined && from >= to) {
     return { refused: 'bad-field', field: 'to', message: 'must be later than from' }
   }

@@ -3,9 +3,9 @@ import type { BroadcastSort } from '#index'
 import { OptionalEnum } from '../../common/dto/optional-field.js'
 import { OptionalString, OptionalTime, QueryBoolean, QueryInteger } from '../../common/dto/query-fields.js'
 import { PageDto } from '../../common/dto/read.dto.js'
-import { BroadcastSelectionDto } from './broadcast-selection.dto.js'
+import { BroadcastFilterDto } from './broadcast-selection.dto.js'
 
-class BroadcastFiltersDto extends BroadcastSelectionDto {
+class BroadcastFiltersDto extends BroadcastFilterDto {
   @OptionalEnum(['live', 'ended'], 'Only broadcasts with this status. Default: both.')
   status?: 'live' | 'ended'
 

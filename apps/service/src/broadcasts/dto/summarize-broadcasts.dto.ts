@@ -2,9 +2,9 @@ import { IntersectionType } from '@nestjs/swagger'
 import { OptionalEnum } from '../../common/dto/optional-field.js'
 import { QueryInteger, QueryTimeZone } from '../../common/dto/query-fields.js'
 import { MinPositionDto } from '../../common/dto/read.dto.js'
-import { BroadcastSelectionDto } from './broadcast-selection.dto.js'
+import { BroadcastFilterDto } from './broadcast-selection.dto.js'
 
-export class SummarizeBroadcastsDto extends IntersectionType(MinPositionDto, BroadcastSelectionDto) {
+export class SummarizeBroadcastsDto extends IntersectionType(MinPositionDto, BroadcastFilterDto) {
   @OptionalEnum(['owner', 'day', 'room'], 'How to group the totals. Default: owner.')
   by?: 'owner' | 'day' | 'room'
 

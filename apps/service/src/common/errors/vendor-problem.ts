@@ -1,4 +1,4 @@
-import { problemForVendorCode, type VendorFailure } from '#live-engine'
+import { getProblemTypeForVendorCode, type VendorFailure } from '#live-engine'
 import { Problem, type ProblemOptions } from '#platform'
 import type { VendorAnswer } from '#room'
 
@@ -12,7 +12,7 @@ export const toVendorProblem = (vendor: VendorAnswer | undefined, extra: Pick<Pr
   if (vendor?.errorCode === undefined) {
     return new Problem({ ...unclearResponse, ...extra })
   }
-  const { type, retryAfter } = problemForVendorCode(vendor.errorCode)
+  const { type, retryAfter } = getProblemTypeForVendorCode(vendor.errorCode)
   if (type === 'vendor-unclear') {
     return new Problem({ ...unclearResponse, vendor, ...extra })
   }

@@ -1,7 +1,7 @@
 import { ConcurrencyLimiter } from '#async'
 import { Problem, type Requester } from '#platform'
 
-export interface CredentialQuotaOptions {
+export interface ConcurrentStreamLimiterOptions {
   /** The plural name of the limited resource, for use in the message "Too many …". */
   readonly subject: string
   readonly maxTotal: number
@@ -10,10 +10,10 @@ export interface CredentialQuotaOptions {
 }
 
 /** Limits concurrent long-lived responses, such as exports and event streams. Throws an HTTP error when a limit is reached. */
-export class CredentialQuota {
+export class ConcurrentStreamLimiter {
   private readonly limiter: ConcurrencyLimiter
 
-  constructor(private readonly options: CredentialQuotaOptions) {
+  constructor(private readonly options: ConcurrentStreamLimiterOptions) {
     this.limiter = new ConcurrencyLimiter({ maxTotal: options.maxTotal, maxPerKey: options.maxPerCredential })
   }
 

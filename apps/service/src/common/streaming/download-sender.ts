@@ -1,6 +1,6 @@
 import type { FastifyReply } from 'fastify'
 import { createFairScheduler, type AuthenticatedRequest } from '#platform'
-import { CredentialQuota } from './credential-quota.js'
+import { ConcurrentStreamLimiter } from './credential-quota.js'
 import { respondToHead, streamResponse } from './stream-response.js'
 
 export interface DownloadSenderOptions {
@@ -29,13 +29,13 @@ export const attachmentHeaders = (fileName: string): Record<string, string> => (
 
 /** Streams CSV and NDJSON files to clients. */
 export class DownloadSender {
-  private readonly quota: CredentialQuota
+  private readonly quota: ConcurrentStreamLimiter
   /** All downloads share one scheduler that allows one chunk per event loop iteration, so that they cannot starve other requests. */
   private readonly waitForNextChunk = createFairScheduler(0)
 
   constructor(private readonly options: DownloadSenderOptions) {
     const { maxTotal = 12, maxPerCredential = 3 } = options
-    this.quota = new CredentialQuota({ subject: 'concurrent exports', maxTotal, maxPerCredential, retryAfterSeconds: 10 })
+    this.quota = new ConcurrentStreamLimiter({ subject: 'concurrent exports', maxTotal, maxPerCredential, retryAfterSeconds: 10 })
   }
 
   get inFlight(): number {

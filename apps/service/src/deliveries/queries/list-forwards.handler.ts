@@ -5,10 +5,10 @@ import { FORWARDING } from '../tokens.js'
 
 type ForwardTarget = Awaited<ReturnType<CallbackForwarder['list']>>[number]
 
-export class ListForwardsQuery extends Query<ForwardTarget[]> {}
+export class ListForwardingTargetsQuery extends Query<ForwardTarget[]> {}
 
-@QueryHandler(ListForwardsQuery)
-export class ListForwardsHandler implements IQueryHandler<ListForwardsQuery> {
+@QueryHandler(ListForwardingTargetsQuery)
+export class ListForwardingTargetsHandler implements IQueryHandler<ListForwardingTargetsQuery> {
   constructor(@Inject(FORWARDING) private readonly forwarding: CallbackForwarder) {}
 
   execute(): Promise<ForwardTarget[]> {

@@ -9,7 +9,7 @@ import { getReadModelFileOptions, createProjectorFactory, type ReadSideSettings 
 
 /**
  * Starts the worker thread that maintains the read models, so that rebuilding, indexing, and hashing never delay a callback.
- * @throws StoreUnavailable
+ * @throws StoreUnavailableError
  * @throws Error if another process has a read-model database open, or if the directory is not writable.
  */
 export const startReadSide = async (settings: ReadSideSettings, store: EventStore, logger: Logger) => {

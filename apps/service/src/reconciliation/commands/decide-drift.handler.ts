@@ -3,7 +3,7 @@ import { Command, CommandHandler, QueryBus, type ICommandHandler } from '@nestjs
 import type { MassDeletionDecision, Reconciler } from '#ledger'
 import type { Requester } from '#platform'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
-import { GetDriftQuery, type DriftReport } from '../queries/get-drift.handler.js'
+import { GetDriftStatusQuery, type DriftReport } from '../queries/get-drift.handler.js'
 import { RECONCILER } from '../tokens.js'
 
 export class ResolveMassDeletionHoldCommand extends Command<DriftReport | ApiErrorResult> {
@@ -26,7 +26,7 @@ export class ResolveMassDeletionHoldHandler implements ICommandHandler<ResolveMa
 
   async execute({ decision, holdSince, requestedBy }: ResolveMassDeletionHoldCommand): Promise<DriftReport | ApiErrorResult> {
     const isRecorded = await this.reconciler.driftHold.decide(decision, requestedBy, holdSince)
-    const report = await this.queryBus.execute(new GetDriftQuery())
+    const report = await this.queryBus.execute(new GetDriftStatusQuery())
     return isRecorded ? report : { refused: 'drift-not-held', state: report.state, decision }
   }
 }

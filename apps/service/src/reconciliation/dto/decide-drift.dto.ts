@@ -4,7 +4,7 @@ import { massDeletionDecisions, type MassDeletionDecision } from '#ledger'
 import { OptionalTime } from '../../common/dto/query-fields.js'
 
 @ApiSchema({ name: 'DriftBody' })
-export class DecideDriftDto {
+export class ResolveMassDeletionHoldDto {
   @ApiProperty({
     enum: massDeletionDecisions,
     description:

@@ -13,10 +13,10 @@ export interface DriftReport extends DriftScanState {
   readonly remaining: number | null
 }
 
-export class GetDriftQuery extends Query<DriftReport> {}
+export class GetDriftStatusQuery extends Query<DriftReport> {}
 
-@QueryHandler(GetDriftQuery)
-export class GetDriftHandler implements IQueryHandler<GetDriftQuery> {
+@QueryHandler(GetDriftStatusQuery)
+export class GetDriftStatusHandler implements IQueryHandler<GetDriftStatusQuery> {
   constructor(
     @Inject(RECONCILER) private readonly reconciler: Reconciler,
     @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,

@@ -19,7 +19,7 @@ export class GetOwnerTrailQuery extends Query<SerializedJson<OwnersPage> | Refus
   }
 }
 
-/** Builds a room's ownership history from the entries that the `owner-trail` projection emitted to `ownerTrail-{roomId}`. */
+/** Builds a room's owner trail from the entries that the `owner-trail` projection emitted to `ownerTrail-{roomId}`. */
 @QueryHandler(GetOwnerTrailQuery)
 export class GetOwnerTrailHandler implements IQueryHandler<GetOwnerTrailQuery> {
   constructor(

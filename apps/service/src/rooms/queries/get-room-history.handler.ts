@@ -3,7 +3,7 @@ import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { SerializedJson } from '#formats'
 import type { RoomIndex } from '#index'
 import { isRefusal, openRoomReader, readHistoryPage, type PageCache, type Refusal, type RoomLedger } from '#ledger'
-import type { HistoryFact } from '#room'
+import type { HistoryProjectionEntry } from '#room'
 import type { Projections } from '#store/projections'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
 import { ReadConsistencyService } from '../../infrastructure/read-consistency.service.js'
@@ -44,7 +44,7 @@ export class GetRoomHistoryHandler implements IQueryHandler<GetRoomHistoryQuery>
 
   private async readPage(roomId: string, options: GetRoomHistoryDto): Promise<HistoryPage | Refusal> {
     const sources = { projections: this.projections, ledger: this.ledger, roomIndex: this.roomIndex }
-    const room = await openRoomReader<HistoryFact>(sources, { emitted: 'roomHistory', roomId }, options)
+    const room = await openRoomReader<HistoryProjectionEntry>(sources, { emitted: 'roomHistory', roomId }, options)
     if (isRefusal(room)) {
       return room
     }

@@ -1,7 +1,7 @@
 import { formatCsvRow } from '#formats'
 import { parseRoomStreamName, roomStreamPrefix } from '#room'
 import { getFieldAtPath } from '../filter.js'
-import { selectLeaves, type ExportRequest, type ExportSource } from './select-leaves.js'
+import { readEventsForExport, type ExportRequest, type ExportSource } from './select-leaves.js'
 
 /**
  * Maps each CSV column to a list of event field paths. The first path that exists supplies the value. See docs/reference/export-format.md
@@ -40,7 +40,7 @@ export const csvColumns: readonly string[] = Object.keys(columns)
 export async function* writeCsv(source: ExportSource, request: ExportRequest, bom = false): AsyncGenerator<string> {
   yield `${bom ? '\uFEFF' : ''}${formatCsvRow(csvColumns)}`
   const notes = Map.groupBy(request.notes ?? [], ({ eventId }) => eventId)
-  for await (const { index, event, leaf, leafHash } of selectLeaves(source, request, false)) {
+  for await (const { index, event, leaf, leafHash } of readEventsForExport(source, request, false)) {
     const texts = notes.get(event.id)?.map(({ text }) => text) ?? []
     if (leaf.erasure !== undefined) {
       texts.push(`Personal data was removed by erasure ${leaf.erasure}.`)

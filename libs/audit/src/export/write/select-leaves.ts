@@ -25,16 +25,16 @@ export interface ExportRequest {
 }
 
 /** The store's events do not match the Merkle tree. Either the store was altered, or the tree was built from another log. */
-export class LedgerAltered extends Error {
-  override readonly name = 'LedgerAltered'
+export class LedgerAlteredError extends Error {
+  override readonly name = 'LedgerAlteredError'
 }
 
 /**
  * Thrown if exported events were erased after the checkpoint was signed. The export cannot include the record of that erasure, so the
  * caller must retry with a newer checkpoint.
  */
-export class ErasedAfterCheckpoint extends Error {
-  override readonly name = 'ErasedAfterCheckpoint'
+export class ErasedAfterCheckpointError extends Error {
+  override readonly name = 'ErasedAfterCheckpointError'
   constructor() {
     super('Events in this export were erased after its checkpoint was signed. Request the export again.')
   }
@@ -46,10 +46,10 @@ const eventsPerYield = 100
 /**
  * Yields an export's events in recording order, each with its leaf. Every leaf is checked against the Merkle tree.
  * @param includeErasureRecords Also yields the erasure records that are needed to verify erased events.
- * @throws LedgerAltered
- * @throws ErasedAfterCheckpoint
+ * @throws LedgerAlteredError
+ * @throws ErasedAfterCheckpointError
  */
-export async function* selectLeaves(
+export async function* readEventsForExport(
   { store, log }: ExportSource,
   { filter, checkpoint: { size } }: ExportRequest,
   includeErasureRecords: boolean,
@@ -69,7 +69,7 @@ export async function* selectLeaves(
     const index = stream === undefined ? scanned : log.indexOf(event.id)
     // An erasure changes event IDs. While it is in progress, the Merkle tree does not contain the new IDs yet.
     if (index === undefined && getFieldAtPath(event.metadata, 'erasure') !== undefined) {
-      throw new ErasedAfterCheckpoint()
+      throw new ErasedAfterCheckpointError()
     }
     // Any other event that is missing from the tree was recorded after the checkpoint, so the export ends here.
     if (index === undefined || index >= size) {
@@ -80,7 +80,7 @@ export async function* selectLeaves(
       const leaf = toMerkleLeaf(event)
       const leafHash = hashLeaf(leaf.leaf)
       if (!leafHash.equals(log.leafHash(index))) {
-        throw new LedgerAltered(`Event ${event.id} does not match leaf ${index} of the Merkle tree`)
+        throw new LedgerAlteredError(`Event ${event.id} does not match leaf ${index} of the Merkle tree`)
       }
       yield { index, event, leaf, leafHash }
     }
@@ -92,18 +92,18 @@ export async function* selectLeaves(
   if (selector.hasErasedEvents()) {
     for await (const event of readAfter(last)) {
       if (selector.isRequiredErasureRecord(event)) {
-        throw new ErasedAfterCheckpoint()
+        throw new ErasedAfterCheckpointError()
       }
     }
     // Detect an erasure in progress. An erasure is announced in this stream before it changes any event, but its erasure records are
     // written only afterward.
     for await (const { data } of store.readStream('erasing')) {
       if (selector.lacksRecordOf(data['erasureId'])) {
-        throw new ErasedAfterCheckpoint()
+        throw new ErasedAfterCheckpointError()
       }
     }
   }
   if (!hasExportFilter(filter) && scanned !== size) {
-    throw new LedgerAltered(`The log has ${scanned} events, but the Merkle tree has ${size}`)
+    throw new LedgerAlteredError(`The log has ${scanned} events, but the Merkle tree has ${size}`)
   }
 }

@@ -2,19 +2,19 @@ import { createSha256Hasher, toBase64 } from '#audit/crypto'
 import { toCanonicalJson, signNote } from '#audit'
 import { hasExportFilter, type ExportFilter } from '../filter.js'
 import { formatExportRow, formatSealBody, createLeafHashPrefixList, type ExportFooter, type ExportHeader } from '../format.js'
-import { selectLeaves, type ExportRequest, type ExportSource } from './select-leaves.js'
+import { readEventsForExport, type ExportRequest, type ExportSource } from './select-leaves.js'
 
 /** Thrown if the client asks to resume after an event that is not in the export. */
-export class ResumePointNotFound extends Error {
-  override readonly name = 'ResumePointNotFound'
+export class ResumePointNotFoundError extends Error {
+  override readonly name = 'ResumePointNotFoundError'
 }
 
 /**
  * Writes an export as NDJSON, one line at a time, including the line breaks. It uses four bytes of memory per event. Errors are thrown
  * before the last line is written, so the partial output is recognizable as incomplete.
- * @throws LedgerAltered
- * @throws ErasedAfterCheckpoint
- * @throws ResumePointNotFound if `after` is not in the export.
+ * @throws LedgerAlteredError
+ * @throws ErasedAfterCheckpointError
+ * @throws ResumePointNotFoundError if `after` is not in the export.
  */
 export async function* writeNdjson(source: ExportSource, request: ExportRequest): AsyncGenerator<string> {
   const { filter, checkpoint, signer, notes = [], after } = request
@@ -43,7 +43,7 @@ export async function* writeNdjson(source: ExportSource, request: ExportRequest)
     yield headerLine
   }
   // When resuming, still generate and hash the lines that the client already has, because the footer's signature covers every line.
-  for await (const { index, event, leaf, leafHash } of selectLeaves(source, request, true)) {
+  for await (const { index, event, leaf, leafHash } of readEventsForExport(source, request, true)) {
     const proof = head.filtered && { index, proof: source.log.inclusion(index, size).map((node) => node.toString('base64')) }
     const line = hashAndTerminate(formatExportRow({ ...leaf, ...proof }))
     hints.add(leafHash)
@@ -54,7 +54,7 @@ export async function* writeNdjson(source: ExportSource, request: ExportRequest)
     }
   }
   if (!isPastResumePoint) {
-    throw new ResumePointNotFound('Cannot resume the export, because it does not contain the event specified by `after`')
+    throw new ResumePointNotFoundError('Cannot resume the export, because it does not contain the event specified by `after`')
   }
 
   const events = hints.count()

@@ -1,6 +1,6 @@
 import { START, type BaseOptions, type EventStoreDBClient, type ResolvedEvent } from '@eventstore/db-client'
 import type { EsdbConnection } from '../connection.js'
-import { iterateCall } from '../iterate-call.js'
+import { iterateStreamingCall } from '../iterate-call.js'
 import { withRetry } from '../retry.js'
 import type { ProjectionRecord } from './plan.js'
 import { rethrowProjectionError } from './errors.js'
@@ -34,7 +34,9 @@ export const createProjectionAdminClient = (connection: EsdbConnection, retryFor
 
   const readSystemStream = (stream: string): Promise<ResolvedEvent[]> =>
     sendQuery((client) =>
-      Array.fromAsync(iterateCall<ResolvedEvent>(() => client.readStream(stream, { fromRevision: START }), closing, readTimeoutMs)),
+      Array.fromAsync(
+        iterateStreamingCall<ResolvedEvent>(() => client.readStream(stream, { fromRevision: START }), closing, readTimeoutMs),
+      ),
     )
 
   /**
@@ -46,7 +48,7 @@ export const createProjectionAdminClient = (connection: EsdbConnection, retryFor
    */
   const connectToLeader = async (client: EventStoreDBClient, timeoutMs: number): Promise<void> => {
     const startCall = () => client.readStream('$projections-$all', { maxCount: 1, requiresLeader: true })
-    for await (const _ of iterateCall<ResolvedEvent>(startCall, closing, timeoutMs)) {
+    for await (const _ of iterateStreamingCall<ResolvedEvent>(startCall, closing, timeoutMs)) {
       return
     }
   }
@@ -59,7 +61,7 @@ export const createProjectionAdminClient = (connection: EsdbConnection, retryFor
     reset: (name: string) => sendChange((client, options) => client.resetProjection(name, options)),
     enable: (name: string) => sendChange((client, options) => client.enableProjection(name, options)),
     disable: (name: string) => sendChange((client, options) => client.disableProjection(name, options)),
-    /** @throws ProjectionRequestRejected with the reason `Broken`, if the deployed source does not compile */
+    /** @throws ProjectionRequestRejectedError with the reason `Broken`, if the deployed source does not compile */
     status: (name: string) =>
       sendQuery(async (client) => {
         await connectToLeader(client, readTimeoutMs)

@@ -6,7 +6,7 @@ import type { EsdbConnection } from '../connection.js'
 import { isTransient } from '../client-errors.js'
 import { withRetry } from '../retry.js'
 import { planDeploymentStep, type DeploymentStep, type DeploymentTarget } from './plan.js'
-import { isProjectionRejection, ProjectionRequestRejected, type ProjectionErrorReason } from './errors.js'
+import { isProjectionRejection, ProjectionRequestRejectedError, type ProjectionErrorReason } from './errors.js'
 import type { ProjectionAdminClient } from './admin-client.js'
 
 /** How long the deployment of one projection is retried. */
@@ -50,8 +50,8 @@ export const findNextDeploymentStep = async (
  * same time, and any of them can crash at any step. If a response never arrives, the server's records show whether the step succeeded.
  * This is needed because the server responds only to the last of several concurrent changes to a projection.
  *
- * @throws ProjectionRequestRejected
- * @throws StoreUnavailable
+ * @throws ProjectionRequestRejectedError
+ * @throws StoreUnavailableError
  */
 export const deployProjection = async (
   admin: ProjectionAdminClient,
@@ -62,7 +62,7 @@ export const deployProjection = async (
 ): Promise<void> => {
   let lastRejection: ProjectionErrorReason | undefined
   const isRetryable = (error: unknown): boolean => {
-    lastRejection = error instanceof ProjectionRequestRejected ? error.reason : undefined
+    lastRejection = error instanceof ProjectionRequestRejectedError ? error.reason : undefined
     return lastRejection ? retryableReasons.includes(lastRejection) : isTransient(error)
   }
   const runSteps = async (): Promise<void> => {

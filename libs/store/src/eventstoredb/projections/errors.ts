@@ -19,8 +19,8 @@ const explainRejection = (reason: ProjectionErrorReason): string =>
   `the server rejected the request: ${explanations[reason] ?? `${reason}. See the server's log`}`
 
 /** The server at `EVENT_STORE_URL` is reachable but rejected a projection request. The message says what to change. */
-export class ProjectionRequestRejected extends Error {
-  override readonly name = 'ProjectionRequestRejected'
+export class ProjectionRequestRejectedError extends Error {
+  override readonly name = 'ProjectionRequestRejectedError'
   /** The gRPC status code FAILED_PRECONDITION, which keeps the error from being classified as transient. */
   readonly code = 9
   constructor(
@@ -33,16 +33,16 @@ export class ProjectionRequestRejected extends Error {
 }
 
 export const isProjectionRejection = (error: unknown, reason: ProjectionErrorReason): boolean =>
-  error instanceof ProjectionRequestRejected && error.reason === reason
+  error instanceof ProjectionRequestRejectedError && error.reason === reason
 
 /** Creates the error thrown when the server is configured so that projections cannot process events. */
-export const createProjectionsDisabledError = (problem: string): ProjectionRequestRejected =>
-  new ProjectionRequestRejected('Off', {}, `${problem}. Start the server with ${runProjectionsSetting}`)
+export const createProjectionsDisabledError = (problem: string): ProjectionRequestRejectedError =>
+  new ProjectionRequestRejectedError('Off', {}, `${problem}. Start the server with ${runProjectionsSetting}`)
 
-/** Throws `ProjectionRequestRejected` if the error is a rejection by the server. Otherwise, rethrows the error unchanged. */
+/** Throws `ProjectionRequestRejectedError` if the error is a rejection by the server. Otherwise, rethrows the error unchanged. */
 export const rethrowProjectionError = (error: unknown): never => {
   const reason = getProjectionErrorReason(error)
-  throw reason ? new ProjectionRequestRejected(reason, { cause: error }) : error
+  throw reason ? new ProjectionRequestRejectedError(reason, { cause: error }) : error
 }
 
 /** The gRPC status codes NOT_FOUND, ALREADY_EXISTS, and UNIMPLEMENTED. */

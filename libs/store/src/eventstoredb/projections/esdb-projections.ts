@@ -9,7 +9,7 @@ import type { EsdbReader } from '../read.js'
 import { withRetry } from '../retry.js'
 import { deployProjection, withDeploymentLease, findNextDeploymentStep } from './deploy.js'
 import { createDeploymentCache } from './deployment-cache.js'
-import { toDeployedSource } from './plan.js'
+import { addVersionHeader } from './plan.js'
 import { readEmitted, readEmittedFor } from './read-emitted.js'
 import { isProjectionRejection } from './errors.js'
 import { createProjectionAdminClient } from './admin-client.js'
@@ -44,7 +44,7 @@ export const createEsdbProjections = (
   const projections = new Map(
     definitions.map((definition) => [
       definition.name,
-      { target: { ...definition, query: toDeployedSource(definition) }, ...check(definition) },
+      { target: { ...definition, query: addVersionHeader(definition) }, ...check(definition) },
     ]),
   )
   if (projections.size !== definitions.length) {

@@ -4,7 +4,7 @@ import type { ProjectionDefinition } from '#store/projections'
  * Prepends a header with the projection's name and version to its source. The server thus stores the version together with the source,
  * and instances of different releases can agree on what is deployed without talking to each other.
  */
-export const toDeployedSource = ({ name, version, source }: ProjectionDefinition): string =>
+export const addVersionHeader = ({ name, version, source }: ProjectionDefinition): string =>
   `// room-ledger projection ${name}, version ${version}\n${source}`
 
 /** Reads the version from the header of a deployed source. Returns 0 if there is no header, as in a projection written by hand. */
@@ -25,7 +25,7 @@ export interface ProjectionRecord {
 export type DeploymentStep = 'create' | 'disable' | 'update' | 'reset' | 'enable' | 'leave'
 
 export interface DeploymentTarget {
-  /** The source with its version header. See `toDeployedSource`. */
+  /** The source with its version header. See `addVersionHeader`. */
   readonly query: string
   readonly version: number
   readonly emits: boolean

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { ProjectionDetails } from '@eventstore/db-client'
 import type { ProjectionStatus } from '#store/projections'
-import { isProjectionRejection, ProjectionRequestRejected, type ProjectionErrorReason } from './errors.js'
+import { isProjectionRejection, ProjectionRequestRejectedError, type ProjectionErrorReason } from './errors.js'
 import type { ProjectionAdminClient } from './admin-client.js'
 
 /** The startup states count as running, because the projection was not stopped and will be running in a moment. */
@@ -41,8 +41,8 @@ interface ProjectionState extends Pick<ProjectionStatus, 'status' | 'stateReason
 /**
  * Fetches one projection's state by name. Listing all projections is not an option, because one broken projection makes that request fail.
  *
- * @throws StoreUnavailable
- * @throws ProjectionRequestRejected
+ * @throws StoreUnavailableError
+ * @throws ProjectionRequestRejectedError
  */
 export const fetchProjectionState = async (admin: ProjectionAdminClient, name: string): Promise<ProjectionState> => {
   try {
@@ -54,7 +54,7 @@ export const fetchProjectionState = async (admin: ProjectionAdminClient, name: s
       eventsProcessed: Number(details.eventsProcessedAfterRestart),
     }
   } catch (error) {
-    const state = error instanceof ProjectionRequestRejected ? statesByRejection[error.reason] : undefined
+    const state = error instanceof ProjectionRequestRejectedError ? statesByRejection[error.reason] : undefined
     if (!state) {
       throw error
     }

@@ -13,7 +13,7 @@ const startupTimeoutMs = 8_000
  * Enables the `$by_category` system projection if needed, and waits until it is running. The ledger's projections read only its output, so
  * without it they would silently never advance.
  *
- * @throws ProjectionRequestRejected with a message that says how to fix the server
+ * @throws ProjectionRequestRejectedError with a message that says how to fix the server
  */
 export const ensureCategoryProjectionRunning = async (admin: ProjectionAdminClient, connection: EsdbConnection): Promise<void> => {
   const startedAt = performance.now()

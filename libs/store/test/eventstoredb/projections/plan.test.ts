@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   countEpochs,
-  toDeployedSource,
+  addVersionHeader,
   planDeploymentStep,
   parseProjectionVersion,
   type ProjectionRecord,
@@ -10,7 +10,7 @@ import {
   type DeploymentTarget,
 } from '../../../src/eventstoredb/projections/plan.js'
 
-const queryFor = (version: number, source = 'text') => toDeployedSource({ name: 'p', version, source, emits: true })
+const queryFor = (version: number, source = 'text') => addVersionHeader({ name: 'p', version, source, emits: true })
 const targetFor = (version: number, source?: string): DeploymentTarget => ({ query: queryFor(version, source), version, emits: true })
 const record = (version: number, overrides: Partial<ProjectionRecord> = {}): ProjectionRecord => ({
   query: queryFor(version),
@@ -104,7 +104,7 @@ describe('planDeploymentStep', () => {
 
 describe('parseProjectionVersion', () => {
   it('reads the version from the first line, and returns 0 if there is no header', () => {
-    expect(parseProjectionVersion(toDeployedSource({ name: 'room-history', version: 12, source: 'fromAll()', emits: true }))).toBe(12)
+    expect(parseProjectionVersion(addVersionHeader({ name: 'room-history', version: 12, source: 'fromAll()', emits: true }))).toBe(12)
     expect(parseProjectionVersion('fromAll()\n// room-ledger projection p, version 3\n')).toBe(0)
     expect(parseProjectionVersion('')).toBe(0)
   })

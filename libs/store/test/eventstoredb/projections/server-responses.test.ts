@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import { StoreUnavailable, type RecordedEvent } from '#store'
+import { StoreUnavailableError, type RecordedEvent } from '#store'
 import type { EmittedEvent, Projections, ReadEmittedOptions } from '#store/projections'
 import { translateClientError } from '../../../src/eventstoredb/client-errors.js'
 import { parseEpochMarker, readEmitted, readEmittedFor } from '../../../src/eventstoredb/projections/read-emitted.js'
 import {
   getProjectionErrorReason,
-  ProjectionRequestRejected,
+  ProjectionRequestRejectedError,
   rethrowProjectionError,
 } from '../../../src/eventstoredb/projections/errors.js'
 import { parseLastHandledRevision, formatStateReason, parseProjectionStatus } from '../../../src/eventstoredb/projections/status.js'
@@ -68,14 +68,14 @@ describe('a rejected projection request', () => {
     ['NotFound', /EVENT_STORE_URL.*Restart the service/],
     ['Conflict', /EVENT_STORE_URL.*Conflict/],
   ] as const)('has an error message that names EVENT_STORE_URL and explains the reason %s', (reason, message) => {
-    expect(String(new ProjectionRequestRejected(reason))).toMatch(message)
+    expect(String(new ProjectionRequestRejectedError(reason))).toMatch(message)
   })
 
-  it('is wrapped in ProjectionRequestRejected, while a connection error is rethrown unchanged', () => {
-    expect(() => rethrowProjectionError(grpcError(12, 'Service is unimplemented.'))).toThrow(ProjectionRequestRejected)
+  it('is wrapped in ProjectionRequestRejectedError, while a connection error is rethrown unchanged', () => {
+    expect(() => rethrowProjectionError(grpcError(12, 'Service is unimplemented.'))).toThrow(ProjectionRequestRejectedError)
     const unavailable = grpcError(14, 'unavailable')
     expect(() => rethrowProjectionError(unavailable)).toThrow(unavailable)
-    expect(translateClientError(unavailable)).toBeInstanceOf(StoreUnavailable)
+    expect(translateClientError(unavailable)).toBeInstanceOf(StoreUnavailableError)
   })
 })
 

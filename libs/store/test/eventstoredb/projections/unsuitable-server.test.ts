@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import { StoreUnavailable } from '#store'
+import { StoreUnavailableError } from '#store'
 import { checkDefinition } from '../../../../../test/double/projections/engine/check-definition.js'
 import { startDouble, type DoubleOptions } from '../../../../../test/double/index.js'
 import { expectWithin } from '../../store-fixture.js'
 import { openEventStoreDb } from '../../../src/eventstoredb/index.js'
 import type { EsdbConnection } from '../../../src/eventstoredb/connection.js'
-import { ProjectionRequestRejected } from '../../../src/eventstoredb/projections/errors.js'
+import { ProjectionRequestRejectedError } from '../../../src/eventstoredb/projections/errors.js'
 import type { ProjectionAdminClient } from '../../../src/eventstoredb/projections/admin-client.js'
 import { ensureCategoryProjectionRunning } from '../../../src/eventstoredb/projections/system-projections.js'
 import { createCountingProjection } from './workbench.js'
@@ -34,7 +34,7 @@ describe('starting projections on a server that is not ready for them', () => {
     const states = [undefined, 'Stopped', 'Stopped', 'Running']
     const enabled: string[] = []
     const server = {
-      status: async () => ({ status: states.shift() ?? (await Promise.reject(new ProjectionRequestRejected('NotFound'))) }),
+      status: async () => ({ status: states.shift() ?? (await Promise.reject(new ProjectionRequestRejectedError('NotFound'))) }),
       enable: async (name: string) => void enabled.push(name),
     } as unknown as ProjectionAdminClient
     await ensureCategoryProjectionRunning(server, { closing: new AbortController().signal } as EsdbConnection)
@@ -71,12 +71,12 @@ describe('starting projections on a server that is not ready for them', () => {
     await close()
   })
 
-  it('throws StoreUnavailable from status() and start() if the server goes down', async () => {
+  it('throws StoreUnavailableError from status() and start() if the server goes down', async () => {
     const { double, running, close } = await openOnDouble({})
     await running.start()
     await double.stop()
-    await expect(expectWithin('a response', running.status())).rejects.toThrow(StoreUnavailable)
-    await expect(expectWithin('a response', running.start())).rejects.toThrow(StoreUnavailable)
+    await expect(expectWithin('a response', running.status())).rejects.toThrow(StoreUnavailableError)
+    await expect(expectWithin('a response', running.start())).rejects.toThrow(StoreUnavailableError)
     await close()
   })
 })
