@@ -408,8 +408,8 @@ components:
           description: The room ID.
         time:
           type: string
-          description: When the event happened (`occurredAt`). For requests and outcomes, this is when the event was recorded. The feed is
-            in recording order, so an event can have an earlier `time` than the event before it.
+          description: When the event happened (`occurredAt`). For command requests and their outcomes, this is when the event was recorded.
+            The feed is in recording order, so an event can have an earlier `time` than the event before it.
           format: date-time
         notbefore:
           type: string
@@ -436,9 +436,9 @@ components:
           description: The event's position in its room's stream, starting at 0.
         life:
           type: integer
-          description: Numbers the room's incarnations (each runs from creation to destruction), as known when the event was recorded. Only
-            facts have this number. It is 0 for a reconciliation check on a room that never existed, and is omitted if the stored
-            event has no number.
+          description: The number of the room's incarnation, as known when the event was recorded. A new incarnation starts each time the
+            room is created. Only events that report the room's state (facts) have this number. It is 0 for a reconciliation check
+            on a room that never existed, and is omitted if the stored event has no number.
         origin:
           type: string
           enum:
@@ -473,8 +473,8 @@ components:
           description: The room ID. Use it as the partition key to keep each room's events in order.
         correlationid:
           type: string
-          description: The operation ID, shared by a request, its outcomes, and the event that confirms it. Other room events use their own
-            event ID.
+          description: Groups related events. A command's request, outcomes, and confirming event all use the operation ID. Other room
+            events use their own event ID.
         causationid:
           type: string
           description: The ID of the event that caused this event.

@@ -125,7 +125,10 @@ var [tab, lineFeed, carriageReturn, space] = [
 	13,
 	32
 ];
-/** Limits the consecutive blank lines buffered in memory. Dropping the rest is safe, because one blank line already fails verification. */
+/**
+* The maximum number of consecutive blank lines to buffer. Any further blank lines can be dropped safely, because a single blank line
+* inside the file already fails verification.
+*/
 var maxBlankLines = 1e3;
 /** Removes a byte order mark, and converts the content to UTF-8 if the mark indicates UTF-16. */
 async function* transcodeToUtf8(chunks) {
@@ -194,7 +197,7 @@ var roomStreamPrefix = `room-`;
 var toRoomStreamName = (roomId) => `${roomStreamPrefix}${roomId}`;
 // libs/audit/src/export/filter.ts
 var hasExportFilter = (filter) => Object.values(filter).some((value) => value !== void 0);
-/** Returns true if `roomId` is the only filter. Such an export must contain the room's revisions without gaps. */
+/** Returns true if `roomId` is the only filter. In that case, the export must contain the room's revisions without gaps. */
 var isRoomOnlyFilter = ({ roomId, ...others }) => roomId !== void 0 && !hasExportFilter(others);
 /** Tests an event against the filter. An event without `occurredAt` never matches a filter that has a time range. */
 var matchesExportFilter = ({ roomId, account, from, to, types }, { stream, type, data, metadata }) => {
@@ -222,8 +225,8 @@ var matchesExportFilter = ({ roomId, account, from, to, types }, { stream, type,
 /** Reads a nested field by a dotted path, such as `actor.id`. Returns undefined if the field does not exist. */
 var getFieldAtPath = (value, path) => path.split(".").reduce((inner, name) => inner?.[name], value);
 /**
-* Parses an erasure record (docs/reference/audit-format.md), or returns undefined for any other event. `remains` lists the base64 SHA-256
-* hash of each erased event's remaining content.
+* Parses the record that documents an erasure (see docs/reference/audit-format.md). Returns undefined for any other event. In the result,
+* `remains` has one base64 SHA-256 hash per erased event, computed from the content that was left after the erasure.
 */
 var parseErasureRecord = ({ data, metadata }) => {
 	const [erasureId, remains] = [getFieldAtPath(data, "erasureId"), getFieldAtPath(metadata, "remains")];
@@ -238,7 +241,7 @@ var parseErasureRecord = ({ data, metadata }) => {
 * tampering.
 */
 var createExportSelector = (filter) => {
-	/** Maps the ID of each erasure that affected a selected event to whether a record of that erasure has been selected too. */
+	/** For each erasure that affected a selected event, tracks whether the erasure's own record is also selected. */
 	const hasRecordByErasureId = /* @__PURE__ */ new Map();
 	const isRequiredErasureRecord = (event) => {
 		const record = parseErasureRecord(event);
@@ -749,7 +752,7 @@ var createIncrementalTree = (size = 0, readNode) => {
 	const peaks = getPeakIndexes(size).map((index) => readNode(index));
 	return {
 		size: () => size,
-		/** Returns the nodes that this leaf completes, in storage order: the leaf, then each parent. */
+		/** Appends a leaf and returns the new nodes in storage order: the leaf, followed by the root of each subtree that it fills. */
 		append: (leafHash) => {
 			const nodes = [leafHash];
 			for (let rest = size; rest % 2 === 1; rest = (rest - 1) / 2) nodes.push(hashNode(peaks.pop(), nodes.at(-1)));
@@ -760,7 +763,10 @@ var createIncrementalTree = (size = 0, readNode) => {
 		root: () => size === 0 ? emptyRoot : peaks.reduceRight((right, left) => hashNode(left, right))
 	};
 };
-/** Returns the stored indexes of a tree's peaks, largest subtree first. There is one peak for each 1 bit in the size. */
+/**
+* Returns the storage indexes of the roots of the complete subtrees ("peaks"), largest first. There is one peak for each set bit in
+* `size`.
+*/
 var getPeakIndexes = (size) => {
 	const indexes = [];
 	for (let level = 0, rest = size; rest > 0; level += 1, rest = Math.floor(rest / 2)) if (rest % 2 === 1) indexes.unshift(getStoredNodeIndex(level, rest - 1));
@@ -800,7 +806,7 @@ var toMerkleLeaf = ({ id, stream, revision, type, data, metadata }) => {
 		...erasure && { erasure: erasure.id }
 	};
 };
-/** Returns undefined unless the value is a well-formed marker. Other programs can write anything to `metadata.erasure`. */
+/** Parses the `metadata.erasure` field, or returns undefined if it is malformed. Other programs can write anything to that field. */
 var parseErasureMarker = (value) => {
 	const { id, commitment } = value ?? {};
 	if (typeof id !== "string" || typeof commitment !== "string") return;
@@ -1005,7 +1011,7 @@ var collectTrustedKeys = (first, statements) => {
 	return [...keys.values()];
 };
 // libs/audit/src/export/format.ts
-/** The format versions that the verifier supports. Version 2 can contain erased events. A ledger without erasures writes version 1. */
+/** The format versions that the verifier supports. Exports use version 2 if the ledger has had an erasure, and version 1 otherwise. */
 var supportedExportVersions = [1, 2];
 /** Formats an event's line, without the line break. The output is deterministic, so a change to any byte can be detected. */
 var formatExportRow = (row) => {
@@ -1029,9 +1035,9 @@ var formatSealBody = ({ origin, size }, events, linesHash, hints) => [
 	formatLeafDigestLine(hints)
 ].join("\n");
 var formatLeafDigestLine = (hints) => `leaves ${toBase64(sha256(hints))}\n`;
-/** The length in bytes of a hint, which is a truncated leaf hash. The last line of an export lists one hint per event. */
+/** The length in bytes of a truncated leaf hash (a "hint"). The last line of an export lists one for each event. */
 var hintSize = 4;
-/** Collects the truncated hash (hint) of each leaf. The list needs only four bytes of memory per event. */
+/** Collects the first four bytes of each leaf hash, so memory use is only four bytes per event. */
 var createLeafHashPrefixList = () => {
 	let buffer = new Uint8Array(1024 * hintSize);
 	let length = 0;
@@ -1139,7 +1145,7 @@ var linePrefixes = [
 	"{\"leaf\":",
 	"{\"checkpoint\":"
 ];
-/** Returns true if the line starts with a known export line prefix, or is a truncated part of such a prefix. */
+/** Returns true if the line starts like a line of an export, even if it is cut off within the first few characters. */
 var looksLikeExportLine = (bytes) => {
 	const text = String.fromCharCode(...bytes.subarray(0, 20));
 	return text !== "" && linePrefixes.some((prefix) => text.startsWith(prefix) || prefix.startsWith(text));
@@ -1402,16 +1408,16 @@ var englishMessages = {
 	"verified-filtered": "Verified: {events} events from the ledger {origin}, which had {size} events at the time of the export.",
 	root: "Root hash: {root}",
 	filter: "Filter: {filter}",
-	unsealed: "Warning: the export is not sealed. The root hash still proves its events.",
+	unsealed: "Warning: the export is not sealed. Its events were still verified against the signed root hash.",
 	"unsealed-filtered": "Warning: the export is not sealed. Its filter may have been changed, and events may have been removed.",
 	filtered: "The export is filtered. Each event is proven to be in the ledger, but there is no proof that all matching events are included.",
 	"whole-room": "The room's revisions run from 0 to {last} without gaps. There is no proof that the room has no later revisions.",
-	sealed: "The export is sealed: the ledger attests that these are all the events that it found for this filter.",
+	sealed: "The export is sealed: the ledger has signed a statement that it found no other events matching this filter.",
 	"of-this-room": "Note about this room: {note}",
 	erased: "{count} events were erased on {date}.",
 	"erased-before": "{count} events were erased before {date}.",
-	continues: "The export extends the older checkpoint of {older} events.",
-	"continuation-open": "A filtered export cannot prove that the ledger extends the older checkpoint. Request a consistency proof to check this.",
+	continues: "The export is consistent with the older checkpoint, which covers {older} events.",
+	"continuation-open": "A filtered export cannot prove that the ledger is consistent with the older checkpoint. Request a consistency proof to check this.",
 	"one-wrong": "NOT VERIFIED: 1 problem was found.",
 	"not-verified": "NOT VERIFIED: {count} problems were found.",
 	more: "… and {count} more.",
@@ -1472,7 +1478,10 @@ var createFindingCollector = () => {
 	};
 };
 // libs/audit/src/export/verify/erasures.ts
-/** Matches each erased event to its erasure record, which comes later in the log and contains a hash of the event's remaining content. */
+/**
+* Matches each erased event to the record of its erasure. That record comes later in the log, and contains a hash of the event's redacted
+* content.
+*/
 var createErasureTracker = () => {
 	const lines = createErasedEventIndex();
 	/** The number of erased events, by the day on which the erasure was recorded. */
@@ -1563,7 +1572,7 @@ var toWords = (hash) => new Uint32Array(new Uint8Array(hash).buffer);
 // libs/audit/src/export/verify/scan-export.ts
 /**
 * Reads every line once, and reports the problems that can be detected in a single line.
-* @param olderSize The size of the older checkpoint, if one was provided.
+* @param olderSize The tree size of an earlier checkpoint, if the user provided one to compare the export with.
 */
 var scanExport = async (lines, findings, olderSize) => {
 	const hasher = createSha256Hasher();
@@ -1641,8 +1650,8 @@ var checkHeader = (line, findings) => {
 /** A placeholder for the leaf hash of an unreadable line, so that the indexes of later leaves do not shift. */
 var placeholderLeafHash = asBytes((/* @__PURE__ */ new Uint8Array(32)).fill(255));
 /**
-* Tracks the inclusion proofs of a filtered export. The trusted root is not known until the last line. Until then, it is enough to
-* remember the first event, and the first event whose proof yields a different root.
+* Tracks the inclusion proofs of a filtered export. The trusted root hash is not known until the last line has been read. The tracker
+* therefore remembers two events: the first event in the file, and the first event whose proof leads to a different root.
 */
 var createProofTracker = () => {
 	let first;

@@ -65,7 +65,7 @@ export interface paths {
     }
     /**
      * Get a room, now or at a point in time
-     * @description With `at` or `knownAt`, the response has no `ETag`, because `If-Match` applies only to the current room. A time before the first fact returns 404 `/problems/room-not-known-at`, as it does for the history and the owner trail.
+     * @description With `at` or `knownAt`, the response has no `ETag`, because `If-Match` applies only to the current room. A time before the first event of the room returns 404 `/problems/room-not-known-at`. The history and ownership endpoints do the same.
      */
     get: operations['getRoom']
     put?: never
@@ -102,7 +102,7 @@ export interface paths {
       path?: never
       cookie?: never
     }
-    /** Get a room's history, field by field, in recording order */
+    /** Get a room's change history, in the order it was recorded */
     get: operations['getRoomHistory']
     put?: never
     post?: never
@@ -250,8 +250,8 @@ export interface paths {
     get?: never
     put?: never
     /**
-     * Check a room with the vendor now
-     * @description Records any difference, and adopts the room if the ledger does not know it. Returns the room after the check. `reconciliation` has the outcome (`adopted`, `changed`, or `unchanged`) and the new facts.
+     * Reconcile a room with the vendor now
+     * @description Fetches the room from the vendor and records any differences. A room that is not in the ledger yet is added. Returns the updated room. `reconciliation` has the outcome (`adopted`, `changed`, or `unchanged`) and any newly recorded events.
      */
     post: operations['reconcileRoom']
     delete?: never
@@ -268,12 +268,12 @@ export interface paths {
       cookie?: never
     }
     /**
-     * Check whether the drift scan is on hold
-     * @description The scan goes on hold when too many rooms are missing at the vendor. `state` is `running`, `held`, or `accepted` (an administrator has confirmed the loss, and the rooms are being recorded as gone). `hold` describes the latest hold and lists up to 5,000 missing rooms. `decision` is the decision about that hold. `remaining` counts its rooms that are not yet recorded as gone.
+     * Check whether the drift scan is paused because too many rooms are missing
+     * @description The scan goes on hold when too many rooms are missing at the vendor. `state` is `running`, `held`, or `accepted` (an administrator has confirmed that the rooms no longer exist, and they are being marked as destroyed). `hold` describes the latest hold and lists up to 5,000 missing rooms. `decision` shows what the administrator decided. `remaining` is the number of missing rooms not yet marked as destroyed.
      */
     get: operations['getDrift']
     put?: never
-    /** Decide whether the rooms that are missing at the vendor are gone */
+    /** Decide whether to mark missing rooms as destroyed */
     post: operations['decideDrift']
     delete?: never
     options?: never
@@ -309,7 +309,7 @@ export interface paths {
       cookie?: never
     }
     /**
-     * List changes that no callback reported
+     * List room changes for which no callback was received
      * @description Returns up to 100 changes that reconciliation found in the last hour, newest first. `eventId` identifies the event that the reconciliation check recorded.
      */
     get: operations['listMissingCallbacks']
@@ -332,7 +332,7 @@ export interface paths {
     put?: never
     /**
      * Import past callbacks
-     * @description Responds with the result of each line, after all lines are on disk.
+     * @description Returns one result per input line, after all callbacks have been stored.
      */
     post: operations['importCallbacks']
     delete?: never
@@ -412,7 +412,7 @@ export interface paths {
     post?: never
     /**
      * Delete a webhook
-     * @description A new webhook with the same name starts at its own `from`.
+     * @description If you reuse the name, the new webhook does not inherit the position of the deleted one.
      */
     delete: operations['deleteWebhook']
     options?: never
@@ -486,7 +486,7 @@ export interface paths {
     }
     get?: never
     put?: never
-    /** Move a webhook forward or backward */
+    /** Change a webhook's position in the event feed */
     post: operations['seekWebhook']
     delete?: never
     options?: never
@@ -640,7 +640,7 @@ export interface paths {
     }
     /**
      * List this credential's consumers and their lag, sorted by name
-     * @description With the `admin` scope, the consumers of all credentials are listed. `lag` is exact for consumers near the end of the feed. If `lagIsAtLeast` is set, it is a lower bound.
+     * @description With the `admin` scope, the consumers of all credentials are listed. `lag` is exact for consumers near the end of the feed. If `lagIsAtLeast` is set, `lag` is a lower bound.
      */
     get: operations['listConsumers']
     put?: never
@@ -671,7 +671,7 @@ export interface paths {
     post?: never
     /**
      * Delete a consumer
-     * @description A new consumer with the same name starts at its own `from`.
+     * @description If you reuse the name, the new consumer does not inherit the position of the deleted one.
      */
     delete: operations['deleteConsumer']
     options?: never
@@ -729,8 +729,8 @@ export interface paths {
     get?: never
     put?: never
     /**
-     * Move a consumer forward or backward
-     * @description Events after the new position are delivered again. Acknowledging a delivery from before the move returns 409.
+     * Change a consumer's position in the event feed
+     * @description Events after the new position are delivered again. Acknowledging events that were delivered before the position changed returns 409.
      */
     post: operations['seekConsumer']
     delete?: never
@@ -780,7 +780,7 @@ export interface paths {
       path?: never
       cookie?: never
     }
-    /** Get the JSON Schema of the `data` of an event type */
+    /** Get the JSON Schema for the `data` field of an event type */
     get: operations['getSchema']
     put?: never
     post?: never
@@ -798,7 +798,7 @@ export interface paths {
       cookie?: never
     }
     /**
-     * List broadcasts with their duration, their owners, and the vendor's totals
+     * List broadcasts with their duration, their owners, and audience statistics
      * @description `seconds` is null while a broadcast is live, and if its start or end is known only within bounds.
      */
     get: operations['listBroadcasts']
@@ -819,7 +819,7 @@ export interface paths {
     }
     /**
      * Summarize broadcasts by owner, day, or room
-     * @description Time counts for the day on which it passed and for the account that owned the room then. The vendor's totals count for the day on which the broadcast ended and for its longest owner.
+     * @description A broadcast's duration is split across the days it spans and the accounts that owned the room. The vendor's audience statistics are attributed to the day the broadcast ended and to the account that owned the room the longest.
      */
     get: operations['sumBroadcasts']
     put?: never
@@ -933,7 +933,7 @@ export interface paths {
     }
     /**
      * Get an event as it is stored, with the callback that reported it
-     * @description Works for every event in the Merkle tree: room events, quarantined and kept callbacks, and access log entries.
+     * @description Works for every event in the Merkle tree: room events, quarantined or allowlisted callbacks, and access log entries.
      */
     get: operations['getRecordedEvent']
     put?: never
@@ -953,7 +953,7 @@ export interface paths {
     }
     /**
      * Find who owned a room at a point in time
-     * @description Returns the owner, a sentence that states the result, and the events that support it. The result uses everything known now, so it includes the end of the ownership even if that came after `at`. An unknown room gets a normal response, not an error.
+     * @description Returns the owner, a sentence that states the result, and the events that support it. The result shows when the ownership ended, even if that was after `at`. An unknown room gets a normal response, not an error.
      */
     get: operations['findOwner']
     put?: never
@@ -971,7 +971,7 @@ export interface paths {
       path?: never
       cookie?: never
     }
-    /** Get a room's owner trail as a printable page, with a checkpoint that covers it */
+    /** Get a room's owner trail as a printable report with a signed checkpoint */
     get: operations['getReport']
     put?: never
     post?: never
@@ -1026,8 +1026,8 @@ export interface paths {
       cookie?: never
     }
     /**
-     * List requests that needed audit:read or admin, newest first
-     * @description Each request was recorded before its response was sent, or before it changed anything. One page scans at most 20,000 entries, so it may have few items or none and still have a `nextCursor`. Continue until `nextCursor` is null.
+     * List requests that required the audit:read or admin scope, newest first
+     * @description Each request was recorded before its response was sent, or before it changed anything. At most 20,000 entries are scanned per page, so a page may be short or empty even if more results exist. Continue until `nextCursor` is null.
      */
     get: operations['listAccesses']
     put?: never
@@ -1046,8 +1046,8 @@ export interface paths {
       cookie?: never
     }
     /**
-     * List anomalies, with the IDs of the events that show them
-     * @description An anomaly is something in the record that needs an explanation. Items are sorted by `knownAt`, newest first, and `total` counts all matches. If `lateMs` is not 60000 and there is no `roomId`, rooms are scanned one by one in ID order. In that case there is no `total`, and a page may have few items or none and still have a `nextCursor`. Continue until `nextCursor` is null.
+     * List anomalies and the IDs of the events involved
+     * @description An anomaly is an irregularity in the history of a room, such as a late callback. Items are sorted by `knownAt`, newest first, and `total` counts all matches. If you set a custom `lateMs` (other than 60000) without a `roomId`, rooms are scanned one by one in ID order. In that case there is no `total`, and a page may be short or empty even if more results exist. Continue until `nextCursor` is null.
      */
     get: operations['listAnomalies']
     put?: never
@@ -1066,8 +1066,8 @@ export interface paths {
       cookie?: never
     }
     /**
-     * Count the anomalies that have no review
-     * @description Intended for a badge in a menu. This request is not recorded in the access log.
+     * Count unreviewed anomalies
+     * @description Use this to show a count badge in a user interface. This request is not recorded in the access log.
      */
     get: operations['countOpenAnomalies']
     put?: never
@@ -1109,7 +1109,7 @@ export interface paths {
     put?: never
     /**
      * Review an anomaly
-     * @description Records that the anomaly was investigated, and what was found. Identify the anomaly by the last of its `eventIds`. The review is stored permanently as `AnomalyReviewed` in the room's stream, and appears in the list of anomalies.
+     * @description Records that the anomaly was investigated, and what was found. To identify the anomaly, use the last ID in its `eventIds` array. The review is stored permanently as `AnomalyReviewed` in the room's stream, and appears in the list of anomalies.
      */
     post: operations['reviewAnomaly']
     delete?: never
@@ -1147,7 +1147,7 @@ export interface paths {
     }
     /**
      * Download the page that verifies exports
-     * @description A single file that opens from disk in any browser and needs no network.
+     * @description A standalone HTML file that works offline in any browser.
      */
     get: operations['getVerifyPage']
     put?: never
@@ -1173,7 +1173,7 @@ export interface paths {
     put?: never
     /**
      * Erase an account
-     * @description Once the response is sent, `erased:N` replaces the account everywhere. The status `done` means that the account is also gone from disk. `remaining` lists the manual steps that are left. After a 503, the erasure may have begun: it then resumes by itself, and repeating the request continues it.
+     * @description Once the response is sent, `erased:N` replaces the account everywhere. The status `done` means that the account is also gone from disk. `remaining` lists the manual steps that are left. If you get a 503, the erasure may already have started. In that case it resumes automatically, and it is safe to repeat the request.
      */
     post: operations['eraseAccount']
     delete?: never
@@ -1208,7 +1208,7 @@ export interface paths {
     }
     /**
      * Get the status of the store, read models, vendor, audit log, and subscribers
-     * @description Describes the instance that responds. `checklist` lists the production requirements that the service can check. Each item that is not `ok` says what to do.
+     * @description Describes the instance that handled the request. `checklist` lists the production requirements that the service can check. Each failed item explains how to fix the problem.
      */
     get: operations['getStatus']
     put?: never
@@ -1280,7 +1280,7 @@ export interface paths {
       path?: never
       cookie?: never
     }
-    /** Check whether the service is ready, with the health of each component */
+    /** Get service readiness and the health of each component */
     get: operations['getReadiness']
     put?: never
     post?: never
@@ -1427,7 +1427,7 @@ export interface components {
       decision: 'accept' | 'discard'
       /**
        * Format: date-time
-       * @description The `since` of the hold that this decision is for. It is rejected if that hold is no longer current. Default: the current hold.
+       * @description The `hold.since` timestamp from `GET /v1/drift`. The request is rejected if that hold is no longer current. Default: the current hold.
        */
       since?: string
     }
@@ -1435,7 +1435,7 @@ export interface components {
       /** @description Lines in the format that `room-ledger import` reads, each as a string. */
       lines: string[]
       /**
-       * @description The position of each line in its file. Identical before-hooks are duplicates only at the same position, so send this when a file takes several requests. Default: 1, 2, and so on.
+       * @description The line number of each line in the source file. Send this when you split a file across several requests, because identical permission callbacks (before-hooks) count as duplicates only if their line numbers match. Default: 1, 2, and so on.
        * @example [
        *       1
        *     ]
@@ -1476,9 +1476,9 @@ export interface components {
         | 'RequestUnresolved'
         | 'SubjectErased'
       )[]
-      /** @description Send only events of this room. At most 48 bytes. */
+      /** @description Send only events for this room. At most 48 bytes. */
       roomId?: string
-      /** @description Where deliveries start: `start`, `now`, after a cursor, or at a time. */
+      /** @description Where to begin delivering events: `start`, `now`, a cursor (exclusive), or a timestamp. */
       from: string
       /** @description Maximum number of events per delivery, from 1 to 500. By default, each delivery is one event rather than an array. */
       batch?: number
@@ -1486,11 +1486,11 @@ export interface components {
       secret?: string
     }
     SkipBody: {
-      /** @description The callback to skip, as shown in `next`. Use `now` to skip all pending callbacks. */
+      /** @description The callback to skip, from the `next` field of `GET /v1/forwards`. Use `now` to skip all pending callbacks. */
       callback: string
     }
     ConsumerBody: {
-      /** @description Where the consumer starts: `start`, `now` (after this request), after a cursor, or at a time. */
+      /** @description Where the consumer begins reading: `start`, `now` (new events only), a cursor (exclusive), or a timestamp. */
       from: string
       /** @description Event types to receive. Default: all. */
       types?: (
@@ -1515,9 +1515,9 @@ export interface components {
     ReviewsBody: {
       /** @description What the reviewer found. At most 500 characters. */
       note: string
-      /** @description The anomalies to review, each identified by the last of its `eventIds`. Up to 100. */
+      /** @description The anomalies to review. To identify an anomaly, use the last ID in its `eventIds` array. Up to 100. */
       eventIds: string[]
-      /** @description The kinds of anomaly to review, if an event shows several. Default: all of them. */
+      /** @description The kinds of anomaly to review, if an event has more than one. Default: all of them. */
       kinds?: (
         | 'owner-change-unreported'
         | 'owner-gap'
@@ -1534,7 +1534,7 @@ export interface components {
       /** @description What the reviewer found. At most 500 characters. */
       note: string
       /**
-       * @description The kind of anomaly to review, if the event shows several. Default: all of them.
+       * @description The kind of anomaly to review, if the event has more than one. Default: all of them.
        * @enum {string}
        */
       kind?:
@@ -1551,7 +1551,7 @@ export interface components {
     ErasureBody: {
       /** @description The vendor account to erase. At most 1024 bytes. */
       account: string
-      /** @description Why the account is erased. The reason is stored permanently, so it must not contain the account. At most 1024 bytes. */
+      /** @description The reason for the erasure. It is stored permanently, so it must not contain the account ID. At most 1024 bytes. */
       reason: string
     }
     SignInBody: {
@@ -1589,7 +1589,7 @@ export interface components {
       lastHour: number
       /** Format: date-time */
       lastFoundAt: string | null
-      /** @description True if an unreported change was found in the last hour, or if no callback has arrived since the last one was found. */
+      /** @description True if a change without a callback was found in the last hour, or if no callback has arrived since the latest such change. */
       callbacksMissing: boolean
     }
     ChecklistItem: {
@@ -1620,12 +1620,12 @@ export interface components {
         lag: number
         rebuilding: boolean
       }[]
-      /** @description The room index. The lag is in events on SQLite and in bytes on EventStoreDB. */
+      /** @description The progress of the room index. Its lag is measured in events on SQLite and in bytes on EventStoreDB. */
       directory: {
         lag: number
         rebuilding: boolean
       }
-      /** @description The progress of the Merkle tree. The lag is in events on SQLite and in bytes on EventStoreDB. */
+      /** @description The progress of the Merkle tree. Its lag is measured in events on SQLite and in bytes on EventStoreDB. */
       tree: {
         lag: number
         rebuilding: boolean
@@ -1646,7 +1646,7 @@ export interface components {
       }
       /** @enum {string} */
       drift: 'running' | 'held' | 'accepted'
-      /** @description `refused` says why this instance is not signing checkpoints, or is null if it is. */
+      /** @description The latest signed checkpoint. If this instance has stopped signing, `refused` gives the reason. Otherwise, it is null. */
       checkpoint: {
         last: {
           size: number
@@ -1656,19 +1656,19 @@ export interface components {
         } | null
         refused: string | null
       }
-      /** @description The external location that checkpoints are copied to. `reachedAt` is when it was last up to date. */
+      /** @description The external location that checkpoints are copied to. `reachedAt` is when that copy was last up to date. */
       sink: {
         set: boolean
         /** Format: date-time */
         reachedAt: string | null
         failure: string | null
       }
-      /** @description Named consumers. The reported lag is capped at 10,000 events. */
+      /** @description The number of registered feed consumers, and the largest lag among them. The lag is capped at 10,000 events. */
       consumers: {
         count: number
         greatestLag: number
       }
-      /** @description Webhook counts by state. `failing` webhooks are still being retried, and `failed` ones are not. `notTaken` lists both kinds, with the time when their oldest undelivered event started waiting. */
+      /** @description The number of webhooks in each state. `failing` webhooks are still being retried, and `failed` ones are not. `notTaken` lists the webhooks in either state, and shows when each one's oldest undelivered event started waiting. */
       deliveries: {
         notTaken: {
           name: string
@@ -1682,18 +1682,18 @@ export interface components {
         paused: number
         failed: number
       }
-      /** @description The backends that callbacks are forwarded to. `behind` counts those with a callback that has been pending for over a minute. */
+      /** @description The backends that callbacks are forwarded to. `behind` counts the backends where a callback has waited for over a minute. */
       forwards: {
         backends: number
         behind: number
       }
-      /** @description The data of a room is redacted `days` days after the room ends. Null if data is retained permanently. */
+      /** @description The retention policy. `days` is how long a room's data is kept after the room ends. Null if data is retained permanently. */
       retention: null | components['schemas']['RetentionStatus']
       callbacks: {
         lastReceived: null | components['schemas']['ReceivedCallback']
         unreportedChanges: components['schemas']['UnreportedChanges']
       }
-      /** @description The production checklist. */
+      /** @description The production-readiness checks and their results. */
       checklist: components['schemas']['ChecklistItem'][]
     }
     /** @description An API key, without its secret. */
@@ -1720,7 +1720,7 @@ export interface components {
       /** @description Starts at 1 and increases with each rebuild. */
       epoch: number
       version: number
-      /** @description The number of events passed to a handler in this epoch. */
+      /** @description The number of events that the projection has handled since it was created or last rebuilt. */
       eventsProcessed: number
     }
     /** @description The credential that sent a command and, optionally, the person it claimed to act for. */
@@ -1800,7 +1800,7 @@ export interface components {
           found: string
           /** @description The period in which the owner changed, possibly more than once. */
           within: components['schemas']['Within']
-          /** @description The event that reported `expected`, and the event that the reconciliation check stored. */
+          /** @description The IDs of two events: the event that reported the last known owner, and the reconciliation event that found a different owner. */
           eventIds: string[]
           /** Format: date-time */
           occurredAt: string
@@ -1808,7 +1808,7 @@ export interface components {
           recordedAt: string
           /**
            * Format: date-time
-           * @description The later of the two events' recording times.
+           * @description The time by which both events in `eventIds` had been recorded.
            */
           knownAt: string
         }
@@ -2009,11 +2009,11 @@ export interface components {
       root: string
       /** Format: date-time */
       createdAt: string
-      /** @description The checkpoint as a signed note. */
+      /** @description The checkpoint in the C2SP signed note format. */
       note: string
     }
     CheckpointsPage: {
-      /** @description The program that verifies exports. `sha256` is in hex, and matches the file in the repository at this version. */
+      /** @description The download path and hex SHA-256 hash of the export verifier. The hash matches the file in this release's source code. */
       verifier: {
         path: string
         sha256: string
@@ -2028,14 +2028,14 @@ export interface components {
       candidates?: string[]
       sentence: string
     }
-    /** @description The owner of a room at a point in time. `since` and `until` give the full ownership period, based on current knowledge. */
+    /** @description The owner of a room at a point in time. `since` and `until` are the start and end of that ownership, as far as is known today. */
     OwnerAtTime: {
       roomId: string
       /** Format: date-time */
       at: string
       /** @description The IDs of the events that the result is based on. */
       evidence: string[]
-      /** @description What the ledger would have reported at `knownAt`, which defaults to `at`. */
+      /** @description The result based only on the events that had been recorded by `knownAt`, which defaults to the queried time. */
       knownThen: components['schemas']['KnownThen']
       /** @description Null if the owner is not known, or if the room had no owner. */
       owner: string | null
@@ -2058,7 +2058,7 @@ export interface components {
       leafHash: string
       proof: string[]
       root: string
-      /** @description The signed note for this size, or null if no checkpoint of this size was signed. */
+      /** @description The signed checkpoint for this tree size, or null if none was signed at this size. */
       checkpoint: string | null
     }
     /** @description An RFC 6962 consistency proof. Hashes are in base64. */
@@ -2121,7 +2121,7 @@ export interface components {
       recordedAt: string
       /** @description The position of the event in the log. It can be passed as `minPosition`. */
       position: string
-      /** @description The event without its salt, as it appears in an export. */
+      /** @description The event as it appears in an export, but without the salt used to hash it. */
       content: {
         id: string
         stream: string
@@ -2213,9 +2213,9 @@ export interface components {
     BroadcastsPage: {
       items: components['schemas']['Broadcast'][]
       nextCursor: string | null
-      /** @description Present while the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+      /** @description How far the room index is behind the log, in events on SQLite and in bytes on EventStoreDB. Omitted if it is up to date. */
       indexLag?: number
-      /** @description Present if the request had `recordedSince`. To poll without missing changes, pass the first page's value as the next `recordedSince`. */
+      /** @description Present only if the request included `recordedSince`. To poll without missing changes, take this value from the first page and send it as `recordedSince` in the next poll. */
       recordedUntil?: string
     }
     /** @description The totals of a group of broadcasts. */
@@ -2238,7 +2238,7 @@ export interface components {
     Summary: {
       items: components['schemas']['BroadcastSum'][]
       nextCursor: string | null
-      /** @description Present while the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+      /** @description How far the room index is behind the log, in events on SQLite and in bytes on EventStoreDB. Omitted if it is up to date. */
       indexLag?: number
     }
     /** @description The callbacks that arrived in one minute. */
@@ -2253,7 +2253,7 @@ export interface components {
       }
       maxDelayMs: number | null
     }
-    /** @description A callback from a verified sender. It omits room and account IDs, because erasing an account does not update the arrival log file. */
+    /** @description A log entry for an authenticated callback. It has no room or account IDs, because erasing personal data does not update this log. */
     Arrival: {
       /** Format: date-time */
       at: string
@@ -2261,7 +2261,7 @@ export interface components {
       /** @description The sender's IP address, taking `TRUSTED_PROXIES` into account. */
       sender: string
       result: string
-      /** @description The delay between the vendor's event time and receipt. Null if the callback produced no new event or had no event time. */
+      /** @description The time from when the event occurred until its callback arrived. Null if the callback had no timestamp or produced no new event. */
       delayMs: number | null
     }
     RefusedCallback: {
@@ -2327,7 +2327,7 @@ export interface components {
       url: string
       /** @description The next callback to forward, or null if there is none. The streams in `waiting` are retried separately. */
       next: string | null
-      /** @description The streams whose next callback keeps failing, starting with the oldest failure. Each stream holds the callbacks of one room or one callback command. Other streams are not affected. */
+      /** @description The streams whose next callback keeps failing, oldest failure first. A stream contains the callbacks for one room or for one callback type. A failing stream does not delay the others. */
       waiting: {
         stream: string
         next: string | null
@@ -2353,7 +2353,7 @@ export interface components {
       url: string
       /** @description The next callback to forward, or null if there is none. The streams in `waiting` are retried separately. */
       next: string | null
-      /** @description The streams whose next callback keeps failing, starting with the oldest failure. Each stream holds the callbacks of one room or one callback command. Other streams are not affected. */
+      /** @description The streams whose next callback keeps failing, oldest failure first. A stream contains the callbacks for one room or for one callback type. A failing stream does not delay the others. */
       waiting: {
         stream: string
         next: string | null
@@ -2403,11 +2403,11 @@ export interface components {
       createdAt: string
       createdBy: components['schemas']['Requester']
       position: string
-      /** @description The number of undelivered events, including those in `waitingRooms`. At most 10,000 events after `position` are counted. Null if the position is not in the ledger. */
+      /** @description The number of undelivered events, including those in `waitingRooms`. Counting stops 10,000 events after `position`. Null if `position` refers to an event that is not in this ledger. */
       lag: number | null
       /** Format: date-time */
       oldestWaiting: string | null
-      /** @description Rooms with an event that the receiver has not accepted yet, longest wait first. They do not delay other rooms. */
+      /** @description The rooms whose deliveries are failing, sorted by longest wait first. A failing room does not delay deliveries for other rooms. */
       waitingRooms: {
         roomId: string
         /** @description The room's events have been delivered up to this cursor. */
@@ -2440,11 +2440,11 @@ export interface components {
       createdAt: string
       createdBy: components['schemas']['Requester']
       position: string
-      /** @description The number of undelivered events, including those in `waitingRooms`. At most 10,000 events after `position` are counted. Null if the position is not in the ledger. */
+      /** @description The number of undelivered events, including those in `waitingRooms`. Counting stops 10,000 events after `position`. Null if `position` refers to an event that is not in this ledger. */
       lag: number | null
       /** Format: date-time */
       oldestWaiting: string | null
-      /** @description Rooms with an event that the receiver has not accepted yet, longest wait first. They do not delay other rooms. */
+      /** @description The rooms whose deliveries are failing, sorted by longest wait first. A failing room does not delay deliveries for other rooms. */
       waitingRooms: {
         roomId: string
         /** @description The room's events have been delivered up to this cursor. */
@@ -2582,7 +2582,7 @@ export interface components {
       subject: string
       /**
        * Format: date-time
-       * @description When the event happened (`occurredAt`). For requests and outcomes, this is when the event was recorded. The feed is in recording order, so an event can have an earlier `time` than the event before it.
+       * @description When the event happened (`occurredAt`). For command requests and their outcomes, this is when the event was recorded. The feed is in recording order, so an event can have an earlier `time` than the event before it.
        */
       time: string
       /**
@@ -2606,7 +2606,7 @@ export interface components {
       recordedtime: string
       /** @description The event's position in its room's stream, starting at 0. */
       revision: number
-      /** @description Numbers the room's incarnations (each runs from creation to destruction), as known when the event was recorded. Only facts have this number. It is 0 for a reconciliation check on a room that never existed, and is omitted if the stored event has no number. */
+      /** @description The number of the room's incarnation, as known when the event was recorded. A new incarnation starts each time the room is created. Only events that report the room's state (facts) have this number. It is 0 for a reconciliation check on a room that never existed, and is omitted if the stored event has no number. */
       life?: number
       /**
        * @description How the ledger learned of the event. `reconciliation` means that a reconciliation check found it before any callback reported it.
@@ -2627,7 +2627,7 @@ export interface components {
       authid: string
       /** @description The room ID. Use it as the partition key to keep each room's events in order. */
       partitionkey: string
-      /** @description The operation ID, shared by a request, its outcomes, and the event that confirms it. Other room events use their own event ID. */
+      /** @description Groups related events. A command's request, outcomes, and confirming event all use the operation ID. Other room events use their own event ID. */
       correlationid?: string
       /** @description The ID of the event that caused this event. */
       causationid?: string
@@ -2750,11 +2750,11 @@ export interface components {
       version: string
     }
     DriftReport: {
-      /** @description How many rooms in the mass-deletion hold are not yet marked as destroyed. Decreases after `accept`. Null if there was never a hold. */
+      /** @description How many of the missing rooms in the latest hold have not been marked as destroyed yet. The number decreases once an administrator accepts the deletions. Null if the scan has never been on hold. */
       remaining: number | null
       /** @enum {string} */
       state: 'running' | 'held' | 'accepted'
-      /** @description The latest mass-deletion hold, or null if there has never been one. */
+      /** @description Details of the most recent pause caused by too many missing rooms, or null if the scan has never been paused. */
       hold: {
         /** @description The number of rooms that the vendor reported as not found. */
         missing: number
@@ -2765,7 +2765,7 @@ export interface components {
         /** Format: date-time */
         since: string
       } | null
-      /** @description The administrator's decision on the latest mass-deletion hold, or null if there is no decision yet. */
+      /** @description Whether the administrator approved or discarded the latest mass deletion, or null if there is no decision yet. */
       decision: {
         /** @enum {string} */
         decision: 'accept' | 'discard'
@@ -2824,7 +2824,7 @@ export interface components {
         type: string
       }[]
     }
-    /** @description The room after a reconciliation check, with the result of that check. */
+    /** @description A room after it has been compared with the vendor's current state, together with the result of the comparison. */
     ReconciledRoom: {
       uncertain?: components['schemas']['Uncertain'][]
       position: string
@@ -2876,7 +2876,7 @@ export interface components {
       roomId: string
       reconciliation: components['schemas']['Reconciliation']
     }
-    /** @description `certain` is set only if the query has an `at` time. It is false if the ownership's start or end time is imprecise, so that it may not include `at`. */
+    /** @description A period during which an account owned a room. `certain` is set only if the query has an `at` time. It is false if the period's start or end is too imprecise to tell whether the period includes that time. */
     OwnershipAsOf: {
       roomId: string
       /** Format: date-time */
@@ -2943,7 +2943,7 @@ export interface components {
     PageOfOperations: {
       items: components['schemas']['Operation'][]
       nextCursor: string | null
-      /** @description Present while the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+      /** @description How far the room index is behind the log, in events on SQLite and in bytes on EventStoreDB. Omitted if it is up to date. */
       indexLag?: number
     }
     ListedRoom: {
@@ -3000,9 +3000,9 @@ export interface components {
     RoomsPage: {
       items: components['schemas']['ListedRoom'][]
       nextCursor: string | null
-      /** @description Present while the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+      /** @description How far the room index is behind the log, in events on SQLite and in bytes on EventStoreDB. Omitted if it is up to date. */
       indexLag?: number
-      /** @description Present if the request had `recordedSince`. To poll without missing changes, pass the first page's value as the next `recordedSince`. */
+      /** @description Present only if the request included `recordedSince`. To poll without missing changes, take this value from the first page and send it as `recordedSince` in the next poll. */
       recordedUntil?: string
     }
     Room: {
@@ -3163,7 +3163,7 @@ export interface components {
       life: number
       expected: string
       found: string
-      /** @description The event that reports `found`. */
+      /** @description The ID of the event that revealed the unexpected owner (`found`). */
       eventId: string
     }
     /** @description An entry in a room's owner trail. It includes the requester and the reason if the change was requested through this service. */
@@ -3247,7 +3247,7 @@ export interface components {
       }[]
       rooms: components['schemas']['FoundRoom'][]
       accounts: components['schemas']['FoundAccount'][]
-      /** @description Present while the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+      /** @description How far the room index is behind the log, in events on SQLite and in bytes on EventStoreDB. Omitted if it is up to date. */
       indexLag?: number
     }
     Liveness: {
@@ -3816,7 +3816,7 @@ export interface operations {
         activityStatus?: number
         /** @description Only public rooms, or only private rooms. */
         isPublicVisible?: boolean
-        /** @description Only rooms that changed at or after this time, by the vendor's clock. To poll, use `recordedSince`, which also finds late callbacks. */
+        /** @description Only rooms that changed at or after this time, according to the vendor. For polling, use `recordedSince` instead, because it also catches changes that were reported late. */
         updatedSince?: string
         /** @description Only rooms with an event recorded at or after this time, regardless of when it occurred. */
         recordedSince?: string
@@ -3912,9 +3912,9 @@ export interface operations {
       header?: {
         /** @description `wait=N` delays the response for up to N seconds (30 at most), until a callback confirms the operation. `Preference-Applied` lists the honored preferences. Others are ignored. */
         Prefer?: string
-        /** @description One or more room ETags. The command runs only if the room has not changed since. `*` matches any known room. */
+        /** @description One or more room ETags. The command runs only if one of them matches the current revision of the room. `*` matches any known room. */
         'If-Match'?: string
-        /** @description A request with the same key, body, and `On-Behalf-Of` returns the same operation. Keys never expire. */
+        /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. Keys never expire. */
         'Idempotency-Key'?: string
         /**
          * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
@@ -4053,9 +4053,9 @@ export interface operations {
       query?: {
         /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes that write. */
         minPosition?: string
-        /** @description Use only facts that occurred at or before this time (`occurredAt`). */
+        /** @description Use only events that occurred at or before this time (`occurredAt`). */
         at?: string
-        /** @description Use only facts that the service had recorded at or before this time (`recordedAt`). */
+        /** @description Use only events that were recorded at or before this time (`recordedAt`). */
         knownAt?: string
       }
       header?: {
@@ -4146,9 +4146,9 @@ export interface operations {
       header?: {
         /** @description `wait=N` delays the response for up to N seconds (30 at most), until a callback confirms the operation. `Preference-Applied` lists the honored preferences. Others are ignored. */
         Prefer?: string
-        /** @description One or more room ETags. The command runs only if the room has not changed since. `*` matches any known room. */
+        /** @description One or more room ETags. The command runs only if one of them matches the current revision of the room. `*` matches any known room. */
         'If-Match'?: string
-        /** @description A request with the same key, body, and `On-Behalf-Of` returns the same operation. Keys never expire. */
+        /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. Keys never expire. */
         'Idempotency-Key'?: string
         /**
          * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
@@ -4259,9 +4259,9 @@ export interface operations {
       header?: {
         /** @description `wait=N` delays the response for up to N seconds (30 at most), until a callback confirms the operation. `Preference-Applied` lists the honored preferences. Others are ignored. */
         Prefer?: string
-        /** @description One or more room ETags. The command runs only if the room has not changed since. `*` matches any known room. */
+        /** @description One or more room ETags. The command runs only if one of them matches the current revision of the room. `*` matches any known room. */
         'If-Match'?: string
-        /** @description A request with the same key, body, and `On-Behalf-Of` returns the same operation. Keys never expire. */
+        /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. Keys never expire. */
         'Idempotency-Key'?: string
         /**
          * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
@@ -4397,9 +4397,9 @@ export interface operations {
       header?: {
         /** @description `wait=N` delays the response for up to N seconds (30 at most), until a callback confirms the operation. `Preference-Applied` lists the honored preferences. Others are ignored. */
         Prefer?: string
-        /** @description One or more room ETags. The command runs only if the room has not changed since. `*` matches any known room. */
+        /** @description One or more room ETags. The command runs only if one of them matches the current revision of the room. `*` matches any known room. */
         'If-Match'?: string
-        /** @description A request with the same key, body, and `On-Behalf-Of` returns the same operation. Keys never expire. */
+        /** @description Repeating a request with the same key, body, and `On-Behalf-Of` header returns the original operation. Keys never expire. */
         'Idempotency-Key'?: string
         /**
          * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
@@ -4529,11 +4529,11 @@ export interface operations {
         limit?: number
         /** @description The `nextCursor` of the previous page. */
         cursor?: string
-        /** @description Use only facts that occurred at or before this time (`occurredAt`). */
+        /** @description Use only events that occurred at or before this time (`occurredAt`). */
         at?: string
-        /** @description Use only facts that the service had recorded at or before this time (`recordedAt`). */
+        /** @description Use only events that were recorded at or before this time (`recordedAt`). */
         knownAt?: string
-        /** @description Ascending or descending recording order. Default: asc. */
+        /** @description The sort direction. Events are sorted by when they were recorded. Default: asc. */
         order?: 'asc' | 'desc'
         /** @description Only events of these types. Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased. */
         types?: string
@@ -4541,7 +4541,7 @@ export interface operations {
         from?: string
         /** @description Only events that occurred before this time. */
         to?: string
-        /** @description Set to `operations` to include requests and their outcomes as well as facts. */
+        /** @description Set to `operations` to include commands and their outcomes in addition to room changes. */
         include?: 'operations'
       }
       header?: {
@@ -4623,9 +4623,9 @@ export interface operations {
         limit?: number
         /** @description The `nextCursor` of the previous page. */
         cursor?: string
-        /** @description Use only facts that occurred at or before this time (`occurredAt`). */
+        /** @description Use only events that occurred at or before this time (`occurredAt`). */
         at?: string
-        /** @description Use only facts that the service had recorded at or before this time (`recordedAt`). */
+        /** @description Use only events that were recorded at or before this time (`recordedAt`). */
         knownAt?: string
       }
       header?: {
@@ -4938,9 +4938,9 @@ export interface operations {
         limit?: number
         /** @description The `nextCursor` of the previous page. */
         cursor?: string
-        /** @description Use only facts that occurred at or before this time (`occurredAt`). */
+        /** @description Use only events that occurred at or before this time (`occurredAt`). */
         at?: string
-        /** @description Use only facts that the service had recorded at or before this time (`recordedAt`). */
+        /** @description Use only events that were recorded at or before this time (`recordedAt`). */
         knownAt?: string
       }
       header?: {
@@ -4982,7 +4982,7 @@ export interface operations {
           'application/json': {
             items: components['schemas']['OwnershipAsOf'][]
             nextCursor: string | null
-            /** @description Present while the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+            /** @description How far the room index is behind the log, in events on SQLite and in bytes on EventStoreDB. Omitted if it is up to date. */
             indexLag?: number
           }
         }
@@ -5000,7 +5000,7 @@ export interface operations {
       query: {
         /** @description Part of a room's ID, name, or owner, or a full operation ID. */
         q: string
-        /** @description Maximum number of rooms, and of accounts, to return, from 1 to 50. Default: 8. */
+        /** @description Maximum number of results, from 1 to 50. Applies separately to rooms and accounts. Default: 8. */
         limit?: number
       }
       header?: {
@@ -6453,11 +6453,11 @@ export interface operations {
   listEvents: {
     parameters: {
       query?: {
-        /** @description Return events after this position: a cursor, `start` (default), or `now`. A time selects the events recorded at or after it. */
+        /** @description Return events after this position: a cursor, `start` (default), or `now`. You can also pass a timestamp to get events recorded at or after that time. */
         after?: string
         /** @description Return only events of these types. Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased. */
         types?: string
-        /** @description Return only events of this room. */
+        /** @description Return only events for this room. */
         roomId?: string
         /** @description Maximum number of events to return, from 1 to 500. Default: 50. */
         limit?: number
@@ -6527,15 +6527,15 @@ export interface operations {
   streamEvents: {
     parameters: {
       query?: {
-        /** @description Return events after this position: a cursor, `start` (default), or `now`. A time selects the events recorded at or after it. */
+        /** @description Return events after this position: a cursor, `start` (default), or `now`. You can also pass a timestamp to get events recorded at or after that time. */
         after?: string
         /** @description Return only events of these types. Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased. */
         types?: string
-        /** @description Return only events of this room. */
+        /** @description Return only events for this room. */
         roomId?: string
         /** @description For clients that cannot send the `Last-Event-ID` header. The header takes precedence. */
         lastEventId?: string
-        /** @description The API key or token, instead of the `Authorization` header. The response is 401 unless `EVENTS_KEY_IN_QUERY` is set to `allow`. */
+        /** @description An API key or token, as an alternative to the `Authorization` header. It is rejected with 401 unless `EVENTS_KEY_IN_QUERY` is set to `allow`. */
         access_token?: string
       }
       header?: {
@@ -7117,7 +7117,7 @@ export interface operations {
         limit?: number
         /** @description The `nextCursor` of the previous page. */
         cursor?: string
-        /** @description Only broadcasts that were still open after this time. */
+        /** @description Only broadcasts that had not ended by this time. */
         from?: string
         /** @description Only broadcasts that started before this time. */
         to?: string
@@ -7127,7 +7127,7 @@ export interface operations {
         roomId?: string
         /** @description Only broadcasts with this status. Default: both. */
         status?: 'live' | 'ended'
-        /** @description Only broadcasts that ended for this reason: the vendor's value, or `Superseded`. */
+        /** @description Only broadcasts that ended for this reason. Use a reason reported by the vendor, or `Superseded`. */
         cause?: string
         /** @description The smallest `secondsAtLeast` to include. */
         minSeconds?: number
@@ -7209,7 +7209,7 @@ export interface operations {
       query?: {
         /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes that write. */
         minPosition?: string
-        /** @description Only broadcasts that were still open after this time. */
+        /** @description Only broadcasts that had not ended by this time. */
         from?: string
         /** @description Only broadcasts that started before this time. */
         to?: string
@@ -7373,7 +7373,7 @@ export interface operations {
       query: {
         /** @description Event ID. */
         eventId: string
-        /** @description Tree size. Default: the size of the latest checkpoint, which is signed now if none includes the event. */
+        /** @description Tree size. Defaults to the size of the latest checkpoint. If no checkpoint includes the event yet, a new one is signed. */
         size?: number
       }
       header?: {
@@ -7423,7 +7423,7 @@ export interface operations {
   proveConsistency: {
     parameters: {
       query?: {
-        /** @description Size of the earlier tree. The response is 400 without it. */
+        /** @description Size of the earlier tree. Returns 400 if omitted. */
         from?: number
         /** @description Size of the later tree. Default: the size of the latest checkpoint. */
         to?: number
@@ -7474,7 +7474,7 @@ export interface operations {
       query?: {
         /** @description `ndjson` (default) can be verified, and `csv` is for reading. */
         format?: 'ndjson' | 'csv'
-        /** @description Export only events of this room. The response is 404 if the ledger does not know the room. */
+        /** @description Export only events for this room. Returns 404 if the room is not in the ledger. */
         roomId?: string
         /** @description Export only events that name this account as owner, previous or new owner, administrator, or actor. */
         account?: string
@@ -7486,7 +7486,7 @@ export interface operations {
         types?: string
         /** @description Whether to start the file with a byte order mark. CSV only. */
         bom?: boolean
-        /** @description Export at the checkpoint of this size. Default: a checkpoint that is signed now. */
+        /** @description The tree size of the checkpoint to base the export on. By default, a new checkpoint is signed. */
         size?: number
         /** @description Resume an interrupted export after the event with this ID. NDJSON only, and requires `size`. */
         after?: string
@@ -7583,17 +7583,17 @@ export interface operations {
   findOwner: {
     parameters: {
       query: {
-        /** @description Use only facts that occurred at or before this time (`occurredAt`). */
+        /** @description Use only events that occurred at or before this time (`occurredAt`). */
         at?: string
-        /** @description Use only facts that the service had recorded at or before this time (`recordedAt`). */
+        /** @description Use only events that were recorded at or before this time (`recordedAt`). */
         knownAt?: string
         /** @description Room ID. */
         roomId: string
-        /** @description The time zone for times that appear in sentences and reports: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
+        /** @description The time zone used to display times in the summary sentence and the report: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
         zone?: string
       }
       header?: {
-        /** @description The language of the sentences: `en` (default) or `zh`. */
+        /** @description The language of the summary text: `en` (default) or `zh`. */
         'Accept-Language'?: string
         /**
          * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
@@ -7643,13 +7643,13 @@ export interface operations {
   getReport: {
     parameters: {
       query: {
-        /** @description Use only facts that occurred at or before this time (`occurredAt`). */
+        /** @description Use only events that occurred at or before this time (`occurredAt`). */
         at?: string
-        /** @description Use only facts that the service had recorded at or before this time (`recordedAt`). */
+        /** @description Use only events that were recorded at or before this time (`recordedAt`). */
         knownAt?: string
         /** @description Room ID. */
         roomId: string
-        /** @description The time zone for times that appear in sentences and reports: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
+        /** @description The time zone used to display times in the summary sentence and the report: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
         zone?: string
       }
       header?: {
@@ -7788,13 +7788,13 @@ export interface operations {
         by?: string
         /** @description Return only requests made on behalf of this person. */
         onBehalfOf?: string
-        /** @description Return only requests that name this room in their path or query. */
+        /** @description Return only requests with this room ID in their path or query string. */
         roomId?: string
         /** @description Return only requests recorded at or after this time. */
         from?: string
         /** @description Return only requests recorded before this time. */
         to?: string
-        /** @description Whether to include the requests that console pages make on their own when they open. Default: false. */
+        /** @description Whether to include requests that the console sends automatically on page load. Default: false. */
         automatic?: boolean
         /** @description `json` (default) is paginated, and `csv` is a single file. */
         format?: 'json' | 'csv'
@@ -7877,9 +7877,9 @@ export interface operations {
         cursor?: string
         /** @description The kinds of anomaly to return. Default: all. Comma-separated: owner-change-unreported, owner-gap, late-callback, changed-after-destroy, confirmed-by-reconciliation, operator-new-to-room, accepted-but-not-done, implausible-time, events-missing. */
         kind?: string
-        /** @description Return only anomalies of this room. The response is 404 if the ledger does not know the room. */
+        /** @description Return only anomalies for this room. Returns 404 if the room is not in the ledger. */
         roomId?: string
-        /** @description Return only anomalies with a review (true) or without one (false). Default: both. */
+        /** @description Return only reviewed (true) or unreviewed (false) anomalies. Default: both. */
         reviewed?: boolean
         /** @description Return only anomalies whose `knownAt` is at or after this time. */
         since?: string
@@ -7943,7 +7943,7 @@ export interface operations {
               'implausible-time'?: number
               'events-missing'?: number
             }
-            /** @description Present while the room index is behind the log. The unit is events on SQLite and bytes on EventStoreDB. */
+            /** @description How far the room index is behind the log, in events on SQLite and in bytes on EventStoreDB. Omitted if it is up to date. */
             indexLag?: number
           }
         }
@@ -8227,7 +8227,7 @@ export interface operations {
   eraseAccount: {
     parameters: {
       query?: {
-        /** @description Only count the events that name the account. Nothing is changed, and the account is not recorded. */
+        /** @description Count the events that mention the account, without changing anything or logging the account ID. */
         dryRun?: boolean
       }
       header?: {
