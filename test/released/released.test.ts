@@ -47,6 +47,8 @@ const corrections = [
   /^\/v1\/audit\/anomalies\?limit=1\.answer\.items\[0\]/,
   // A problem's title and explanation are written for people and may be reworded. Programs rely on its type and status.
   /^\/problems\/[\w-]+\.answer\.(title|meaning) was "[^"]+" and is "[^"]+"$/,
+  // The same applies to the descriptions in event schemas.
+  /^\/schemas\/\w+\/\d+\.answer\.(properties\.\w+\.)?description was "[^"]+" and is "[^"]+"$/,
 ]
 const uncorrected = (breaks: readonly string[]): readonly string[] => breaks.filter((found) => !corrections.some((one) => one.test(found)))
 

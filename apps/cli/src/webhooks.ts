@@ -2,7 +2,7 @@ import type { DeliveryAttempt } from '#feed/deliveries'
 import { toSingleLine, formatTable, print, UserError } from './run-command.js'
 import { createServiceClient } from './service-client.js'
 
-/** The fields of a webhook that the CLI displays. */
+/** The fields of a webhook in the `GET /v1/webhooks` response that the CLI displays. */
 interface Webhook {
   readonly name: string
   readonly url: string

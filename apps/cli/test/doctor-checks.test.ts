@@ -155,7 +155,7 @@ describe('doctor: file checks', () => {
     expect(write(privateKey, 0o640)).toMatchObject({ verdict: 'fix', message: expect.stringMatching(/mode 640.*chmod 600/) })
     expect(write(generateKeyPairSync('x25519').privateKey, 0o600)).toMatchObject({
       verdict: 'fix',
-      message: expect.stringMatching(/another kind/),
+      message: expect.stringMatching(/of type x25519, not Ed25519/),
     })
     const broken = write('-----BEGIN PRIVATE KEY-----\nhidden\n', 0o600)
     expect([broken.verdict, broken.message.includes('hidden')]).toEqual(['fix', false])

@@ -45,7 +45,7 @@ describe('doctor: signing check', () => {
       { verdict: 'fix', message: expect.stringMatching(/AUDIT_SIGNING_KEY_FILE.*statement/) },
     ])
     expect(await check(join(directory, 'none.pem'))).toMatchObject([
-      { verdict: 'fix', message: expect.stringMatching(/not there.*restore that key/) },
+      { verdict: 'fix', message: expect.stringMatching(/does not exist.*restore that key/) },
     ])
     expect(await check(file, undefined, 'other.test')).toMatchObject([{ verdict: 'fix', message: expect.stringMatching(/LEDGER_ORIGIN/) }])
   })
@@ -56,7 +56,7 @@ describe('doctor: signing check', () => {
     const sinkFinding = async () => (await check(file, sink))[1]
     expect(await sinkFinding()).toMatchObject({ verdict: 'ok', message: expect.stringMatching(/no checkpoint yet/) })
     await openCheckpointStream(store).add({ size: 3, root: emptyRoot, note: signCheckpoint(key, 3), createdAt: now(), revision: 0 }, 'id')
-    expect(await sinkFinding()).toMatchObject({ verdict: 'fix', message: expect.stringMatching(/no directory/) })
+    expect(await sinkFinding()).toMatchObject({ verdict: 'fix', message: expect.stringMatching(/the directory .* does not exist/) })
     mkdirSync(sink)
     writeFileSync(join(sink, 'latest.txt'), signCheckpoint(key, 2))
     expect(await sinkFinding()).toMatchObject({
@@ -67,6 +67,9 @@ describe('doctor: signing check', () => {
     expect(await sinkFinding()).toMatchObject({ verdict: 'fix', message: expect.stringMatching(/restored backup/) })
     writeFileSync(join(sink, 'latest.txt'), signCheckpoint(createKeyFile(join(directory, 'foreign.pem')), 1))
     expect(await sinkFinding()).toMatchObject({ verdict: 'fix', message: expect.stringMatching(/from another ledger/) })
-    expect((await check(file, 'https://127.0.0.1:9/x'))[1]).toMatchObject({ verdict: 'fix', message: expect.stringMatching(/no answer/) })
+    expect((await check(file, 'https://127.0.0.1:9/x'))[1]).toMatchObject({
+      verdict: 'fix',
+      message: expect.stringMatching(/did not respond/),
+    })
   })
 })

@@ -49,7 +49,8 @@ export interface CloudEvent {
   readonly time: string
   /**
    * Set if a reconciliation check found the change. This is the last time the room was known to be in its previous state, so the change
-   * happened between this time and `time` (the time of the check). Omitted if `time` is the exact time of the change.
+   * happened between this time and `time` (the time of the check). Omitted if `time` is the exact time of the change, or if no earlier
+   * state is known.
    * @format date-time
    */
   readonly notbefore?: string

@@ -27,7 +27,7 @@ export const openIndexWriter = (options: RoomIndexOptions): Promise<Projector> =
 
 /**
  * Opens the read side of the index.
- * @param projector is the write side. Stopping the reader also stops it.
+ * @param projector the write side. Stopping the reader also stops it.
  */
 export const openIndexReader = (projector: Projector, options: ReadModelFileOptions) => {
   const { logger } = options

@@ -9,7 +9,7 @@ import type { TableWriter } from './room-change.js'
 interface NamedOwner {
   /** When the first event that mentions the account was recorded. */
   knownAt: string
-  /** The earliest time at which the account may have owned the room: `''` if the start is unknown, `null` if it never did. */
+  /** The earliest time at which the account may have owned the room. It is `''` if unknown, and `null` if the account never owned it. */
   since: string | null
   /** The latest time at which the account's ownership may have ended. It is `null` if the account still owns the room or never owned it. */
   until: string | null

@@ -158,7 +158,7 @@ export const createAccessLog = (store: EventStore, { sdkAppId, now }: EnvelopeCo
   return {
     /**
      * Resolves when the entry is durable.
-     * @param status is the HTTP status of the response, if it is already known
+     * @param status the HTTP status of the response, if it is already known
      * @throws StoreUnavailableError
      */
     record: async (access: AccessRecord, status?: number): Promise<void> => {

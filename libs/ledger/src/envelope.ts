@@ -17,7 +17,7 @@ export interface EnvelopeContext {
 
 /**
  * Adds the standard metadata to a new domain event.
- * @param life is the number of the room's life (creation to destruction) that the event belongs to, based on the events known so far
+ * @param life the number of the room's life (creation to destruction) that the event belongs to, based on the events known so far
  */
 export const addEventMetadata = (
   { id, event, metadata }: UncommittedRoomEvent,
@@ -45,7 +45,7 @@ export const addEventMetadata = (
 
 /**
  * Builds the metadata of an event that records an API client's action at the current time.
- * @param by is the ID of the client's credential
+ * @param by the ID of the client's credential
  */
 export const createActionMetadata = (by: string, now: () => string) => {
   const recordedAt = now()

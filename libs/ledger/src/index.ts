@@ -12,7 +12,7 @@ export {
   type AccessPage,
   type AccessLogEntry,
 } from './access-log.js'
-export { createAnomalyLister, type AnomalyLister, type AnomalyListPage } from './anomalies/read-anomalies.js'
+export { createAnomalyListReader, type AnomalyLister, type AnomalyListPage } from './anomalies/read-anomalies.js'
 export { createReviewRecorder, type ReviewRecorder } from './anomalies/reviews.js'
 export { initializeLedger, readLedgerIdentity } from './ledger-identity.js'
 export { BeforeHookRecorder } from './callbacks/before-hook-recorder.js'

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
-import { decideFacts, decideRequest } from '#room'
+import { decideVendorEvents, decideRequest } from '#room'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { eventually } from '../../../test/support/eventually.js'
 import type { RoomLedger } from '../src/room-ledger.js'
@@ -45,7 +45,7 @@ describe('the drift scan', () => {
     } as const
     const fact = { type: 'RoomCreated', data: { roomId: 'imported', owner: 'anna', info: {} } } as const
     await ledger.record('imported', (state) =>
-      decideFacts(state, [{ ...incoming, fact, actor: { kind: 'account', id: 'anna' }, callback }]).flat(),
+      decideVendorEvents(state, [{ ...incoming, fact, actor: { kind: 'account', id: 'anna' }, callback }]).flat(),
     )
     drift.start()
     await eventually(() => checked.length >= 3)

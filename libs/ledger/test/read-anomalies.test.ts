@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import type { JsonObject } from '#store'
 import { defaultLateCallbackMs, type Anomaly } from '#room'
 import { createMemoryStore } from '../../store/test/memory-store.js'
-import { createAnomalyLister } from '../src/anomalies/read-anomalies.js'
+import { createAnomalyListReader } from '../src/anomalies/read-anomalies.js'
 import { isRefusal } from '../src/refusal.js'
 
 const at = (ms: number): string => new Date(Date.UTC(2026, 2, 26, 17) + ms).toISOString()
@@ -41,7 +41,7 @@ const setUp = async (rooms: Readonly<Record<string, number>>) => {
       .filter((id) => id > after)
       .slice(0, limit)
   const listAnomalies = () => ({ refused: 'bad-cursor' }) as const
-  const anomalies = createAnomalyLister(counted, { roomIds, listAnomalies })
+  const anomalies = createAnomalyListReader(counted, { roomIds, listAnomalies })
   const walk = async (limit: number, kinds?: readonly string[]) => {
     const pages: { items: readonly Anomaly[]; read: number }[] = []
     for (let cursor: string | null | undefined; cursor !== null;) {
@@ -95,7 +95,7 @@ describe('scanning rooms for anomalies with a custom lateness threshold', () => 
 
 describe('listing anomalies for a room without events', () => {
   /** The index has one anomaly for the room `asked-for`, but none of the requested kind. */
-  const anomalies = createAnomalyLister(createMemoryStore(), {
+  const anomalies = createAnomalyListReader(createMemoryStore(), {
     roomIds: () => [],
     listAnomalies: ({ roomId, kinds }) => ({ items: roomId === 'asked-for' && !kinds ? [{} as Anomaly] : [], nextCursor: null, total: {} }),
   })

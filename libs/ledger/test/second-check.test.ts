@@ -2,7 +2,15 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { KeyedMutex } from '#async'
 import { createClock } from '#store'
 import type { LiveEngine } from '#live-engine'
-import { decideFact, decideOutcome, decideRequest, ledgerActor, type Fact, type OperationKind, type OperationParameters } from '#room'
+import {
+  decideVendorEvent,
+  decideOutcome,
+  decideRequest,
+  ledgerActor,
+  type Fact,
+  type OperationKind,
+  type OperationParameters,
+} from '#room'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createRoomLedger } from '../src/room-ledger.js'
 import { createOperationReconciler } from '../src/reconciliation/operation-reconciler.js'
@@ -80,8 +88,8 @@ const runScenario = async (
   const { facts: sorted, calls } = await ledger.load(roomId)
   return { ended, checks, sorted, rejections: calls.filter(({ type }) => type === 'RequestRejected'), errors, tookMs }
 }
-const decideCallback = (state: Parameters<typeof decideFact>[0], fact: Fact, occurredAt: string) =>
-  decideFact(state, {
+const decideCallback = (state: Parameters<typeof decideVendorEvent>[0], fact: Fact, occurredAt: string) =>
+  decideVendorEvent(state, {
     id: `told at ${occurredAt}`,
     fact,
     occurredAt,

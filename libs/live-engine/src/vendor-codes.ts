@@ -1,5 +1,5 @@
 import type { VendorAnswer } from '#room'
-import { classifyErrorCode, vendorErrorCodes, type VendorErrorClass } from './wire/error-codes.js'
+import { classifyErrorCode, vendorErrorCodes, type VendorErrorCategory } from './wire/error-codes.js'
 
 /** The problem types for vendor errors, without the `/problems/` prefix. */
 export type VendorProblemType =
@@ -77,7 +77,7 @@ const codeDetails: Readonly<Record<number, { readonly type?: VendorProblemType; 
   100026: { type: 'vendor-refused-parameters' },
 }
 
-const problemTypeByClass: Readonly<Record<VendorErrorClass, VendorProblemType>> = {
+const problemTypeByClass: Readonly<Record<VendorErrorCategory, VendorProblemType>> = {
   ok: 'vendor-unclear',
   retry: 'vendor-unclear',
   throttled: 'vendor-throttled',

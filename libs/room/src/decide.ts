@@ -56,7 +56,7 @@ export const clockToleranceMs = 5000
  * @returns the event to append, or an empty list for a duplicate
  * @throws FullHistoryRequiredError if the state is compacted and the event may be a duplicate of a removed event
  */
-export const decideFact = (
+export const decideVendorEvent = (
   state: Pick<RoomState, 'facts' | 'operations' | 'snapshot'>,
   incoming: IncomingFact,
 ): readonly UncommittedRoomEvent[] => {
@@ -89,18 +89,18 @@ export const decideFact = (
 }
 
 /**
- * The batch version of `decideFact`, for one room. The result is the same as deciding and storing each event in turn, but the room's state
- * is not recomputed after each one.
+ * The batch version of `decideVendorEvent`, for one room. The result is the same as deciding and storing each event in turn, but the
+ * room's state is not recomputed after each one.
  * @returns the events to append for each input. The list is empty if the input is already stored or appears earlier in the batch.
  */
-export const decideFacts = (state: RoomState, batch: readonly IncomingFact[]): readonly (readonly UncommittedRoomEvent[])[] => {
+export const decideVendorEvents = (state: RoomState, batch: readonly IncomingFact[]): readonly (readonly UncommittedRoomEvent[])[] => {
   if (batch.length === 1) {
-    return [decideFact(state, batch[0]!)]
+    return [decideVendorEvent(state, batch[0]!)]
   }
   const facts = [...state.facts]
   let { operations } = state
   return batch.map((incoming) => {
-    const decided = decideFact({ ...state, facts, operations }, incoming)
+    const decided = decideVendorEvent({ ...state, facts, operations }, incoming)
     for (const fact of decided.map(toProvisionalFact)) {
       facts.splice(findInsertionIndex(facts, getFactSortKey(fact)), 0, fact)
       operations = evolveOperations(operations, fact)

@@ -243,7 +243,7 @@ export interface RoomEventMetadata {
   readonly salt?: string
   /** Set if an account was erased from this event. Contains the ID of the erasure and the commitment in the event's Merkle leaf. */
   readonly erasure?: { readonly id: string; readonly commitment: string; readonly nonce: string }
-  /** Who caused the event: a vendor account, a credential for this service or the vendor's REST API, or the system. */
+  /** Who caused the event: a vendor account, an API client (of this service or of the vendor's REST API), or the system. */
   readonly actor: Actor
   /** The ID of the vendor application. */
   readonly sdkAppId: Integer

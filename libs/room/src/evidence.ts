@@ -237,7 +237,7 @@ export const isFieldSuperseded = (
   return laterCommands.some((command) => isSameValue(getValueSetBy(command, field), observedValue))
 }
 
-/** True if the vendor has reported a previous value of the field that no later command explains. */
+/** True if a callback reported that the field changed from a value that none of `laterCommands` could have set. */
 const hasUnexplainedPreviousValue = (operation: PendingOperation, field: string, laterCommands: readonly RequestedChange[]): boolean =>
   (operation.evidence ?? [])
     .filter((finding) => finding.kind === 'former-value' && finding.field === field && isDuringTargetLife(operation, finding.at))

@@ -1,5 +1,5 @@
 /** Decides what to record after a reconciliation check, and when a room needs another check. */
-import { clockToleranceMs, decideFact, ledgerActor, type UncommittedRoomEvent } from './decide.js'
+import { clockToleranceMs, decideVendorEvent, ledgerActor, type UncommittedRoomEvent } from './decide.js'
 import type { Fact, Outcome, RecordedFact, RoomEvent, RoomInfo } from './events.js'
 import {
   getContradictedFields,
@@ -66,7 +66,7 @@ const decideCheckFacts = (state: RoomState, observation: Observation): readonly 
   return deriveFacts(state, observation, concurrentFacts).flatMap((fact) => {
     const occurredAfter = computeOccurredAfter(state, fact, occurredAt, observation.previousCheck)
     const resolvesOperation = operation && (fact.type === 'RoomObserved' || getFieldsConfirmedBy(operation, fact).length > 0)
-    return decideFact(state, {
+    return decideVendorEvent(state, {
       id: observation.eventId(fact.type),
       fact,
       occurredAt,

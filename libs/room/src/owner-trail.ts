@@ -45,9 +45,9 @@ export interface OwnerTrailItem extends TimeInterval, Omit<RoomProjectionEntry, 
   readonly requestedBy?: Requester
   readonly reason?: string
   /**
-   * How this owner follows the previous one. `gap` means that an owner change is missing: either the vendor reported an unexpected
-   * previous owner, or only a reconciliation check found this owner (`from` is then `null`). `inferred` means that an event only mentions
-   * the account, as the previous owner or as the owner when the room was destroyed. `eventId` then refers to that event.
+   * How this entry relates to the previous one. `gap` means that an owner change is missing: either the vendor reported an unexpected
+   * previous owner, or a reconciliation check discovered this owner (`from` is then `null`). `inferred` means that this owner is known only
+   * because the event `eventId` names the account as the previous owner, or as the owner when the room was destroyed.
    */
   readonly link: ValueSpan<string, unknown>['link']
   /**

@@ -41,7 +41,7 @@ export interface OwnerTime {
   readonly since: string | null
   /** `null` if the period is ongoing, or lasted until the room ended at an unknown time. */
   readonly until: string | null
-  /** `null` if `since` or `until` is `null`. @fraction */
+  /** The duration in seconds, or `null` if `since` or `until` is `null`. @fraction */
   readonly seconds: number | null
 }
 

@@ -262,8 +262,8 @@ const applyFact = (previous: Life, { fact, summary, at }: RoomTimelineEntry<Reco
 }
 
 /**
- * Applies a repeated report that the room was destroyed. If reconciliation noticed the destruction first, the callback adds only the cause
- * and statistics.
+ * Applies a destroy event to a room that is already marked as destroyed. If reconciliation detected the destruction first, the callback
+ * adds only the cause and statistics.
  */
 const applyRepeatedEnd = (life: Life, fact: RecordedFact): Life => {
   const destroyedBy = [...life.destroyedBy, fact.id]

@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import {
-  decideFact,
-  decideFacts,
+  decideVendorEvent,
+  decideVendorEvents,
   evolveRoom,
   foldRoom,
   type IncomingFact,
@@ -66,10 +66,10 @@ it('produces the same events whether callbacks, including duplicates, are proces
         const ledger = [...known, ...requestSpecs.map(([kind, ms], index) => requestOf(kind, `op-${index}`, ms))]
         const incoming = [...fresh, ...duplicates].map(incomingOf)
         let state = foldRoom(ledger)
-        const together = decideFacts(state, incoming)
+        const together = decideVendorEvents(state, incoming)
         let revision = ledger.length
         const oneByOne = incoming.map((incomingFact) => {
-          const decided = decideFact(state, incomingFact)
+          const decided = decideVendorEvent(state, incomingFact)
           state = evolveRoom(
             state,
             decided.map((event) => asWritten(event, revision++)),

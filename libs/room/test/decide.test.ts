@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { decideFact, foldRoom, type Fact, type IncomingFact, type RoomEvent } from '../src/index.js'
+import { decideVendorEvent, foldRoom, type Fact, type IncomingFact, type RoomEvent } from '../src/index.js'
 import { accepted, at, created, destroyed, fact, metadataSet, ownerChanged, requested, updated } from './fixtures.js'
 
 /** Builds a callback. By default, it reports a change that our admin account made over REST. */
@@ -16,7 +16,7 @@ const callback = (event: Fact, ms: number, more: Partial<IncomingFact> = {}): In
 
 /** Returns the operation that a fact is attributed to, given the events already in the ledger. */
 const getAttribution = (events: readonly RoomEvent[], incoming: IncomingFact) => {
-  const [event] = decideFact(foldRoom(events), incoming)
+  const [event] = decideVendorEvent(foldRoom(events), incoming)
   return { operationId: event?.metadata.operationId, attribution: event?.metadata.attribution }
 }
 const none = { operationId: undefined, attribution: undefined }
@@ -27,7 +27,7 @@ const change = ownerChanged('anna', 'ben')
 describe('attributing an event to an operation', () => {
   it('links the event to the only matching pending operation', () => {
     const request = toBen('op-1', 1000)
-    const [event] = decideFact(foldRoom([created('anna').at(0), request]), callback(change, 2000))
+    const [event] = decideVendorEvent(foldRoom([created('anna').at(0), request]), callback(change, 2000))
     expect(event).toEqual({
       id: 'callback at 2000',
       event: change,
@@ -46,7 +46,7 @@ describe('attributing an event to an operation', () => {
 
   it('stores the callback with its own event ID as the correlation ID if no operation matches', () => {
     const evidence = { command: 'c', receivedFrom: '10.0.0.1', bodySha256: 'hash', body: '{}' }
-    const [event] = decideFact(foldRoom([]), callback(change, 2000, { callback: evidence, occurredAfter: at(1) }))
+    const [event] = decideVendorEvent(foldRoom([]), callback(change, 2000, { callback: evidence, occurredAfter: at(1) }))
     expect(event?.metadata).toMatchObject({ $correlationId: 'callback at 2000', callback: evidence, occurredAfter: at(1) })
     expect(Object.keys(event!.metadata)).not.toEqual(expect.arrayContaining(['operationId']))
   })
@@ -146,13 +146,13 @@ describe('duplicate events', () => {
   it('ignores an event that was already recorded, even if it now matches an operation', () => {
     const incoming = callback(change, 2000)
     const recorded = fact(change, 2000, {}, { id: incoming.id })
-    expect(decideFact(foldRoom([recorded, toBen('op-1', 1000)]), incoming)).toEqual([])
+    expect(decideVendorEvent(foldRoom([recorded, toBen('op-1', 1000)]), incoming)).toEqual([])
   })
   it('ignores a duplicate from before the room was re-created', () => {
     const life = [created('anna').at(0), fact(change, 2000, {}, { id: 'callback at 2000' }), destroyed().at(3000)]
-    expect(decideFact(foldRoom([...life, created('anna').at(4000)]), callback(change, 2000))).toEqual([])
+    expect(decideVendorEvent(foldRoom([...life, created('anna').at(4000)]), callback(change, 2000))).toEqual([])
   })
   it('stores a different event with the same timestamp', () => {
-    expect(decideFact(foldRoom([fact(change, 2000, {}, { id: 'other' })]), callback(change, 2000))).toHaveLength(1)
+    expect(decideVendorEvent(foldRoom([fact(change, 2000, {}, { id: 'other' })]), callback(change, 2000))).toHaveLength(1)
   })
 })

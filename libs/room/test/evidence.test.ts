@@ -206,7 +206,7 @@ describe('confirming or rejecting an operation based on later commands', () => {
     ],
     ['the owner from a third command, preceded by an unrelated owner', changes(third, told('eva', 'dora')), observed(true, 'dora'), null],
   ])(
-    'confirms the first command only if a later command explains the current value (reconciliation finds %s)',
+    'treats the first command as applied only if a later command could have overwritten its value (reconciliation finds %s)',
     (_, events, observation, unverified) => {
       const { status, confirmation } = foldOperation([...events, recordedCheck(observation)])
       expect([status, confirmation?.unverified]).toEqual(unverified ? ['confirmed', unverified] : ['rejected', undefined])

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
-  decideFact,
+  decideVendorEvent,
   evolveRoom,
   foldFacts,
   foldRoom,
@@ -41,7 +41,7 @@ const incoming = (fact: RecordedFact): IncomingFact => {
 
 /** Handles an incoming fact as the service does: decide, append, and fold. */
 const receive = (state: RoomState, fact: RecordedFact): RoomState => {
-  const [event] = decideFact(state, incoming(fact))
+  const [event] = decideVendorEvent(state, incoming(fact))
   return event ? evolveRoom(state, [fact as RoomEvent]) : state
 }
 
@@ -108,7 +108,7 @@ describe('folding events into room state', () => {
         const received = { ...first!, metadata: { ...first!.metadata, timeSource: 'received' as const } }
         const again = { ...received, metadata: { ...received.metadata, occurredAt: at(9_999_999) } }
         const state = [received, ...rest, ...later.map((fact) => ({ ...fact, id: `later ${fact.id}` }))].reduce(receive, initialRoomState)
-        expect(decideFact(state, incoming(again))).toEqual([])
+        expect(decideVendorEvent(state, incoming(again))).toEqual([])
       }),
       runs,
     )

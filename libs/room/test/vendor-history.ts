@@ -1,5 +1,5 @@
 import fc from 'fast-check'
-import { decideFact, decideObservation, foldRoom, getReportedOwners, type Fact, type RoomState } from '../src/index.js'
+import { decideVendorEvent, decideObservation, foldRoom, getReportedOwners, type Fact, type RoomState } from '../src/index.js'
 import { append, at, buildObservation } from './fixtures.js'
 
 /** What really happened to a room at the vendor, and what the ledger recorded about it. */
@@ -26,7 +26,7 @@ export const vendorHistories: fc.Arbitrary<VendorHistory> = steps.map((drawn) =>
   const roomId = 'r'
   const deliverCallback = (fact: Fact, ms: number, id: string): void => {
     const incoming = { id, fact, occurredAt: at(ms), timeSource: 'eventTime', source: 'callback', ours: false } as const
-    ledger = append(ledger, decideFact(ledger, { ...incoming, actor: { kind: 'account', id: 'somebody' } }), now)
+    ledger = append(ledger, decideVendorEvent(ledger, { ...incoming, actor: { kind: 'account', id: 'somebody' } }), now)
   }
   const runCheck = (): void => {
     const owner = truth.at(-1)?.owner ?? null

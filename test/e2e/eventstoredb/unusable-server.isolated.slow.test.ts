@@ -160,7 +160,7 @@ describe('starting with an unusable EventStoreDB', () => {
       name: 'a TLS server with an untrusted CA',
       url: async () => (await double({ tls: true, users })).urlAs('guest', secret).replace(/&tlsCAFile=.*/, ''),
       code: 1,
-      remedy: /certificate is not trusted\. Set tlsCAFile/,
+      remedy: /certificate of \S+ is not trusted\. Set tlsCAFile/,
       waits: true,
     },
     {

@@ -72,7 +72,7 @@ describe('settings for commands and callbacks', () => {
   const refusedCount = async (): Promise<number> =>
     Number(/live_callbacks_total\{[^}]*result="refused"[^}]*\} (\d+)/.exec((await world.anonymous.get('/metrics')).text)?.[1] ?? 0)
 
-  it('rejects a command without a reason under REQUIRE_REASON, without consuming its Idempotency-Key', async () => {
+  it('rejects a command that has no reason when REQUIRE_REASON is set, and does not consume its Idempotency-Key', async () => {
     for (const command of [steps.create('why'), steps.update('why', { roomName: 'x' }), steps.giveTo('why', 'ben'), steps.destroy('why')]) {
       const answer = await command.set('Idempotency-Key', 'why-1')
       expect([answer.status, Object.keys(answer.body.errors)]).toEqual([400, ['reason']])

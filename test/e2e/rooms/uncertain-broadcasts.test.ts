@@ -121,7 +121,7 @@ describe('broadcasts with lost callbacks', () => {
     expect(await list('metadata-only', { recordedSince: recordedAt })).toMatchObject([{ recordedAt }])
   })
 
-  it('counts a live broadcast up to the time of the request', async () => {
+  it('measures the duration of a live broadcast up to the time of the request', async () => {
     await send('CreateRoom', '09:00', { RoomInfo: { RoomId: 'still-live', Owner_Account: 'ann' } })
     const before = Date.now()
     const [row] = await list('still-live', { minSeconds: 60 })

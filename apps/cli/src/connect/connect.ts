@@ -31,8 +31,8 @@ interface ConnectOptions {
 }
 
 /**
- * Runs `room-ledger connect`, which configures the vendor to send callbacks to the service at `url`. Returns exit code 0 if a test
- * callback reaches the service, and 1 otherwise.
+ * Runs `room-ledger connect`, which configures the vendor to send callbacks to the service at `url`. Returns exit code 0 if the service
+ * accepts a test callback, or rejects it only because of this machine's IP address. Returns 1 if the test fails for any other reason.
  */
 export const connectVendor = async ({ url, dryRun = false, yes = false, nonBlocking = false, wait }: ConnectOptions): Promise<number> => {
   const publicUrl = parseUrlOption(['--url', url])

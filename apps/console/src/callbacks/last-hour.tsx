@@ -7,7 +7,7 @@ type Minute = Schemas['CallbackReport']['minutes'][number]
 
 const minuteMs = 60_000
 
-/** The delay above which a callback is highlighted as slow, because users would notice it. It is measured from the room change. */
+/** A callback is highlighted as slow if it arrives more than this long after the change it reports. Users would notice such a delay. */
 const slowMs = 5_000
 const isSlow = ({ maxDelayMs }: Minute): boolean => (maxDelayMs ?? 0) > slowMs
 

@@ -5,7 +5,7 @@ import {
   type AccessLog,
   type AnomalyLister,
   createAccessLog,
-  createAnomalyLister,
+  createAnomalyListReader,
   createReviewRecorder,
   type ReviewRecorder,
 } from '#ledger'
@@ -57,7 +57,7 @@ export const auditProviders: readonly Provider[] = [
   {
     provide: ANOMALY_FINDER,
     inject: [EVENT_STORE, ROOM_INDEX],
-    useFactory: (store: EventStore, roomIndex: RoomIndex): AnomalyLister => createAnomalyLister(store, roomIndex),
+    useFactory: (store: EventStore, roomIndex: RoomIndex): AnomalyLister => createAnomalyListReader(store, roomIndex),
   },
   {
     provide: REVIEW_RECORDER,

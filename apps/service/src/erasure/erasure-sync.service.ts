@@ -70,7 +70,7 @@ export class ErasureSync {
 
   /**
    * Returns the read models to update when this instance erases data. On EventStoreDB, each instance applies erasures by polling the log,
-   * so this returns a placeholder that just waits for the polling to finish.
+   * so this returns a placeholder that waits until the poller has applied the erasure.
    */
   get readModelsToRewrite(): readonly ReadModel[] {
     if (!this.isEnabled) {

@@ -18,7 +18,7 @@ export type ProjectorThreadMessage =
 
 /**
  * Opens the projectors in the worker thread.
- * @param logDestination is the destination for the thread's logger. It passes each line to the main thread's logger.
+ * @param logDestination the destination for the thread's logger. It passes each line to the main thread's logger.
  * @param onStatusChange must be called after each change of a projector's status
  */
 export type ProjectorHostFactory = (logDestination: DestinationStream, onStatusChange: (name: string) => void) => Promise<ProjectorHost>

@@ -94,7 +94,7 @@ export type AnomalyListPage = Page<Anomaly> & Partial<Pick<AnomaliesPage, 'total
  * Lists anomalies from the index, newest first. The index uses the default threshold for late callbacks, so any other threshold requires
  * reading the rooms' streams.
  */
-export const createAnomalyLister = (store: EventStore, roomIndex: Pick<RoomIndex, 'roomIds' | 'listAnomalies'>) => {
+export const createAnomalyListReader = (store: EventStore, roomIndex: Pick<RoomIndex, 'roomIds' | 'listAnomalies'>) => {
   /**
    * Returns true if the room has at least one event or anomaly. Anomalies count because a room that was requested but never created has an
    * anomaly and no room events.
@@ -150,4 +150,4 @@ export const createAnomalyLister = (store: EventStore, roomIndex: Pick<RoomIndex
     return isEmpty && roomId !== undefined && !(await isKnownRoom(roomId)) ? { refused: 'unknown-room', roomId } : page
   }
 }
-export type AnomalyLister = ReturnType<typeof createAnomalyLister>
+export type AnomalyLister = ReturnType<typeof createAnomalyListReader>

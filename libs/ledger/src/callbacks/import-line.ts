@@ -23,7 +23,7 @@ const authFailureStatuses = [401, 403]
 /**
  * Parses one line of an import: an object with a `body`, a bare callback, or a log line that contains a callback. The content of the body
  * is not validated here.
- * @param now is the current time in RFC 3339 format. A later `receivedAt` is rejected.
+ * @param now the current time in RFC 3339 format. A later `receivedAt` is rejected.
  */
 export const parseImportLine = (text: string, now: string): RawCallback | InvalidLine => {
   const line = tryParseJson(text)

@@ -59,7 +59,7 @@ export const createQuarantine = (store: EventStore, receive: CallbackReceiver['r
 
     /**
      * Processes a quarantined callback again with the current parser, and records the replay in the same stream.
-     * @param by is the ID of the requesting credential
+     * @param by the ID of the requesting credential
      */
     replay: async (eventId: string, by: string): Promise<ReplayResult | Refusal> => {
       const event = await find(eventId)

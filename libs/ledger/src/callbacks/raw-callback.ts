@@ -45,8 +45,8 @@ export const toRawCallbackEvent = (
     sdkAppId,
     callback: callback as unknown as JsonObject,
   }
-  // The cloud recording callback has several names, so its name from the URL is normalized before the event ID is derived. Normalizing
-  // other callback names would change event IDs that earlier releases have already stored.
+  // The vendor sends the cloud recording callback under two command names. Map both to one, so that they produce the same event ID.
+  // Other commands are left as they are, because mapping them would change event IDs that earlier releases have already stored.
   const queryCommand = kind === 'kept' && data.command === cloudRecordingChangedCommand ? cloudRecordingChangedCommand : commandInQuery
   const identity = [category, sdkAppId, data.command, queryCommand, contentSha256]
   if (occurrence !== undefined) {

@@ -3,7 +3,7 @@ import { createKeyedBatcher, forEachConcurrent } from '#async'
 import { createDeduplicatingAppender, chunkForAppend, StreamDeleted, type EventStore } from '#store'
 import type { CallbackRoomEvent, ParsedCallback, RawCallback } from '#live-engine'
 import {
-  decideFacts,
+  decideVendorEvents,
   getRequestedFields,
   isBeforeHook,
   needsReconciliation,
@@ -140,7 +140,7 @@ const recordFacts = async (
     roomId,
     (current) => {
       const newFacts = facts.filter((fact) => !duplicates.has(fact))
-      const events = decideFacts(current, newFacts)
+      const events = decideVendorEvents(current, newFacts)
       return { events: events.flat(), result: new Map(newFacts.map((fact, index) => [fact, events[index]!])) }
     },
     {

@@ -93,7 +93,7 @@ export const createMassDeletionHold = (store: EventStore, now: () => string) => 
     },
     /**
      * Stores an administrator's decision to approve or discard a mass deletion.
-     * @param since is the start time of the hold to resolve. Default: the latest hold.
+     * @param since the start time of the hold to resolve. Default: the latest hold.
      * @returns false if that hold is not waiting for a decision
      * @throws StoreUnavailableError
      */

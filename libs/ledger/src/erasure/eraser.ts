@@ -70,7 +70,7 @@ export const createEraser = ({ erasureId, account, alias }: Erasure, ids = new M
 
   /**
    * Replaces the account in a JSON value.
-   * @param fieldName is the field that holds the value
+   * @param fieldName the field that holds the value
    * @param ids maps old event IDs to new ones
    */
   const replaceInJson = (value: Json, fieldName = '', ids: ReadonlyMap<string, string> = new Map(), isFreeText = false): Json => {

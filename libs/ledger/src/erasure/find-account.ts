@@ -35,7 +35,7 @@ export const mentionsAccount = (text: string, account: string): boolean => creat
 /**
  * Finds the streams that an erasure must process. These are streams that mention the account, streams that the erasure has already
  * rewritten, and all delivery progress streams.
- * @param earlierScan is a previous result to continue from, so that only newer events are scanned
+ * @param earlierScan a previous result to continue from, so that only newer events are scanned
  */
 export const scanForAccount = async (
   store: EventStore,

@@ -33,7 +33,7 @@ export const findIdempotencyKeyClaim = async (
 /**
  * Reserves an idempotency key for one command, permanently and across all instances. The operation ID is derived from the credential and
  * the key, and only the first append to that ID's stream succeeds.
- * @param recorded is the existing operation with that ID, if there is one
+ * @param recorded the existing operation with that ID, if there is one
  * @returns false if the key was already used for a different command or on behalf of a different person
  */
 export const claimIdempotencyKey = async (

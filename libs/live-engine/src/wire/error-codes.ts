@@ -8,7 +8,7 @@
  * - `ambiguous`: the vendor's pages disagree. Retry once, then treat it as a configuration error.
  * - `unlisted`: the vendor does not document the code.
  */
-export type VendorErrorClass = 'ok' | 'retry' | 'throttled' | 'resign' | 'configuration' | 'refused' | 'ambiguous' | 'unlisted'
+export type VendorErrorCategory = 'ok' | 'retry' | 'throttled' | 'resign' | 'configuration' | 'refused' | 'ambiguous' | 'unlisted'
 
 const range = (first: number, last: number): readonly number[] => Array.from({ length: last - first + 1 }, (_, i) => first + i)
 
@@ -32,7 +32,7 @@ const liveEngineCodes = [
   ...range(100500, 100504),
 ]
 
-const codesByClass: Readonly<Record<Exclude<VendorErrorClass, 'ok' | 'unlisted'>, readonly number[]>> = {
+const codesByClass: Readonly<Record<Exclude<VendorErrorCategory, 'ok' | 'unlisted'>, readonly number[]>> = {
   refused: [60002, 60003, 60009, 60015, 70107, 70402, ...liveEngineCodes],
   retry: [100001, 60008, 60013, 60014, 70169, 70500],
   throttled: [60007, 60011, 60018, 60019, 100012, 100405, 100413, 70050],
@@ -44,12 +44,12 @@ const codesByClass: Readonly<Record<Exclude<VendorErrorClass, 'ok' | 'unlisted'>
   ambiguous: [60004, 60005],
 }
 
-const classByCode = new Map<number, VendorErrorClass>(
-  Object.entries(codesByClass).flatMap(([name, codes]) => codes.map((code) => [code, name as VendorErrorClass])),
+const classByCode = new Map<number, VendorErrorCategory>(
+  Object.entries(codesByClass).flatMap(([name, codes]) => codes.map((code) => [code, name as VendorErrorCategory])),
 )
 classByCode.set(0, 'ok')
 
-export const classifyErrorCode = (code: number): VendorErrorClass => classByCode.get(code) ?? 'unlisted'
+export const classifyErrorCode = (code: number): VendorErrorCategory => classByCode.get(code) ?? 'unlisted'
 
 /** The error codes that get special handling. */
 export const vendorErrorCodes = {

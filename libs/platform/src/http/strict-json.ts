@@ -5,7 +5,7 @@ import { maxBodyBytes } from './body-limit.js'
 import { findJsonViolation } from './json-violations.js'
 
 /**
- * Registers the body parser and the response serializer.
+ * Registers the body parser and the response serializer. A route with the `rawBody` flag receives the unparsed bytes.
  *
  * A body must be a JSON object in valid UTF-8, with no duplicate keys, prototype keys, or numbers that would lose digits. Anything else
  * gets a 400, 413, or 415. An empty body is parsed as undefined, and the route decides whether it needs one. The body of a request to an

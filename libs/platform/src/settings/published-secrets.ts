@@ -9,7 +9,7 @@ export const exampleSecrets: ReadonlySet<string> = new Set([
 
 const printableCharacters = Array.from({ length: 95 }, (_, index) => String.fromCharCode(32 + index))
 
-/** The hashes of the example secrets, single characters, and the empty string (the result of hashing an unset shell variable). */
+/** Hashes of known weak secrets: the example secrets, single characters, and the empty string (what an unset shell variable yields). */
 const weakHashes: ReadonlySet<string> = new Set(
   ['', ...printableCharacters, ...exampleSecrets]
     .flatMap((secret) => [secret, `${secret}\n`, `${secret}\r\n`])

@@ -92,7 +92,7 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
   }
 }
 
-/** Returns when the room's latest event was recorded, ignoring events recorded after `knownAt`. At least one event must remain. */
+/** Returns the time at which the room's latest event was recorded, as of `knownAt`. Requires at least one event recorded by then. */
 const findLastRecordedAt = ({ facts }: RoomState, knownAt: string | undefined): string => {
   const recordedTimes = facts.map(({ metadata }) => metadata.recordedAt).filter((time) => knownAt === undefined || time <= knownAt)
   return recordedTimes.toSorted().at(-1)!

@@ -45,7 +45,7 @@ describe.each(esdbTestServers)('appending on $name', (engine) => {
       expect(await numbers(stream)).toEqual([0, 1, 2])
     })
 
-    it('writes a duplicate event ID again if the expected revision is the current one', async () => {
+    it('appends an event with a duplicate ID if the expected revision matches the current revision', async () => {
       const stream = createUniqueStreamName()
       const known = createClientEvent(7)
       await append(stream, [known], NO_STREAM, path)
