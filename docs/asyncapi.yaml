@@ -415,7 +415,7 @@ components:
           type: string
           description: Set if a reconciliation check found the change. This is the last time the room was known to be in its previous state,
             so the change happened between this time and `time` (the time of the check). Omitted if `time` is the exact time of
-            the change.
+            the change, or if no earlier state is known.
           format: date-time
         datacontenttype:
           type: string

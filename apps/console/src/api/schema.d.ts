@@ -2169,7 +2169,7 @@ export interface components {
        * @description `null` if the period is ongoing, or lasted until the room ended at an unknown time.
        */
       until: string | null
-      /** @description `null` if `since` or `until` is `null`. */
+      /** @description The duration in seconds, or `null` if `since` or `until` is `null`. */
       seconds: number | null
     }
     Statistics: {
@@ -2587,7 +2587,7 @@ export interface components {
       time: string
       /**
        * Format: date-time
-       * @description Set if a reconciliation check found the change. This is the last time the room was known to be in its previous state, so the change happened between this time and `time` (the time of the check). Omitted if `time` is the exact time of the change.
+       * @description Set if a reconciliation check found the change. This is the last time the room was known to be in its previous state, so the change happened between this time and `time` (the time of the check). Omitted if `time` is the exact time of the change, or if no earlier state is known.
        */
       notbefore?: string
       /** @enum {string} */
@@ -2893,7 +2893,7 @@ export interface components {
        */
       timeSource: 'eventTime' | 'createTime' | 'received' | 'observed'
       /**
-       * @description How this owner follows the previous one. `gap` means that an owner change is missing: either the vendor reported an unexpected previous owner, or only a reconciliation check found this owner (`from` is then `null`). `inferred` means that an event only mentions the account, as the previous owner or as the owner when the room was destroyed. `eventId` then refers to that event.
+       * @description How this entry relates to the previous one. `gap` means that an owner change is missing: either the vendor reported an unexpected previous owner, or a reconciliation check discovered this owner (`from` is then `null`). `inferred` means that this owner is known only because the event `eventId` names the account as the previous owner, or as the owner when the room was destroyed.
        * @enum {string}
        */
       link: 'first' | 'continuous' | 'gap' | 'inferred'
@@ -3106,7 +3106,7 @@ export interface components {
            * @description The vendor's timestamp, if it was implausible and was not used for `occurredAt`. A time after the year 9999 is shown as the last millisecond of that year.
            */
           claimedAt?: string
-          /** @description Who caused the event: a vendor account, a credential for this service or the vendor's REST API, or the system. */
+          /** @description Who caused the event: a vendor account, an API client (of this service or of the vendor's REST API), or the system. */
           actor: components['schemas']['Actor']
           /**
            * @description `ambiguous` if another pending operation also matched this event, otherwise `unique`.
@@ -3199,7 +3199,7 @@ export interface components {
        * @description The vendor's timestamp, if it was implausible and was not used for `occurredAt`. A time after the year 9999 is shown as the last millisecond of that year.
        */
       claimedAt?: string
-      /** @description Who caused the event: a vendor account, a credential for this service or the vendor's REST API, or the system. */
+      /** @description Who caused the event: a vendor account, an API client (of this service or of the vendor's REST API), or the system. */
       actor: components['schemas']['Actor']
       /**
        * @description `ambiguous` if another pending operation also matched this event, otherwise `unique`.
@@ -3209,7 +3209,7 @@ export interface components {
       sinceWithin?: components['schemas']['Within']
       reason?: string
       /**
-       * @description How this owner follows the previous one. `gap` means that an owner change is missing: either the vendor reported an unexpected previous owner, or only a reconciliation check found this owner (`from` is then `null`). `inferred` means that an event only mentions the account, as the previous owner or as the owner when the room was destroyed. `eventId` then refers to that event.
+       * @description How this entry relates to the previous one. `gap` means that an owner change is missing: either the vendor reported an unexpected previous owner, or a reconciliation check discovered this owner (`from` is then `null`). `inferred` means that this owner is known only because the event `eventId` names the account as the previous owner, or as the owner when the room was destroyed.
        * @enum {string}
        */
       link: 'first' | 'continuous' | 'gap' | 'inferred'
