@@ -17,7 +17,7 @@ export const checkBeforeHooks = (commands: readonly string[], forwardUrls: reado
   const isNonBlocking = commands.includes(nonBlockingHooksFlag)
   if (isForwarded && isNonBlocking) {
     const risk = `${nonBlockingHooksFlag} is on. If your backend charges viewers for gifts, gifts will be sent unpaid whenever your backend or the ledger is down or slow.`
-    return [createNoteFinding(topic, `${risk} Turn this option off in the vendor's console.`)]
+    return [createNoteFinding(topic, `${risk} Use the vendor's console to turn this option off.`)]
   }
 
   const hooks = listBeforeHooks(commands)
