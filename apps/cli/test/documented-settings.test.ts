@@ -30,13 +30,9 @@ it('accepts the vendor settings from the production guide', async () => {
   expect((await loadDocumentedSettings(['go-to-production', 'LIVE_BASE_URL='])).problems).toEqual([])
 })
 
-it("produces the same configuration each time the production guide's example settings are loaded", async () => {
-  const readPermanentSettings = async (page: string) => {
-    const { settings } = await loadDocumentedSettings([page, 'LIVE_BASE_URL='])
-    const { dataDir, eventStore, ledgerOrigin, audit, live } = settings
-    return { dataDir, eventStore, ledgerOrigin, signingKeyFile: audit.signingKeyFile, sdkAppId: live.sdkAppId }
-  }
-  expect(await readPermanentSettings('go-to-production')).toEqual(await readPermanentSettings('go-to-production'))
+it('sets the ledger origin and the vendor app ID in the production guide, because neither can change later', async () => {
+  const { settings } = await loadDocumentedSettings(['go-to-production', 'LIVE_BASE_URL='])
+  expect([settings.ledgerOrigin, String(settings.live.sdkAppId)]).toEqual(['ledger.example.org/rooms', '1400000000'])
 })
 
 it('does not require an API keys file with the settings from the OIDC guide', async () => {
