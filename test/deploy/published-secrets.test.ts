@@ -12,7 +12,7 @@ const found = (pattern: RegExp): string[] => [...new Set(texts.flatMap((text) =>
 
 /** Finds assignments such as `LIVE_SECRET_KEY=…` and `SANDBOX_CALLBACK_TOKEN: &name …`. Variables and placeholders are ignored. */
 const secrets = found(
-  /(?:SECRET_KEY|TOKEN|PATH_SECRET|\bKEY|\bSECRET)['"]?\s*[:=]\s*(?:&[\w-]+\s+)?['"]?([\w.~+-]{8,})(?=['"\s]|$)(?!['"]?\s*[,.(\]])/gm,
+  /(?:SECRET_KEY|TOKEN|PATH_SECRET|API_KEY|\bKEY|\bSECRET)['"]?\s*[:=]\s*(?:&[\w-]+\s+)?['"]?([\w.~+-]{8,})(?=['"\s]|$)(?!['"]?\s*[,.(\]])/gm,
 ).filter((value) => !/^[A-Z_]+$/.test(value))
 const hashes = found(/"sha256": *"([\da-f]{64})"/gi)
 
