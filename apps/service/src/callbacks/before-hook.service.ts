@@ -1,17 +1,14 @@
 import type { BeforeHookRelay, HookResponse, ForwardedCallback } from '#feed/deliveries'
 import type { BeforeHookRecorder } from '#ledger'
-import { callbackAcknowledgement, callbackPath, type CallbackReader, type ParsedCallback, type RawCallback } from '#live-engine'
+import { callbackPath, type CallbackReader, type ParsedCallback, type RawCallback } from '#live-engine'
 import { Problem, type ProblemOptions } from '#platform'
+import { acknowledgment, invalidCallbackProblem } from './callback-responses.js'
 import { decompressBody } from './decompress-body.js'
 
 /** How long to wait for pending writes at shutdown. Shutdown must finish within 10 s, and draining requests can take 7 s. */
 const flushTimeoutMs = 2_000
 
-const approval: HookResponse = {
-  status: 200,
-  headers: { 'content-type': 'application/json; charset=utf-8' },
-  body: Buffer.from(JSON.stringify(callbackAcknowledgement)),
-}
+const approval: HookResponse = { ...acknowledgment, body: Buffer.from(acknowledgment.body) }
 
 const relayProblems: Readonly<Record<'unreachable' | 'timeout', ProblemOptions>> = {
   unreachable: {
@@ -66,7 +63,7 @@ export class BeforeHookService {
     const receivedAt = this.now()
     const hook: ParsedCallback = this.read({ ...callback, receivedAt }, receivedAt)
     if (hook.kind === 'refused') {
-      throw new Problem({ type: 'invalid-request', detail: `Invalid callback body: ${hook.why}.` })
+      throw invalidCallbackProblem(hook.why)
     }
 
     const relayed = (await this.relay.send(original)) ?? approval

@@ -3,7 +3,6 @@ import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import type { CallbackForwarder } from '#feed/deliveries'
 import type { CallbackReceiver } from '#ledger'
 import { callbackAcknowledgement, testCallbackCommand } from '#live-engine'
-import { Problem } from '#platform'
 import { isBeforeHook } from '#room'
 import { FORWARDING } from '../deliveries/tokens.js'
 import { TRACING } from '../infrastructure/tokens.js'
@@ -11,6 +10,7 @@ import type { Tracing } from '../infrastructure/tracing/tracing.js'
 import { BeforeHookService } from './before-hook.service.js'
 import type { IncomingCallback } from './callback-auth.js'
 import { CallbackMonitor } from './callback-monitor.js'
+import { acknowledgment, invalidCallbackProblem } from './callback-responses.js'
 import { decompressBody } from './decompress-body.js'
 import { CALLBACK_RECEIVER } from './tokens.js'
 
@@ -26,9 +26,6 @@ export class RecordCallbackCommand extends Command<CallbackResponse> {
     super()
   }
 }
-
-const jsonHeaders = { 'content-type': 'application/json; charset=utf-8' }
-const acknowledgment: CallbackResponse = { status: 200, headers: jsonHeaders, body: JSON.stringify(callbackAcknowledgement) }
 
 /** Turns a vendor callback into a domain event, such as `OwnerChanged`, `RoomUpdated`, or `RoomDestroyed`. */
 @CommandHandler(RecordCallbackCommand)
@@ -70,7 +67,7 @@ export class RecordCallbackHandler implements ICommandHandler<RecordCallbackComm
       throw error
     })
     if (receipt.kind === 'refused') {
-      throw new Problem({ type: 'invalid-request', detail: `Invalid callback body: ${receipt.why}.` })
+      throw invalidCallbackProblem(receipt.why)
     }
     this.monitor.recordReceived(receipt, sender.command, clientIp)
 
@@ -84,7 +81,7 @@ export class RecordCallbackHandler implements ICommandHandler<RecordCallbackComm
     if (receipt.operationId !== undefined) {
       this.tracing?.linkToOperation(receipt.operationId)
     }
-    return { ...acknowledgment, headers: { ...jsonHeaders, 'ledger-position': receipt.position } }
+    return { ...acknowledgment, headers: { ...acknowledgment.headers, 'ledger-position': receipt.position } }
   }
 
   /** A before-hook is a callback that asks for permission, for example to send a gift. It is relayed to the backend, which decides. */

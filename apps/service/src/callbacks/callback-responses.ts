@@ -1,0 +1,12 @@
+import { callbackAcknowledgement } from '#live-engine'
+import { Problem } from '#platform'
+
+/** The response that tells the vendor that a callback was accepted. For a before-hook, it allows the action. */
+export const acknowledgment = {
+  status: 200,
+  headers: { 'content-type': 'application/json; charset=utf-8' },
+  body: JSON.stringify(callbackAcknowledgement),
+} as const
+
+export const invalidCallbackProblem = (reason: string): Problem =>
+  new Problem({ type: 'invalid-request', detail: `Invalid callback body: ${reason}.` })
