@@ -177,7 +177,6 @@ export const createEraser = ({ erasureId, account, alias }: Erasure, ids = new M
     },
   }
 }
-export type Eraser = ReturnType<typeof createEraser>
 
 const tryDecodeUriComponent = (part: string): string => {
   try {

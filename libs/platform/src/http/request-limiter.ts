@@ -95,4 +95,3 @@ export const createRequestLimiter = ({ perClient = 2_000, all = 8_000 }: Request
     return waitForRound(client)
   }
 }
-export type RequestLimiter = ReturnType<typeof createRequestLimiter>

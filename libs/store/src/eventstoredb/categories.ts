@@ -86,4 +86,3 @@ export const createCategoryReader = (connection: EsdbConnection, retryForMs: num
     },
   }
 }
-export type CategoryReader = ReturnType<typeof createCategoryReader>

@@ -24,8 +24,6 @@ export const startReadSide = async (settings: ReadSideSettings, store: EventStor
     stop,
   }
 }
-/** The main thread's view of the read models. It only reads them, and the worker thread writes them. */
-export type ReadSide = Awaited<ReturnType<typeof startReadSide>>
 
 /**
  * A worker thread can load only compiled files. When tests run the TypeScript sources, the projectors run on the calling thread
