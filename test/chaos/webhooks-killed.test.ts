@@ -3,8 +3,8 @@ import { seed, sized } from '../support/chaos/size.js'
 import { runWebhookKillScenario } from '../support/chaos/webhooks-killed.js'
 
 const size = sized({
-  sample: { events: 200, receivers: 7, kills: 1, patienceMs: 100_000 },
-  full: { events: 20_000, receivers: 20, kills: 10, patienceMs: 600_000 },
+  sample: { events: 200, receivers: 7, kills: 1, timeoutMs: 100_000 },
+  full: { events: 20_000, receivers: 20, kills: 10, timeoutMs: 600_000 },
 })
 /** In megabytes. */
 const maxMemoryMb = 600
@@ -18,5 +18,5 @@ it(
     expect(figures.events).toBeGreaterThanOrEqual(size.events)
     expect(figures.greatestMb).toBeLessThan(maxMemoryMb)
   },
-  120_000 + 2 * size.patienceMs,
+  120_000 + 2 * size.timeoutMs,
 )

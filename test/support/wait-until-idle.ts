@@ -4,7 +4,7 @@ import { callWith } from './settings-for.js'
 import { type Program } from './program.js'
 
 /** Waits until the service is ready, its projections have caught up, and its CPU is idle, so that startup work does not skew a measurement. */
-export const waitUntilServiceIdle = async (program: Program, url: string, secret: string, patienceMs = 900_000): Promise<void> => {
+export const waitUntilServiceIdle = async (program: Program, url: string, secret: string, timeoutMs = 900_000): Promise<void> => {
   const call = callWith(secret)
   const isBusy = async (): Promise<boolean> => {
     if ((await call(`${url}/health/ready`, 'GET')).status !== 200) {
@@ -18,7 +18,7 @@ export const waitUntilServiceIdle = async (program: Program, url: string, secret
     await delay(1000)
     return readCpuTimeMs(program.pid) - before > 50
   }
-  for (const deadline = Date.now() + patienceMs; await isBusy(); await delay(200)) {
+  for (const deadline = Date.now() + timeoutMs; await isBusy(); await delay(200)) {
     if (Date.now() > deadline) {
       throw new Error(`not at rest in time: ${program.output().slice(-2000)}`)
     }

@@ -26,7 +26,7 @@ export interface RoomStateBuilderOptions {
   /** The maximum total number of events and operations in the LRU cache of rooms. Each takes a few hundred bytes. Default: 100,000. */
   readonly cacheSize?: number
   /** Returns true if a vendor response means "room not found", in which case the room needs reconciliation. Defaults to always false. */
-  readonly isRoomNotFound?: (answer: VendorAnswer) => boolean
+  readonly isRoomNotFound?: (response: VendorAnswer) => boolean
   /** Controls how many events of each room stay in memory. */
   readonly compactionLimits?: CompactionLimits
 }

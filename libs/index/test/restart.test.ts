@@ -189,7 +189,7 @@ describe('rebuilding the index', () => {
     writeFileSync(file, readFileSync(file).fill(0xff, 4096))
     expect(() => idsOf(roomIndex)).toThrow('malformed')
 
-    // Rebuilding 100 MB can take a long time on a busy machine.
+    // Wait for the damaged 100 MB index to be rebuilt, which can take a long time on a busy machine.
     await expect.poll(() => roomIndex.status().caughtUp && idsOf(roomIndex).length).toBe(400)
     expect(roomIndex.messages.join()).toContain('damaged')
   })

@@ -84,8 +84,8 @@ export const watchDeliveries = (sandbox: Sandbox) => {
 }
 
 /** Polls until nothing differs or the timeout expires, and returns the remaining differences. The room index and histories lag behind the log. */
-export const waitForRemainingDifferences = async (compare: () => Promise<string[]>, patienceMs: number): Promise<string[]> => {
-  for (const deadline = Date.now() + patienceMs; ; await delay(50)) {
+export const waitForRemainingDifferences = async (compare: () => Promise<string[]>, timeoutMs: number): Promise<string[]> => {
+  for (const deadline = Date.now() + timeoutMs; ; await delay(50)) {
     const found = await compare()
     if (found.length === 0 || Date.now() > deadline) {
       return found

@@ -8,7 +8,7 @@ export interface ConnectMessage {
 }
 export interface MeasureMessage {
   /** `sentAt` maps each callback's number to the time it was sent, in milliseconds since the Unix epoch. */
-  readonly measure: { readonly sentAt: ReadonlyMap<number, number>; readonly startedAt: number; readonly patienceMs: number }
+  readonly measure: { readonly sentAt: ReadonlyMap<number, number>; readonly startedAt: number; readonly timeoutMs: number }
 }
 export interface DeliveryMeasurement {
   /** The callback numbers in delivery order. */
@@ -58,10 +58,10 @@ const subscribe = ({ url, secret, sampleEvery }: ConnectMessage['connect'], inde
   })
 }
 
-const measure = async ({ sentAt, startedAt, patienceMs }: MeasureMessage['measure']): Promise<DeliveryMeasurement> => {
+const measure = async ({ sentAt, startedAt, timeoutMs }: MeasureMessage['measure']): Promise<DeliveryMeasurement> => {
   const expected = sentAt.size
   const late = () => subscribers.filter(({ received }) => received < expected).length
-  for (const deadline = Date.now() + patienceMs; late() > 0 && Date.now() < deadline;) {
+  for (const deadline = Date.now() + timeoutMs; late() > 0 && Date.now() < deadline;) {
     await new Promise((go) => setTimeout(go, 50))
   }
   const [sample, ...others] = subscribers.flatMap(({ times }) => (times ? [times] : []))

@@ -55,7 +55,7 @@ export const runFeedFanOutScenario = async ({ subscribers, rate, seconds, rounds
       await listen()
       await delay(500)
       const callbacks = await phase(length)
-      const delivered = (await crowd.tell({ measure: { sentAt: callbacks.sentAt, startedAt, patienceMs: 10_000 } })) as DeliveryMeasurement
+      const delivered = (await crowd.tell({ measure: { sentAt: callbacks.sentAt, startedAt, timeoutMs: 10_000 } })) as DeliveryMeasurement
       await crowd.tell({ disconnect: true })
       await delay(500)
       return { callbacks, delivered }

@@ -15,7 +15,7 @@ export interface ChaosResult {
 export interface VerifyRunOptions {
   readonly eventStoreUrl: string
   /** The timeout for all checks combined. */
-  readonly patienceMs?: number
+  readonly timeoutMs?: number
   /** Reconciles every room. Use this when callbacks may have been lost before the relay saw them. */
   readonly reconcileAll?: boolean
 }
@@ -27,10 +27,10 @@ export const verifyRun = async (
   field: ChaosEnvironment,
   clients: ChaosClients,
   asked: readonly SentCommand[],
-  { eventStoreUrl, patienceMs = 120_000, reconcileAll = false }: VerifyRunOptions,
+  { eventStoreUrl, timeoutMs = 120_000, reconcileAll = false }: VerifyRunOptions,
 ): Promise<ChaosResult> => {
   const violations: string[] = []
-  const deadline = Date.now() + patienceMs
+  const deadline = Date.now() + timeoutMs
   const until = async <T>(what: string, ask: () => Promise<T>, pleases: (answer: T) => boolean): Promise<void> => {
     for (; ; await delay(100)) {
       const answer = await ask().catch((error: unknown) => String(error) as T)

@@ -14,14 +14,14 @@ export interface WebhookKillOptions {
   /** The number of times that a service instance is killed. */
   readonly kills: number
   /** The timeout for all events to arrive after the receivers are repaired, in milliseconds. */
-  readonly patienceMs: number
+  readonly timeoutMs: number
 }
 
 const lanes = 16
 const roomsEach = 10
 
 /** Delivers webhooks to receivers that fail in different ways, while events arrive and service instances are killed. */
-export const runWebhookKillScenario = async ({ seed, events, receivers: count, kills, patienceMs }: WebhookKillOptions) => {
+export const runWebhookKillScenario = async ({ seed, events, receivers: count, kills, timeoutMs }: WebhookKillOptions) => {
   const field = await createChaosEnvironment()
   const store = await openTestStore(field.folder)
   const instances = await startKillableInstances(field, store.url, { DELIVERY_ALLOW: '127.0.0.1' })
@@ -78,7 +78,7 @@ export const runWebhookKillScenario = async ({ seed, events, receivers: count, k
         const missing = [...ends].filter(([room, revision]) => rooms.get(room) !== revision).length
         return missing > 0 ? [`receiver ${index} (${ailment}) lacks events of ${missing} of ${ends.size} rooms`] : []
       })
-    for (const deadline = Date.now() + patienceMs; left().length > 0 && Date.now() < deadline;) {
+    for (const deadline = Date.now() + timeoutMs; left().length > 0 && Date.now() < deadline;) {
       await delay(100)
     }
     const secondsUntilAllArrived = secondsSoFar()

@@ -48,7 +48,10 @@ export const changeOwner = withRoom((context, actor, room, body) => {
   sendCallback(context, actor, room, callbackCommands.ownerChanged, { RoomId: room.roomId, ...owners })
 })
 
-/** `destroy_room`: returns the room's totals, as newer API versions do (vendor docs: cn 647/110040). A second call fails with 100004. */
+/**
+ * Simulates the vendor's `destroy_room` call. Like newer API versions, it returns the room's statistics (page 647/110040 of the vendor's
+ * Chinese documentation). Destroying the room again fails with error code 100004 (room not found).
+ */
 export const destroyRoom = withRoom((context, actor, room) => {
   assertOwnerOrAppAdmin(context, actor, room)
   return destroyRoomWithCause(context, actor, room, 'DestroyByUser')

@@ -63,7 +63,7 @@ export class EventStreamSender {
    * @throws Problem 429 or 503, before anything is sent, if there are too many streams.
    */
   async send(request: AuthenticatedRequest, reply: FastifyReply, stream: EventStream): Promise<void> {
-    // Answer HEAD requests immediately, because the stream never ends.
+    // Respond to HEAD requests immediately, because the stream never ends.
     if (request.method === 'HEAD') {
       return respondToHead(reply, streamHeaders)
     }

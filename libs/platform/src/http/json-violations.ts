@@ -14,7 +14,7 @@ const maxDepth = 32
 
 /** An object or array that the scanner has entered but not yet left. */
 interface Level {
-  /** The keys seen so far, or undefined in an array. */
+  /** The keys read so far in this object, used to detect duplicates. Undefined if this level is an array. */
   readonly keys: Set<string> | undefined
   key: string
   index: number

@@ -20,7 +20,7 @@ export interface RawHttpResponse {
 /** Why there was no response: the connection was closed (`cut`), or the request timed out (`late`). */
 export type NoResponseReason = 'cut' | 'late'
 
-const patienceMs = 30_000
+const timeoutMs = 30_000
 
 /** Creates a client that sends one request at a time over a keep-alive connection, and reconnects if the server closes it. */
 export const createRawClient = (host: string, port: number) => {
@@ -79,7 +79,7 @@ export const createRawClient = (host: string, port: number) => {
       ]
       const head = `${method} ${path} HTTP/1.1\r\n${all.map(([name, value]) => `${name}: ${value}\r\n`).join('')}\r\n`
       line.write(Buffer.concat([Buffer.from(head, 'latin1'), body ?? Buffer.alloc(0)]))
-      const deadline = performance.now() + patienceMs
+      const deadline = performance.now() + timeoutMs
       for (;;) {
         const found = answerTo(method)
         if (found) {
