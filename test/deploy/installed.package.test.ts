@@ -31,7 +31,7 @@ describe(`installed from ${fromGit ? 'a Git URL' : 'a tarball'} into an empty di
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), 'room-ledger-installed-'))
     await run(process.env['PATH']!, root, 'npm', 'pack', '--pack-destination', folder)
-    await run(ownPath, folder, 'npm', 'install', fromGit ? `git+file://${root}` : './room-ledger-0.1.0.tgz')
+    await run(ownPath, folder, 'npm', 'install', fromGit ? `git+file://${root}` : './room-ledger-0.2.0.tgz')
   }, 15 * minutes)
   afterAll(() => rm(folder, { recursive: true, force: true }))
 
