@@ -9,6 +9,7 @@ import type { Faults } from './faults.js'
 import { createFaults } from './faults.js'
 import { createListener } from './listener.js'
 import type { InMemoryLog } from './log/log.js'
+import { scavenge } from './log/scavenge.js'
 import { projectionsService } from './projections/service.js'
 import type { Users } from './services/access.js'
 import { createAccessControl } from './services/access.js'
@@ -64,6 +65,8 @@ export interface Double {
    * The connections are then destroyed when `heard` resolves, or after 20 ms by default.
    */
   stop(how?: { readonly graceful?: boolean; readonly heard?: Promise<unknown> }): Promise<void>
+  /** Removes deleted, truncated, and expired events from the log, as `POST /admin/scavenge` does. */
+  scavenge(): void
   /** Takes a backup. Returns a function that stops the double, restores the backup, and starts it again. */
   backUp(): () => Promise<void>
   /** Restarts on the same port. Unless `forgetIds` is false, the cache of event IDs is cleared, as on a restarted server. */
@@ -146,6 +149,7 @@ export const startDouble = async (options: DoubleOptions = {}): Promise<Double> 
       }
       await listener.close()
     },
+    scavenge: () => scavenge(log),
     backUp: () => {
       const count = log.records.length
       const restoreProjections = manager?.save()

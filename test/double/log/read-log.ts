@@ -27,7 +27,11 @@ export const viewStream = (log: InMemoryLog, name: string): StreamView => {
     return { kind: 'missing' }
   }
   const head = records.length - 1
-  const first = firstVisibleRevision(metadata, head)
+  // Scavenged events stay hidden even if the limit that hid them is lifted.
+  const first = Math.max(
+    firstVisibleRevision(metadata, head),
+    records.findIndex(({ isScavenged }) => !isScavenged),
+  )
   if (metadata.maxAge === undefined) {
     return { kind: 'there', first, head, records }
   }

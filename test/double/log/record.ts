@@ -11,6 +11,8 @@ export interface LogRecord {
   readonly metadata: Uint8Array
   /** Milliseconds since the Unix epoch. */
   readonly created: number
+  /** True if a scavenge removed the event. The record keeps its place, so that indexes into the log stay valid, but no read returns it. */
+  isScavenged?: boolean
 }
 
 /** An event that a client wants to append. */

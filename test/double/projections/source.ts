@@ -17,7 +17,7 @@ export interface ProjectionInput {
 export const toProjectionInput = (log: InMemoryLog, source: QuerySource, record: LogRecord): ProjectionInput | undefined => {
   const { stream, revision, position } = record
   if (source.kind === 'all') {
-    if (stream.startsWith('$') || record.type === '$>') {
+    if (record.isScavenged || stream.startsWith('$') || record.type === '$>') {
       return undefined
     }
     const at = Number(position)

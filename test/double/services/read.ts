@@ -80,7 +80,7 @@ const readAll = async (node: ServerNode, outlet: ResponseWriter, request: ReadRe
       return
     }
     node.looked += 1
-    if (!filter || filter.matches(record)) {
+    if (!record.isScavenged && (!filter || filter.matches(record))) {
       await sendRecord(node, outlet, request, record)
       left -= 1
     }

@@ -47,7 +47,7 @@ const subscribeToAll = async (
     ) {
       const record = records[next]!
       looked += 1
-      if (filter && !filter.matches(record)) {
+      if (record.isScavenged || (filter && !filter.matches(record))) {
         continue
       }
       taken += 1
