@@ -1,9 +1,11 @@
 import type { Logger } from 'pino'
 import type { EventStore, RecordedEvent } from '#store'
 import { createBacklogCounter } from './backlog.js'
+import { toCloudEvent } from './cloud-event.js'
 import { createCursorResolver, type FeedLocation } from './cursor.js'
 import { createEventCollectorFactory } from './event-collector.js'
 import { readMatchingEventsAfter, type FeedFilter } from './filter.js'
+import { readLatestEvents } from './latest-events.js'
 import { createLogTail } from './log-tail.js'
 import { readFeedPage, type FeedPage, type FeedPageOptions } from './page.js'
 import { createSseStreamer, type SseStreamOptions } from './sse-stream.js'
@@ -40,6 +42,15 @@ export const createFeed = (options: FeedOptions) => {
     /** @throws StoreUnavailableError */
     readPage: (request: FeedPageOptions): Promise<FeedPage> =>
       readFeedPage(tail, createCollector, { ...request, signal: withShutdown(request.signal) }),
+    /**
+     * Returns the newest matching events up to a location, as a page that continues from that location.
+     * @throws StoreUnavailableError
+     */
+    readLatestPage: async (end: FeedLocation, filter: FeedFilter, count: number): Promise<FeedPage> => {
+      const events = await readLatestEvents(store, { filter, count, until: end.position, timeIndexStream: options.timeIndexStream })
+      const encodeCursor = await cursors.getEncoder()
+      return { events: events.map((event) => JSON.stringify(toCloudEvent(event, encodeCursor(event), baseUrl()))), place: end }
+    },
     /**
      * Streams events in server-sent events format until the signal aborts or the feed stops.
      * @throws StoreUnavailableError

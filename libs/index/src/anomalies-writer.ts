@@ -8,13 +8,13 @@ const options = { lateMs: defaultLateCallbackMs }
 export const createAnomaliesWriter = (db: DatabaseSync): TableWriter => {
   const selectByRoom = db.prepare('SELECT event_id AS eventId, kind, view FROM anomalies WHERE room_id = ?')
   const deleteAnomaly = db.prepare('DELETE FROM anomalies WHERE room_id = ? AND event_id = ? AND kind = ?')
-  const insertAnomaly = db.prepare('INSERT INTO anomalies VALUES (?, ?, ?, ?, ?, ?, ?)')
+  const insertAnomaly = db.prepare('INSERT INTO anomalies VALUES (?, ?, ?, ?, ?, ?, ?, ?)')
   const write = (anomaly: Anomaly, view = JSON.stringify(anomaly)): void => {
     const { roomId, eventIds, kind, knownAt, occurredAt, reviews } = anomaly
     const eventId = eventIds.at(-1)!
     // `INSERT OR REPLACE` would not fire the delete trigger that maintains `anomaly_counts`.
     deleteAnomaly.run(roomId, eventId, kind)
-    insertAnomaly.run(roomId, eventId, kind, knownAt, occurredAt, Number(reviews !== undefined), view)
+    insertAnomaly.run(roomId, eventId, kind, knownAt, occurredAt, Number(reviews !== undefined), Number('routine' in anomaly), view)
   }
   const findExistingRows = ({ roomId, state, previous }: RoomChange): readonly Row[] => {
     if (!previous) {

@@ -8,6 +8,8 @@ export interface AnomalyFilter {
   readonly roomId?: string | undefined
   /** Matches anomalies that have (true) or do not have (false) a review. */
   readonly reviewed?: boolean | undefined
+  /** Matches anomalies that are (true) or are not (false) marked as routine. */
+  readonly routine?: boolean | undefined
   /** Matches anomalies whose `knownAt` is at or after this time (RFC 3339, UTC, with milliseconds). */
   readonly since?: string | undefined
 }
@@ -17,11 +19,12 @@ export interface AnomaliesPage extends Page<Anomaly> {
   readonly total: { readonly [Kind in AnomalyKind]?: number }
 }
 
-export const anomalyConditions = ({ kinds, roomId, reviewed, since }: AnomalyFilter): readonly SqlCondition[] => [
+export const anomalyConditions = ({ kinds, roomId, reviewed, routine, since }: AnomalyFilter): readonly SqlCondition[] => [
   ...(kinds ? [[`kind IN (${kinds.map(() => '?').join()})`, ...kinds] as const] : []),
   ...optionalCondition(roomId, 'room_id = ?'),
   // The value is inlined because SQLite does not use the partial index of reviewed anomalies for a bound parameter.
   ...(reviewed === undefined ? [] : [[`is_reviewed = ${Number(reviewed)}`] as const]),
+  ...(routine === undefined ? [] : [[`is_routine = ${Number(routine)}`] as const]),
   ...optionalCondition(since, 'known_at >= ?'),
 ]
 

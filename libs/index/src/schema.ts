@@ -68,19 +68,20 @@ const tables = `
 
   CREATE TABLE anomalies (
     room_id TEXT NOT NULL, event_id TEXT NOT NULL, kind TEXT NOT NULL, known_at TEXT NOT NULL, occurred_at TEXT NOT NULL,
-    is_reviewed INTEGER NOT NULL, view TEXT NOT NULL, PRIMARY KEY (room_id, event_id, kind)
+    is_reviewed INTEGER NOT NULL, is_routine INTEGER NOT NULL, view TEXT NOT NULL, PRIMARY KEY (room_id, event_id, kind)
   ) STRICT;
-  CREATE INDEX anomalies_by_time ON anomalies (known_at, occurred_at, room_id, event_id, kind, is_reviewed);
-  CREATE INDEX anomalies_of_kind ON anomalies (kind, known_at, occurred_at, room_id, event_id, is_reviewed);
-  CREATE INDEX reviewed_anomalies ON anomalies (known_at, occurred_at, room_id, event_id, kind) WHERE is_reviewed = 1;
+  CREATE INDEX anomalies_by_time ON anomalies (known_at, occurred_at, room_id, event_id, kind, is_reviewed, is_routine);
+  CREATE INDEX anomalies_of_kind ON anomalies (kind, known_at, occurred_at, room_id, event_id, is_reviewed, is_routine);
+  CREATE INDEX reviewed_anomalies ON anomalies (known_at, occurred_at, room_id, event_id, kind, is_routine) WHERE is_reviewed = 1;
   CREATE TABLE anomaly_counts (
-    kind TEXT NOT NULL, is_reviewed INTEGER NOT NULL, count INTEGER NOT NULL, PRIMARY KEY (kind, is_reviewed)
+    kind TEXT NOT NULL, is_reviewed INTEGER NOT NULL, is_routine INTEGER NOT NULL, count INTEGER NOT NULL,
+    PRIMARY KEY (kind, is_reviewed, is_routine)
   ) STRICT, WITHOUT ROWID;
   CREATE TRIGGER count_new_anomaly AFTER INSERT ON anomalies BEGIN
-    INSERT INTO anomaly_counts VALUES (new.kind, new.is_reviewed, 1) ON CONFLICT DO UPDATE SET count = count + 1;
+    INSERT INTO anomaly_counts VALUES (new.kind, new.is_reviewed, new.is_routine, 1) ON CONFLICT DO UPDATE SET count = count + 1;
   END;
   CREATE TRIGGER count_lost_anomaly AFTER DELETE ON anomalies BEGIN
-    UPDATE anomaly_counts SET count = count - 1 WHERE kind = old.kind AND is_reviewed = old.is_reviewed;
+    UPDATE anomaly_counts SET count = count - 1 WHERE kind = old.kind AND is_reviewed = old.is_reviewed AND is_routine = old.is_routine;
   END;
 
   CREATE TABLE named_owners (
@@ -102,7 +103,7 @@ export const perRoomTables = [
 ]
 
 /** Increment `formatVersion` whenever the tables above or their contents change. */
-export const roomIndexSchema: ReadModelSchema = { formatVersion: 19, tables }
+export const roomIndexSchema: ReadModelSchema = { formatVersion: 20, tables }
 
 /** Selects the newest `recorded_at`. The indexer never stores an earlier time for a subsequent event. */
 export const newestRecordedAtSql = 'SELECT max(recorded_at) AS recorded_at FROM room_views'

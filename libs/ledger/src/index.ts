@@ -20,7 +20,7 @@ export { createImportTracker, type ImportTracker } from './callbacks/import-trac
 export { createCallbackImporter, type CallbackImporter, type ImportResult } from './callbacks/import-callbacks.js'
 export { createQuarantine, type Quarantine, type QuarantinedCallback, type ReplayResult } from './callbacks/quarantine.js'
 export { createCallbackReceiver, type CallbackReceiver } from './callbacks/receive-callbacks.js'
-export { encodeRoomPosition, encodePosition } from './envelope.js'
+export { encodeRoomPosition, decodePosition, encodePosition } from './envelope.js'
 export {
   createAccountErasureService,
   type ErasureCounts,

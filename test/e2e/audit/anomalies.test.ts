@@ -92,6 +92,7 @@ describe('anomalies', () => {
         type: 'OwnerChanged',
         actor: { kind: 'account', id: 'mallory' },
         namedBefore: false,
+        newOwner: 'dora',
         eventIds: [eventIds[1]],
       },
     ])

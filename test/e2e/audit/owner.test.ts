@@ -46,7 +46,10 @@ describe('the owner lookup', () => {
       `The owner of room past at ${at(minutes(65))} was carla, from ${at(minutes(20))} until ${at(minutes(96))}.`,
     )
     // All events were recorded later, so the ledger knew nothing at that time.
-    expect(answer.knownThen).toEqual({ owner: null, sentence: `As known at ${at(minutes(65))}: the ledger has no record of room past.` })
+    expect(answer.knownThen).toEqual({
+      owner: null,
+      sentence: `As known at ${at(minutes(65))}: room past was not yet known at that time, because none of its events had been recorded.`,
+    })
     expect(await ask('past', at(minutes(100)))).toMatchObject({
       owner: 'dora',
       until: null,

@@ -1609,7 +1609,7 @@ export interface components {
         /** @enum {string} */
         kind: 'sqlite' | 'eventstoredb'
         ok: boolean
-        /** @description The size of the SQLite file in bytes. Null on EventStoreDB. */
+        /** @description The size of the SQLite file and its write-ahead log in bytes. Null on EventStoreDB. */
         size: number | null
       }
       projections: {
@@ -1910,6 +1910,8 @@ export interface components {
           reviews?: components['schemas']['Review'][]
           namedBefore: boolean
           eventIds: string[]
+          newOwner?: string
+          routine?: boolean
           onBehalfOf?: string
           /** @enum {string} */
           type:
@@ -2253,7 +2255,7 @@ export interface components {
       }
       maxDelayMs: number | null
     }
-    /** @description A log entry for an authenticated callback. It has no room or account IDs, because erasing personal data does not update this log. */
+    /** @description A log entry for an authenticated callback. */
     Arrival: {
       /** Format: date-time */
       at: string
@@ -2263,6 +2265,8 @@ export interface components {
       result: string
       /** @description The time from when the event occurred until its callback arrived. Null if the callback had no timestamp or produced no new event. */
       delayMs: number | null
+      /** @description The room of the recorded event. It is absent for other results, and for callbacks from before the last restart or erasure. */
+      roomId?: string
     }
     RefusedCallback: {
       status: number
@@ -5333,7 +5337,8 @@ export interface operations {
            *           "command": "Live.CallbackAfterChangeOwner",
            *           "sender": "203.0.113.7",
            *           "result": "result",
-           *           "delayMs": 1
+           *           "delayMs": 1,
+           *           "roomId": "live-42"
            *         }
            *       ],
            *       "address": "https://ledger.example.org/callbacks/live",
@@ -6463,6 +6468,8 @@ export interface operations {
         limit?: number
         /** @description Seconds to wait if no event is available yet, from 0 to 30. Default: 0. */
         wait?: number
+        /** @description Return the newest matching events instead, from 1 to 100. `cursor` is then the end of the feed, and `after`, `limit`, and `wait` are ignored. The search stops going back after 50,000 events. */
+        last?: number
       }
       header?: {
         /**
@@ -7885,6 +7892,8 @@ export interface operations {
         since?: string
         /** @description A callback is late if it arrives more than this many milliseconds after the change. Default: 60000. */
         lateMs?: number
+        /** @description Include only routine (true) or other (false) anomalies. An owner who hands over their own room is routine. Default: both. */
+        routine?: boolean
       }
       header?: {
         /**
@@ -7959,7 +7968,10 @@ export interface operations {
   }
   countOpenAnomalies: {
     parameters: {
-      query?: never
+      query?: {
+        /** @description Include only routine (true) or other (false) anomalies. An owner who hands over their own room is routine. Default: both. */
+        routine?: boolean
+      }
       header?: {
         /**
          * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.

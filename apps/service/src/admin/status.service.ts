@@ -101,12 +101,12 @@ export class StatusService {
   private async storeStatus() {
     const { eventStore } = this.settings
     const ok = await isHealthy(this.storeHealth)
-    const file = eventStore.kind === 'sqlite' ? statSync(eventStore.path, { throwIfNoEntry: false }) : undefined
+    const sizeOf = (file: string): number => statSync(file, { throwIfNoEntry: false })?.size ?? 0
     return {
       kind: eventStore.kind,
       ok,
-      /** The size of the SQLite file in bytes. Null on EventStoreDB. */
-      size: file?.size ?? null,
+      /** The size of the SQLite file and its write-ahead log in bytes. Null on EventStoreDB. */
+      size: eventStore.kind === 'sqlite' ? sizeOf(eventStore.path) + sizeOf(`${eventStore.path}-wal`) : null,
     }
   }
 

@@ -7,7 +7,7 @@ import type { Review } from '#room'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import type { IndexLag } from '../infrastructure/read-consistency.service.js'
 import { ReviewAnomaliesCommand } from './commands/review-anomalies.handler.js'
-import { ListAnomaliesDto } from './dto/list-anomalies.dto.js'
+import { ListAnomaliesDto, RoutineFilterDto } from './dto/list-anomalies.dto.js'
 import { ReviewAnomaliesDto } from './dto/review-anomalies.dto.js'
 import { ReviewAnomalyDto } from './dto/review-anomaly.dto.js'
 import { CountOpenAnomaliesQuery, type OpenAnomalies } from './queries/count-open-anomalies.handler.js'
@@ -37,8 +37,8 @@ export class AnomaliesController {
     summary: 'Count unreviewed anomalies',
     description: 'Use this to show a count badge in a user interface. This request is not recorded in the access log.',
   })
-  countOpenAnomalies(): Promise<OpenAnomalies> {
-    return this.queryBus.execute(new CountOpenAnomaliesQuery())
+  countOpenAnomalies(@Query() { routine }: RoutineFilterDto): Promise<OpenAnomalies> {
+    return this.queryBus.execute(new CountOpenAnomaliesQuery(routine))
   }
 
   @Post('reviews')

@@ -77,7 +77,9 @@ const describeInEnglish = (ownership: OwnerLookupResult, { roomId, at, knownAt }
       return `the owner of ${room} is unknown, because no owner was reported.`
     case 'unheard': {
       if (ownership.from === undefined) {
-        return `the ledger has no record of room ${roomId}.`
+        return knownAt === undefined
+          ? `the ledger has no record of room ${roomId}.`
+          : `room ${roomId} was not yet known at that time, because none of its events had been recorded.`
       }
       const creation = ownership.created ? ', when it was created' : ''
       return `the owner of ${room} is unknown, because the ledger has no record of the room before ${formatTime(ownership.from)}${creation}.`
@@ -123,7 +125,7 @@ const describeInChinese = (ownership: OwnerLookupResult, { roomId, at, knownAt }
       return `${room}的房主未知：从未上报过房主。`
     case 'unheard': {
       if (ownership.from === undefined) {
-        return `账本中没有房间 ${roomId} 的记录。`
+        return knownAt === undefined ? `账本中没有房间 ${roomId} 的记录。` : `当时尚不知道房间 ${roomId}，因为还没有记录它的任何事件。`
       }
       const creation = ownership.created ? '，即房间创建时' : ''
       return `${room}的房主未知：账本中该房间的最早记录在 ${formatTime(ownership.from)}${creation}。`

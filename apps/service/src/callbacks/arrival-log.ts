@@ -1,8 +1,10 @@
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { PeriodicTask } from '#async'
+import { decodePosition } from '#ledger'
+import { parseRoomStreamName, roomStreamPrefix } from '#room'
 
-/** A log entry for an authenticated callback. It has no room or account IDs, because erasing personal data does not update this log. */
+/** A log entry for an authenticated callback. */
 export interface Arrival {
   readonly at: string
   readonly command: string | null
@@ -11,6 +13,8 @@ export interface Arrival {
   readonly result: string
   /** The time from when the event occurred until its callback arrived. Null if the callback had no timestamp or produced no new event. */
   readonly delayMs: number | null
+  /** The room of the recorded event. It is absent for other results, and for callbacks from before the last restart or erasure. */
+  readonly roomId?: string
 }
 
 /**
@@ -38,6 +42,8 @@ const saveIntervalMs = 5_000
 export class ReceivedCallbackLog {
   private minutes: MinuteCounts[]
   private readonly recent: Arrival[]
+  /** The position of each recorded event. A position contains a room ID, which can be personal data, so it is never saved to disk. */
+  private positions = new WeakMap<Arrival, string>()
   private isDirty = false
   private readonly saveTask = new PeriodicTask({ intervalMs: saveIntervalMs, run: () => this.save(), onError: () => undefined })
 
@@ -47,7 +53,10 @@ export class ReceivedCallbackLog {
     this.recent = recent
   }
 
-  add(arrival: Arrival): void {
+  add(arrival: Arrival, position?: string): void {
+    if (position !== undefined) {
+      this.positions.set(arrival, position)
+    }
     const { at, result, delayMs } = arrival
     const minuteStart = `${at.slice(0, 16)}:00.000Z`
     let minute = this.minutes.at(-1)
@@ -65,7 +74,11 @@ export class ReceivedCallbackLog {
   }
 
   report(): ArrivalReport {
-    return { minutes: this.lastHour(), recent: this.recent }
+    return { minutes: this.lastHour(), recent: this.recent.map((arrival) => this.withRoomId(arrival)) }
+  }
+
+  forgetRooms(): void {
+    this.positions = new WeakMap()
   }
 
   start(): void {
@@ -75,6 +88,12 @@ export class ReceivedCallbackLog {
   stop(): void {
     void this.saveTask.stop()
     this.save()
+  }
+
+  private withRoomId(arrival: Arrival): Arrival {
+    const position = this.positions.get(arrival)
+    const stream = position === undefined ? undefined : decodePosition(position)?.stream
+    return stream?.startsWith(roomStreamPrefix) ? { ...arrival, roomId: parseRoomStreamName(stream) } : arrival
   }
 
   private lastHour(): MinuteCounts[] {

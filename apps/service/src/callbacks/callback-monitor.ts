@@ -2,6 +2,7 @@ import { Inject, Injectable } from '@nestjs/common'
 import type { FastifyRequest } from 'fastify'
 import { buildCallbackUrl, toCanonicalCommand, listRequiredCommands } from '#live-engine'
 import { registerCounter, registerHistogram, LOGGER, createThrottledReporter, type Logger, type Problem, type Settings } from '#platform'
+import { CacheRegistry } from '../infrastructure/cache-registry.js'
 import { Clock } from '../infrastructure/clock.js'
 import { SETTINGS } from '../infrastructure/tokens.js'
 import { ReceivedCallbackLog } from './arrival-log.js'
@@ -36,6 +37,8 @@ interface CallbackResult {
   readonly kind: string
   /** When the event occurred according to the vendor, if the callback produced an event. */
   readonly occurredAt?: string | undefined
+  /** The position of the event, if the callback produced one. */
+  readonly position?: string | undefined
 }
 
 const maxRejections = 100
@@ -55,7 +58,9 @@ export class CallbackMonitor {
     @Inject(LOGGER) logger: Logger,
     private readonly arrivals: ReceivedCallbackLog,
     private readonly clock: Clock,
+    caches: CacheRegistry,
   ) {
+    caches.register(() => arrivals.forgetRooms())
     this.neverReceived = new Set(listRequiredCommands(settings.live))
     this.logRejection = createThrottledReporter((reason, sender, count) =>
       logger.warn({ context: 'callbacks', reason, sender, count }, `Callback rejected: ${reason}`),
@@ -66,7 +71,7 @@ export class CallbackMonitor {
     return this.last
   }
 
-  recordReceived({ kind: result, occurredAt }: CallbackResult, command: string | undefined, sender: string): void {
+  recordReceived({ kind: result, occurredAt, position }: CallbackResult, command: string | undefined, sender: string): void {
     callbacksTotal.inc({ result })
     if (result === 'test') {
       return
@@ -78,7 +83,7 @@ export class CallbackMonitor {
     if (delayMs !== null) {
       callbackLag.observe(delayMs / 1000)
     }
-    this.arrivals.add({ at, command: command?.slice(0, maxCommandLength) ?? null, sender, result, delayMs })
+    this.arrivals.add({ at, command: command?.slice(0, maxCommandLength) ?? null, sender, result, delayMs }, position)
     if (command !== undefined) {
       this.neverReceived.delete(toCanonicalCommand(command))
     }

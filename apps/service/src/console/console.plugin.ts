@@ -8,6 +8,7 @@ import { consoleHeaders } from '#platform'
 /** The paths that the console's client-side router handles. All other paths return 404. */
 const pagePaths = [
   '/',
+  '/overview',
   '/rooms',
   '/rooms/*',
   '/broadcasts',

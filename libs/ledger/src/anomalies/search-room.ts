@@ -12,12 +12,16 @@ export interface AnomalySearch extends Omit<AnomalyFilter, 'roomId'> {
  * @returns the `anomalies` (newest first), the number of `events` that were read, and `isKnown`, which is true if the room has any room
  *   event or anomaly
  */
-export const searchRoomAnomalies = async (store: EventStore, roomId: string, { kinds, reviewed, since = '', lateMs }: AnomalySearch) => {
+export const searchRoomAnomalies = async (store: EventStore, roomId: string, search: AnomalySearch) => {
+  const { kinds, reviewed, routine, since = '', lateMs } = search
   const room = await loadRoomWithoutBodies(store, roomId)
   const allAnomalies = findRoomAnomalies(roomId, room, { lateMs })
   const anomalies = allAnomalies.filter(
-    ({ kind, reviews, knownAt }) =>
-      (!kinds || kinds.includes(kind)) && (reviewed === undefined || reviewed === (reviews !== undefined)) && knownAt >= since,
+    (anomaly) =>
+      (!kinds || kinds.includes(anomaly.kind)) &&
+      (reviewed === undefined || reviewed === (anomaly.reviews !== undefined)) &&
+      (routine === undefined || routine === 'routine' in anomaly) &&
+      anomaly.knownAt >= since,
   )
   return { anomalies, events: room.facts.length + room.calls.length, isKnown: room.facts.length + allAnomalies.length > 0 }
 }

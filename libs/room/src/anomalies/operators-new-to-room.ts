@@ -11,6 +11,8 @@ import { getAnomalyTimes, type AnomalySearchInput } from './search-input.js'
  * - `life`: the broadcast number. It is omitted for a request, because requests do not belong to a broadcast.
  * - `onBehalfOf`: the person that the credential claimed to act for.
  * - `namedBefore`: whether an earlier event listed the account as an owner or administrator of the room.
+ * - `newOwner`: the account that received the room, if the action was an owner change.
+ * - `routine`: set if the owner handed over their own room, which rarely needs a review.
  */
 export const findFirstTimeOperators = (input: AnomalySearchInput) => scanActors(input).operatorsNewToRoom
 
@@ -49,7 +51,9 @@ const scanActors = ({ placed, calls, operations, snapshot }: AnomalySearchInput)
     const life = lifeByFactId.get(id)
     const onBehalfOf = isRequest(event) ? event.data.requestedBy.onBehalfOf : undefined
     const details = { ...(life !== undefined && { life }), ...getAnomalyTimes(event, firstRecordedAt), type, actor }
-    return [{ ...details, ...(onBehalfOf !== undefined && { onBehalfOf }), namedBefore, eventIds: [id] }]
+    return [
+      { ...details, ...(onBehalfOf !== undefined && { onBehalfOf }), ...describeHandover(event, namedBefore), namedBefore, eventIds: [id] },
+    ]
   })
   const actors: RoomActors = {
     ...(firstRecordedAt !== undefined && { firstRecordedAt }),
@@ -57,6 +61,15 @@ const scanActors = ({ placed, calls, operations, snapshot }: AnomalySearchInput)
     named: [...mentionedAccounts],
   }
   return { operatorsNewToRoom, actors }
+}
+
+const describeHandover = (event: RoomEvent, namedBefore: boolean): { readonly newOwner?: string; readonly routine?: true } => {
+  if (event.type !== 'OwnerChanged') {
+    return {}
+  }
+  const { from, to: newOwner } = event.data
+  const isOwnRoom = namedBefore && from === event.metadata.actor.id
+  return isOwnRoom ? { newOwner, routine: true } : { newOwner }
 }
 
 const compareByEventTime = ({ metadata: a }: RoomEvent, { metadata: b }: RoomEvent): number =>

@@ -5,6 +5,11 @@ import { PageDto } from '../../common/dto/read.dto.js'
 
 const maxLateMs = 366 * 24 * 3600 * 1000
 
+export class RoutineFilterDto {
+  @QueryBoolean('Include only routine (true) or other (false) anomalies. An owner who hands over their own room is routine. Default: both.')
+  routine?: boolean
+}
+
 class AnomalyFilterDto {
   @QueryEnumList(anomalyKinds, 'The kinds of anomaly to return. Default: all', legacyAnomalyKinds)
   kind?: string[]
@@ -22,4 +27,4 @@ class AnomalyFilterDto {
   lateMs?: number
 }
 
-export class ListAnomaliesDto extends IntersectionType(PageDto, AnomalyFilterDto) {}
+export class ListAnomaliesDto extends IntersectionType(PageDto, AnomalyFilterDto, RoutineFilterDto) {}

@@ -9,14 +9,18 @@ export interface OpenAnomalies {
   readonly open: number
 }
 
-export class CountOpenAnomaliesQuery extends Query<OpenAnomalies> {}
+export class CountOpenAnomaliesQuery extends Query<OpenAnomalies> {
+  constructor(readonly routine: boolean | undefined) {
+    super()
+  }
+}
 
 @QueryHandler(CountOpenAnomaliesQuery)
 export class CountOpenAnomaliesHandler implements IQueryHandler<CountOpenAnomaliesQuery> {
   constructor(@Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex) {}
 
-  async execute(): Promise<OpenAnomalies> {
-    const page = this.roomIndex.listAnomalies({ reviewed: false, limit: 1 })
+  async execute({ routine }: CountOpenAnomaliesQuery): Promise<OpenAnomalies> {
+    const page = this.roomIndex.listAnomalies({ reviewed: false, routine, limit: 1 })
     if (isRefusal(page)) {
       return { open: 0 }
     }

@@ -23,10 +23,13 @@ export class ListEventsHandler implements IQueryHandler<ListEventsQuery> {
   constructor(@Inject(FEED) private readonly feed: Feed) {}
 
   async execute({ params, disconnected }: ListEventsQuery): Promise<FeedPage | ApiErrorResult> {
-    const { after = 'start', types, roomId, limit = defaultPageSize, wait = 0 } = params
-    const from = await resolveCursor(this.feed, after, 'after')
+    const { after = 'start', types, roomId, limit = defaultPageSize, wait = 0, last } = params
+    const from = await resolveCursor(this.feed, last === undefined ? after : 'now', 'after')
     if (isRefusal(from)) {
       return from
+    }
+    if (last !== undefined) {
+      return this.feed.readLatestPage(from, { types, roomId }, last)
     }
     return this.feed.readPage({ from, filter: { types, roomId }, limit, waitMs: wait * 1000, signal: disconnected })
   }
