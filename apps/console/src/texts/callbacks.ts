@@ -1,0 +1,66 @@
+import { formatNumber } from './format.js'
+
+export const callbacksTexts = {
+  callbacks: {
+    waiting: ['Waiting for the first callback', '正在等待第一个回调'],
+    waitingDetail: [
+      'Callbacks appear here as they arrive. Configure this callback URL at the vendor:',
+      '回调到达后会显示在这里。请在服务商处配置此回调 URL：',
+    ],
+    missingDetail: [
+      'Check the callback URL, callback types, and token in the vendor’s settings. Last detected:',
+      '请检查服务商处的回调 URL、已开启的回调和令牌。最近一次发现：',
+    ],
+    callbackUrl: ['Callback URL', '回调 URL'],
+    lastReceived: ['Last received', '最近收到'],
+    recent: (count: number) => [`Recent callbacks (${formatNumber(count)})`, `最近的回调（${formatNumber(count)} 个）`],
+    lastHour: ['Last hour', '最近一小时'],
+    recentCounts: (lastFiveMinutes: number, lastHour: number) => [
+      `${formatNumber(lastFiveMinutes)} in the last 5 minutes, ${formatNumber(lastHour)} in the last hour.`,
+      `最近 5 分钟 ${formatNumber(lastFiveMinutes)} 个，最近一小时 ${formatNumber(lastHour)} 个。`,
+    ],
+    minute: ['Minute', '分钟'],
+    count: ['Callbacks', '回调数'],
+    result: ['Result', '处理结果'],
+    results: ['Results', '处理结果'],
+    delay: ['Delay', '延迟'],
+    maxDelay: ['Longest delay', '最长延迟'],
+    seconds: (seconds: number) => [`${seconds.toFixed(1)} s`, `${seconds.toFixed(1)} 秒`],
+    slowLegend: (seconds: number) => [
+      `A minute is highlighted if one of its callbacks was delayed by more than ${seconds} s.`,
+      `高亮的分钟内，有回调在变更发生 ${seconds} 秒之后才到达。`,
+    ],
+    resultNames: {
+      recorded: ['Recorded', '已记录'],
+      duplicate: ['Duplicate', '重复'],
+      ignored: ['Ignored', '已忽略'],
+      kept: ['Stored', '已存储'],
+      quarantined: ['Quarantined', '已隔离'],
+      refused: ['Rejected', '已拒绝'],
+      failed: ['Failed', '失败'],
+    },
+    neverReceived: ['Never received', '从未收到'],
+    neverReceivedDetail: [
+      'These callback types have never been received. If you expect them, check that they are enabled in the vendor’s settings.',
+      '这些回调尚未收到过。如果本应收到，请检查是否已在服务商处开启。',
+    ],
+    rejections: ['Rejected callbacks', '被拒绝的回调'],
+    noRejections: ['No callbacks have been rejected.', '没有被拒绝的回调。'],
+    sender: ['Sender', '发送方'],
+    quarantine: ['Quarantine', '隔离区'],
+    quarantineDetail: [
+      'The ledger did not recognize these callbacks. They are stored so that you can replay them after an upgrade.',
+      '账本无法识别这些回调。它们已被保存，升级后可以重放。',
+    ],
+    noQuarantine: ['No callbacks are in quarantine.', '隔离区为空。'],
+    quarantineReason: ['Reason', '原因'],
+    body: ['Body', '正文'],
+    replay: ['Replay', '重放'],
+    replayResults: {
+      recorded: ['Recorded', '已记录'],
+      duplicate: ['Duplicate', '重复'],
+      ignored: ['Ignored', '已忽略'],
+      kept: ['Stored', '已存储'],
+    },
+  },
+}

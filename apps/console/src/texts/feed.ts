@@ -1,0 +1,38 @@
+import { formatNumber, pluralize } from './format.js'
+
+export const feedTexts = {
+  feed: {
+    live: ['Live', '实时'],
+    pause: ['Pause', '暂停'],
+    resume: ['Resume', '继续'],
+    paused: (count: number) => [`Paused, ${pluralize(count, 'event', 'events')} waiting`, `已暂停，${formatNumber(count)} 个事件等待显示`],
+    waiting: ['Waiting for the next event', '等待下一个事件'],
+    recorded: ['Recorded', '记录时间'],
+    type: ['Type', '类型'],
+    schema: ['Schema', '数据格式'],
+    consumers: ['Consumers', '消费者'],
+    noConsumers: ['No consumers yet.', '还没有消费者。'],
+    name: ['Name', '名称'],
+    createdBy: ['Created by', '创建者'],
+    lag: ['Lag', '积压'],
+    behind: (count: number, atLeast: boolean) => [
+      `${atLeast ? 'at least ' : ''}${pluralize(count, 'event', 'events')}`,
+      `落后${atLeast ? '至少' : ''} ${formatNumber(count)} 个事件`,
+    ],
+    upToDate: ['Up to date', '已是最新'],
+    actions: ['Actions', '操作'],
+    seek: ['Set position', '设置位置'],
+    seekTo: ['Continue from', '从何处继续'],
+    seekDetail: ['start, now, a cursor, or a time', 'start、now、游标或时间'],
+    delete: ['Delete', '删除'],
+    deleteDetail: (name: string) => [
+      `Delete ${name}? Any program that uses this consumer will get an error and must register again.`,
+      `删除 ${name}？使用它的程序会收到错误，需要重新登记。`,
+    ],
+    snippets: ['Read the feed from a program', '用程序读取'],
+    snippetsDetail: [
+      'These examples use the filters above and read the API key from the API_KEY environment variable.',
+      '这些示例使用上方的筛选条件，并从环境变量 API_KEY 读取 API 密钥。',
+    ],
+  },
+}

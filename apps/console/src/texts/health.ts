@@ -1,0 +1,147 @@
+import { formatNumber, pluralize } from './format.js'
+
+export const healthTexts = {
+  health: {
+    working: ['Working', '运行正常'],
+    notWorking: ['Not working', '无法工作'],
+    warningSeparator: [', but ', '，但'],
+    fatalSeparator: [': ', '：'],
+    /** Each message completes the status headline, as in "Working, but callbacks are missing". */
+    problems: {
+      store: ['the event store cannot be read or written', '存储无法读写'],
+      stopped: (name: string, reason: string) => [`${name} has stopped: ${reason}`, `${name} 已停止：${reason}`],
+      vendor: (cause?: string) => [
+        `the vendor is not responding${cause ? ` (${cause})` : ''}`,
+        `服务商没有响应${cause ? `（${cause}）` : ''}`,
+      ],
+      drift: ['some rooms are missing at the vendor and need your decision', '有房间消失，需要您决定'],
+      callbacks: ['callbacks are missing', '缺少回调'],
+      webhook: (name: string, since: string | null) => [
+        since ? `webhook ${name} has been failing since ${since}` : `webhook ${name} is failing`,
+        `Webhook ${name} ${since ? `自 ${since} 起` : ''}投递失败`,
+      ],
+      forwards: (count: number) => [
+        `${pluralize(count, 'backend is', 'backends are')} not accepting forwarded callbacks`,
+        `${formatNumber(count)} 个后端没有接收转发的回调`,
+      ],
+      checkpoint: (reason: string) => [`checkpoints are not being signed: ${reason}`, `检查点没有签名：${reason}`],
+      sink: (reason: string) => [`checkpoints are not being copied: ${reason}`, `检查点没有复制：${reason}`],
+      index: ['the search index is behind', '搜索索引落后'],
+      consumer: ['a feed consumer is behind', '事件流的一个消费者落后'],
+    },
+    components: ['Components', '组件'],
+    store: ['Event store', '事件存储'],
+    megabytes: (size: number) => [
+      `${size.toLocaleString('en', { maximumSignificantDigits: 2 })} MB`,
+      `${size.toLocaleString('zh-CN', { maximumSignificantDigits: 2 })} MB`,
+    ],
+    rebuilding: ['Rebuilding', '正在重建'],
+    behind: (lag: number) => [`${lag.toLocaleString('en')} behind`, `落后 ${formatNumber(lag)}`],
+    searchIndex: ['Search index', '搜索索引'],
+    merkleTree: ['Merkle tree', 'Merkle 树'],
+    vendor: ['Vendor', '服务商'],
+    vendorRequests: (inFlight: number, queued: number) => [
+      `${pluralize(inFlight, 'request', 'requests')} in flight, ${queued} queued`,
+      `${formatNumber(inFlight)} 个请求进行中，${formatNumber(queued)} 个排队`,
+    ],
+    drift: ['Drift scan', '差异扫描'],
+    driftStates: {
+      running: ['Running', '运行中'],
+      held: ['Paused, action required', '已暂停，需要处理'],
+      accepted: ['Marking missing rooms as destroyed', '正在记录消失的房间'],
+    },
+    checkpoint: ['Last checkpoint', '最近的检查点'],
+    eventCount: (size: number) => [pluralize(size, 'event', 'events'), `${formatNumber(size)} 个事件`],
+    noneYet: ['None yet', '还没有'],
+    sink: ['Checkpoint copies', '检查点副本'],
+    lastCopied: ['Last copied', '最近复制'],
+    notConfigured: ['Not configured', '未配置'],
+    consumers: ['Feed consumers', '事件流的消费者'],
+    consumerCount: (count: number) => [pluralize(count, 'consumer', 'consumers'), `${formatNumber(count)} 个消费者`],
+    webhooks: ({ active, failing, paused, failed }: Readonly<Record<'active' | 'failing' | 'paused' | 'failed', number>>) => [
+      [`${active} active`, failing && `${failing} failing`, paused && `${paused} paused`, failed && `${failed} failed`]
+        .filter(Boolean)
+        .join(', '),
+      [`${active} 个运行中`, failing && `${failing} 个投递失败`, paused && `${paused} 个已暂停`, failed && `${failed} 个已失败`]
+        .filter(Boolean)
+        .join('，'),
+    ],
+    unreported: (changes: number) => [
+      `In the last hour, checks with the vendor found ${pluralize(changes, 'change', 'changes')} that no callback reported.`,
+      `最近一小时内，向服务商查询时发现 ${formatNumber(changes)} 处变化没有回调报告。`,
+    ],
+    version: ['Version', '版本'],
+    startedAt: (node: string) => [`Node ${node}, running since`, `Node ${node}，启动于：`],
+    missingRoomsTitle: (count: number) => [
+      count === 1 ? 'Was this room destroyed?' : `Were these ${formatNumber(count)} rooms destroyed?`,
+      `这 ${formatNumber(count)} 个房间已经解散了吗？`,
+    ],
+    missingRoomsDetail: (missing: number, checked: number) => [
+      `Of the ${pluralize(checked, 'room', 'rooms')} checked in a one-hour period, the vendor could not find ${formatNumber(missing)}. This may be an outage, so no rooms will be marked as destroyed until you confirm.`,
+      `一小时内查询的 ${formatNumber(checked)} 个房间中，有 ${formatNumber(missing)} 个在服务商处没有显示。这可能是故障，所以在您决定之前不会记录。`,
+    ],
+    moreRooms: (count: number) => [`${pluralize(count, 'more room', 'more rooms')}`, `另外 ${formatNumber(count)} 个房间`],
+    decisions: {
+      accept: (count: number) => [
+        `Yes, record ${pluralize(count, 'room', 'rooms')} as destroyed`,
+        `是，将 ${formatNumber(count)} 个房间记录为已解散`,
+      ],
+      discard: ['No, keep them active', '否，保持进行中'],
+    },
+    recordingProgress: (done: number, count: number) => [
+      `${done.toLocaleString('en')} of ${pluralize(count, 'room', 'rooms')} recorded as destroyed`,
+      `${formatNumber(count)} 个房间中，已记录 ${formatNumber(done)} 个`,
+    ],
+  },
+  production: {
+    title: ['Production checklist', '生产环境检查清单'],
+    remaining: (count: number) => [
+      count === 0 ? 'All checks passed' : `${formatNumber(count)} to do`,
+      count === 0 ? '所有检查均已通过' : `${formatNumber(count)} 项待办`,
+    ],
+    done: ['Done', '完成'],
+    todo: ['To do', '待办'],
+    checks: {
+      'real-vendor': ['Connected to a real vendor', '已连接真实的服务商'],
+      'api-keys': ['Each client has its own API key', '每个客户端都有自己的 API 密钥'],
+      'ledger-origin': ['The ledger has a unique name', '账本有唯一的名称'],
+      'checkpoint-sink': ['Checkpoints are copied to external storage', '检查点会复制到外部存储'],
+      'reason-required': ['Commands require a reason', '命令必须说明原因'],
+      'callbacks-signed': ['Callbacks are signed', '回调带有签名'],
+      'callback-path-secret': ['The callback URL contains a secret', '回调 URL 包含密钥'],
+      'callback-senders': ['Callbacks are accepted only from the vendor', '只接受服务商发来的回调'],
+      'public-url-https': ['Served over HTTPS', '通过 HTTPS 访问'],
+      'trusted-proxies': ['Trusted proxies are configured', '已配置可信代理'],
+      'metrics-closed': ['Metrics are not public', '指标不对所有人开放'],
+      'store-password': ['The event store’s default password has been changed', '已更改事件存储的默认密码'],
+      'store-tls': ['The event store connection uses TLS', '通过 TLS 连接事件存储'],
+      'signing-key-apart': ['The signing key is stored separately from the data', '签名密钥与数据分开存放'],
+    } as Readonly<Record<string, readonly string[]>>,
+    /** The descriptions of the checklist items. Only the Chinese text is needed here, because the service provides the English text. */
+    details: {
+      'real-vendor': [undefined, 'LIVE_BASE_URL 没有指向服务商：由沙箱代替，其中的房间均为虚构。'],
+      'api-keys': [undefined, '没有设置 API_KEYS_FILE：没有程序拥有自己的密钥。'],
+      'ledger-origin': [
+        undefined,
+        'LEDGER_ORIGIN 仍是默认值：其他账本的检查点也使用这个名称。请在首次启动前选定自己的名称，之后不再更改。',
+      ],
+      'checkpoint-sink': [
+        undefined,
+        '没有设置 AUDIT_CHECKPOINT_SINK：能恢复或改动存储的人，也能改动其中的检查点。请把检查点复制到他们无法触及的地方。',
+      ],
+      'reason-required': [undefined, 'REQUIRE_REASON 为 false：没有原因的命令也会被接受，而审计员会问起原因。'],
+      'callbacks-signed': [undefined, '没有设置 LIVE_CALLBACK_TOKEN：回调没有签名，任何知道地址的人都能发送虚假的事实。'],
+      'callback-path-secret': [undefined, '没有设置 LIVE_CALLBACK_PATH_SECRET：泄露的签名在一分钟内仍可使用。'],
+      'callback-senders': [undefined, '没有设置 LIVE_CALLBACK_ALLOWED_IPS：任何地址发来的回调都会被接受，而不仅是服务商的。'],
+      'public-url-https': [undefined, 'PUBLIC_URL 不是 https:// 地址：发给服务的内容，包括密钥，可能在途中被读取。'],
+      'trusted-proxies': [undefined, '没有设置 TRUSTED_PROXIES：在 TLS 所需的代理之后，所有客户端会被当作同一个。'],
+      'metrics-closed': [undefined, '没有设置 METRICS_SCOPE：任何能访问服务的人都能读取指标。'],
+      'store-password': [undefined, 'EVENT_STORE_URL 使用 EventStoreDB 的初始密码：请在服务器和此处更改。'],
+      'store-tls': [undefined, 'EVENT_STORE_URL 含有 tls=false：途中的任何人都能读取和改动账本。'],
+      'signing-key-apart': [
+        undefined,
+        'AUDIT_SIGNING_KEY_FILE 在数据文件夹中：请在安全的地方保存一份副本。没有它，就无法再以本账本的名义签名。',
+      ],
+    } as Readonly<Record<string, readonly (string | undefined)[]>>,
+  },
+}

@@ -1,0 +1,33 @@
+export const keysTexts = {
+  keys: {
+    list: ['API keys', 'API 密钥'],
+    empty: [
+      'No API keys are configured. If OIDC is set up, users can still sign in with a company account.',
+      '没有设置密钥。如果已配置，公司账号仍可登录。',
+    ],
+    id: ['Key name', '密钥名称'],
+    scopes: ['Scopes', '权限'],
+    mayActFor: ['Can act on behalf of others', '可代表他人'],
+    mayActForDetail: ['can identify the person behind a request with On-Behalf-Of', '可以注明调用背后的人（On-Behalf-Of）'],
+    lastUsed: ['Last used', '最近使用'],
+    generate: ['Generate a key', '生成密钥'],
+    generateDetail: [
+      'The secret is generated in your browser. Give it to the client that will use it. The service needs only the hash: add the generated line to API_KEYS_FILE, then send SIGHUP to the service.',
+      '密钥在本浏览器中生成，交给程序使用。服务只得到其哈希值：请把这一行加入 API_KEYS_FILE，并向服务发送 SIGHUP 信号。',
+    ],
+    scopeDetails: {
+      'rooms:read': ['rooms, histories, operations', '房间、历史、操作'],
+      'rooms:command': ['create, edit, and destroy rooms', '创建、更改和解散房间'],
+      'events:read': ['the feed, webhooks', '事件流、Webhook'],
+      'audit:read': ['exports, proofs, the access log', '导出、证明、访问日志'],
+      admin: ['callbacks, health, keys', '回调、运行状况、密钥'],
+    },
+    secret: ['Secret (shown only once)', '密钥（仅显示一次）'],
+    entry: ['Line to add to API_KEYS_FILE', '加入 API_KEYS_FILE 的一行'],
+    testTitle: ['Test a credential', '测试凭证'],
+    test: ['Test', '测试'],
+    token: ['API key or token', 'API 密钥或令牌'],
+    valid: ['The credential is valid and can read rooms', '凭证有效，可以读取房间'],
+    validWithoutRoomAccess: ['The credential is valid but cannot read rooms', '凭证有效，但不能读取房间'],
+  },
+}

@@ -1,0 +1,60 @@
+export const operationsTexts = {
+  commands: {
+    unchanged: ['There are no changes to save', '没有需要保存的改动'],
+    conflict: ['The room changed while you were editing', '房间在您编辑期间发生了变化'],
+    conflictDetail: (owner: string, name: string) => [
+      `Its owner is now ${owner}, and its name is “${name}”. Your change was not applied.`,
+      `现在的房主是 ${owner}，名称是“${name}”。您的更改尚未执行。`,
+    ],
+    acknowledgeConflict: ['Continue anyway', '仍然继续'],
+    showCurl: ['Show as curl', '显示 curl 命令'],
+    neverOwned: (account: string) => [`${account} has never owned a room in this ledger.`, `${account} 在本账本中从未拥有过房间。`],
+    transferBack: (owner: string) => [`Transfer back to ${owner}`, `交还给 ${owner}`],
+    currentOwner: (owner: string) => [`The current owner is ${owner}.`, `现在的房主是 ${owner}。`],
+    destroyDetail: ['Everyone will be removed from the room. This cannot be undone.', '房间内所有人都会被请出，且无法恢复。'],
+    typeToConfirm: (id: string) => [`Type ${id} to confirm`, `输入 ${id} 以确认`],
+    initialOwner: ['Owner (default: the admin account)', '房主（不填则为管理账号）'],
+  },
+  operations: {
+    operation: ['Operation', '操作'],
+    requested: ['Requested', '请求'],
+    vendorResponse: ['Vendor response', '服务商响应'],
+    kinds: {
+      'create-room': ['Create room', '创建房间'],
+      'update-room': ['Edit room', '编辑房间'],
+      'change-owner': ['Change owner', '变更房主'],
+      'destroy-room': ['Destroy room', '解散房间'],
+    },
+    statuses: {
+      requested: ['requested', '已请求'],
+      accepted: ['accepted', '已接受'],
+      confirmed: ['confirmed', '已确认'],
+      rejected: ['rejected', '已拒绝'],
+      unresolved: ['unresolved', '未决'],
+    },
+    statusDetails: {
+      requested: ['The request is recorded. Waiting for the vendor to respond.', '请求已记录，正在等待服务商响应。'],
+      accepted: ['The vendor returned OK. The room will update when the callback arrives.', '服务商已返回 OK，收到回调后房间才会更新。'],
+      confirmed: ['The vendor reported the change.', '服务商已上报该变更。'],
+      rejected: ['Nothing was changed.', '没有任何改变。'],
+      unresolved: ['The outcome is unknown. The service is checking with the vendor.', '结果未知，服务正在向服务商核对。'],
+    },
+    /** Messages for failures that the vendor's response does not explain. A cause that is not listed is displayed by its API name. */
+    causes: {
+      'accepted-but-not-done': ['The vendor returned OK but did not apply the change.', '服务商返回了 OK，但没有执行变更。'],
+      'not-as-requested': ['The vendor gave no clear response and did not apply the change.', '服务商没有明确响应，也没有执行变更。'],
+      timeout: ['The vendor did not respond in time.', '服务商响应超时。'],
+    } as Readonly<Record<string, readonly string[]>>,
+    unverified: (fields: readonly string[]) => [`Not verified: ${fields.join(', ')}`, `未核实：${fields.join('、')}`],
+    emptyForRoom: ['No operations yet.', '还没有操作。'],
+    requestedBy: ['Requested by', '请求者'],
+    requestedSince: ['Requested since', '请求时间不早于'],
+    pending: ['Pending', '未完成'],
+    pendingDetail: [
+      'The vendor has not confirmed these operations yet. The service keeps checking until each one is resolved.',
+      '服务商尚未确认这些操作。服务会持续查询，直到每个操作都有结果。',
+    ],
+    all: ['All operations', '全部操作'],
+    noMatch: ['No operations match these filters', '没有符合条件的操作'],
+  },
+}

@@ -1,0 +1,112 @@
+import { capitalize, formatNumber, pluralize } from './format.js'
+
+type OwnerSentence = <Owner>(when: string, owners: readonly Owner[], isDestroyed: boolean) => readonly (string | Owner)[]
+
+export const roomTexts = {
+  room: {
+    notFound: ['Room not found in the ledger', '账本中没有这个房间'],
+    notFoundDetail: [
+      'Rooms appear when the vendor reports them. If this room was created before the ledger was set up, an administrator can add it with “Check with the vendor”.',
+      '服务商上报后房间才会出现。在启用账本之前就存在的房间，由管理员向服务商核对后加入。',
+    ],
+    destroyed: ['Destroyed', '解散时间'],
+    destroyedPrefix: ['Destroyed:', '解散时间：'],
+    becameOwnerPrefix: ['Became owner:', '成为房主的时间：'],
+    cause: ['Cause', '原因'],
+    details: ['Details', '详细信息'],
+    currentState: ['Current state', '当前状态'],
+    pastState: ['State at the selected time', '所选时间的状态'],
+    lastReported: (at: string) => [`Last reported by the vendor on ${at}.`, `服务商最近一次上报于 ${at}。`],
+    mayChange: ['A pending operation may change this room.', '有操作尚未完成，内容可能改变。'],
+    uncertain: (field: string, candidates: readonly string[], after: string | null, by: string) => [
+      `${field} changed ${after ? `between ${after} and ${by}` : `before ${by}`}, but the changes were not reported. It may have been ${candidates.join(', ')}, or another value.`,
+      `${field}：${candidates.join(' 或 ')}，或其间的其他值。${after ? `${after} 与 ${by} 之间` : `${by} 之前`}的变更没有上报。`,
+    ],
+    reconcile: ['Check with the vendor', '向服务商核对'],
+    reconcileOutcomes: {
+      adopted: ['The vendor has this room, and the ledger is now tracking it.', '服务商处有此房间，账本从现在起开始记录。'],
+      changed: ['The vendor had newer data, which has been recorded.', '服务商处有更新的内容，现已记录。'],
+      unchanged: ['The ledger matches the vendor.', '服务商的内容与账本一致。'],
+    },
+    pointInTime: ['Point-in-time view', '按时间点查看'],
+    backToNow: ['Back to now', '回到现在'],
+    at: ['At', '时间点'],
+    knownAt: ['Known at', '以何时所知为准'],
+    show: ['Show', '显示'],
+    timeZoneHint: (zone: string) => [`Times are in ${zone}`, `时区：${zone}`],
+    slider: ['Point in time', '要查看的时间点'],
+    atTime: (at: string) => [`On ${at}`, `在 ${at}`],
+    asKnownAt: (at: string) => [`as known on ${at}`, `按 ${at} 所知`],
+    /**
+     * Builds the sentence that names the owner. `when` combines `atTime` and `asKnownAt`, and is empty for the current state.
+     * If the owner is unknown, `owners` lists the candidates. For a destroyed room, the sentence names the last
+     * owner.
+     */
+    ownerSentence: [
+      (when, owners, isDestroyed) => {
+        const destroyed = when ? `${capitalize(when)}, the room had already been destroyed` : 'The room has been destroyed'
+        const active = when ? `${capitalize(when)}, the owner was` : 'The owner is'
+        const opening = isDestroyed ? `${destroyed}. Its last owner was` : active
+        if (owners.length === 0) {
+          return [`${opening} unknown.`]
+        }
+        if (owners.length === 1) {
+          return [`${opening} `, owners[0]!, '.']
+        }
+        const candidates = owners.flatMap((owner, index) => (index === 0 ? [owner] : [' or ', owner]))
+        return [`${opening} unknown. It may have been `, ...candidates, ', or an unreported owner in between.']
+      },
+      (when, owners, isDestroyed) => {
+        const prefix = when && `${when}，`
+        const opening = isDestroyed ? `${prefix}房间已解散，最后的房主` : `${prefix}房主`
+        if (owners.length === 0) {
+          return [`${opening}未知。`]
+        }
+        if (owners.length === 1) {
+          return [`${opening}是 `, owners[0]!, '。']
+        }
+        const candidates = owners.flatMap((owner, index) => (index === 0 ? [owner] : [' 或 ', owner]))
+        return [`${opening}未知：可能是 `, ...candidates, '，也可能是其间未上报的其他人。']
+      },
+    ] as readonly OwnerSentence[],
+  },
+  trail: {
+    title: ['Owner trail', '房主记录'],
+    broadcast: ['Broadcast', '第几次开播'],
+    broadcastNumber: (life: number) => [`Broadcast ${life}`, `第 ${life} 次开播`],
+    timeline: ['Owners over time', '各时段的房主'],
+    unknownOwner: (owners: readonly string[]) => [`Unknown: ${owners.join(', ')}, or someone else`, `未知：${owners.join('、')} 或其他人`],
+    ownerCount: (count: number) => [`${formatNumber(count)} owners`, `${formatNumber(count)} 位房主`],
+    showAll: (count: number) => [`Show all ${formatNumber(count)}`, `显示全部 ${formatNumber(count)} 条`],
+    gaps: (count: number) => [
+      `The owner trail has ${pluralize(count, 'gap', 'gaps')} where at least one owner change was never reported.`,
+      `${formatNumber(count)} 处缺口：每处至少有一次房主变更从未上报。`,
+    ],
+    start: ['Start', '开始'],
+    end: ['End', '结束'],
+    ongoing: ['Ongoing', '至今'],
+    unknownTime: ['Unknown', '未知'],
+    timeRange: (after: string | null, by: string) => [
+      after ? `between ${after} and ${by}` : `no later than ${by}`,
+      after ? `${after} 与 ${by} 之间` : `不晚于 ${by}`,
+    ],
+    changedBy: ['Changed by', '操作人'],
+    evidence: ['Evidence', '依据'],
+    inferred: ['Inferred', '推断'],
+    recorded: ['recorded', '记录于'],
+    receiptTime: ['timestamp is the time of receipt', '以收到时间为准'],
+  },
+  history: {
+    title: ['History', '历史'],
+    order: ['Sort order', '排序方式'],
+    newestFirst: ['Newest first', '最新在前'],
+    oldestFirst: ['Oldest first', '最早在前'],
+    time: ['Time', '时间'],
+    event: ['Event', '事件'],
+    actor: ['Actor', '操作人'],
+    afterDestroy: ['After destruction', '解散之后'],
+    superseded: ['(superseded by a newer value)', '（已被更新的值取代）'],
+    eventCount: (count: number) => [pluralize(count, 'event', 'events'), `${formatNumber(count)} 个事件`],
+    sender: (from: string, command: string) => [`${command}, sent by ${from}`, `${command}，来自 ${from}`],
+  },
+}

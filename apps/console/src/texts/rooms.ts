@@ -1,0 +1,37 @@
+import { formatNumber, pluralize } from './format.js'
+
+export const roomsTexts = {
+  rooms: {
+    search: ['Search rooms', '搜索房间'],
+    statuses: { active: ['Active', '进行中'], destroyed: ['Destroyed', '已解散'] },
+    category: ['Category', '分类'],
+    visibility: ['Visibility', '可见性'],
+    hidden: ['Hidden', '不公开'],
+    updatedSince: ['Updated since', '更新时间不早于'],
+    moreFilters: ['More filters', '更多筛选'],
+    room: ['Room', '房间'],
+    broadcastNumber: ['Broadcast no.', '第几次开播'],
+    created: ['Created', '创建时间'],
+    updated: ['Updated', '更新时间'],
+    pendingCount: (count: number) => [pluralize(count, 'operation', 'operations'), `${formatNumber(count)} 个操作`],
+    flags: { gap: ['Gap', '缺失'], late: ['Late', '迟到'], uncertain: ['Uncertain', '不确定'], anomaly: ['Anomaly', '异常'] },
+    flagDetails: {
+      gap: ['An owner change is missing from the owner trail.', '房主记录中缺少一次变更。'],
+      late: ['A callback arrived out of order.', '有回调未按顺序到达。'],
+      uncertain: ['The exact time of a change is unknown.', '某次变更的时间只知道大致范围。'],
+      anomaly: ['See Anomalies on the Audit page.', '请查看“审计”页面中的“异常”。'],
+    },
+    roomCount: (count: number, hasMore: boolean) => [
+      `${pluralize(count, 'room', 'rooms')}${hasMore ? ' loaded, scroll for more' : ''}`,
+      `${formatNumber(count)} 个房间${hasMore ? '已加载，向下滚动加载更多' : ''}`,
+    ],
+    refreshList: (count: number) => [`${formatNumber(count)} changed. Refresh list`, `${formatNumber(count)} 个有变化，刷新列表`],
+    indexBehind: ['The search index is catching up. This list may be out of date.', '搜索索引正在同步，列表可能不是最新的。'],
+    empty: ['No rooms yet', '还没有房间'],
+    emptyDetail: [
+      'Rooms appear here when the vendor reports them. Check the Callbacks page to see whether callbacks are arriving.',
+      '服务商上报后，房间会出现在这里。是否收到回调，请看“回调”页面。',
+    ],
+    noMatch: ['No rooms match these filters', '没有符合条件的房间'],
+  },
+}
