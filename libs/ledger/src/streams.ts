@@ -28,3 +28,15 @@ export const merkleTreeStreams = [
 
 /** The streams that the projections emit when they run on EventStoreDB. They are derived from room events. */
 export const projectionStreamPrefixes = ['roomHistory-', 'ownerTrail-'] as const
+
+/** The streams outside the Merkle tree that can contain an account or a room ID. A name that ends in `-` is a prefix. */
+export const bookkeepingStreams = [
+  'feedConsumers',
+  'feedConsumer-',
+  'webhooks',
+  'webhook-',
+  'forwards',
+  'forward-',
+  'idempotency-',
+  'drift',
+] as const

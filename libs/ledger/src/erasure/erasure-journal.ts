@@ -1,10 +1,11 @@
-import { createNonRoomEvent, type EventStore, type RecordedEvent } from '#store'
+import { createNonRoomEvent, StoreUnavailableError, type JsonObject, type EventStore, type RecordedEvent } from '#store'
 import type { Requester } from '#room'
+import { loadJournalCipher } from './journal-cipher.js'
 import { rewriteWithRetry } from './rewrite-with-retry.js'
 
 /**
- * This stream has one event per erasure or retention batch. An erasure's event contains the account name until the name has been removed
- * from all other events.
+ * This stream has one event per erasure or retention batch. An erasure's event contains the encrypted request until the account has been
+ * removed from all other events.
  */
 export const erasureJournalStream = 'erasing'
 /**
@@ -12,6 +13,7 @@ export const erasureJournalStream = 'erasing'
  * are used to number the aliases of erased accounts.
  */
 const resumedStream = 'resumedErasures'
+const maxBeginAttempts = 20
 
 export interface ErasureRequest {
   readonly account: string
@@ -29,8 +31,9 @@ export interface PendingErasure extends ErasureRequest {
   readonly requestedAt: string
 }
 
-const toPending = ({ data, metadata, revision, position }: RecordedEvent): PendingErasure => ({
-  ...(data as unknown as ErasureRequest & { readonly erasureId: string }),
+const toPending = ({ data, metadata, revision, position }: RecordedEvent, request: JsonObject): PendingErasure => ({
+  ...(request as unknown as ErasureRequest),
+  erasureId: String(data['erasureId']),
   alias: `erased:${revision + 1}`,
   position,
   requestedAt: String(metadata['recordedAt']),
@@ -48,22 +51,29 @@ export class ErasureJournal {
 
   /** Returns the unfinished erasures, oldest first. */
   async listPending(): Promise<readonly PendingErasure[]> {
-    const events = await this.#read()
-    return events.filter(({ data }) => 'account' in data).map(toPending)
+    return this.#findPending(await this.#read())
   }
 
   /** Records a new erasure. If another instance is already erasing the account, returns that erasure instead. */
-  async begin(erasureId: string, { account, reason, by }: ErasureRequest): Promise<PendingErasure> {
-    for (;;) {
+  async begin(erasureId: string, request: ErasureRequest): Promise<PendingErasure> {
+    const cipher = await loadJournalCipher(this.#store)
+    const event = createNonRoomEvent('ErasureBegun', { erasureId, encrypted: cipher.encrypt(request) }, this.#now())
+    // A conflict reports the stream's revision even if the server has truncated all of its events.
+    let reportedRevision = -1
+    for (let attempt = 0; attempt < maxBeginAttempts; attempt += 1) {
       const events = await this.#read()
-      const existing = events.find(({ data }) => data['account'] === account)
+      const existing = (await this.#findPending(events)).find(({ account }) => account === request.account)
       if (existing) {
-        return toPending(existing)
+        return existing
       }
-      const event = createNonRoomEvent('ErasureBegun', { erasureId, account, reason, by: { ...by } }, this.#now())
       // Pass the expected revision, so that a timed-out append that reaches the store late cannot start a second erasure.
-      await this.#store.append(erasureJournalStream, [event], events.at(-1)?.revision ?? 'noStream')
+      const revision = events.at(-1)?.revision ?? reportedRevision
+      const result = await this.#store.append(erasureJournalStream, [event], revision < 0 ? 'noStream' : revision)
+      if (!result.ok) {
+        reportedRevision = result.actual
+      }
     }
+    throw new StoreUnavailableError(`Could not append to the stream ${erasureJournalStream} in ${maxBeginAttempts} attempts`)
   }
 
   /**
@@ -85,6 +95,19 @@ export class ErasureJournal {
       const events = (await this.#read()).filter(({ data }) => data['erasureId'] === erasureId)
       return events.map((before) => ({ before, after: { ...before, data: { erasureId } } }))
     })
+  }
+
+  async #findPending(events: readonly RecordedEvent[]): Promise<readonly PendingErasure[]> {
+    const pending: PendingErasure[] = []
+    for (const event of events) {
+      const { encrypted } = event.data
+      // Earlier releases stored the request unencrypted.
+      const request = typeof encrypted === 'string' ? (await loadJournalCipher(this.#store)).decrypt(encrypted) : event.data
+      if (event.type === 'ErasureBegun' && typeof request?.['account'] === 'string') {
+        pending.push(toPending(event, request))
+      }
+    }
+    return pending
   }
 
   #read(): Promise<RecordedEvent[]> {

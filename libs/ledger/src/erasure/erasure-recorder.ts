@@ -2,15 +2,18 @@ import { hash, randomBytes } from 'node:crypto'
 import {
   createDeduplicatingAppender,
   getSaltPrefix,
+  chunkForAppend,
+  StreamDeleted,
   type EventStore,
   type EventToAppend,
   type JsonObject,
   type RecordedEvent,
 } from '#store'
-import { roomStreamPrefix } from '#room'
+import { roomStreamPrefix, toRoomStreamName } from '#room'
 import { toMerkleLeaf } from '#audit'
 import { deriveId, createActionMetadata, type EnvelopeContext } from '../envelope.js'
 import { erasuresStream } from '../streams.js'
+import { readWholeStream } from './own-events.js'
 
 /** The maximum number of redacted events that one `SubjectErased` event covers. */
 const maxEventsPerRecord = 500
@@ -45,7 +48,27 @@ export const createErasureRecorder = (
   loadCursorEncoder?: () => Promise<(event: RecordedEvent) => string>,
 ) => {
   const append = createDeduplicatingAppender(store)
-  const recordStreamOf = (stream: string): string => (stream.startsWith(roomStreamPrefix) ? stream : erasuresStream)
+  /** Takes the records of a room whose stream was permanently deleted. It is a room stream, because the feed delivers only those. */
+  const substituteStreamOf = (erasureId: string): string => toRoomStreamName(`erasure:${erasureId}`)
+
+  const appendToRoom = async (stream: string, records: readonly EventToAppend[], erasureId: string): Promise<void> => {
+    const [lastEvent] = await Array.fromAsync(store.readStream(stream, { direction: 'backwards', limit: 1 }))
+    try {
+      if (lastEvent) {
+        await append(stream, records)
+        return
+      }
+      // If the server has deleted or truncated the stream, there is no revision to expect.
+      for (const chunk of chunkForAppend(records, (record) => JSON.stringify(record).length)) {
+        await store.append(stream, chunk, 'any')
+      }
+    } catch (error) {
+      if (!(error instanceof StreamDeleted)) {
+        throw error
+      }
+      await append(substituteStreamOf(erasureId), records)
+    }
+  }
 
   /**
    * @param stream contains the redacted events. For a room stream, the `SubjectErased` events are appended to the same stream. Otherwise,
@@ -68,7 +91,7 @@ export const createErasureRecorder = (
         metadata: { ...createActionMetadata(by, now), sdkAppId, remains },
       })
     }
-    await append(recordStreamOf(stream), records)
+    await (stream.startsWith(roomStreamPrefix) ? appendToRoom(stream, records, erasureId) : append(erasuresStream, records))
   }
 
   /** Like `appendAll`, but skips the events that an earlier attempt has recorded. */
@@ -76,7 +99,9 @@ export const createErasureRecorder = (
     if (events.length === 0) {
       return
     }
-    const records = await Array.fromAsync(store.readStream(recordStreamOf(stream)))
+    const records = await (stream.startsWith(roomStreamPrefix)
+      ? readWholeStream(store, stream)
+      : Array.fromAsync(store.readStream(erasuresStream)))
     const recordedHashes = new Set(records.filter(({ data }) => data['erasureId'] === erasureId).flatMap(getRedactedEventHashes))
     const missing = recordedHashes.size === 0 ? events : events.filter((event) => !recordedHashes.has(hashRedactedEvent(event)))
     await appendAll(stream, missing, erasureId, by)

@@ -18,6 +18,7 @@ import {
   type ErasureCounts,
 } from './find-account.js'
 import { createErasureRecorder, getErasureId } from './erasure-recorder.js'
+import { readWholeStream } from './own-events.js'
 import { replaceAccountInStreams, type ErasureChanges } from './rewrite-account.js'
 import { withRewriteLock } from './rewrite-mutex.js'
 
@@ -159,7 +160,7 @@ export const createAccountErasureService = (deps: AccountErasureServiceDeps) => 
     let rooms = 0
     let events = 0
     for (const stream of streams) {
-      const erasedEvents = (await read(stream)).filter((event) => getErasureId(event) === erasureId)
+      const erasedEvents = (await readWholeStream(store, stream)).filter((event) => getErasureId(event) === erasureId)
       await recorder.appendMissing(stream, erasedEvents, erasureId, by.id)
       rooms += Number(stream.startsWith(roomStreamPrefix) && erasedEvents.length > 0)
       events += erasedEvents.length

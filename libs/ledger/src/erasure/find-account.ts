@@ -2,10 +2,9 @@ import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import { isRoomNotFound } from '#live-engine'
 import { foldRoom, isOperationOpen, readRoomEvents, parseRoomStreamName, roomStreamPrefix } from '#room'
 import type { EventStore } from '#store'
-import { projectionStreamPrefixes } from '../streams.js'
 import { createEraser } from './eraser.js'
-import { erasureJournalStream } from './erasure-journal.js'
 import { getErasureId } from './erasure-recorder.js'
+import { erasableStreamPrefixes, isOwnEvent, readWholeStream } from './own-events.js'
 
 /** The scan yields to the event loop after this many events. */
 const batchSize = 200
@@ -47,10 +46,9 @@ export const scanForAccount = async (
   let { position } = earlierScan
   let scanned = 0
   await store.syncRewrites?.()
-  for await (const event of store.readAll({ after: earlierScan.position })) {
+  for await (const event of store.readAll({ after: earlierScan.position, prefixes: erasableStreamPrefixes })) {
     const { stream } = event
-    const isSkipped =
-      streams.has(stream) || stream === erasureJournalStream || projectionStreamPrefixes.some((prefix) => stream.startsWith(prefix))
+    const isSkipped = streams.has(stream) || !isOwnEvent(event)
     if (!isSkipped && (isDeliveryProgressStream(stream) || getErasureId(event) === erasureId || matcher.namesAccount(event))) {
       streams.add(stream)
     }
@@ -72,7 +70,7 @@ export const countAccountMentions = async (store: EventStore, account: string): 
   for (const stream of streams) {
     if (!isDeliveryProgressStream(stream)) {
       rooms += Number(stream.startsWith(roomStreamPrefix))
-      events += matcher.eraseIn(await Array.fromAsync(store.readStream(stream))).length
+      events += matcher.eraseIn(await readWholeStream(store, stream)).length
     }
   }
   return { rooms, events }

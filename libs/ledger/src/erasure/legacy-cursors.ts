@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { rewriteCursor, maskEventIdsInCursor, type EventStore, type JsonObject, type EventReplacement } from '#store'
+import { isOwnEvent } from './own-events.js'
 
 /** The streams in which consumers and webhooks store their cursors. */
 const progressStreamPrefixes = ['feedConsumer', 'webhook']
@@ -20,6 +21,9 @@ export const planLegacyCursorRewrites = async (store: EventStore, position: bigi
   for await (const before of store.readAll({ prefixes: progressStreamPrefixes })) {
     if (before.position >= position) {
       break
+    }
+    if (!isOwnEvent(before)) {
+      continue
     }
     const data = JSON.parse(JSON.stringify(before.data), (_, value: unknown) =>
       typeof value === 'string' ? maskLegacyCursor(value) : value,

@@ -9,6 +9,7 @@ import { expiredRoomStreamPrefix, erasuresStream } from '../streams.js'
 import { erasureJournalStream } from './erasure-journal.js'
 import { defaultErasureRetryPolicy, type AccountErasureServiceDeps } from './erasures.js'
 import { createErasureRecorder, getErasureId, createErasureMetadata, getRedactedEventHashes } from './erasure-recorder.js'
+import { readWholeStream } from './own-events.js'
 import { withRewriteLock } from './rewrite-mutex.js'
 import { rewriteWithRetry } from './rewrite-with-retry.js'
 
@@ -58,7 +59,7 @@ export const createRetentionService = (deps: RetentionDeps) => {
 
   /** Returns the events of an expired room. Returns an empty array if the room has been used since the cutoff or has an open operation. */
   const readIfExpired = async (roomId: string, before: string): Promise<readonly RecordedEvent[]> => {
-    const events = await Array.fromAsync(store.readStream(toRoomStreamName(roomId)))
+    const events = await readWholeStream(store, toRoomStreamName(roomId))
     const { life, operations } = foldRoom(readRoomEvents(events, isRoomNotFound))
     return life?.status === 'destroyed' && life.updatedAt < before && !operations.some(isOperationOpen) ? events : []
   }

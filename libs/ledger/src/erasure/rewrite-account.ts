@@ -7,6 +7,7 @@ import { createEraser } from './eraser.js'
 import type { PendingErasure } from './erasure-journal.js'
 import { findRoomsUsingAccount, isDeliveryProgressStream } from './find-account.js'
 import { getErasureId } from './erasure-recorder.js'
+import { readWholeStream } from './own-events.js'
 import { rewriteWithRetry } from './rewrite-with-retry.js'
 
 /**
@@ -57,7 +58,7 @@ export const replaceAccountInStreams = async (
   { streams, cutoff, changes }: RewriteOptions,
 ): Promise<ReadonlySet<string>> => {
   const eraser = createEraser(pending, changes.ids)
-  const read = (stream: string): Promise<RecordedEvent[]> => Array.fromAsync(store.readStream(stream))
+  const read = (stream: string): Promise<RecordedEvent[]> => readWholeStream(store, stream)
   const isResumed = cutoff > pending.position
   const roomsInUse = isResumed ? await findRoomsUsingAccount(store, pending.account, streams) : []
 

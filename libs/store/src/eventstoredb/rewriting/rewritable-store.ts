@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { KeyedMutex } from '#async'
 import {
   createNonRoomEvent,
+  StoreUnavailableError,
   type EventStore,
   type ExpectedRevision,
   type FollowOptions,
@@ -149,8 +150,14 @@ export const createRewritableStore = async (store: EventStore) => {
           if (!replacements.every(({ before }) => overlay.isCurrent(before))) {
             return false
           }
-          isWritten = (await store.append(overlayStream, [event], overlayRevision < 0 ? 'noStream' : overlayRevision)).ok
+          const expectedRevision = overlayRevision
+          isWritten = (await store.append(overlayStream, [event], expectedRevision < 0 ? 'noStream' : expectedRevision)).ok
           await syncRewrites()
+          if (overlayRevision === expectedRevision) {
+            throw new StoreUnavailableError(
+              `EventStoreDB store: the stream ${overlayStream} hides its newest events. Remove its truncation or expiry settings`,
+            )
+          }
         }
       }
       return true

@@ -1,0 +1,38 @@
+import { isAuditedStream } from '#audit'
+import type { EventLog, RecordedEvent } from '#store'
+import { bookkeepingStreams, merkleTreeStreams } from '../streams.js'
+
+/** The stream name prefixes that an erasure reads. The store filters by them, so other applications' events are not even transferred. */
+export const erasableStreamPrefixes: readonly string[] = [...merkleTreeStreams, ...bookkeepingStreams]
+
+/**
+ * Returns false for an event of another application on the same EventStoreDB. Names such as `webhook-1` are common, so an event outside
+ * the Merkle tree must also have the metadata that this service writes.
+ */
+export const isOwnEvent = ({ stream, metadata }: RecordedEvent): boolean => {
+  if (isAuditedStream(merkleTreeStreams, stream)) {
+    return true
+  }
+  return isAuditedStream(bookkeepingStreams, stream) && metadata['schema'] === 1 && typeof metadata['recordedAt'] === 'string'
+}
+
+/**
+ * Reads the ledger's events in a stream, including those that were deleted or truncated on EventStoreDB. The server hides such events
+ * from stream reads, but keeps them in its log until a scavenge, so exports, the feed, and `migrate` still deliver them.
+ * @throws StoreUnavailableError
+ */
+export const readWholeStream = async (store: EventLog, stream: string): Promise<RecordedEvent[]> => {
+  const visibleEvents = await Array.fromAsync(store.readStream(stream))
+  const canHideEvents = store.isDeleted !== undefined
+  const hasEveryRevision = visibleEvents.at(-1)?.revision === visibleEvents.length - 1
+  if (!canHideEvents || hasEveryRevision) {
+    return visibleEvents.filter(isOwnEvent)
+  }
+  const events: RecordedEvent[] = []
+  for await (const event of store.readAll({ prefixes: [stream] })) {
+    if (event.stream === stream && isOwnEvent(event)) {
+      events.push(event)
+    }
+  }
+  return events
+}

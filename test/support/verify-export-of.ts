@@ -1,0 +1,15 @@
+import { createTrustedKeyLookup, readExportLines, verifyExport } from '#audit/export/verify'
+import type { World } from './world.js'
+
+/**
+ * Downloads an export from the service and verifies it with the service's public key.
+ * @param query the export's filter, including the leading `?`
+ */
+export const verifyExportOf = async ({ url, secret, api }: World, query = '') => {
+  const trust = createTrustedKeyLookup((await api('get', '/v1/audit/public-key?format=vkey').expect(200)).text)
+  if (!trust.ok) {
+    throw new Error('The public key cannot be read.')
+  }
+  const response = await fetch(`${url}/v1/audit/export${query}`, { headers: { authorization: `Bearer ${secret}` } })
+  return verifyExport(readExportLines(response.body!), trust)
+}
