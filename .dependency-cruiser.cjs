@@ -30,6 +30,13 @@ module.exports = {
       from: { path: lib('async') },
       to: { pathNot: lib('async') },
     },
+    {
+      name: 'client-imports-only-openapi-fetch',
+      comment: 'The client is published for browsers too.',
+      severity: 'error',
+      from: { path: lib('client') },
+      to: { pathNot: [lib('client'), 'node_modules/openapi-fetch/'] },
+    },
     only('formats', []),
     only('store', ['formats']),
     only('index', ['room', 'store']),
@@ -81,7 +88,7 @@ module.exports = {
       name: 'console-knows-only-what-runs-in-a-browser',
       severity: 'error',
       from: { path: '^apps/console/src/' },
-      to: { path: '^libs/', pathNot: '^libs/((room|formats)/src/index|audit/src/(crypto|verify|export/verify)/index)\\.ts$' },
+      to: { path: '^libs/', pathNot: '^libs/((room|formats|client)/src/index|audit/src/(crypto|verify|export/verify)/index)\\.ts$' },
     },
     { name: 'apps-import-no-other-app', severity: 'error', from: { path: '^apps/([^/]+)/' }, to: { path: '^apps/', pathNot: '^apps/$1/' } },
     {

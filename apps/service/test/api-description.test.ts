@@ -1,8 +1,9 @@
 import { createConfig, lintFromString } from '@redocly/openapi-core'
 import { Ajv2020 } from 'ajv/dist/2020.js'
-import openapiTS, { astToString, COMMENT_HEADER } from 'openapi-typescript'
 import { beforeAll, describe, expect, it } from 'vitest'
+import { generateClientFiles } from '../../../libs/client/generate/files.js'
 import { formatGeneratedFile } from '../../../libs/feed/generate/files.js'
+import eventSchemas from '../../../libs/feed/src/event-schemas.json' with { type: 'json' }
 import { generateOpenApiDocument } from '../generate/open-api.js'
 
 const file = 'docs/openapi.json'
@@ -13,10 +14,10 @@ describe('the OpenAPI document', () => {
 
   it('matches the code (run `npm run schemas` to update it)', () => expect(text).toMatchFileSnapshot(`../../../${file}`))
 
-  it('matches the TypeScript types generated for the console (run `npm run schemas` to update them)', async () => {
-    const types = 'apps/console/src/api/schema.d.ts'
-    const generated = COMMENT_HEADER + astToString(await openapiTS(text))
-    await expect(await formatGeneratedFile(types, generated)).toMatchFileSnapshot(`../../../${types}`)
+  it('matches the generated files of the client (run `npm run schemas` to update them)', async () => {
+    for (const [path, source] of Object.entries(await generateClientFiles(text, eventSchemas))) {
+      await expect(await formatGeneratedFile(path, source)).toMatchFileSnapshot(`../../../${path}`)
+    }
   })
 
   it.each([

@@ -1,7 +1,8 @@
 import { MutationCache, QueryCache, QueryClient } from '@tanstack/react-query'
-import createFetchClient from 'openapi-fetch'
 import createQueryClient from 'openapi-react-query'
-import type { components, paths } from './schema.js'
+import { createLedgerClient, isRetryableStatus, LedgerError, type Problem } from '#client'
+
+export type { Problem, Schemas } from '#client'
 
 /** The reverse proxy's path prefix, which is usually empty. The service injects it into the page as a meta tag. */
 const configuredBasePath = document.querySelector<HTMLMetaElement>('meta[name=base-path]')!.content.replace(/\/$/, '')
@@ -16,11 +17,11 @@ export const withBasePath = (path: string): string => basePath + path
 /** Returns the absolute URL of a service path, for use outside this page. */
 export const serviceUrl = (path: string): string => location.origin + withBasePath(path)
 
-export type Schemas = components['schemas']
-export type Problem = Schemas['Problem']
+/** The published client. It needs no API key, because the browser sends the session cookie. */
+export const ledger = createLedgerClient({ url: serviceUrl('') })
 
-/** An API client typed from the OpenAPI document. The browser sends the session cookie automatically. */
-export const apiClient = createFetchClient<paths, 'application/json'>({ baseUrl: serviceUrl('') })
+/** The client's path-based interface, which returns `{ data, error, response }` instead of throwing. */
+export const apiClient = ledger.http
 
 /** React Query hooks for the same API, such as `api.useQuery('get', '/v1/rooms/{roomId}', …)`. */
 export const api = createQueryClient(apiClient)
@@ -28,14 +29,17 @@ export const api = createQueryClient(apiClient)
 /** Returns whether a retry might succeed: the service was unreachable, rate-limited the request, or returned a 5xx status. */
 export const canRetry = (error: unknown): boolean => {
   const { status } = toProblem(error)
-  return status === 0 || status === 429 || status >= 500
+  return status === 0 || isRetryableStatus(status)
 }
 
 /** Returns the problem details of a failed request. Any other error yields status 0, which means that the service is unreachable. */
-export const toProblem = (error: unknown): Problem =>
-  typeof error === 'object' && error !== null && 'type' in error && 'status' in error
-    ? (error as Problem)
-    : ({ type: '', title: '', status: 0, detail: '', instance: '', requestId: '' } as Problem)
+export const toProblem = (error: unknown): Problem => {
+  const body = error instanceof LedgerError ? error.problem : error
+  if (typeof body === 'object' && body !== null && 'type' in body && 'status' in body) {
+    return body as Problem
+  }
+  return { type: '', title: '', status: 0, detail: '', instance: '', requestId: '' }
+}
 
 const onError = (error: unknown): void => {
   if (toProblem(error).status === 401) {

@@ -1,11 +1,11 @@
 import { useQueryClient } from '@tanstack/react-query'
 import { useEffect } from 'react'
+import type { OperationResult } from '#client'
 import { api, apiClient } from './client.js'
-import type { paths } from './schema.js'
 
 export type Scope = 'rooms:read' | 'rooms:command' | 'events:read' | 'audit:read' | 'admin'
 
-export type Session = paths['/session']['get']['responses'][200]['content']['application/json']
+export type Session = OperationResult<'getSession'>
 
 /** Fetches the signed-in user and the service's sign-in options. */
 export const useSession = () => api.useQuery('get', '/session', {}, { staleTime: 60_000, refetchInterval: 60_000 })

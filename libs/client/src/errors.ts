@@ -1,0 +1,41 @@
+import type { ProblemType } from './generated/routes.js'
+import type { components } from './generated/schema.js'
+
+/** The body of an error response (RFC 9457). */
+export type Problem = components['schemas']['Problem']
+
+/** Returns whether a request that failed with this HTTP status might succeed later. */
+export const isRetryableStatus = (status: number): boolean => status === 408 || status === 429 || status >= 500
+
+/** The service, or a proxy in front of it, responded with an error status. */
+export class LedgerError extends Error {
+  override readonly name = 'LedgerError'
+  readonly status: number
+  /** The problem type, or `about:blank` if the response has no problem details. A newer service can return other types. */
+  readonly type: ProblemType | 'about:blank'
+  /** Undefined if the response has no problem details, as with a proxy's error page. */
+  readonly problem: Problem | undefined
+  /** The value of the `Retry-After` header. */
+  readonly retryAfterSeconds: number | undefined
+
+  constructor(response: Response, body: unknown) {
+    const problem = isProblem(body) ? body : undefined
+    super(problem?.detail ?? `The request failed with status ${response.status}.`)
+    this.status = response.status
+    this.type = (problem?.type as ProblemType | undefined) ?? 'about:blank'
+    this.problem = problem
+    const retryAfter = response.headers.get('Retry-After') ?? ''
+    this.retryAfterSeconds = /^\d+$/.test(retryAfter) ? Number(retryAfter) : undefined
+  }
+}
+
+/** No complete response arrived. If the request was a command, it may have been recorded. */
+export class LedgerConnectionError extends Error {
+  override readonly name = 'LedgerConnectionError'
+
+  constructor(cause: unknown) {
+    super('Room Ledger did not send a complete response. Check its URL and that it is running.', { cause })
+  }
+}
+
+const isProblem = (body: unknown): body is Problem => typeof body === 'object' && body !== null && 'type' in body && 'detail' in body

@@ -1,0 +1,8 @@
+// The entry point of `room-ledger/client`. This library runs on Node 20 and in browsers, so it uses only web APIs.
+export { createLedgerClient, type LedgerClient, type LedgerClientOptions } from './ledger-client.js'
+export { LedgerConnectionError, LedgerError, isRetryableStatus, type Problem } from './errors.js'
+export type { EventType, FeedEvent } from './feed-event.js'
+export type { FollowOptions } from './follow-events.js'
+export type { ProblemType } from './generated/routes.js'
+export type { components, operations, paths } from './generated/schema.js'
+export type { OperationId, OperationParams, OperationResult, RequestOptions, Schemas } from './operation-types.js'

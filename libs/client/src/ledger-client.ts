@@ -1,0 +1,87 @@
+import createFetchClient from 'openapi-fetch'
+import type { EventType, FeedEvent } from './feed-event.js'
+import { followEvents, type FollowOptions } from './follow-events.js'
+import { routes } from './generated/routes.js'
+import type { ListArguments, ListItem, ListOperationId, OperationMethods, OperationResult } from './operation-types.js'
+import { sendRequest, type HttpClient, type Params, type SendOptions } from './send-request.js'
+
+export interface LedgerClientOptions {
+  /** The service's URL, including any path that a proxy adds, such as `https://example.org/ledger`. */
+  readonly url: string | URL
+  /** An API key or an access token. Omit it for public endpoints, or in a page that has the console's session cookie. */
+  readonly apiKey?: string | undefined
+  /** Replaces the global `fetch`, for example to log requests or to add a token that expires. */
+  readonly fetch?: (request: Request) => Promise<Response>
+}
+
+/** Has one method for each operation of the API, named after its OpenAPI operation ID. */
+export interface LedgerClient extends OperationMethods {
+  /** Iterates over the items of a list, and requests each page when it is needed. */
+  paginate<Id extends ListOperationId>(operationId: Id, ...args: ListArguments<Id>): AsyncGenerator<ListItem<Id>, void>
+  /** Iterates over the pages of a list. Use it to read the fields next to `items`, such as `recordedUntil`. */
+  pages<Id extends ListOperationId>(operationId: Id, ...args: ListArguments<Id>): AsyncGenerator<OperationResult<Id>, void>
+  /** Iterates over the feed and waits for new events. After an outage, it resumes without losing or repeating an event. */
+  followEvents<Type extends EventType = EventType>(options?: FollowOptions<Type>): AsyncGenerator<FeedEvent<Type>, void>
+  /** The underlying openapi-fetch client. It gives access to each response's status and headers. */
+  readonly http: HttpClient
+}
+
+interface Page {
+  readonly items: readonly unknown[]
+  readonly nextCursor: string | null
+}
+
+/** Creates a client for Room Ledger's HTTP API. */
+export const createLedgerClient = ({ url, apiKey, fetch }: LedgerClientOptions): LedgerClient => {
+  const http: HttpClient = createFetchClient({ baseUrl: toBaseUrl(url), headers: toAuthHeaders(apiKey), fetch })
+  const methods = Object.fromEntries(
+    Object.entries(routes).map(([id, route]) => [
+      id,
+      (params?: Params, options?: SendOptions) => sendRequest(http, route, params, options),
+    ]),
+  ) as unknown as OperationMethods
+
+  async function* pages(operationId: keyof typeof routes, params: Params = {}, options?: SendOptions): AsyncGenerator<Page, void> {
+    let cursor = params['cursor']
+    do {
+      const page = (await sendRequest(http, routes[operationId], { ...params, cursor }, options)) as Page
+      cursor = page.nextCursor
+      yield page
+    } while (cursor)
+  }
+
+  async function* paginate(...args: Parameters<typeof pages>): AsyncGenerator<unknown, void> {
+    for await (const page of pages(...args)) {
+      yield* page.items
+    }
+  }
+
+  return {
+    ...methods,
+    pages: pages as LedgerClient['pages'],
+    paginate: paginate as LedgerClient['paginate'],
+    followEvents: (options) => followEvents(methods.listEvents, options),
+    http,
+  }
+}
+
+const toBaseUrl = (url: string | URL): string => {
+  if (!/^https?:\/\//i.test(String(url))) {
+    throw new TypeError('url must start with http:// or https://, as in https://ledger.example.org.')
+  }
+  const { origin, pathname } = new URL(url)
+  return origin + pathname
+}
+
+const toAuthHeaders = (apiKey: string | undefined): Record<string, string> => {
+  if (apiKey === undefined) {
+    return {}
+  }
+  // A key that was read from a file ends with a line break.
+  const credential = apiKey.trim()
+  // `fetch` would reject such a key too, but its error message would contain the key.
+  if (!/^[ -~]+$/.test(credential)) {
+    throw new TypeError('apiKey must be one line of ASCII characters, and cannot be empty.')
+  }
+  return { Authorization: `Bearer ${credential}` }
+}

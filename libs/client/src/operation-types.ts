@@ -1,0 +1,67 @@
+// Derives the signature of each client method from the OpenAPI types.
+import type { FeedEvent } from './feed-event.js'
+import type { routes } from './generated/routes.js'
+import type { components, operations } from './generated/schema.js'
+
+/** The API's named schemas, such as `Schemas['Room']`. */
+export type Schemas = components['schemas']
+
+export type OperationId = keyof operations
+
+/** The generated types use `never` for a part of the request that an operation does not have. */
+type OrEmpty<Part> = [NonNullable<Part>] extends [never] ? {} : NonNullable<Part>
+
+type RequestBody<Id extends OperationId> = operations[Id] extends { requestBody: { content: { 'application/json': infer Body } } }
+  ? Body
+  : {}
+
+/** An operation's path parameters, query parameters, and body fields, in one object. */
+export type OperationParams<Id extends OperationId> = OrEmpty<operations[Id]['parameters']['path']> &
+  OrEmpty<operations[Id]['parameters']['query']> &
+  RequestBody<Id>
+
+export interface RequestOptions<Id extends OperationId = OperationId> {
+  /** A conditional read needs the response's status and `ETag`, so send `If-None-Match` through `http` instead. */
+  readonly headers?: Omit<OrEmpty<operations[Id]['parameters']['header']>, 'If-None-Match'>
+  readonly signal?: AbortSignal | undefined
+}
+
+type SuccessResponse<Responses> = Responses[keyof Responses & (200 | 201 | 202 | 204)]
+
+type ParsedBody<Response> = Response extends { content: infer Content }
+  ? Content extends { 'application/json': infer Json } | { 'application/schema+json': infer Json }
+    ? WithFeedEvents<Json>
+    : string
+  : undefined
+
+type WithFeedEvents<Body> = Body extends Schemas['EventsPage'] ? Omit<Body, 'events'> & { events: FeedEvent[] } : Body
+
+/** The body of an operation's successful response. */
+export type OperationResult<Id extends OperationId> =
+  typeof routes extends Record<Id, { isStream: true }>
+    ? ReadableStream<Uint8Array>
+    : ParsedBody<SuccessResponse<operations[Id]['responses']>>
+
+/** `params` is optional if the operation has no required parameter. */
+export type OperationArguments<Id extends OperationId, Params = OperationParams<Id>> = {} extends Params
+  ? [params?: Params, options?: RequestOptions<Id>]
+  : [params: Params, options?: RequestOptions<Id>]
+
+type Method<Id extends OperationId> = (...args: OperationArguments<Id>) => Promise<OperationResult<Id>>
+
+type CsvMethod<Id extends OperationId> = (params: OperationParams<Id> & { format: 'csv' }, options?: RequestOptions<Id>) => Promise<string>
+
+type JsonOrCsvResponses = { 200: { content: { 'application/json': unknown; 'text/csv': unknown } } }
+
+export type OperationMethods = {
+  readonly [Id in OperationId]: operations[Id]['responses'] extends JsonOrCsvResponses ? CsvMethod<Id> & Method<Id> : Method<Id>
+}
+
+/** The operations that return `{items, nextCursor}`. */
+export type ListOperationId = {
+  [Id in OperationId]: OperationResult<Id> extends { items: unknown[]; nextCursor: string | null } ? Id : never
+}[OperationId]
+
+export type ListArguments<Id extends ListOperationId> = OperationArguments<Id, OperationParams<Id> & { format?: 'json' }>
+
+export type ListItem<Id extends ListOperationId> = OperationResult<Id> extends { items: (infer Item)[] } ? Item : never

@@ -1,0 +1,110 @@
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { createLedgerClient, LedgerConnectionError } from '#client'
+
+type Step = (request: Request) => Promise<Response>
+
+const page =
+  (cursor: string, ...ids: string[]): Step =>
+  async () =>
+    Response.json({ events: ids.map((id) => ({ id })), cursor })
+const status =
+  (code: number, headers = {}): Step =>
+  async () =>
+    new Response('<h1>Error</h1>', { status: code, headers })
+const networkFailure: Step = () => Promise.reject(new TypeError('fetch failed'))
+const truncatedBody: Step = async () => new Response('{"events":[', { headers: { 'Content-Type': 'application/json' } })
+const noResponse: Step = ({ signal }) => new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason)))
+
+/** Creates a client whose requests get the given results, in order. */
+const createScriptedClient = (...steps: Step[]) => {
+  const requests: Request[] = []
+  const fetch: Step = (request) => steps[requests.push(request) - 1]!(request)
+  const sentValues = (name: string) => requests.map(({ url }) => new URL(url).searchParams.get(name))
+  return { ledger: createLedgerClient({ url: 'https://example.org/ledger/', apiKey: 'key', fetch }), requests, sentValues }
+}
+
+describe('a client method', () => {
+  it('keeps the path of the URL and sends the key', async () => {
+    const { ledger, requests } = createScriptedClient(page('c'))
+
+    await ledger.listEvents()
+
+    expect([requests[0]!.url, requests[0]!.headers.get('Authorization')]).toEqual(['https://example.org/ledger/v1/events', 'Bearer key'])
+  })
+
+  it("reports the status of a proxy's error page", async () => {
+    const { ledger } = createScriptedClient(status(502, { 'Retry-After': '3' }))
+
+    await expect(ledger.listRooms()).rejects.toMatchObject({ status: 502, type: 'about:blank', problem: undefined, retryAfterSeconds: 3 })
+  })
+
+  it.each([
+    ['a network failure', networkFailure],
+    ['a truncated response', truncatedBody],
+  ])('does not repeat a command after %s', async (_name, step) => {
+    const { ledger, requests } = createScriptedClient(step)
+
+    await expect(ledger.destroyRoom({ roomId: 'live-42' })).rejects.toBeInstanceOf(LedgerConnectionError)
+    expect(requests).toHaveLength(1)
+  })
+
+  it.each(['', '.', '..', undefined])('rejects the path parameter %j, which would select another route', async (roomId) => {
+    await expect(createScriptedClient().ledger.getRoom({ roomId: roomId! })).rejects.toThrow('roomId is required')
+  })
+})
+
+describe('creating a client', () => {
+  it.each(['localhost:3000', undefined])('rejects the URL %j', (url) => {
+    expect(() => createLedgerClient({ url: url! })).toThrow('url must start with http')
+  })
+
+  it('rejects an unusable key without showing it', () => {
+    expect(() => createLedgerClient({ url: 'https://example.org', apiKey: 'top\nsecret' })).toThrow(/^apiKey must(?!.*secret)/s)
+  })
+})
+
+describe('following the feed', () => {
+  beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }))
+  afterEach(() => void vi.useRealTimers())
+
+  it('resumes at its cursor after each kind of temporary failure, and stops at a permanent one', async () => {
+    const failures = [networkFailure, status(502), status(429), truncatedBody, noResponse]
+    const { ledger, sentValues } = createScriptedClient(page('c0'), ...failures, page('c2', 'a', 'b'), status(401))
+    const onRetry = vi.fn<() => void>()
+    const ids: string[] = []
+
+    const outcome = Array.fromAsync(ledger.followEvents({ after: 'now', onRetry }), ({ id }) => ids.push(id)).catch((error) => error)
+    await vi.advanceTimersByTimeAsync(120_000)
+
+    expect(await outcome).toMatchObject({ status: 401 })
+    expect(ids).toEqual(['a', 'b'])
+    expect(sentValues('after')).toEqual(['now', 'c0', 'c0', 'c0', 'c0', 'c0', 'c0', 'c2'])
+    expect(sentValues('wait').slice(0, 2)).toEqual(['0', '25'])
+    expect(onRetry).toHaveBeenCalledTimes(failures.length)
+  })
+
+  it('waits as long as Retry-After says', async () => {
+    const { ledger, requests } = createScriptedClient(status(503, { 'Retry-After': '30' }), page('c1', 'a'))
+
+    const first = ledger.followEvents().next()
+    await vi.advanceTimersByTimeAsync(29_000)
+    expect(requests).toHaveLength(1)
+    await vi.advanceTimersByTimeAsync(2_000)
+
+    expect((await first).value).toEqual({ id: 'a' })
+  })
+
+  it.each([
+    ['a request', noResponse],
+    ['a retry delay', status(503, { 'Retry-After': '30' })],
+  ])('ends without an error or a pending timer when it is aborted during %s', async (_name, step) => {
+    const controller = new AbortController()
+    const first = createScriptedClient(step).ledger.followEvents({ signal: controller.signal }).next()
+    await vi.advanceTimersByTimeAsync(1_000)
+
+    controller.abort()
+
+    expect(await first).toEqual({ done: true, value: undefined })
+    expect(vi.getTimerCount()).toBe(0)
+  })
+})
