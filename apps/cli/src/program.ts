@@ -11,8 +11,8 @@ import type * as Webhooks from './webhooks.js'
 const lazy =
   <Args extends readonly unknown[]>(load: () => Promise<(...args: Args) => unknown>, userErrorExitCode?: number) =>
   async (...args: Args): Promise<void> => {
-    const { runCommand } = await import('./run-command.js')
-    await runCommand(async () => (await load())(...args), userErrorExitCode)
+    const [{ runCommand }, { withPreservedOwnership }] = await Promise.all([import('./run-command.js'), import('./file-ownership.js')])
+    await runCommand(() => withPreservedOwnership(async () => (await load())(...args)), userErrorExitCode)
   }
 
 const { version } = JSON.parse(readFileSync(findPackageJSON(import.meta.url)!, 'utf8')) as { readonly version: string }
@@ -48,7 +48,7 @@ export const createProgram = (): Command => {
     .command('migrate')
     .description('Copy all events to another store and verify the copy (resumable). See docs/how-to/migrate-to-eventstoredb.md')
     .requiredOption('--from <store>', `the source store, which no service may be using: ${storeFormats}`)
-    .addOption(new Option('--to <store>', `the target store: ${storeFormats}`).env('EVENT_STORE_URL').makeOptionMandatory())
+    .option('--to <store>', `the target store (default: EVENT_STORE_URL): ${storeFormats}`)
     .action(lazy(async () => (await import('./migrate/migrate.js')).migrateStore))
 
   program
@@ -85,6 +85,18 @@ export const createProgram = (): Command => {
     .option('--key <file>', 'the key file (default: AUDIT_SIGNING_KEY_FILE)')
     .option('--remove-old', 'delete the old private key and keep only its public key')
     .action(lazy(async () => (await import('./rotate-key.js')).rotateKey))
+
+  const keys = program.command('keys').description('Manage the API keys in API_KEYS_FILE. See docs/reference/command-line.md#keys')
+  const addKeysCommand = (usage: string, description: string): Command =>
+    keys.command(usage).description(description).option('--file <file>', 'the API keys file (default: API_KEYS_FILE)')
+  addKeysCommand('add <id>', 'Create an API key and print its secret, which cannot be shown again')
+    .requiredOption('--scopes <scopes>', 'the scopes of the key, separated by commas, such as rooms:read,events:read')
+    .option('--may-act-for', 'let the key name the person it acts for in the On-Behalf-Of header')
+    .action(lazy(async () => (await import('./keys/keys.js')).addKey))
+  addKeysCommand('list', 'List the ID and scopes of each API key')
+    .option('--json', 'print JSON')
+    .action(lazy(async () => (await import('./keys/keys.js')).listKeys))
+  addKeysCommand('remove <id>', 'Revoke an API key').action(lazy(async () => (await import('./keys/keys.js')).removeKey))
 
   /** The exit code of `export` and `verify` for invalid input. For `verify`, exit code 1 means that verification failed. */
   const invalidInputExitCode = 2

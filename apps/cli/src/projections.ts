@@ -68,7 +68,7 @@ const inUseHint = 'To check the projections through the running service, call GE
  */
 const withProjections = async <Result>(work: (projections: Projections, store: EventStore) => Promise<Result>): Promise<Result> => {
   const { settings, problems } = readSettings(readEnv())
-  const problem = problems.find(({ variable }) => variable === 'EVENT_STORE_URL')
+  const problem = problems.find(({ variable }) => /^(EVENT_STORE_URL|DATA_DIR)/.test(variable))
   if (problem) {
     throw new UserError(`${problem.variable} ${problem.message}`)
   }

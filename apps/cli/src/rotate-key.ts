@@ -1,4 +1,5 @@
 import { rotateKeyFile } from '#audit'
+import { withPreservedOwnership } from './file-ownership.js'
 import { print, UserError } from './run-command.js'
 import { loadServeSettings } from './settings.js'
 
@@ -9,7 +10,10 @@ import { loadServeSettings } from './settings.js'
 export const rotateKey = async ({ key, removeOld = false }: { readonly key?: string; readonly removeOld?: boolean }): Promise<void> => {
   const { audit, ledgerOrigin } = loadServeSettings()
   const file = key ?? audit.signingKeyFile
-  const rotated = await rotateKeyFile({ file, origin: ledgerOrigin, at: new Date().toISOString(), removeOld })
+  const rotated = await withPreservedOwnership(
+    () => rotateKeyFile({ file, origin: ledgerOrigin, at: new Date().toISOString(), removeOld }),
+    [file],
+  )
   if (!rotated.ok) {
     throw new UserError(`${key === undefined ? 'AUDIT_SIGNING_KEY_FILE: ' : ''}${rotated.why}`)
   }

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs'
+import { decodeText } from '#formats'
 import { getErrorCode, UserError } from './run-command.js'
 
 /** A request that got no response, or a response with a status other than 2xx. */
@@ -132,9 +133,7 @@ const readSecret = ([option, source]: OptionValue<string>): string => {
  */
 export const readFileOption = ([option, file]: OptionValue<string>): string => {
   try {
-    const bytes = readFileSync(file)
-    // PowerShell saves text as UTF-16. Its byte order mark starts with 0xff, which never occurs in UTF-8.
-    return new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : 'utf-8').decode(bytes)
+    return decodeText(readFileSync(file))
   } catch (error) {
     throw new UserError(`${option}: ${file} cannot be read (${getErrorCode(error)})`, { cause: error })
   }

@@ -1,6 +1,14 @@
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
-import { loadSettings, isVendorConfigured, withEnvFile, type Environment, type Settings } from '#platform/settings'
+import {
+  createSettingsReader,
+  isSet,
+  loadSettings,
+  isVendorConfigured,
+  withEnvFile,
+  type Environment,
+  type Settings,
+} from '#platform/settings'
 
 /**
  * Returns the process environment merged with `.env`. The process environment takes precedence.
@@ -9,19 +17,23 @@ import { loadSettings, isVendorConfigured, withEnvFile, type Environment, type S
 export const readEnv = (): Environment => withEnvFile(process.env, '.env')
 
 /** Adds the settings for sandbox mode. `LIVE_BASE_URL` and the default `API_KEYS_FILE` are placeholders until the sandbox has started. */
-export const withSandboxDefaults = (env: Environment) => ({
-  ...env,
-  SANDBOX: env['SANDBOX'] || 'beside',
-  LIVE_BASE_URL: 'http://127.0.0.1',
-  LIVE_SDK_APP_ID: '1400000000',
-  LIVE_ADMIN_ACCOUNT: 'administrator',
-  LIVE_SECRET_KEY: randomBytes(32).toString('hex'),
-  LIVE_CALLBACK_TOKEN: randomBytes(32).toString('hex'),
-  LOG_LEVEL: env['LOG_LEVEL'] || 'warn',
-  // Sandbox mode runs a single instance, so the signing key does not need to be shared.
-  AUDIT_SIGNING_KEY_FILE: env['AUDIT_SIGNING_KEY_FILE'] || join(env['DATA_DIR'] || 'data', 'audit-key.pem'),
-  API_KEYS_FILE: env['API_KEYS_FILE'] || join(env['DATA_DIR'] || 'data', 'made later'),
-})
+export const withSandboxDefaults = (env: Environment) => {
+  const dataDir = createSettingsReader(env).path('DATA_DIR') ?? 'data'
+  const withDefault = (variable: string, fallback: string): string => (isSet(env, variable) ? env[variable]! : fallback)
+  return {
+    ...env,
+    SANDBOX: withDefault('SANDBOX', 'beside'),
+    LIVE_BASE_URL: 'http://127.0.0.1',
+    LIVE_SDK_APP_ID: '1400000000',
+    LIVE_ADMIN_ACCOUNT: 'administrator',
+    LIVE_SECRET_KEY: randomBytes(32).toString('hex'),
+    LIVE_CALLBACK_TOKEN: randomBytes(32).toString('hex'),
+    LOG_LEVEL: withDefault('LOG_LEVEL', 'warn'),
+    // Sandbox mode runs a single instance, so the signing key does not need to be shared.
+    AUDIT_SIGNING_KEY_FILE: withDefault('AUDIT_SIGNING_KEY_FILE', join(dataDir, 'audit-key.pem')),
+    API_KEYS_FILE: withDefault('API_KEYS_FILE', join(dataDir, 'made later')),
+  }
+}
 
 /**
  * Loads the settings the way `serve` does, with the sandbox defaults if no vendor is configured.

@@ -3,6 +3,7 @@
  * handle JSON in ways that `JSON.parse` cannot, such as reading a long number without losing digits; start with `scan-json.ts`.
  */
 export { decodeCsvCell, formatCsvRow } from './csv.js'
+export { decodeText } from './decode-text.js'
 export { readRawJsonMembers } from './raw-json-members.js'
 export { scanJson } from './scan-json.js'
 export { SerializedJson } from './serialized-json.js'

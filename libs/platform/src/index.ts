@@ -5,7 +5,7 @@ export { CurrentRequester, AllowKeyInQuery, Public, RequireAnyScope, RequireScop
 export { createSessionManager, type Session, type SessionManager } from './auth/sessions.js'
 export { createCredentialResolver, type CredentialResolver } from './auth/credential-resolver.js'
 export { createFailedAuthLimiter, type FailedAuthLimiter } from './auth/failed-auth-limiter.js'
-export { hasScope, scopes, type RouteAccess, type Requester, type Scope } from './auth/credential.js'
+export { hasScope, type RouteAccess, type Requester, type Scope } from './auth/credential.js'
 export { createAuthenticator, guardRoutes, type Authenticator, type GuardRoutesOptions } from './auth/guard-routes.js'
 export { RouteFlags } from './auth/route-options.js'
 export type { OidcVerifier } from './auth/oidc.js'

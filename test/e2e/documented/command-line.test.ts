@@ -4,7 +4,11 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { runProgram } from '../../support/program.js'
 
 const commands = ['serve', 'doctor', 'connect', 'adopt', 'import', 'export', 'verify', 'erase', 'migrate', 'rotate-key']
-const below = { projections: ['list', 'status', 'rebuild'], webhooks: ['list', 'show', 'set', 'test', 'seek', 'skip', 'secret', 'delete'] }
+const below = {
+  keys: ['add', 'list', 'remove'],
+  projections: ['list', 'status', 'rebuild'],
+  webhooks: ['list', 'show', 'set', 'test', 'seek', 'skip', 'secret', 'delete'],
+}
 const all = [...commands, ...Object.entries(below).flatMap(([group, names]) => names.map((name) => `${group} ${name}`))]
 
 describe('the CLI documentation', () => {
@@ -24,7 +28,7 @@ describe('the CLI documentation', () => {
     const pages = (await readdir('docs', { recursive: true })).filter((file) => file.endsWith('.md') && !file.startsWith('adr'))
     const texts = await Promise.all(pages.map((page) => readFile(join('docs', page), 'utf8')))
     const uses = texts.flatMap((text) => [
-      ...text.replaceAll('\\\n', ' ').matchAll(/(?:^ *npx |`(?:npx )?)room-ledger ((?:projections |webhooks )?[a-z-]+)([^`\n]*)/gm),
+      ...text.replaceAll('\\\n', ' ').matchAll(/(?:^ *npx |`(?:npx )?)room-ledger ((?:keys |projections |webhooks )?[a-z-]+)([^`\n]*)/gm),
     ])
     expect(uses.length).toBeGreaterThan(20)
     const unknown = uses.filter(

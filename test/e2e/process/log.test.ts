@@ -162,4 +162,10 @@ describe('the process log', () => {
     expect(program.output()).not.toMatch(/hidden-(second|hash)/)
     expect(program.hasEnded()).toBe(false)
   })
+
+  it('switches to new API keys without a signal', async () => {
+    await writeKeys('hidden-third-key')
+    await eventually(async () => (await get('/v1/rooms', { Authorization: 'Bearer hidden-third-key' })) === 200)
+    expect(await get('/v1/rooms', { Authorization: 'Bearer hidden-second-key' })).toBe(401)
+  })
 })

@@ -1,8 +1,16 @@
 import { statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import type { EventStore } from '#store'
-import { describeEventStore, parseEventStoreUrl, invalidEventStoreUrlMessage, type EventStoreSettings } from '#platform/settings'
+import {
+  createSettingsReader,
+  SettingsError,
+  describeEventStore,
+  parseEventStoreUrl,
+  invalidEventStoreUrlMessage,
+  type EventStoreSettings,
+} from '#platform/settings'
 import { openStore } from '#ledger/open'
+import { withPreservedOwnership } from '../file-ownership.js'
 import { createProgressReporter } from '../progress.js'
 import { logger } from '../logger.js'
 import { formatCount, print, UserError, withResumeHint } from '../run-command.js'
@@ -10,11 +18,12 @@ import { checkStoreExists } from '../stores.js'
 import { migrateLog } from './migrate-log.js'
 
 /** Runs `room-ledger migrate`. Returns exit code 0 only if the source and target contain identical events after the copy. */
-export const migrateStore = async (options: { readonly from: string; readonly to: string }): Promise<number> => {
-  const [from, to] = [parseStoreOption('--from', options.from), parseStoreOption('--to', options.to)]
-  const { found, copied, source, target, difference } = await withStores(from, to, (source, target) =>
-    withResumeHint(migrateLog(source, target, createProgressReporter(process.stderr))),
-  )
+export const migrateStore = async (options: { readonly from: string; readonly to?: string }): Promise<number> => {
+  const [from, to] = [parseStoreOption('--from', options.from), parseStoreOption('--to', options.to ?? readConfiguredStoreUrl())]
+  const sqliteFiles = [from, to].flatMap((store) => (store.kind === 'sqlite' ? [store.path] : []))
+  const copyEvents = () =>
+    withStores(from, to, (source, target) => withResumeHint(migrateLog(source, target, createProgressReporter(process.stderr))))
+  const { found, copied, source, target, difference } = await withPreservedOwnership(copyEvents, sqliteFiles)
   const width = Math.max(describeEventStore(from).length, describeEventStore(to).length)
   print(`${formatCount(copied, 'event')} copied, ${found} already present.\n`)
   print(`from  ${describeEventStore(from).padEnd(width)}  ${source.count} events  sha256 ${source.sha256}\n`)
@@ -25,6 +34,19 @@ export const migrateStore = async (options: { readonly from: string; readonly to
     print(`NOT VERIFIED: the two logs differ. ${difference} Stop all writes to both stores and run the same command again.\n`)
   }
   return difference === undefined ? 0 : 1
+}
+
+/** Reads the process environment only. A `.env` file usually still describes the source store. */
+const readConfiguredStoreUrl = (): string => {
+  const { secret, problems } = createSettingsReader(process.env)
+  const url = secret('EVENT_STORE_URL')
+  if (problems.length > 0) {
+    throw new SettingsError(problems)
+  }
+  if (url === undefined) {
+    throw new UserError('Specify the target store with --to or EVENT_STORE_URL.')
+  }
+  return url
 }
 
 type StoreOption = '--from' | '--to'
@@ -38,7 +60,16 @@ export const parseStoreOption = (option: StoreOption, url: string): EventStoreSe
   if (!store) {
     throw new UserError(`${option} ${invalidEventStoreUrlMessage}`)
   }
-  return store
+  if (store.kind === 'eventstoredb') {
+    return store
+  }
+  // A shell does not expand the ~ in `sqlite:~/ledger.db`.
+  const { resolvePath, problems } = createSettingsReader({})
+  const path = resolvePath(option, store.path)
+  if (path === undefined) {
+    throw new UserError(`${option} ${problems[0]?.message}`)
+  }
+  return { kind: 'sqlite', path }
 }
 
 /**

@@ -5,7 +5,15 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import type { Socket } from 'node:net'
 import { fileURLToPath } from 'node:url'
 import { join } from 'node:path'
-import { getLocalUrl, assertFreePort, SettingsError, type Environment } from '#platform/settings'
+import {
+  getLocalUrl,
+  assertFreePort,
+  createSettingsReader,
+  isSet,
+  SettingsError,
+  type Environment,
+  type Settings,
+} from '#platform/settings'
 import { withSandboxDefaults } from '../settings.js'
 
 const sandboxEntry = fileURLToPath(new URL('../../../sandbox/src/main.js', import.meta.url))
@@ -14,26 +22,29 @@ const sandboxEntry = fileURLToPath(new URL('../../../sandbox/src/main.js', impor
  * Validates the settings and the files that they refer to.
  * @throws SettingsError
  */
-export type SettingsValidator = (env: Environment, createdLater: readonly string[]) => Promise<unknown>
+export type SettingsValidator = (env: Environment, createdLater: readonly string[]) => Promise<Settings>
 
 /**
  * Starts the vendor sandbox and returns settings that point to it. The user's own settings are preserved.
  * @throws SettingsError before anything is started or written
  */
 export const enterSandboxMode = async (env: Environment, check: SettingsValidator) => {
-  const dataDir = env['DATA_DIR'] || 'data'
-  const host = env['HOST'] || '127.0.0.1'
+  const hasKeysFile = isSet(env, 'API_KEYS_FILE')
   const settings = withSandboxDefaults(env)
-  await check(settings, env['API_KEYS_FILE'] ? [] : ['API_KEYS_FILE'])
-  const port = Number(env['PORT'] || 3000)
+  const { dataDir, host, port } = await check(settings, hasKeysFile ? [] : ['API_KEYS_FILE'])
   await assertFreePort('PORT', host, port)
-  const sandboxPort = Number(env['SANDBOX_PORT'] || (port === 3000 ? 3001 : 0))
+  const { string, path, problems } = createSettingsReader(env)
+  const sandboxPort = Number(string('SANDBOX_PORT') ?? (port === 3000 ? 3001 : 0))
+  const stateFile = path('SANDBOX_STATE_FILE') ?? join(dataDir, 'sandbox.json')
+  if (problems.length > 0) {
+    throw new SettingsError(problems)
+  }
   if (!Number.isInteger(sandboxPort) || sandboxPort < 0 || sandboxPort > 65535) {
     throw new SettingsError([{ variable: 'SANDBOX_PORT', message: 'must be a port number from 0 to 65535' }])
   }
   await assertFreePort('SANDBOX_PORT', '127.0.0.1', sandboxPort)
   const buildCallbackUrl = (servicePort: number): string => `${getLocalUrl(host, servicePort)}/callbacks/live`
-  const key = env['API_KEYS_FILE'] ? undefined : await createTrialKey(dataDir)
+  const key = hasKeysFile ? undefined : await createTrialKey(dataDir)
   const child = fork(sandboxEntry, {
     // Drop `--inspect`, because the service already uses the debugger port.
     execArgv: process.execArgv.filter((option) => !option.startsWith('--inspect')),
@@ -50,7 +61,7 @@ export const enterSandboxMode = async (env: Environment, check: SettingsValidato
       SANDBOX_SECRET_KEY: settings.LIVE_SECRET_KEY,
       SANDBOX_CALLBACK_TOKEN: settings.LIVE_CALLBACK_TOKEN,
       SANDBOX_CALLBACK_URL: buildCallbackUrl(port),
-      SANDBOX_STATE_FILE: env['SANDBOX_STATE_FILE'] || join(dataDir, 'sandbox.json'),
+      SANDBOX_STATE_FILE: stateFile,
     },
   })
   const childErrors = child.stderr as Socket

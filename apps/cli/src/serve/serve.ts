@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
 import { makeOutputNonBlocking, isVendorConfigured, SettingsError, type Environment } from '#platform/settings'
+import { snapshotOwnership } from '../file-ownership.js'
 import { readEnv } from '../settings.js'
 import { seedDemo } from './demo.js'
 import { exitWhenNpmExits } from './exit-with-npm.js'
@@ -55,6 +56,8 @@ export const serve = async (): Promise<void> => {
  */
 const start = async (onServiceStart: () => void): Promise<void> => {
   exitWhenNpmExits()
+  // The service keeps writing files after this command has returned.
+  process.once('exit', snapshotOwnership())
   // If `bin/room-ledger.js` launched this process to switch Node versions, shut down when that launcher exits.
   process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'))
   const env = readEnv()

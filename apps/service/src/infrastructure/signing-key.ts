@@ -10,6 +10,7 @@ import {
   createNoteVerifier,
   type NoteVerifier,
 } from '#audit'
+import { decodeText } from '#formats'
 import type { EventStore } from '#store'
 import { SettingsError, type Settings } from '#platform/settings'
 
@@ -84,7 +85,7 @@ const generateKey = async ({ audit, eventStore, sandbox }: SigningKeySettings, s
 
 const readStatements = (file: string): string | undefined => {
   try {
-    return readFileSync(getRotationFilePath(file), 'utf8')
+    return decodeText(readFileSync(getRotationFilePath(file)))
   } catch (error) {
     const { code = 'unknown reason' } = error as NodeJS.ErrnoException
     if (code === 'ENOENT') {

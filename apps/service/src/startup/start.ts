@@ -43,11 +43,29 @@ export const startWithSettings = async (settings: Settings): Promise<RunningServ
     if (settings.sandbox) {
       logger.warn(`SANDBOX: no real vendor is connected. ${settings.live.baseUrl} simulates the vendor, and its rooms are not real.`)
     }
-    return { url, reloadKeys: () => reloadApiKeys(apiKeys, logger), stop: () => lifecycle.stop(http) }
+    const keysPollTimer = apiKeys && watchApiKeys(apiKeys, logger)
+    const stop = (): Promise<void> => {
+      clearInterval(keysPollTimer)
+      return lifecycle.stop(http)
+    }
+    return { url, reloadKeys: () => reloadApiKeys(apiKeys, logger), stop }
   } catch (error) {
     throw addSettingNameToStoreError(error)
   }
 }
+
+const keysPollIntervalMs = 1000
+
+/**
+ * Reloads the API keys when their file changes. It polls, because file system events miss a replaced symbolic link, which is how
+ * Kubernetes updates a mounted secret, and do not work on network volumes.
+ */
+const watchApiKeys = (apiKeys: ApiKeys, logger: Logger): NodeJS.Timeout =>
+  setInterval(() => {
+    if (apiKeys.hasChanged()) {
+      reloadApiKeys(apiKeys, logger)
+    }
+  }, keysPollIntervalMs).unref()
 
 const reloadApiKeys = (apiKeys: ApiKeys | undefined, logger: Logger): void => {
   try {

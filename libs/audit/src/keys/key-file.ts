@@ -1,6 +1,7 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject } from 'node:crypto'
-import { existsSync, linkSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, linkSync, lstatSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { decodeText } from '#formats'
 import { signRotationStatement } from '../notes/sign.js'
 import { createNoteVerifier } from '../notes/verifier.js'
 import { replaceFileAtomically } from '../replace-file.js'
@@ -13,7 +14,7 @@ export const readKeyFile = (file: string) => {
   const unreadable = (why: string) => ({ ok: false, problem: 'unreadable', why }) as const
   let text: string
   try {
-    text = readFileSync(file, 'utf8')
+    text = decodeText(readFileSync(file))
   } catch (error) {
     const { code = 'unknown reason' } = error as NodeJS.ErrnoException
     return code === 'ENOENT' ? ({ ok: false, problem: 'missing', why: 'does not exist' } as const) : unreadable(`cannot be read (${code})`)
@@ -47,8 +48,14 @@ export const createKeyFile = (file: string): KeyObject => {
   writeFileSync(tempPath, toPem(privateKey), { mode: 0o600, flush: true })
   try {
     linkSync(tempPath, file)
+  } catch (error) {
+    // Some volumes, such as FAT drives, SMB shares, and object storage mounts, have no hard links. The error code differs among them.
+    if (lstatSync(file, { throwIfNoEntry: false })) {
+      throw error
+    }
+    renameSync(tempPath, file)
   } finally {
-    rmSync(tempPath)
+    rmSync(tempPath, { force: true })
   }
   return privateKey
 }
@@ -86,7 +93,7 @@ export const rotateKeyFile = async ({ file, origin, at, removeOld }: RotationReq
     await replaceFileAtomically(oldPrivateFile, toPem(oldKey.privateKey))
   }
   // Keep the statements from earlier rotations, because the ledger may not have registered those keys yet.
-  const earlierStatements = existsSync(rotationFile) ? readFileSync(rotationFile, 'utf8') : ''
+  const earlierStatements = existsSync(rotationFile) ? decodeText(readFileSync(rotationFile)) : ''
   const statement = signRotationStatement({ origin, from: from.vkey, to: to.vkey, at }, { name: origin, privateKey: oldKey.privateKey })
   await replaceFileAtomically(rotationFile, earlierStatements + statement)
   await replaceFileAtomically(file, toPem(privateKey))

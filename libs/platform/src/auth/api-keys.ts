@@ -1,5 +1,6 @@
 import { hash, timingSafeEqual } from 'node:crypto'
 import { readFileSync, statSync } from 'node:fs'
+import { decodeText, tryParseJson } from '#formats'
 import { isHashOfWeakSecret } from '../settings/published-secrets.js'
 import { scopes, type Credential, type Scope } from './credential.js'
 
@@ -32,11 +33,15 @@ interface KeysFileOptions {
 
 /** @throws ApiKeysFileError */
 export const openApiKeys = (file: string, options?: KeysFileOptions) => {
+  let fingerprint = fingerprintFile(file)
   let keys = readKeysFile(file, options)
   const lastUsedById = new Map<string, number>()
   return {
+    /** Checks whether the file has changed since the last attempt to load it. */
+    hasChanged: (): boolean => fingerprintFile(file) !== fingerprint,
     /** @throws ApiKeysFileError if the file is invalid. The previous keys then stay in effect. */
     reload: (): void => {
+      fingerprint = fingerprintFile(file)
       keys = readKeysFile(file, options)
     },
     /** Compares the secret with every key in constant time, so that timing reveals neither a secret nor its position in the file. */
@@ -66,14 +71,36 @@ export const openApiKeys = (file: string, options?: KeysFileOptions) => {
 }
 export type ApiKeys = ReturnType<typeof openApiKeys>
 
+/** Uses the content instead of the modification time, which a copy can preserve and which is coarse on some file systems. */
+const fingerprintFile = (file: string): string => {
+  try {
+    return `${statSync(file).mode} ${hash('sha256', readFileSync(file))}`
+  } catch (error) {
+    return String((error as NodeJS.ErrnoException).code)
+  }
+}
+
 /**
  * Reads an API keys file, which has the form `[{"id", "sha256", "scopes", "mayActFor"?}]`.
  * @throws ApiKeysFileError for the first invalid entry, or if users other than the owner can write to the file.
  */
 const readKeysFile = (file: string, { isSandbox = false }: KeysFileOptions = {}): readonly ApiKey[] => {
-  const entries = readJson(file)
+  const text = readText(file)
   if (!isSandbox) {
     assertOnlyOwnerCanWrite(file)
+  }
+  return parseApiKeys(text, file, { isSandbox })
+}
+
+/**
+ * Parses and validates the content of an API keys file.
+ * @param file The file's name, for error messages.
+ * @throws ApiKeysFileError for the first invalid entry.
+ */
+export const parseApiKeys = (text: string, file: string, { isSandbox = false }: KeysFileOptions = {}): readonly ApiKey[] => {
+  const entries = tryParseJson(text)
+  if (entries === undefined) {
+    throw new ApiKeysFileError(`${file} cannot be read as JSON: syntax error`)
   }
   if (!Array.isArray(entries)) {
     throw new ApiKeysFileError(`${file} must contain a JSON array of keys`)
@@ -87,7 +114,7 @@ const readKeysFile = (file: string, { isSandbox = false }: KeysFileOptions = {})
     }
     if (!isSandbox && isHashOfWeakSecret(sha256.toString('hex'))) {
       throw new ApiKeysFileError(
-        `${location}: its secret is empty, a single character, or published in the documentation. Generate a new one with: openssl rand -base64 24`,
+        `${location}: its secret is empty, a single character, or published in the documentation. Replace it with: room-ledger keys remove, then room-ledger keys add`,
       )
     }
     // If two keys had the same secret, we could not tell which key made a request.
@@ -98,11 +125,13 @@ const readKeysFile = (file: string, { isSandbox = false }: KeysFileOptions = {})
   return keys
 }
 
-const readJson = (file: string): unknown => {
+const readText = (file: string): string => {
   try {
-    return JSON.parse(readFileSync(file, 'utf8'))
+    return decodeText(readFileSync(file))
   } catch (error) {
-    throw new ApiKeysFileError(`${file} cannot be read as JSON: ${(error as NodeJS.ErrnoException).code ?? 'syntax error'}`)
+    const { code } = error as NodeJS.ErrnoException
+    const remedy = code === 'ENOENT' ? '. Create it with: room-ledger keys add operator --scopes admin,rooms:read' : ''
+    throw new ApiKeysFileError(`${file} cannot be read as JSON: ${code}${remedy}`)
   }
 }
 

@@ -1,8 +1,13 @@
 import { readFileSync } from 'node:fs'
 import { parseEnv } from 'node:util'
+import { decodeText } from '#formats'
+import { unquote } from './raw-values.js'
 import { SettingsError } from './settings-error.js'
 
 export type Environment = Readonly<Record<string, string | undefined>>
+
+/** An empty variable counts as unset, also if it consists of a pair of quotes. */
+export const isSet = (env: Environment, variable: string): boolean => unquote(env[variable] ?? '') !== ''
 
 /**
  * Fills in unset variables from a `.env` file. An empty variable counts as unset.
@@ -15,12 +20,12 @@ export const withEnvFile = (env: Environment, file: string): Environment => {
   if (unassigned.length > 0) {
     throw new SettingsError(unassigned.map((variable) => ({ variable, message: `has no value in ${file}. Write it as ${variable}=VALUE` })))
   }
-  return { ...parseEnv(text), ...Object.fromEntries(Object.entries(env).filter(([, value]) => value?.trim())) }
+  return { ...parseEnv(text), ...Object.fromEntries(Object.entries(env).filter(([name]) => isSet(env, name))) }
 }
 
 const readText = (file: string): string => {
   try {
-    return decode(readFileSync(file)).replaceAll(/\r\n?/g, '\n')
+    return decodeText(readFileSync(file)).replaceAll(/\r\n?/g, '\n')
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException
     if (code === 'ENOENT') {
@@ -30,28 +35,13 @@ const readText = (file: string): string => {
   }
 }
 
-/**
- * Variable names and most values are ASCII, so in UTF-16 every other byte is 0. The position of the zero reveals the byte order even
- * without a byte order mark. `TextDecoder` strips the mark.
- */
-const decode = (bytes: Buffer): string => {
-  const [first, second] = bytes
-  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) {
-    return new TextDecoder('utf-16le').decode(bytes)
-  }
-  if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) {
-    return new TextDecoder('utf-16be').decode(bytes)
-  }
-  return new TextDecoder('utf-8').decode(bytes)
-}
-
 /** These variables also apply to the sandbox, so setting them does not mean that the real vendor API is configured. */
 const limitVariables = ['LIVE_RATE_LIMIT', 'LIVE_TIMEOUT_MS']
 
 /** Lists the variables that are set to configure the real vendor API, including misspelled ones. */
 export const listVendorVariables = (env: Environment): readonly string[] =>
   Object.keys(env).filter(
-    (name) => /^\W*LIVE_/i.test(name) && !limitVariables.includes(name) && !isKubernetesVariable(name) && env[name]?.trim(),
+    (name) => /^\W*LIVE_/i.test(name) && !limitVariables.includes(name) && !isKubernetesVariable(name) && isSet(env, name),
   )
 
 /**

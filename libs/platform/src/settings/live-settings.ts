@@ -24,15 +24,19 @@ export const readSandboxMode = ({ string, report }: SettingsReader): 'allow' | '
 
 /** Reads the `LIVE_*` variables, which configure the vendor application and its callbacks. */
 export const readLiveSettings = (reader: SettingsReader, isSandbox: boolean) => {
-  const { string, integer, choice, list, ipRanges, report } = reader
+  const { string, secret, secretList, integer, choice, list, ipRanges, report } = reader
   const vendorUrl = readVendorUrl(reader, isSandbox)
-  for (const variable of ['LIVE_SDK_APP_ID', 'LIVE_ADMIN_ACCOUNT', 'LIVE_SECRET_KEY']) {
+  for (const variable of ['LIVE_SDK_APP_ID', 'LIVE_ADMIN_ACCOUNT']) {
     if (string(variable) === undefined) {
       report(variable, 'is required with LIVE_BASE_URL')
     }
   }
+  const secretKey = secret('LIVE_SECRET_KEY') ?? ''
+  if (secretKey === '') {
+    report('LIVE_SECRET_KEY', 'is required with LIVE_BASE_URL')
+  }
 
-  const callbackTokens = list('LIVE_CALLBACK_TOKEN')
+  const callbackTokens = secretList('LIVE_CALLBACK_TOKEN')
   const allowsUnsigned = choice('LIVE_CALLBACK_UNSIGNED', '', ['', 'allow']) === 'allow'
   if (callbackTokens.length === 0 && !allowsUnsigned) {
     report(
@@ -40,8 +44,7 @@ export const readLiveSettings = (reader: SettingsReader, isSandbox: boolean) => 
       'is required. Enable callback authentication at the vendor, or set LIVE_CALLBACK_UNSIGNED=allow to accept unsigned callbacks',
     )
   }
-  const callbackPathSecret = string('LIVE_CALLBACK_PATH_SECRET')
-  const secretKey = string('LIVE_SECRET_KEY') ?? ''
+  const callbackPathSecret = secret('LIVE_CALLBACK_PATH_SECRET')
   const reportWeakSecrets = (variable: string, secrets: readonly string[]): void => {
     const weakness = isSandbox ? undefined : secrets.map(findSecretWeakness).find((message) => message !== undefined)
     if (weakness !== undefined) {
@@ -86,8 +89,8 @@ export const readLiveSettings = (reader: SettingsReader, isSandbox: boolean) => 
 }
 
 /** Forward URLs come from the operator and are trusted, so they may have a query string and may point to any network. */
-const readForwardUrls = ({ list, report }: SettingsReader): readonly string[] => {
-  const urls = list('LIVE_CALLBACK_FORWARD_URL')
+const readForwardUrls = ({ secretList, report }: SettingsReader): readonly string[] => {
+  const urls = secretList('LIVE_CALLBACK_FORWARD_URL')
   const isValid = (url: string): boolean => {
     const { protocol = '', username, password, hash } = URL.parse(url) ?? {}
     return /^https?:$/.test(protocol) && !username && !password && !hash && !/\s/.test(url)

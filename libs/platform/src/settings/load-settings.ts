@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { type Environment, isKubernetesVariable } from './environment.js'
+import { type Environment, isKubernetesVariable, isSet } from './environment.js'
 import { readLiveSettings, readSandboxMode } from './live-settings.js'
 import {
   readAccessSettings,
@@ -20,7 +20,7 @@ const ownVariablePattern = /^\W*(LIVE_|AUDIT_|EVENT_|EVENTS_|EVENTSTORE_URL$)/i
 /** Reports variables that look like settings but are unknown, and suggests the closest known name. */
 const findUnknownVariables = (env: Environment, known: ReadonlySet<string>): readonly SettingProblem[] =>
   Object.keys(env)
-    .filter((name) => ownVariablePattern.test(name) && !known.has(name) && !isKubernetesVariable(name) && env[name]?.trim())
+    .filter((name) => ownVariablePattern.test(name) && !known.has(name) && !isKubernetesVariable(name) && isSet(env, name))
     .map((variable) => {
       const suggestion = findClosestName(variable, [...known])
       return { variable, message: `is not a known setting${suggestion === undefined ? '' : `. Did you mean ${suggestion}?`}` }
@@ -69,8 +69,8 @@ export const loadSettings = (env: Environment): Settings => {
  */
 export const readSettings = (env: Environment) => {
   const reader = createSettingsReader(env)
-  const { problems, known, string, integer, decimal, choice, url } = reader
-  const dataDir = string('DATA_DIR') ?? 'data'
+  const { problems, known, string, path, integer, decimal, choice, url } = reader
+  const dataDir = path('DATA_DIR') ?? 'data'
   const sandboxMode = readSandboxMode(reader)
   const isSandbox = sandboxMode !== undefined
   const live = readLiveSettings(reader, isSandbox)

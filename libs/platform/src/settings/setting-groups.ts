@@ -12,8 +12,8 @@ import type { SettingsReader } from './settings-reader.js'
 const minProxyPrefixLength = { ipv4: 8, ipv6: 7 }
 
 /** Reads `API_KEYS_FILE`, `OIDC_*`, `METRICS_SCOPE`, `DOCS_SCOPE`, `EVENTS_KEY_IN_QUERY`, and `TRUSTED_PROXIES`. */
-export const readAccessSettings = ({ string, url, choice, ipRanges, report }: SettingsReader) => {
-  const apiKeysFile = string('API_KEYS_FILE')
+export const readAccessSettings = ({ string, path, secret, url, choice, ipRanges, report }: SettingsReader) => {
+  const apiKeysFile = path('API_KEYS_FILE')
   // The issuer must match the `iss` claim exactly, so it is not normalized.
   const issuer = string('OIDC_ISSUER')
   const audience = string('OIDC_AUDIENCE')
@@ -28,7 +28,7 @@ export const readAccessSettings = ({ string, url, choice, ipRanges, report }: Se
     report('OIDC_AUDIENCE', 'is required with OIDC_ISSUER')
   }
   const clientId = string('OIDC_CLIENT_ID')
-  const clientSecret = string('OIDC_CLIENT_SECRET')
+  const clientSecret = secret('OIDC_CLIENT_SECRET')
   const clientScope = string('OIDC_SCOPE') ?? 'rooms:read rooms:command events:read audit:read admin'
   if (clientId !== undefined && issuer === undefined) {
     report('OIDC_CLIENT_ID', 'requires OIDC_ISSUER to be set too')
@@ -56,15 +56,16 @@ export const readAccessSettings = ({ string, url, choice, ipRanges, report }: Se
 }
 
 /** Reads the `AUDIT_*` variables, which configure signed checkpoints. */
-export const readAuditSettings = ({ string, integer, report }: SettingsReader, defaultKeyFile: string) => {
-  const checkpointSink = string('AUDIT_CHECKPOINT_SINK')
-  if (checkpointSink !== undefined && /^[a-z][a-z\d+.-]*:\/\//i.test(checkpointSink) && URL.parse(checkpointSink)?.protocol !== 'https:') {
+export const readAuditSettings = ({ path, resolvePath, secret, integer, report }: SettingsReader, defaultKeyFile: string) => {
+  const sink = secret('AUDIT_CHECKPOINT_SINK')
+  const isUrl = sink !== undefined && /^[a-z][a-z\d+.-]*:\/\//i.test(sink)
+  if (isUrl && URL.parse(sink)?.protocol !== 'https:') {
     report('AUDIT_CHECKPOINT_SINK', 'must be a directory or an https:// URL')
   }
   return {
-    signingKeyFile: string('AUDIT_SIGNING_KEY_FILE') ?? defaultKeyFile,
+    signingKeyFile: path('AUDIT_SIGNING_KEY_FILE') ?? defaultKeyFile,
     /** A directory or an HTTPS URL. */
-    checkpointSink,
+    checkpointSink: sink === undefined || isUrl ? sink : resolvePath('AUDIT_CHECKPOINT_SINK', sink),
     checkpointIntervalMs: integer('AUDIT_CHECKPOINT_INTERVAL_MS', 60_000, 100, 86_400_000),
   }
 }
@@ -106,18 +107,22 @@ export const readDeliveryAllowlist = ({ list, report }: SettingsReader, isSandbo
 
 /** Reads `EVENT_STORE_URL`. For EventStoreDB, it also checks the other settings that this store requires. */
 export const readEventStoreSettings = (
-  { string, report }: SettingsReader,
+  { string, secret, resolvePath, report }: SettingsReader,
   dataDir: string,
   sandboxMode: 'allow' | 'beside' | undefined,
 ): EventStoreSettings => {
-  const url = string('EVENT_STORE_URL') ?? `sqlite:${join(dataDir, 'room-ledger.db')}`
+  const url = secret('EVENT_STORE_URL')
+  const defaultPath = join(dataDir, 'room-ledger.db')
+  if (url === undefined) {
+    return { kind: 'sqlite', path: defaultPath }
+  }
   const store = parseEventStoreUrl(url)
   if (!store) {
     report('EVENT_STORE_URL', invalidEventStoreUrlMessage)
     return { kind: 'eventstoredb', connectionString: url }
   }
   if (store.kind === 'sqlite') {
-    return store
+    return { kind: 'sqlite', path: resolvePath('EVENT_STORE_URL', store.path) ?? defaultPath }
   }
   if (sandboxMode === 'beside') {
     report(

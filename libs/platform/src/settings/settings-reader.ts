@@ -1,7 +1,14 @@
+import { constants, existsSync, readFileSync } from 'node:fs'
 import type { BlockList } from 'node:net'
+import { resolve } from 'node:path'
+import { decodeText } from '#formats'
 import { hasMinPrefixLength, parseIpRanges } from './addresses.js'
 import type { Environment } from './environment.js'
+import { checkFileAccess } from './file-checks.js'
+import { expandHomeDirectory, hasPlaceholder, hasShellSyntax, hasStrayQuote, unquote } from './raw-values.js'
 import type { SettingProblem } from './settings-error.js'
+
+const placeholderMessage = 'contains a variable that was not expanded, such as ${NAME}. Write the value itself'
 
 export type SettingsReader = ReturnType<typeof createSettingsReader>
 
@@ -11,15 +18,83 @@ export type SettingsReader = ReturnType<typeof createSettingsReader>
  */
 export const createSettingsReader = (env: Environment) => {
   const problems: SettingProblem[] = []
+  /** The variables whose value could not be read. They count as unset, and further problems with them would only be misleading. */
+  const unreadable = new Set<string>()
   const report = (variable: string, message: string): void => {
-    problems.push({ variable, message })
+    if (!unreadable.has(variable)) {
+      problems.push({ variable, message })
+    }
+  }
+  const reject = (variable: string, message: string): undefined => {
+    report(variable, message)
+    unreadable.add(variable)
+    return undefined
   }
 
   /** The variables that have been read. Any other variable that looks like a setting is reported as a mistake. */
   const known = new Set<string>()
   const string = (variable: string): string | undefined => {
     known.add(variable)
-    return env[variable]?.trim() || undefined
+    const value = unquote(env[variable] ?? '')
+    if (hasPlaceholder(value)) {
+      return reject(variable, placeholderMessage)
+    }
+    if (hasStrayQuote(value)) {
+      return reject(variable, 'has quotes around only a part of its value. Remove the quotes and any trailing comment')
+    }
+    return value || undefined
+  }
+
+  /** Removes the quotes from a path and expands `~`. It rejects a path that would send the service to an unintended, empty location. */
+  const resolvePath = (variable: string, rawPath: string): string | undefined => {
+    const intendedPath = expandHomeDirectory(unquote(rawPath))
+    if (existsSync(intendedPath)) {
+      return intendedPath
+    }
+    if (hasShellSyntax(intendedPath) || hasStrayQuote(intendedPath)) {
+      return reject(variable, 'contains shell syntax that was not expanded, such as $HOME, ~user, or a comment. Write the full path')
+    }
+    // Do not start a new ledger next to one that was created in a directory that is literally named `~` or has quotes in its name.
+    if (rawPath !== '' && existsSync(rawPath)) {
+      return reject(
+        variable,
+        `means ${intendedPath}, which does not exist, but ${resolve(rawPath)} does. Move it there, or use its full path`,
+      )
+    }
+    return intendedPath
+  }
+  const path = (variable: string): string | undefined => string(variable) && resolvePath(variable, env[variable]!.trim())
+
+  /** Reads a variable, or the file that its `_FILE` form names. */
+  const secret = (variable: string): string | undefined => {
+    const fileVariable = `${variable}_FILE`
+    const value = string(variable)
+    const file = path(fileVariable)
+    if (file === undefined && !unreadable.has(fileVariable)) {
+      return value
+    }
+    if (value !== undefined) {
+      return reject(variable, `and ${fileVariable} are both set. Set only one of them`)
+    }
+    const fileValue = file && readSecretFile(fileVariable, file)
+    if (fileValue === undefined) {
+      unreadable.add(variable)
+    }
+    return fileValue
+  }
+  const readSecretFile = (fileVariable: string, file: string): string | undefined => {
+    let value: string
+    try {
+      value = unquote(decodeText(readFileSync(file)))
+    } catch (error) {
+      // A path that does not exist is not printed, because it may be the secret itself.
+      const problem = existsSync(file) ? `${file} cannot be read` : 'names a file that cannot be found'
+      return reject(fileVariable, checkFileAccess(file, constants.R_OK) ?? `${problem} (${(error as NodeJS.ErrnoException).code})`)
+    }
+    if (value === '') {
+      return reject(fileVariable, `${file} is empty. Write the value into it`)
+    }
+    return hasPlaceholder(value) ? reject(fileVariable, `${file} ${placeholderMessage}`) : value
   }
 
   const createNumberReader =
@@ -47,11 +122,8 @@ export const createSettingsReader = (env: Environment) => {
     return chosen ?? fallback
   }
 
-  const list = (variable: string): string[] =>
-    (string(variable) ?? '')
-      .split(',')
-      .map((item) => item.trim())
-      .filter((item) => item !== '')
+  const list = (variable: string): string[] => splitList(string(variable))
+  const secretList = (variable: string): string[] => splitList(secret(variable))
 
   const url = (variable: string): URL | undefined => {
     const value = string(variable)
@@ -81,5 +153,12 @@ export const createSettingsReader = (env: Environment) => {
     return ranges
   }
 
-  return { env, problems, known, report, string, integer, decimal, choice, list, url, ipRanges }
+  return { env, problems, known, report, string, path, resolvePath, secret, secretList, integer, decimal, choice, list, url, ipRanges }
 }
+
+/** Splits at commas, and also at line breaks, because a file may have one item per line. */
+const splitList = (value = ''): string[] =>
+  value
+    .split(/[,\n]/)
+    .map(unquote)
+    .filter((item) => item !== '')

@@ -1,0 +1,127 @@
+import { chmodSync, lchownSync, lstatSync, readdirSync, statSync, type Stats } from 'node:fs'
+import { basename, dirname, join, resolve } from 'node:path'
+import { readSettings, type Settings } from '#platform/settings'
+import { getErrorCode, printError } from './run-command.js'
+import { readEnv } from './settings.js'
+
+const rootUserId = 0
+const stickyBit = 0o1000
+const interruptSignals = ['SIGINT', 'SIGTERM'] as const
+
+const isRoot = (): boolean => process.geteuid?.() === rootUserId
+
+/**
+ * Runs a command. If it runs as root, the service's files that it replaces or creates are given back to the service's user afterward, also
+ * if the command fails or is interrupted. Otherwise, the service could no longer open them.
+ * @param otherFiles files that the command writes and that no setting names
+ */
+export const withPreservedOwnership = async <Result>(
+  command: () => Promise<Result>,
+  otherFiles: readonly string[] = [],
+): Promise<Result> => {
+  if (!isRoot()) {
+    return command()
+  }
+  const restoreOwnership = snapshotOwnership(otherFiles)
+  const onSignal = (signal: NodeJS.Signals): void => {
+    restoreOwnership()
+    // A listener disables the default action of a signal, so raise the signal again unless another listener handles it.
+    if (process.listenerCount(signal) === 0) {
+      process.kill(process.pid, signal)
+    }
+  }
+  interruptSignals.forEach((signal) => process.once(signal, onSignal))
+  try {
+    return await command()
+  } finally {
+    interruptSignals.forEach((signal) => process.off(signal, onSignal))
+    restoreOwnership()
+  }
+}
+
+/**
+ * Records the owner and mode of the service's files, if this process runs as root.
+ * @returns a function that gives each replaced file its previous owner and mode, and each new file the owner of the ledger
+ */
+export const snapshotOwnership = (otherFiles: readonly string[] = []): (() => void) => {
+  const settings = isRoot() ? tryReadSettings() : undefined
+  if (!settings) {
+    return () => undefined
+  }
+  const { dataDir, eventStore, audit, apiKeysFile } = settings
+  const ledgerFile = eventStore.kind === 'sqlite' ? eventStore.path : undefined
+  const sinkFile = audit.checkpointSink && join(audit.checkpointSink, 'latest.txt')
+  const mainFiles = [...otherFiles, ledgerFile, audit.signingKeyFile, apiKeysFile, sinkFile].filter((file) => file !== undefined)
+  const listPaths = (): string[] => [...listDataDirectory(dataDir), ...mainFiles.flatMap(listWithCompanions)].map((path) => resolve(path))
+
+  const snapshot = new Map(listPaths().map((path) => [path, tryStat(path, lstatSync)]))
+  const serviceOwner = findNonRootOwner([...otherFiles, ledgerFile, dataDir])
+  return () => {
+    for (const path of new Set(listPaths())) {
+      const previous = snapshot.get(path)
+      try {
+        restoreFile(path, previous, previous ?? serviceOwner ?? findNonRootOwner([dirname(path)]))
+      } catch (error) {
+        printError(`Could not restore the owner of ${path} (${getErrorCode(error)}). Use chown to give it to the service's user.`)
+      }
+    }
+  }
+}
+
+/** Invalid settings are ignored here. The commands that need settings report the problems themselves. */
+const tryReadSettings = (): Settings | undefined => {
+  try {
+    return readSettings(readEnv()).settings
+  } catch {
+    return undefined
+  }
+}
+
+const restoreFile = (path: string, previous: Stats | undefined, owner: Stats | undefined): void => {
+  const current = tryStat(path, lstatSync)
+  // A link may lead to a file that is not the service's, so links are left alone.
+  const isOwnFile = current !== undefined && (current.isDirectory() || (current.isFile() && current.nlink === 1))
+  if (!owner || !isOwnFile || current.uid !== rootUserId) {
+    return
+  }
+  if (current.uid !== owner.uid || current.gid !== owner.gid) {
+    lchownSync(path, owner.uid, owner.gid)
+  }
+  const isReplaced = previous?.isFile() && (previous.ino !== current.ino || previous.birthtimeMs !== current.birthtimeMs)
+  if (previous && isReplaced && previous.mode !== current.mode) {
+    chmodSync(path, previous.mode)
+  }
+}
+
+const findNonRootOwner = (paths: readonly (string | undefined)[]): Stats | undefined =>
+  paths.map((path) => (path === undefined ? undefined : tryStat(path, statSync))).find((stats) => stats && stats.uid !== rootUserId)
+
+/** A directory with the sticky bit, such as /tmp, is shared with other programs, so only its `derived` subdirectory is listed. */
+const listDataDirectory = (dataDir: string): string[] => {
+  const derivedDir = join(dataDir, 'derived')
+  const isShared = Boolean((tryStat(dataDir, statSync)?.mode ?? 0) & stickyBit)
+  const derivedFiles = tryStat(derivedDir, lstatSync)?.isDirectory() ? listDirectory(derivedDir) : []
+  return [dataDir, ...(isShared ? [derivedDir] : listDirectory(dataDir)), ...derivedFiles]
+}
+
+/** Lists a file, its directory, and the files whose names start with its name, such as `room-ledger.db-lock`. */
+const listWithCompanions = (file: string): string[] => [
+  dirname(file),
+  ...listDirectory(dirname(file)).filter((path) => basename(path).startsWith(basename(file))),
+]
+
+const listDirectory = (directory: string): string[] => {
+  try {
+    return readdirSync(directory).map((name) => join(directory, name))
+  } catch {
+    return []
+  }
+}
+
+const tryStat = (path: string, stat: (path: string) => Stats): Stats | undefined => {
+  try {
+    return stat(path)
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,112 @@
+import {
+  closeSync,
+  constants,
+  existsSync,
+  fsyncSync,
+  ftruncateSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  rmdirSync,
+  writeSync,
+} from 'node:fs'
+import { dirname } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
+import { decodeText } from '#formats'
+import { checkDirectoryWritable, checkFileAccess, parseApiKeys } from '#platform/settings'
+import { getErrorCode, UserError } from '../run-command.js'
+
+export interface KeyEntry {
+  readonly id: string
+  readonly sha256: string
+  readonly scopes: readonly string[]
+  readonly mayActFor?: boolean
+}
+
+/**
+ * Reads the entries of an API keys file. A missing or empty file has none. Weak secrets are accepted, so that they can be removed.
+ * @throws UserError or ApiKeysFileError if the file is unreadable or invalid
+ */
+export const readKeyEntries = (file: string): readonly KeyEntry[] => {
+  let text: string
+  try {
+    text = decodeText(readFileSync(file)).trim() || '[]'
+  } catch (error) {
+    if (getErrorCode(error) === 'ENOENT') {
+      return []
+    }
+    throw new UserError(`API_KEYS_FILE: ${checkFileAccess(file, constants.R_OK) ?? `${file} cannot be read (${getErrorCode(error)})`}`)
+  }
+  parseApiKeys(text, file, { isSandbox: true })
+  return JSON.parse(text) as KeyEntry[]
+}
+
+/**
+ * Changes the entries of an API keys file, and creates the file if needed. Concurrent commands do not overwrite each other's changes.
+ * @throws UserError or ApiKeysFileError if the file is unwritable or invalid, or if the new entries are invalid
+ */
+export const updateKeyEntries = async (file: string, update: (entries: readonly KeyEntry[]) => readonly KeyEntry[]): Promise<void> => {
+  const accessProblem = existsSync(file) ? checkFileAccess(file) : checkDirectoryWritable(dirname(file))
+  if (accessProblem !== undefined) {
+    throw new UserError(`API_KEYS_FILE: ${accessProblem}`)
+  }
+  mkdirSync(dirname(file), { recursive: true })
+  const releaseLock = await acquireLock(`${file}.lock`)
+  try {
+    const text = `${JSON.stringify(update(readKeyEntries(file)), null, 2)}\n`
+    parseApiKeys(text, file, { isSandbox: true })
+    overwriteFile(file, Buffer.from(text))
+  } finally {
+    releaseLock()
+  }
+}
+
+const lockTimeoutMs = 5000
+
+/** @returns a function that releases the lock */
+const acquireLock = async (lockPath: string): Promise<() => void> => {
+  const deadline = performance.now() + lockTimeoutMs
+  while (performance.now() < deadline) {
+    try {
+      mkdirSync(lockPath)
+      return () => rmdirSync(lockPath)
+    } catch (error) {
+      // A writable file can be in a read-only directory, such as when it is mounted into a container. It is then changed without a lock.
+      if (getErrorCode(error) !== 'EEXIST') {
+        return () => undefined
+      }
+    }
+    await delay(20)
+  }
+  throw new UserError(`Another command is changing the API keys. If none is running, remove the directory ${lockPath}.`)
+}
+
+/**
+ * Writes in place instead of renaming a new file over the old one. A container that mounts this single file would keep seeing the old
+ * file after a rename, so a revoked key would stay valid. Writing in place also keeps the owner, the mode, and any symbolic link.
+ */
+const overwriteFile = (file: string, content: Buffer): void => {
+  const descriptor = openSync(file, constants.O_RDWR | constants.O_CREAT, 0o600)
+  try {
+    const previousContent = readFileSync(descriptor)
+    try {
+      replaceContent(descriptor, content, previousContent.length)
+    } catch (error) {
+      replaceContent(descriptor, previousContent, 0)
+      throw new UserError(`API_KEYS_FILE: ${file} cannot be written (${getErrorCode(error)})`, { cause: error })
+    }
+  } finally {
+    closeSync(descriptor)
+  }
+}
+
+const replaceContent = (descriptor: number, content: Buffer, previousLength: number): void => {
+  // Pad shorter content with spaces, so that the file is valid JSON both before and after it is truncated.
+  const padded = Buffer.alloc(Math.max(content.length, previousLength), ' ')
+  content.copy(padded)
+  for (let offset = 0; offset < padded.length;) {
+    offset += writeSync(descriptor, padded, offset, padded.length - offset, offset)
+  }
+  ftruncateSync(descriptor, content.length)
+  fsyncSync(descriptor)
+}

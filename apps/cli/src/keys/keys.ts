@@ -1,0 +1,90 @@
+import { hash, randomBytes } from 'node:crypto'
+import { existsSync } from 'node:fs'
+import { createSettingsReader, scopes as knownScopes, SettingsError } from '#platform/settings'
+import { withPreservedOwnership } from '../file-ownership.js'
+import { formatTable, print, printError, UserError } from '../run-command.js'
+import { readEnv } from '../settings.js'
+import { readKeyEntries, updateKeyEntries, type KeyEntry } from './keys-file.js'
+
+interface KeysOptions {
+  readonly file?: string
+}
+
+interface AddKeyOptions extends KeysOptions {
+  readonly scopes: string
+  readonly mayActFor?: boolean
+}
+
+/** Runs `room-ledger keys add`. Only the secret goes to standard output, so that a script can capture it. */
+export const addKey = async (id: string, options: AddKeyOptions): Promise<void> => {
+  const file = findKeysFile(options)
+  const secret = randomBytes(32).toString('hex')
+  const newEntry = { id, sha256: hash('sha256', secret), scopes: parseScopes(options.scopes), mayActFor: options.mayActFor ?? false }
+  const appendEntry = (entries: readonly KeyEntry[]): readonly KeyEntry[] => {
+    if (entries.some((entry) => entry.id === id)) {
+      throw new UserError(`${file} already has a key with the ID ${id}. Choose another ID, or remove that key first.`)
+    }
+    return [...entries, newEntry]
+  }
+  await withPreservedOwnership(() => updateKeyEntries(file, appendEntry), [file])
+  print(`${secret}\n`)
+  printError(`Added the key ${id} to ${file}. Save its secret now, because it cannot be shown again.`)
+}
+
+/** Runs `room-ledger keys list`. */
+export const listKeys = (options: KeysOptions & { readonly json?: boolean }): void => {
+  const keys = readKeyEntries(findExistingKeysFile(options)).map(({ id, scopes, mayActFor = false }) => ({ id, scopes, mayActFor }))
+  if (options.json) {
+    print(`${JSON.stringify(keys, null, 2)}\n`)
+    return
+  }
+  const rows = keys.map(({ id, scopes, mayActFor }) => [id, scopes.join(','), mayActFor ? 'yes' : 'no'])
+  print(formatTable(['ID', 'SCOPES', 'MAY ACT FOR'], rows))
+}
+
+/** Runs `room-ledger keys remove`. */
+export const removeKey = async (id: string, options: KeysOptions): Promise<void> => {
+  const file = findExistingKeysFile(options)
+  await updateKeyEntries(file, (entries) => {
+    if (!entries.some((entry) => entry.id === id)) {
+      throw new UserError(`${file} has no key with the ID ${id}. To see the IDs, run: room-ledger keys list`)
+    }
+    return entries.filter((entry) => entry.id !== id)
+  })
+  print(`Removed the key ${id} from ${file}. A running service stops accepting it within a few seconds.\n`)
+}
+
+/** Reads only `API_KEYS_FILE`, so that keys can be created before the other settings are complete. */
+const findKeysFile = (options: KeysOptions): string => {
+  if (options.file !== undefined) {
+    return options.file
+  }
+  const { path, problems } = createSettingsReader(readEnv())
+  const file = path('API_KEYS_FILE')
+  if (problems.length > 0) {
+    throw new SettingsError(problems)
+  }
+  if (file === undefined) {
+    throw new UserError('API_KEYS_FILE is not set. Set it to a path such as keys.json, in the environment or in .env, or pass --file.')
+  }
+  return file
+}
+
+const findExistingKeysFile = (options: KeysOptions): string => {
+  const file = findKeysFile(options)
+  if (!existsSync(file)) {
+    throw new UserError(`API_KEYS_FILE: ${file} does not exist. Create it with: room-ledger keys add ID --scopes A,B`)
+  }
+  return file
+}
+
+/** Accepts spaces as well as commas, because PowerShell passes an unquoted `A,B` as `A B`. */
+const parseScopes = (text: string): readonly string[] => {
+  const scopes = [...new Set(text.split(/[\s,]+/).filter((scope) => scope !== ''))]
+  const unknownScope = scopes.find((scope) => !knownScopes.some((known) => known === scope))
+  if (scopes.length === 0 || unknownScope !== undefined) {
+    const problem = unknownScope === undefined ? 'is empty' : `contains the unknown scope ${unknownScope}`
+    throw new UserError(`--scopes ${problem}. The scopes are ${knownScopes.join(', ')}.`)
+  }
+  return scopes
+}

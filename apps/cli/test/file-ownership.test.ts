@@ -1,0 +1,66 @@
+import * as fs from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { beforeEach, describe, expect, it } from 'vitest'
+import { createKeyFile } from '#audit'
+import { callProgram } from '../../../test/support/call-program.js'
+
+const serviceUser = { uid: 1234, gid: 4321 }
+const callback = {
+  CallbackCommand: 'Live.CallbackAfterChangeOwner',
+  RoomId: 'a',
+  OriginalOwner_Account: 'xyzzy',
+  CurrentOwner_Account: 'ben',
+}
+
+// Only root can give a file to another user.
+describe.runIf(process.geteuid?.() === 0)('a command that runs as root', () => {
+  let directory: string
+  let dataDir: string
+  beforeEach(() => {
+    directory = fs.mkdtempSync(join(tmpdir(), 'room-ledger-owner-'))
+    dataDir = join(directory, 'data')
+    fs.mkdirSync(dataDir)
+    fs.chownSync(dataDir, serviceUser.uid, serviceUser.gid)
+    return () => fs.rmSync(directory, { recursive: true })
+  })
+  const run = async (...args: readonly string[]): Promise<void> =>
+    expect(await callProgram(args, { DATA_DIR: dataDir }, directory)).toMatchObject({ code: 0 })
+  const listFilesOfOtherUsers = (): string[] =>
+    fs.readdirSync(dataDir, { recursive: true, encoding: 'utf8' }).filter((name) => {
+      const { uid, gid } = fs.statSync(join(dataDir, name))
+      return uid !== serviceUser.uid || gid !== serviceUser.gid
+    })
+
+  it('gives new files to the owner of DATA_DIR, and keeps the owner and mode of the ledger that an erasure replaces', async () => {
+    const ledger = join(dataDir, 'room-ledger.db')
+    fs.writeFileSync(join(directory, 'callbacks'), JSON.stringify({ ...callback, EventTime: 1774546156000 }))
+    await run('import', 'callbacks')
+    expect(listFilesOfOtherUsers()).toEqual([])
+    fs.chmodSync(ledger, 0o640)
+
+    await run('erase', 'xyzzy', '--reason', 'Requested')
+
+    expect(listFilesOfOtherUsers()).toEqual([])
+    expect(fs.statSync(ledger).mode & 0o777).toBe(0o640)
+    expect(fs.statSync(join(directory, 'callbacks')).uid).toBe(0)
+  })
+
+  it('keeps the owner and mode of a rotated signing key', async () => {
+    const key = join(dataDir, 'audit-key.pem')
+    createKeyFile(key)
+    fs.chownSync(key, serviceUser.uid, serviceUser.gid)
+    fs.chmodSync(key, 0o400)
+
+    await run('rotate-key')
+
+    expect(listFilesOfOtherUsers()).toEqual([])
+    expect(fs.statSync(key).mode & 0o777).toBe(0o400)
+  })
+
+  it("gives a new API keys file to the service's user", async () => {
+    await run('keys', 'add', 'operator', '--scopes', 'admin', '--file', 'keys.json')
+    expect(fs.statSync(join(directory, 'keys.json'))).toMatchObject(serviceUser)
+    expect(fs.statSync(directory).uid).toBe(0)
+  })
+})

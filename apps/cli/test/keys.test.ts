@@ -1,0 +1,91 @@
+import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { beforeEach, expect, it } from 'vitest'
+import { openApiKeys } from '#platform/settings'
+import { callProgram } from '../../../test/support/call-program.js'
+import { keyEntry } from '../../../test/support/keys-file.js'
+import { readKeyEntries, updateKeyEntries } from '../src/keys/keys-file.js'
+
+let directory: string
+let file: string
+beforeEach(() => {
+  directory = mkdtempSync(join(tmpdir(), 'room-ledger-keys-'))
+  file = join(directory, 'keys.json')
+  return () => rmSync(directory, { recursive: true })
+})
+const keys = (...args: readonly string[]) => callProgram(['keys', ...args], { API_KEYS_FILE: 'keys.json' }, directory)
+
+it('creates a private file and prints only the secret', async () => {
+  const { code, stdout } = await keys('add', 'dashboard', '--scopes', 'rooms:read, admin', '--may-act-for')
+
+  expect([code, stdout]).toEqual([0, expect.stringMatching(/^[\da-f]{64}\n$/)])
+  expect(openApiKeys(file).verify(stdout.trim())).toMatchObject({ id: 'dashboard', scopes: ['rooms:read', 'admin'], mayActFor: true })
+  expect(readFileSync(file, 'utf8')).not.toContain(stdout.trim())
+  expect(statSync(file).mode & 0o077).toBe(0)
+})
+
+it('lists and removes the keys of a UTF-16 file without replacing the file', async () => {
+  const entries = [keyEntry('first-secret', ['admin'], 'first'), keyEntry('second-secret', ['rooms:read'], 'second')]
+  writeFileSync(file, `\uFEFF${JSON.stringify(entries)}`, 'utf16le')
+  const { ino, mode } = statSync(file)
+
+  expect((await keys('list')).stdout).toMatch(/^ID .*\nfirst +admin +no\nsecond +rooms:read +no\n$/)
+  expect(await keys('remove', 'first')).toMatchObject({ code: 0 })
+
+  expect(JSON.parse((await keys('list', '--json')).stdout)).toEqual([{ id: 'second', scopes: ['rooms:read'], mayActFor: false }])
+  expect(statSync(file)).toMatchObject({ ino, mode })
+})
+
+it.each([
+  ['a duplicate ID', ['add', 'first', '--scopes', 'admin'], 'already has a key'],
+  ['an unknown scope', ['add', 'second', '--scopes', 'rooms:write'], 'unknown scope rooms:write'],
+  ['no scope', ['add', 'second', '--scopes', ','], '--scopes is empty'],
+  ['an empty ID', ['add', '', '--scopes', 'admin'], 'id must be'],
+  ['the removal of an unknown ID', ['remove', 'second'], 'has no key with the ID second'],
+])('rejects %s and leaves the file unchanged', async (_, args, message) => {
+  const content = JSON.stringify([keyEntry('first-secret', ['admin'], 'first')])
+  writeFileSync(file, content)
+
+  expect(await keys(...args)).toEqual({ code: 1, stdout: '', stderr: expect.stringContaining(message) })
+  expect(readFileSync(file, 'utf8')).toBe(content)
+})
+
+it('does not overwrite an invalid file', async () => {
+  writeFileSync(file, '[{')
+  expect(await keys('add', 'first', '--scopes', 'admin')).toMatchObject({ code: 1, stdout: '' })
+  expect(readFileSync(file, 'utf8')).toBe('[{')
+})
+
+it('names API_KEYS_FILE if it is not set', async () => {
+  expect(await callProgram(['keys', 'list'], {}, directory)).toMatchObject({ code: 1, stderr: expect.stringContaining('API_KEYS_FILE') })
+})
+
+it('waits for another command that is changing the file', async () => {
+  mkdirSync(`${file}.lock`)
+  const update = updateKeyEntries(file, (entries) => [...entries, keyEntry('second', ['admin'])])
+  writeFileSync(file, JSON.stringify([keyEntry('first', ['admin'])]))
+  rmSync(`${file}.lock`, { recursive: true })
+  await update
+
+  expect(readKeyEntries(file).map(({ id }) => id)).toEqual(['first', 'second'])
+})
+
+it('detects a change when Kubernetes swaps the symbolic link of a mounted secret', () => {
+  const publish = (version: string): void => {
+    mkdirSync(join(directory, version))
+    writeFileSync(join(directory, version, 'keys.json'), JSON.stringify([keyEntry(version, ['admin'])]), { mode: 0o644 })
+    symlinkSync(version, join(directory, '..data_tmp'))
+    renameSync(join(directory, '..data_tmp'), join(directory, '..data'))
+  }
+  publish('version-1')
+  symlinkSync('..data/keys.json', file)
+  const apiKeys = openApiKeys(file)
+  expect(apiKeys.hasChanged()).toBe(false)
+
+  publish('version-2')
+
+  expect(apiKeys.hasChanged()).toBe(true)
+  apiKeys.reload()
+  expect([apiKeys.hasChanged(), apiKeys.verify('version-2')?.id]).toEqual([false, 'version-2'])
+})

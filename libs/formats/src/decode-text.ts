@@ -1,0 +1,14 @@
+/**
+ * Decodes a text file in UTF-8 or UTF-16, and removes its byte order mark. Without a mark, the first character must be ASCII. In UTF-16,
+ * one of its two bytes is then 0, and the position of that byte reveals the byte order.
+ */
+export const decodeText = (bytes: Uint8Array): string => {
+  const [first, second] = bytes
+  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) {
+    return new TextDecoder('utf-16le').decode(bytes)
+  }
+  if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) {
+    return new TextDecoder('utf-16be').decode(bytes)
+  }
+  return new TextDecoder('utf-8').decode(bytes)
+}

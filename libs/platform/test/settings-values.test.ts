@@ -1,0 +1,116 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { homedir, tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest'
+import { loadSettings, readSettings, type Environment } from '../src/settings/index.js'
+
+const token = 'the-token-of-this-year'
+const env = {
+  LIVE_BASE_URL: 'https://adminapisgp.im.qcloud.com',
+  LIVE_SDK_APP_ID: '1400000000',
+  LIVE_ADMIN_ACCOUNT: 'administrator',
+  LIVE_SECRET_KEY: 'the-secret-key-of-the-application',
+  LIVE_CALLBACK_TOKEN: token,
+  API_KEYS_FILE: 'keys.json',
+}
+const listProblems = (variables: Environment): string[] =>
+  readSettings({ ...env, ...variables }).problems.map(({ variable, message }) => `${variable} ${message}`)
+
+let directory: string
+beforeEach(() => {
+  directory = mkdtempSync(join(tmpdir(), 'room-ledger-values-'))
+  return () => rmSync(directory, { recursive: true })
+})
+const writeSecret = (content: string | Buffer): string => {
+  const file = join(directory, 'secret')
+  writeFileSync(file, content)
+  return file
+}
+
+describe('secrets in files', () => {
+  it.each([
+    ['LIVE_SECRET_KEY', 'another-secret-key'],
+    ['LIVE_CALLBACK_TOKEN', `${token},the-token-of-last-year`],
+    ['LIVE_CALLBACK_PATH_SECRET', 'a-long-enough-path-secret'],
+    ['LIVE_CALLBACK_FORWARD_URL', 'https://backend.test/?key=1'],
+    ['OIDC_CLIENT_SECRET', 'a-client-secret'],
+    ['EVENT_STORE_URL', 'esdb://user:password@store.test:2113'],
+    ['AUDIT_CHECKPOINT_SINK', 'https://user:password@sink.test/'],
+  ])('reads %s from the file that its _FILE form names', (variable, value) => {
+    const base = { ...env, AUDIT_SIGNING_KEY_FILE: 'k.pem', OIDC_ISSUER: 'https://id.test', OIDC_AUDIENCE: 'a', OIDC_CLIENT_ID: 'c' }
+    const fromFile = loadSettings({ ...base, [variable]: undefined, [`${variable}_FILE`]: writeSecret(`${value}\n`) })
+    expect(fromFile).toEqual(loadSettings({ ...base, [variable]: value }))
+  })
+
+  it.each([
+    ['a byte order mark', Buffer.from(`\uFEFF${token}\r\n`)],
+    ['UTF-16', Buffer.from(`\uFEFF${token}\r\n`, 'utf16le')],
+    ['big-endian UTF-16 without a mark', Buffer.from(token, 'utf16le').swap16()],
+  ])('reads a file with %s', (_, content) => {
+    const { live } = loadSettings({ ...env, LIVE_CALLBACK_TOKEN: '', LIVE_CALLBACK_TOKEN_FILE: writeSecret(content) })
+    expect(live.callbackTokens).toEqual([token])
+  })
+
+  it('rejects a secret that is set in both forms', () => {
+    expect(listProblems({ LIVE_SECRET_KEY_FILE: writeSecret('x') })).toEqual([
+      'LIVE_SECRET_KEY and LIVE_SECRET_KEY_FILE are both set. Set only one of them',
+    ])
+  })
+
+  it('reports an empty file once, and does not print a path that may be the secret', () => {
+    expect(listProblems({ LIVE_SECRET_KEY: '', LIVE_SECRET_KEY_FILE: writeSecret('\n') })).toEqual([expect.stringContaining('is empty')])
+    expect(listProblems({ LIVE_SECRET_KEY: '', LIVE_SECRET_KEY_FILE: 'hunter2' })).toEqual([
+      'LIVE_SECRET_KEY_FILE names a file that cannot be found (ENOENT)',
+    ])
+  })
+
+  it('rejects a weak secret in a file', () => {
+    expect(listProblems({ LIVE_CALLBACK_TOKEN: '', LIVE_CALLBACK_TOKEN_FILE: writeSecret('short') })).toEqual([
+      expect.stringContaining('at least 16 bytes'),
+    ])
+  })
+})
+
+describe('values that no shell has processed', () => {
+  it.each(['"', "'"])('removes surrounding %s quotes from every value', (quote) => {
+    const plain = { ...env, PORT: '8080', DATA_DIR: directory, LIVE_CALLBACK_PATH_SECRET: '' }
+    const quoted = Object.fromEntries(Object.entries(plain).map(([name, value]) => [name, quote + value + quote]))
+    expect(loadSettings(quoted)).toEqual(loadSettings(plain))
+  })
+
+  it('expands ~ in every path', () => {
+    const paths = { DATA_DIR: '"~/d"', EVENT_STORE_URL: 'sqlite:~/s.db', API_KEYS_FILE: '~/k', AUDIT_CHECKPOINT_SINK: '~/c' }
+    expect(loadSettings({ ...env, ...paths })).toMatchObject({
+      dataDir: join(homedir(), 'd'),
+      eventStore: { path: join(homedir(), 's.db') },
+      apiKeysFile: join(homedir(), 'k'),
+      audit: { checkpointSink: join(homedir(), 'c'), signingKeyFile: join(homedir(), 'd', 'audit-key.pem') },
+    })
+  })
+
+  it.each([
+    ['DATA_DIR', '${HOME}/ledger'],
+    ['DATA_DIR', '$HOME/ledger'],
+    ['DATA_DIR', '%APPDATA%\\ledger'],
+    ['DATA_DIR', '~anna/ledger'],
+    ['DATA_DIR', '"/srv/ledger" # the volume'],
+    ['DATA_DIR', '/srv/ledger # the volume'],
+    ['EVENT_STORE_URL', 'sqlite:$HOME/ledger.db'],
+    ['LIVE_CALLBACK_TOKEN', '${THE_CALLBACK_TOKEN}'],
+    ['LIVE_SECRET_KEY', '$(VENDOR_SECRET)'],
+    ['LEDGER_ORIGIN', '${DOMAIN}/rooms'],
+  ])('rejects %s=%s by name', (variable, value) => {
+    expect(listProblems({ [variable]: value })).toEqual([expect.stringMatching(`^${variable} `)])
+  })
+
+  it('does not start a new ledger if a directory that is literally named ~ holds the data', () => {
+    const workingDirectory = process.cwd()
+    onTestFinished(() => process.chdir(workingDirectory))
+    process.chdir(directory)
+    mkdirSync('./~/room-ledger-literal', { recursive: true })
+    const problems = listProblems({ DATA_DIR: '~/room-ledger-literal' })
+    process.chdir(workingDirectory)
+
+    expect(problems).toEqual([expect.stringMatching(/^DATA_DIR means .* Move it there/)])
+  })
+})
