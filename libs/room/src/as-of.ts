@@ -2,6 +2,7 @@
  * Reconstructs a room's state at a point in time. Each field's history is modeled as a series of intervals with one value each. If no
  * callback reported a change, only the earliest and latest possible times of that change are known.
  */
+import { getInitialLifecycle } from './emptied-lives.js'
 import type { RecordedFact, RoomInfo } from './events.js'
 import { isSameValue } from './evidence.js'
 import { FullHistoryRequiredError, type Life, type RoomState, type TimeBounds } from './room-state.js'
@@ -65,7 +66,7 @@ export const getRoomStateAsOf = (state: RoomState, asOf: PointInTimeFilter): Roo
     throw new FullHistoryRequiredError()
   }
   const recorded = state.facts.filter(({ metadata }) => matchesKnownAtFilter(metadata.recordedAt, asOf))
-  const known = buildRoomTimeline(recorded, summarizeFact)
+  const known = buildRoomTimeline(recorded, summarizeFact, getInitialLifecycle(state))
   const occurred = known.filter((placed) => matchesOccurredAtFilter(placed.at, asOf))
   const occurredFacts = new Set(occurred.map(({ fact }) => fact))
   const facts = state.facts.filter((fact) => occurredFacts.has(fact))
@@ -103,10 +104,11 @@ export const groupByRoomLife = <T>(placed: readonly RoomTimelineEntry<T>[]): rea
   const lives: RoomLifeSpan<T>[] = []
   let lastAbsentAt: string | null = null
   for (const [life, facts] of Map.groupBy(placed, (placedFact) => placedFact.life)) {
-    if (life === 0) {
+    const effective = facts.filter(({ summary, afterDestroy }) => !afterDestroy && summary.exists !== false)
+    // No event takes effect before the room's first life, or between its emptied lives and the next life.
+    if (effective.length === 0) {
       continue
     }
-    const effective = facts.filter(({ summary, afterDestroy }) => !afterDestroy && summary.exists !== false)
     const { summary, at } = effective[0]!
     const previous = lives.at(-1)
     // The previous broadcast has no `RoomDestroyed` event. It must have ended between its last event and the start of this broadcast.

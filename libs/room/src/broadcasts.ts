@@ -1,5 +1,6 @@
 /** Builds a room's broadcasts. Each runs from creation to destruction, and has a duration, owners, and the vendor's statistics. */
 import { getOwnerSpans, groupByRoomLife, type RoomLifeSpan, type ValueSpan } from './as-of.js'
+import { getInitialLifecycle } from './emptied-lives.js'
 import type { RecordedFact, Statistics } from './events.js'
 import type { OwnerTime, RoomSnapshot, RoomState, TimeBounds } from './room-state.js'
 import { buildRoomLifeState, getLifeStatistics } from './room.js'
@@ -39,9 +40,9 @@ export type StoredBroadcast = Omit<Broadcast, 'secondsAtLeast'>
 /** Builds one broadcast for each time the room was created. The running time is proportional to the number of events. */
 export const buildBroadcasts = (
   roomId: string,
-  { facts, operations, snapshot }: Pick<RoomState, 'facts' | 'operations' | 'snapshot'>,
+  { facts, operations, snapshot, emptied }: Pick<RoomState, 'facts' | 'operations' | 'snapshot' | 'emptied'>,
 ): readonly StoredBroadcast[] => {
-  const placed = buildRoomTimeline(facts, summarizeFact, snapshot?.from)
+  const placed = buildRoomTimeline(facts, summarizeFact, getInitialLifecycle({ snapshot, emptied }))
   const factsByLife = Map.groupBy(placed, ({ life }) => life)
   const relevantFacts = findRelevantFacts(placed)
   // A late event may renumber all later broadcasts, so a broadcast's `recordedAt` also covers the events of all earlier broadcasts.

@@ -4,20 +4,14 @@ import { toAnomalySearchInput } from './anomalies/search-input.js'
 import { getOwnerSpans, groupByRoomLife } from './as-of.js'
 import { getLastBroadcastChangeTime, getFormerOwners } from './broadcasts.js'
 import { clockToleranceMs } from './decide.js'
+import { getInitialLifecycle } from './emptied-lives.js'
 import type { RecordedFact } from './events.js'
 import { computeFlagsFromVendorEvents } from './flags.js'
 import { needsReconciliation } from './observation.js'
 import { isAnomalousOperation, isOperationOpen, type Operation } from './operations.js'
 import type { RoomState } from './room-state.js'
 import { findLastRecordedFact, buildRoomLifeState, isBackfilled } from './room.js'
-import {
-  initialLifecycle,
-  maxVendorClockLeadMs,
-  buildRoomTimeline,
-  summarizeFact,
-  type LifecycleState,
-  type RoomTimelineEntry,
-} from './timeline.js'
+import { maxVendorClockLeadMs, buildRoomTimeline, summarizeFact, type LifecycleState, type RoomTimelineEntry } from './timeline.js'
 import { wasOwnerChangeRequested } from './unreported-changes.js'
 
 /** Limits on the number of events that a room keeps in memory. */
@@ -52,13 +46,13 @@ export const compactRoom = (state: RoomState, { min, max } = defaultLimits): Roo
   if (oldState.facts.some((fact) => mayStillBeExplained(fact, until))) {
     return state
   }
-  const oldFacts = buildRoomTimeline(oldState.facts, summarizeFact, snapshot?.from)
+  const oldFacts = buildRoomTimeline(oldState.facts, summarizeFact, getInitialLifecycle(state))
   if (mayJoinLostLife(oldFacts)) {
     return state
   }
   const retained = findFactsToRetain(oldFacts)
   const { foundOwners, ...flags } = computeFlagsFromVendorEvents(oldState)
-  const from = retained[0] ? getLifecycleBefore(retained[0]) : initialLifecycle
+  const from = retained[0] ? getLifecycleBefore(retained[0]) : getInitialLifecycle(state)
   if (endsInTie(oldFacts) || !isPlacementStable(retained, from) || (foundOwners.length > 0 && operations.some(isOperationOpen))) {
     return state
   }

@@ -1,4 +1,5 @@
 /** Decides which events to append for a change reported by the vendor, a command, or the vendor's response to a command. */
+import { getInitialLifecycle, isInEmptiedLife } from './emptied-lives.js'
 import {
   isFact,
   type Actor,
@@ -53,14 +54,14 @@ export const clockToleranceMs = 5000
 
 /**
  * Decides whether to store a vendor-reported event, and links it to the operation that it confirms.
- * @returns the event to append, or an empty list for a duplicate
+ * @returns the event to append, or an empty list for a duplicate or for an event of a life that retention has emptied
  * @throws FullHistoryRequiredError if the state is compacted and the event may be a duplicate of a removed event
  */
 export const decideVendorEvent = (
-  state: Pick<RoomState, 'facts' | 'operations' | 'snapshot'>,
+  state: Pick<RoomState, 'facts' | 'operations' | 'snapshot' | 'emptied'>,
   incoming: IncomingFact,
 ): readonly UncommittedRoomEvent[] => {
-  if (isDuplicate(state, incoming)) {
+  if (isInEmptiedLife(state, incoming.occurredAt) || isDuplicate(state, incoming)) {
     return []
   }
   const { id, fact, occurredAt, timeSource, occurredAfter, claimedAt, ignored = [], source, actor, operationId, callback } = incoming
@@ -124,7 +125,7 @@ const placeNewFacts = (state: RoomState, facts: readonly RecordedFact[]): readon
     return []
   }
   const newest = facts.length === 1 ? tryAppendToTimeline(state, facts[0]!) : undefined
-  return newest ? [newest] : buildRoomTimeline([...state.facts, ...facts], summarizeFact, state.snapshot?.from)
+  return newest ? [newest] : buildRoomTimeline([...state.facts, ...facts], summarizeFact, getInitialLifecycle(state))
 }
 
 /** Converts a pending event to the stored form. The revision and recording time are placeholders, and no decision depends on them. */

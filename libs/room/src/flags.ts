@@ -1,5 +1,6 @@
 /** Computes the warning flags that are shown in room lists. The room index stores them. */
 import { isAfterUnreportedChange, getOwnerSpans, groupByRoomLife } from './as-of.js'
+import { getInitialLifecycle } from './emptied-lives.js'
 import { needsReconciliation } from './observation.js'
 import { isAnomalousOperation } from './operations.js'
 import type { RoomState } from './room-state.js'
@@ -12,8 +13,8 @@ export type RoomFlag = 'gap' | 'late' | 'uncertain' | 'anomaly'
  * Computes the warning flags that depend only on vendor-reported events. `foundOwners` lists the owner changes that reconciliation found;
  * each is an anomaly unless it was requested through this service. The running time is proportional to the number of events in the state.
  */
-export const computeFlagsFromVendorEvents = ({ facts, snapshot }: Pick<RoomState, 'facts' | 'snapshot'>) => {
-  const placed = buildRoomTimeline(facts, summarizeFact, snapshot?.from)
+export const computeFlagsFromVendorEvents = ({ facts, snapshot, emptied }: Pick<RoomState, 'facts' | 'snapshot' | 'emptied'>) => {
+  const placed = buildRoomTimeline(facts, summarizeFact, getInitialLifecycle({ snapshot, emptied }))
   const isAfterSnapshot = (at: string): boolean => !snapshot || at > snapshot.until
   const recentFacts = placed.filter(({ at }) => isAfterSnapshot(at))
   const lowestRevisionByLife = new Map<number, number>()

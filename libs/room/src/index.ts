@@ -41,5 +41,8 @@ export * from './known-periods.js'
 // Long streams: keeping only recent events in memory, and reading only part of a stream.
 export * from './compaction.js'
 export * from './split-points.js'
+// Retention: emptying the oldest lives of a room ID that is still in use.
+export * from './emptied-lives.js'
+export * from './expired-lives.js'
 // Recognizing callbacks that ask for permission instead of reporting an event.
 export { isBeforeHook, isBeforeHookCommand } from './before-hooks.js'

@@ -148,7 +148,7 @@ const findMissedChanges = (
 
 /** Returns the earliest possible time of a change: the last time, no later than `time`, at which all the old values were confirmed. */
 const computeOccurredAfter = (
-  { facts, life }: RoomState,
+  { facts, life, emptied }: RoomState,
   fact: Fact,
   time: string,
   check: UnchangedRoomObservation | undefined,
@@ -158,7 +158,9 @@ const computeOccurredAfter = (
   if (fact.type === 'RoomObserved') {
     return earlierFacts.at(-1)?.metadata.occurredAt
   }
-  const lifeFacts = buildRoomTimeline(earlierFacts, summarizeFact).filter((placed) => placed.life === life?.life && !placed.afterDestroy)
+  const lifeFacts = buildRoomTimeline(earlierFacts, summarizeFact, emptied).filter(
+    (placed) => placed.life === life?.life && !placed.afterDestroy,
+  )
   if (fact.type !== 'OwnerChanged' && fact.type !== 'RoomUpdated') {
     const lastSeen = lifeFacts.findLast(({ summary }) => summary.exists !== false)
     return lastSeen && maxTimestamp(lastSeen.at, earlierCheck?.observedAt ?? '')

@@ -3,7 +3,13 @@ import { groupByRoomLife, isWithinBounds, matchesKnownAtFilter, type PointInTime
 import type { RecordedFact } from './events.js'
 import { readOwnerTrail, toOwnerTrailEntry, wasOwnerAt, type OwnerTrailItem } from './owner-trail.js'
 import type { TimeBounds } from './room-state.js'
-import { isDestroyEventFromReconciliation, buildRoomTimeline, summarizeFact, type RoomTimelineEntry } from './timeline.js'
+import {
+  isDestroyEventFromReconciliation,
+  buildRoomTimeline,
+  summarizeFact,
+  type LifecycleState,
+  type RoomTimelineEntry,
+} from './timeline.js'
 
 /** What is known about a room's owner at a given time. `evidence` lists the IDs of the events that support the result. */
 export type OwnerLookupResult = { readonly evidence: readonly string[] } & (
@@ -28,13 +34,15 @@ export type OwnerLookupResult = { readonly evidence: readonly string[] } & (
 /**
  * Determines who owned a room at `at`. The result includes the start and end of the ownership, if known, even if it ended after `at`.
  * @param facts the vendor-reported events of one room, without duplicates
+ * @param initial the lifecycle state before the first fact
  */
 export const findOwnerAt = (
   facts: readonly RecordedFact[],
   { at, knownAt }: PointInTimeFilter & { readonly at: string },
+  initial?: LifecycleState,
 ): OwnerLookupResult => {
   const known = facts.filter(({ metadata }) => matchesKnownAtFilter(metadata.recordedAt, { knownAt }))
-  const { items } = readOwnerTrail(known.map(toOwnerTrailEntry))
+  const { items } = readOwnerTrail(known.map(toOwnerTrailEntry), {}, initial)
   const owner = items.findLast((item) => wasOwnerAt(item, at) === 'yes')
   if (owner) {
     return { is: 'owned', owner: owner.to, ...toInterval(owner), evidence: [owner.eventId] }
@@ -43,7 +51,7 @@ export const findOwnerAt = (
   if (possibleOwners.length > 0) {
     return describePossibleOwners(possibleOwners, items, at)
   }
-  return explainMissingOwner(buildRoomTimeline(known, summarizeFact), items, at)
+  return explainMissingOwner(buildRoomTimeline(known, summarizeFact, initial), items, at)
 }
 
 /** Builds the lookup result for a time at which the owner is uncertain, because the exact time of an owner change is unknown. */

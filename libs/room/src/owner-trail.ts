@@ -10,6 +10,7 @@ import {
   type TimeInterval,
   type ValueSpan,
 } from './as-of.js'
+import { getInitialLifecycle } from './emptied-lives.js'
 import type { Actor, RecordedFact, Requester } from './events.js'
 import type { RoomState, TimeBounds } from './room-state.js'
 import {
@@ -103,10 +104,10 @@ export const readOwnerTrail = (entries: Iterable<OwnerTrailEntry>, asOf: PointIn
 /** Returns one ownership period for each item in a room's owner trail. */
 export const getRoomOwnerships = (
   roomId: string,
-  { facts, snapshot }: Pick<RoomState, 'facts' | 'snapshot'>,
+  { facts, snapshot, emptied }: Pick<RoomState, 'facts' | 'snapshot' | 'emptied'>,
   asOf: PointInTimeFilter = {},
 ): readonly AccountOwnership[] =>
-  readOwnerTrail(facts.map(toOwnerTrailEntry), asOf, snapshot?.from).items.map(
+  readOwnerTrail(facts.map(toOwnerTrailEntry), asOf, getInitialLifecycle({ snapshot, emptied })).items.map(
     ({ to: account, life, since, sinceWithin, until, untilWithin, timeSource, eventId, link }) => ({
       account,
       roomId,

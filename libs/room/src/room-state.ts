@@ -1,3 +1,4 @@
+import type { EmptiedLives } from './emptied-lives.js'
 import type { RecordedFact, RoomEvent, RoomInfo, Statistics } from './events.js'
 import type { Operation } from './operations.js'
 import type { RecordedReview } from './reviews.js'
@@ -93,6 +94,8 @@ export class FullHistoryRequiredError extends Error {
 export interface RoomState {
   /** The snapshot of older events. Set only if the state has been compacted. */
   readonly snapshot?: RoomSnapshot
+  /** Set only if retention has emptied the room's oldest lives. */
+  readonly emptied?: EmptiedLives
   /** The vendor-reported events, without duplicates, sorted by `compareFacts`. */
   readonly facts: readonly RecordedFact[]
   /** The state of the room's current or most recent broadcast, or undefined if no event shows that the room ever existed. */

@@ -1,4 +1,5 @@
 /** Folds the events of a room's stream into its state. */
+import { evolveEmptiedLives, getInitialLifecycle, type EmptiedLives } from './emptied-lives.js'
 import { isFact, type RecordedFact, type RoomEvent, type Statistics } from './events.js'
 import { provesRoomWasRecreated } from './lost-lives.js'
 import {
@@ -35,17 +36,19 @@ import {
  */
 export const evolveRoom = (state: RoomState, events: readonly RoomEvent[]): RoomState => {
   const facts = events.filter(isFact).map(toInMemoryFact)
-  // The three scans below ignore facts (events reported by the vendor). Most batches contain only facts, so there is nothing to scan.
+  // The scans below ignore facts (events reported by the vendor). Most batches contain only facts, so there is nothing to scan.
   const eventsToScan = facts.length === events.length ? [] : events
   const calls = eventsToScan.filter(isRequestOrOutcome)
   const reviews = eventsToScan.flatMap(extractReviews)
   const erasures = eventsToScan.filter(({ type }) => type === 'SubjectErased').length
-  if (state.snapshot && (reviews.length > 0 || affectsCompactedHistory(state, events, facts))) {
+  const emptied = evolveEmptiedLives(state.emptied, eventsToScan)
+  const isRenumbered = emptied !== state.emptied
+  if (state.snapshot && (isRenumbered || reviews.length > 0 || affectsCompactedHistory(state, events, facts))) {
     throw new FullHistoryRequiredError()
   }
   return {
     ...state,
-    ...addFacts(state, facts),
+    ...(isRenumbered ? { emptied, ...foldFacts([...state.facts, ...facts], undefined, emptied) } : addFacts(state, facts)),
     operations: events.reduce(evolveOperations, state.operations),
     calls: calls.length === 0 ? state.calls : [...state.calls, ...calls],
     reviews: reviews.length === 0 ? state.reviews : [...state.reviews, ...reviews],
@@ -117,15 +120,15 @@ export const toInMemoryFact = ({ id, type, data, revision, metadata }: RecordedF
 
 type FoldedFacts = Pick<RoomState, 'facts' | 'life'>
 
-const addFacts = ({ facts: knownFacts, life, snapshot }: RoomState, newFacts: readonly RecordedFact[]): FoldedFacts => {
+const addFacts = ({ facts: knownFacts, life, snapshot, emptied }: RoomState, newFacts: readonly RecordedFact[]): FoldedFacts => {
   if (newFacts.length === 0) {
     return { facts: knownFacts, life }
   }
   const facts = [...knownFacts]
   for (const [index, fact] of newFacts.entries()) {
-    const placed = tryAppendToTimeline({ facts, life }, fact)
+    const placed = tryAppendToTimeline({ facts, life, emptied }, fact)
     if (!placed) {
-      return foldFacts([...facts, ...newFacts.slice(index)], snapshot)
+      return foldFacts([...facts, ...newFacts.slice(index)], snapshot, emptied)
     }
     facts.push(fact)
     life = evolveLife(life, placed)
@@ -134,9 +137,10 @@ const addFacts = ({ facts: knownFacts, life, snapshot }: RoomState, newFacts: re
 }
 
 /** Sorts events and folds them into the room's current state. The input may be in any order and may contain duplicates. */
-export const foldFacts = (facts: readonly RecordedFact[], snapshot?: RoomSnapshot): FoldedFacts => {
+export const foldFacts = (facts: readonly RecordedFact[], snapshot?: RoomSnapshot, emptied?: EmptiedLives): FoldedFacts => {
   const sorted = sortAndDeduplicate(facts)
-  return { facts: sorted, life: buildRoomLifeState(buildRoomTimeline(sorted, summarizeFact, snapshot?.from), snapshot) }
+  const timeline = buildRoomTimeline(sorted, summarizeFact, getInitialLifecycle({ snapshot, emptied }))
+  return { facts: sorted, life: buildRoomLifeState(timeline, snapshot) }
 }
 
 /**
@@ -171,7 +175,13 @@ export const getFactContentKey = ({
  * The fast path of `buildRoomTimeline`, for an event that is newer than all the others.
  * @returns the event with its position in the timeline, or undefined if the whole timeline must be rebuilt
  */
-export const tryAppendToTimeline = ({ facts, life }: FoldedFacts, fact: RecordedFact): RoomTimelineEntry<RecordedFact> | undefined => {
+export const tryAppendToTimeline = (
+  { facts, life, emptied }: Pick<RoomState, 'facts' | 'life' | 'emptied'>,
+  fact: RecordedFact,
+): RoomTimelineEntry<RecordedFact> | undefined => {
+  if (emptied && !life) {
+    return undefined
+  }
   const summary = summarizeFact(fact)
   const { type, occurredAt } = summary
   const newest = facts.at(-1)

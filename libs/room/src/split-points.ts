@@ -1,3 +1,4 @@
+import { getInitialLifecycle } from './emptied-lives.js'
 import type { RecordedFact } from './events.js'
 import type { RoomState } from './room-state.js'
 import { buildRoomTimeline, summarizeFact, type LifecycleState, type RoomTimelineEntry } from './timeline.js'
@@ -18,8 +19,8 @@ export interface SplitPoint {
 export const getLifecycleAtSplit = ({ life }: Pick<SplitPoint, 'life'>): LifecycleState => ({ life, isOpen: false })
 
 /** Returns the split points among the events in a room's state, in stream order. */
-export const findSplitPoints = ({ facts, snapshot }: Pick<RoomState, 'facts' | 'snapshot'>): readonly SplitPoint[] => {
-  const placed = buildRoomTimeline(facts, summarizeFact, snapshot?.from)
+export const findSplitPoints = ({ facts, snapshot, emptied }: Pick<RoomState, 'facts' | 'snapshot' | 'emptied'>): readonly SplitPoint[] => {
+  const placed = buildRoomTimeline(facts, summarizeFact, getInitialLifecycle({ snapshot, emptied }))
   /** Element `i` is the lowest stream revision among the events from index `i` onward. */
   const lowestRevisionFrom = placed.map(({ fact }) => fact.revision)
   for (let index = placed.length - 2; index >= 0; index -= 1) {

@@ -118,6 +118,8 @@ export interface LifecycleState {
   /** The number of the most recent broadcast, or 0 if there has been none. */
   readonly life: number
   readonly isOpen: boolean
+  /** When the most recent broadcast ended, if that is known. */
+  readonly endedAt?: string
 }
 
 /** The lifecycle state of a room before its first event. */
@@ -162,7 +164,7 @@ export const buildRoomTimeline = <T>(
   const deferredCreates: Entry<T>[] = []
   let lifecycle = initial
   let owner: string | undefined
-  let lostLifeStart = initial.life > 0 && !initial.isOpen ? findUnreportedRecreationIndex(sorted, 0, undefined) : undefined
+  let lostLifeStart = initial.life > 0 && !initial.isOpen ? findUnreportedRecreationIndex(sorted, 0, initial.endedAt) : undefined
   const place = ({ fact, summary }: Entry<T>, at: string, beginsLostLife = false): void => {
     const next = beginsLostLife
       ? { fact, summary, at, life: lifecycle.life + 1, beginsLife: true, afterDestroy: false }

@@ -1,6 +1,7 @@
 /** Finds changes that were discovered by reconciliation and never reported by a callback. */
 import { getOwnerSpans, groupByRoomLife } from './as-of.js'
 import { clockToleranceMs } from './decide.js'
+import { getInitialLifecycle } from './emptied-lives.js'
 import type { RecordedFact, RoomInfo } from './events.js'
 import { getMatchingFields } from './evidence.js'
 import type { Operation } from './operations.js'
@@ -74,11 +75,12 @@ export const findUnreportedChanges = ({
   facts,
   operations,
   snapshot,
-}: Pick<RoomState, 'facts' | 'operations' | 'snapshot'>): readonly UnreportedChange[] => {
+  emptied,
+}: Pick<RoomState, 'facts' | 'operations' | 'snapshot' | 'emptied'>): readonly UnreportedChange[] => {
   if (!facts.some(isFromReconciliation)) {
     return []
   }
-  const placed = buildRoomTimeline(facts, summarizeFact, snapshot?.from)
+  const placed = buildRoomTimeline(facts, summarizeFact, getInitialLifecycle({ snapshot, emptied }))
   const ownerChanges = findReconciledOwnerChanges(placed).map((change) => ({
     eventId: change.eventIds[1],
     recordedAt: change.recordedAt,

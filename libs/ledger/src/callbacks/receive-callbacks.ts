@@ -6,6 +6,7 @@ import {
   decideVendorEvents,
   getRequestedFields,
   isBeforeHook,
+  isInEmptiedLife,
   needsReconciliation,
   maxVendorClockLeadMs,
   needsRepeatReconciliation,
@@ -160,7 +161,7 @@ const recordFacts = async (
   return facts.map((fact) => {
     const written = eventsByFact.get(fact)?.find(({ id }) => appended.includes(id))
     if (!written) {
-      return { kind: 'duplicate' }
+      return { kind: isInEmptiedLife(state, fact.occurredAt) ? 'ignored' : 'duplicate' }
     }
     const { operationId, occurredAt, timeSource } = written.metadata
     return { kind: 'recorded', position, operationId, ...(timeSource !== 'received' && { occurredAt }) }

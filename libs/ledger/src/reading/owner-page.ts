@@ -36,7 +36,7 @@ export const buildOwnerPage = (
   entries: readonly OwnerTrailEntry[],
   { limit = Infinity, cursor, ...asOf }: OwnersQuery,
 ): OwnersPage | Refusal => {
-  const trail = buildTrail({ room, entries, lifecycle: undefined }, asOf)
+  const trail = buildTrail({ room, entries, lifecycle: room.emptied }, asOf)
   const start = cursor === undefined ? 0 : findStartIndex(trail.items, room, cursor)
   return start === undefined ? { refused: 'bad-cursor' } : toPage(roomId, [trail], trail.items.slice(start), limit)
 }

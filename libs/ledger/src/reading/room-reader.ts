@@ -62,7 +62,7 @@ export const openRoomReader = async <Entry extends ProjectedEntry>(
   const { roomId } = target
   // Read the index before the room. Otherwise, the index could include events that are newer than the loaded room.
   const indexedRevision = roomIndex.lastFactRevisionOf(roomId)
-  const { snapshot, life, factRevision } = await ledger.loadCurrent(roomId)
+  const { snapshot, life, factRevision, emptied } = await ledger.loadCurrent(roomId)
   if (!life) {
     return ledger.unknownRoomRefusal(roomId)
   }
@@ -75,7 +75,7 @@ export const openRoomReader = async <Entry extends ProjectedEntry>(
       return { refused: 'room-not-known-at', roomId, standpoint: { at, knownAt } }
     }
     const entries = await readProjectedEntries<Entry>(projections, target, room)
-    return isRefusal(entries) ? entries : { room, entries, lifecycle: undefined }
+    return isRefusal(entries) ? entries : { room, entries, lifecycle: room.emptied }
   }
   const readAll = () => (snapshot ? fullReadMutex.runExclusive('fullRead', loadFullRoom) : loadFullRoom())
   if (!snapshot || indexedRevision < 0 || at !== undefined || knownAt !== undefined) {
@@ -99,7 +99,7 @@ export const openRoomReader = async <Entry extends ProjectedEntry>(
         return readAll()
       }
       const entries = await readProjectedEntries<Entry>(projections, target, room, events)
-      return isRefusal(entries) ? entries : { from, to, room, entries, lifecycle: from && getLifecycleAtSplit(from) }
+      return isRefusal(entries) ? entries : { from, to, room, entries, lifecycle: from ? getLifecycleAtSplit(from) : emptied }
     },
     uncertainRanges: () => [
       ...roomIndex.uncertainLives(roomId).map((life) => ({ by: 'life', first: life - 1, last: life - 1 }) as const),

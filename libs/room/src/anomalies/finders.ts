@@ -1,3 +1,4 @@
+import { getInitialLifecycle } from '../emptied-lives.js'
 import type { RecordedFact } from '../events.js'
 import { acceptedButNotDoneCause } from '../operations.js'
 import { readOwnerTrail, toOwnerTrailEntry } from '../owner-trail.js'
@@ -15,8 +16,8 @@ export interface AnomalyOptions {
  * Finds callbacks whose previous owner differs from the last known owner, which means that a change is missing. `findUnreportedOwners`
  * handles the changes that only reconciliation discovered.
  */
-const findOwnerGaps = ({ facts, snapshot }: AnomalySearchInput) => {
-  const { items, gaps } = readOwnerTrail(facts.map(toOwnerTrailEntry), {}, snapshot?.from)
+const findOwnerGaps = ({ facts, snapshot, emptied }: AnomalySearchInput) => {
+  const { items, gaps } = readOwnerTrail(facts.map(toOwnerTrailEntry), {}, getInitialLifecycle({ snapshot, emptied }))
   return gaps.flatMap(({ life, expected, found, eventId }) => {
     const index = items.findIndex((item) => item.eventId === eventId && item.link === 'inferred')
     if (index < 0) {

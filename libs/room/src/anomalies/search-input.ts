@@ -1,16 +1,17 @@
+import { getInitialLifecycle } from '../emptied-lives.js'
 import type { RecordedFact, RoomEvent } from '../events.js'
 import type { RoomState } from '../room-state.js'
 import { maxTimestamp, buildRoomTimeline, summarizeFact, type RoomTimelineEntry } from '../timeline.js'
 
 /** The input shared by all anomaly detectors. It is computed once from the room's state. */
-export interface AnomalySearchInput extends Pick<RoomState, 'facts' | 'operations' | 'calls' | 'firstRevision' | 'snapshot'> {
+export interface AnomalySearchInput extends Pick<RoomState, 'facts' | 'operations' | 'calls' | 'firstRevision' | 'snapshot' | 'emptied'> {
   /** The vendor-reported events in the order they occurred, each with its broadcast number. */
   readonly placed: readonly RoomTimelineEntry<RecordedFact>[]
 }
 
 export const toAnomalySearchInput = (state: RoomState): AnomalySearchInput => ({
   ...state,
-  placed: buildRoomTimeline(state.facts, summarizeFact, state.snapshot?.from).map(withEffectiveTime),
+  placed: buildRoomTimeline(state.facts, summarizeFact, getInitialLifecycle(state)).map(withEffectiveTime),
 })
 
 /** Sets an event's `occurredAt` to the time at which the event takes effect. */

@@ -92,7 +92,7 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
   private async readOwnerNotes(roomId: string, treeSize: number): Promise<readonly OwnershipGapNote[]> {
     const events = await Array.fromAsync(this.store.readStream(toRoomStreamName(roomId)))
     const room = foldRoom(events.filter(({ id }) => this.isInTree(id, treeSize)).map(toRoomEvent))
-    return describeOwnerGaps(readOwnerTrail(room.facts.map(toOwnerTrailEntry)).items)
+    return describeOwnerGaps(readOwnerTrail(room.facts.map(toOwnerTrailEntry), {}, room.emptied).items)
   }
 }
 

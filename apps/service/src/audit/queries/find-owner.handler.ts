@@ -49,9 +49,9 @@ export class FindOwnerHandler implements IQueryHandler<FindOwnerQuery> {
     }
     const at = lookup.at ?? new Date().toISOString()
     const knownAt = lookup.knownAt ?? at
-    const { facts } = await this.ledger.load(roomId)
-    const knownNow = findOwnerAt(facts, { at })
-    const knownThen = findOwnerAt(facts, { at, knownAt })
+    const { facts, emptied } = await this.ledger.load(roomId)
+    const knownNow = findOwnerAt(facts, { at }, emptied)
+    const knownThen = findOwnerAt(facts, { at, knownAt }, emptied)
     const formatTimes = createTimeFormatter(zone)
     return {
       roomId,

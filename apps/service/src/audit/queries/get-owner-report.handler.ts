@@ -56,7 +56,7 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
     }
 
     const generatedAt = new Date().toISOString()
-    const ownership = findOwnerAt(currentState.facts, { ...asOf, at: at ?? generatedAt })
+    const ownership = findOwnerAt(currentState.facts, { ...asOf, at: at ?? generatedAt }, currentState.emptied)
     return renderOwnerReport({
       ...asOf,
       ...trail,
@@ -76,19 +76,21 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
   private buildEndRows(currentState: RoomState, knownAt: string | undefined): readonly RoomDestroyedRow[] {
     const { facts, life: latestLife } = getRoomStateAsOf(currentState, { knownAt }).state
     const findRequestOf = createRequestLookup(currentState)
-    return groupByRoomLife(buildRoomTimeline(facts, summarizeFact)).flatMap(({ life, end, placed }): readonly RoomDestroyedRow[] => {
-      if (!end) {
-        return []
-      }
-      const { id: eventId, type, data, metadata } = placed.at(-1)!.fact
-      if (type !== 'RoomDestroyed') {
-        return [{ life, end, destroyed: undefined }]
-      }
-      // If the destruction was discovered by polling the vendor, its cause may have arrived later in a callback.
-      const cause = data.cause ?? (latestLife?.life === life ? latestLife.destroyCause : null)
-      const index = this.auditLog.indexOf(eventId)
-      return [{ life, end, destroyed: { ...metadata, ...findRequestOf(metadata.operationId), eventId, index, cause } }]
-    })
+    return groupByRoomLife(buildRoomTimeline(facts, summarizeFact, currentState.emptied)).flatMap(
+      ({ life, end, placed }): readonly RoomDestroyedRow[] => {
+        if (!end) {
+          return []
+        }
+        const { id: eventId, type, data, metadata } = placed.at(-1)!.fact
+        if (type !== 'RoomDestroyed') {
+          return [{ life, end, destroyed: undefined }]
+        }
+        // If the destruction was discovered by polling the vendor, its cause may have arrived later in a callback.
+        const cause = data.cause ?? (latestLife?.life === life ? latestLife.destroyCause : null)
+        const index = this.auditLog.indexOf(eventId)
+        return [{ life, end, destroyed: { ...metadata, ...findRequestOf(metadata.operationId), eventId, index, cause } }]
+      },
+    )
   }
 }
 

@@ -1,0 +1,64 @@
+import fc from 'fast-check'
+import { describe, expect, it } from 'vitest'
+import {
+  buildBroadcasts,
+  buildRoomTimeline,
+  emptiedEventType,
+  evolveRoom,
+  findExpiredLives,
+  findRoomAnomalies,
+  foldRoom,
+  getInitialLifecycle,
+  getOpenOperations,
+  getRoomStateAsOf,
+  initialRoomState,
+  type RoomEvent,
+  type RoomState,
+} from '../src/index.js'
+import { at, created, destroyed, summarizeFact, updated } from './fixtures.js'
+import { longRooms } from './recorded-rooms.js'
+import { casesOf } from '../../../test/support/random-cases.js'
+
+/** Does to a stream what retention does. */
+const emptyLives = (events: readonly RoomEvent[], cutoff: string): readonly RoomEvent[] => {
+  const expired = findExpiredLives(events, cutoff)
+  const data = { lives: expired?.lives, until: expired?.until }
+  return events.map((event) => (expired?.eventIds.has(event.id) ? ({ ...event, type: emptiedEventType, data } as never) : event))
+}
+
+const getLifeNumbers = (room: RoomState): ReadonlyMap<string, number> =>
+  new Map(buildRoomTimeline(room.facts, summarizeFact, getInitialLifecycle(room)).map(({ fact, life }) => [fact.id, life]))
+
+describe('emptying the expired lives of a room', () => {
+  it('removes only lives that ended before the cutoff, and keeps the numbers of the others', () => {
+    fc.assert(
+      fc.property(longRooms, fc.array(fc.nat(), { minLength: 1, maxLength: 2 }), (events, picks) => {
+        const cutoffs = picks.map((pick) => events[pick % events.length]?.metadata.occurredAt ?? at(0)).toSorted()
+        const emptiedEvents = cutoffs.reduce(emptyLives, events)
+        const [before, after] = [foldRoom(events), foldRoom(emptiedEvents)]
+        const emptiedLives = after.emptied?.life ?? 0
+
+        const remainingNumbers = [...getLifeNumbers(before)].filter(([, life]) => emptiedLives === 0 || life > emptiedLives)
+        expect(getLifeNumbers(after)).toEqual(new Map(remainingNumbers))
+        const isRemaining = ({ life, endedAt, endedWithin }: ReturnType<typeof buildBroadcasts>[number]): boolean =>
+          life === before.life?.life || (endedAt ?? endedWithin!.by) >= cutoffs.at(-1)!
+        const remainingLives = buildBroadcasts('r', before).filter(isRemaining)
+        expect(buildBroadcasts('r', after).map(({ life }) => life)).toEqual(remainingLives.map(({ life }) => life))
+        expect([after.life?.owner, after.life?.status]).toEqual([before.life?.owner, before.life?.status])
+        expect(getOpenOperations(after).map(({ operationId }) => operationId)).toEqual(
+          getOpenOperations(before).map(({ operationId }) => operationId),
+        )
+        expect(emptiedEvents.reduce((state, event) => evolveRoom(state, [event]), initialRoomState).life).toEqual(after.life)
+      }),
+      { numRuns: casesOf(1_000) },
+    )
+  })
+
+  it('gives no life to a change that occurred between an emptied life and the next one', () => {
+    const events = emptyLives([created('anna').at(0), destroyed().at(10_000), created('ben').at(30_000)], at(20_000))
+    const room = foldRoom([...events, updated({ roomName: 'Late' }).at(15_000)])
+    expect(buildBroadcasts('r', room)).toMatchObject([{ life: 2 }])
+    expect(getRoomStateAsOf(room, { at: at(20_000) }).state.life).toBeUndefined()
+    expect(() => findRoomAnomalies('r', room, { lateMs: 0 })).not.toThrow()
+  })
+})
