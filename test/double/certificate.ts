@@ -14,9 +14,9 @@ export interface Certificate {
 /**
  * Generates a self-signed certificate for the loopback address. Call `remove` to delete its file.
  * @param notAfterDate the expiration date. Defaults to one year from now.
- * @param name the host name that the certificate covers, in addition to 127.0.0.1
+ * @param name the host name that the certificate covers, in addition to the IP address
  */
-export const makeCertificate = async (notAfterDate?: Date, name = 'localhost'): Promise<Certificate> => {
+export const makeCertificate = async (notAfterDate?: Date, name = 'localhost', ip = '127.0.0.1'): Promise<Certificate> => {
   const { cert, private: key } = await generate([{ name: 'commonName', value: 'localhost' }], {
     keyType: 'ec',
     ...(notAfterDate && { notBeforeDate: new Date(0), notAfterDate }),
@@ -26,7 +26,7 @@ export const makeCertificate = async (notAfterDate?: Date, name = 'localhost'): 
         name: 'subjectAltName',
         altNames: [
           { type: 2, value: name },
-          { type: 7, ip: '127.0.0.1' },
+          { type: 7, ip },
         ],
       },
     ],

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { connect, type PeerCertificate, type TLSSocket } from 'node:tls'
+import { toServerName } from './server-name.js'
 
 const handshakeTimeoutMs = 3_000
 
@@ -18,7 +19,7 @@ export const diagnoseCertificates = async (connectionString: string): Promise<st
   const caFile = options.get('tlscafile')
   const ca = caFile === undefined ? undefined : readFileSync(caFile)
   for (const host of hosts.split(',')) {
-    const [hostname = '', port = '2113'] = host.split(':')
+    const [, hostname = '', port = '2113'] = /^\[?(.*?)\]?(?::(\d+))?$/.exec(host) ?? []
     const problem = await diagnoseHost(hostname, Number(port), ca)
     if (problem !== undefined) {
       return problem
@@ -34,7 +35,7 @@ const diagnoseHost = (host: string, port: number, ca: Buffer | undefined): Promi
       host,
       port,
       ca,
-      servername: host,
+      servername: toServerName(host),
       rejectUnauthorized: false,
       ALPNProtocols: ['h2'],
       timeout: handshakeTimeoutMs,

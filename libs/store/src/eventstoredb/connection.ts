@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { EventStoreDBClient } from '@eventstore/db-client'
 import type { Logger } from 'pino'
+import { omitIpServerNamesInGrpc } from './server-name.js'
 
 /** The connection string is unusable. The message explains why, and never contains the password. */
 export class InvalidConnectionStringError extends Error {
@@ -87,6 +88,9 @@ const createClient = (connectionString: string, logger?: Logger): EventStoreDBCl
   // With this option, the client reports the wrong revision for a conflict.
   if (/throwOnAppendFailure=false/i.test(connectionString)) {
     throw createInvalidError('throwOnAppendFailure=false is not supported')
+  }
+  if (!/[?&]tls=false/i.test(connectionString)) {
+    omitIpServerNamesInGrpc()
   }
   try {
     return withRedactedWarnings(connectionString, logger, () => EventStoreDBClient.connectionString(connectionString))
