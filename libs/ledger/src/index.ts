@@ -45,4 +45,3 @@ export { createRoomLedger, type OperationConfirmedListener, type RoomLedger } fr
 export { createReconciler, type Reconciler } from './reconciliation/reconciler.js'
 export { reconcileRoom, type RoomReconciliationDeps } from './reconciliation/reconcile-room.js'
 export { callbackStreams, projectionStreamPrefixes, erasuresStream, merkleTreeStreams } from './streams.js'
-export { toUtcTimestamp } from './to-utc.js'

@@ -22,11 +22,13 @@ describe('requests as real clients send them', () => {
     await get('/v1/rooms?updatedSince=0001-01-01T00:00:00Z').expect(200)
   })
 
-  it.each(['2026-03-26', '2026-03-26T17:29:16', '1774546156000', '2026-03-26 17:29'])(
+  it.each(['2026-03-26', '2026-03-26T17:29:16', '1774546156', '2026-03-26 17:29'])(
     'rejects the time %s and shows an example of a valid one',
     async (time) => {
       const { body } = await get('/v1/rooms').query({ updatedSince: time }).expect(400)
-      expect(body.errors).toEqual({ updatedSince: ['updatedSince must be a timestamp with a time zone, such as 2026-03-26T17:29:16Z'] })
+      expect(body.errors).toEqual({
+        updatedSince: ['updatedSince must be a timestamp with a time zone, such as 2026-03-26T17:29:16Z, or Unix milliseconds'],
+      })
     },
   )
 

@@ -1,5 +1,5 @@
 import type { Feed, FeedLocation } from '#feed'
-import { toUtcTimestamp } from '#ledger'
+import { parseTime } from '../common/dto/parse-time.js'
 import type { ApiErrorResult } from '../common/errors/refusals.js'
 
 /** The maximum cursor length in characters. All valid cursors fit, even one that contains the longest possible room ID (48 bytes). */
@@ -11,7 +11,7 @@ export const maxCursorLength = 200
  * @param field The name of the request field, for error messages.
  */
 export const resolveCursor = async (feed: Feed, cursor: string, field: string): Promise<FeedLocation | ApiErrorResult> => {
-  const time = toUtcTimestamp(cursor)
+  const time = parseTime(cursor)
   if (time !== null) {
     return feed.locateTime(time)
   }

@@ -1427,7 +1427,7 @@ export interface components {
       decision: 'accept' | 'discard'
       /**
        * Format: date-time
-       * @description The `hold.since` timestamp from `GET /v1/drift`. The request is rejected if that hold is no longer current. Default: the current hold.
+       * @description The `hold.since` timestamp from `GET /v1/drift`. The request is rejected if that hold is no longer current. Default: the current hold. Unix milliseconds are also accepted.
        */
       since?: string
     }
@@ -1444,7 +1444,7 @@ export interface components {
     }
     SeekBody: {
       /** @description `start`, `now`, a cursor, or a time. A time selects the events recorded at or after it. */
-      to: string
+      to: string | number
     }
     AckBody: {
       /** @description The `cursor` of a page or event that the consumer has received. */
@@ -1479,7 +1479,7 @@ export interface components {
       /** @description Send only events for this room. At most 48 bytes. */
       roomId?: string
       /** @description Where to begin delivering events: `start`, `now`, a cursor (exclusive), or a timestamp. */
-      from: string
+      from: string | number
       /** @description Maximum number of events per delivery, from 1 to 500. By default, each delivery is one event rather than an array. */
       batch?: number
       /** @description The signing secret: `whsec_` followed by 24 to 64 bytes in base64. Default: a generated secret. It is returned only once. */
@@ -1491,7 +1491,7 @@ export interface components {
     }
     ConsumerBody: {
       /** @description Where the consumer begins reading: `start`, `now` (new events only), a cursor (exclusive), or a timestamp. */
-      from: string
+      from: string | number
       /** @description Event types to receive. Default: all. */
       types?: (
         | 'RoomCreated'
@@ -3820,9 +3820,9 @@ export interface operations {
         activityStatus?: number
         /** @description Only public rooms, or only private rooms. */
         isPublicVisible?: boolean
-        /** @description Only rooms that changed at or after this time, according to the vendor. For polling, use `recordedSince` instead, because it also catches changes that were reported late. */
+        /** @description Only rooms that changed at or after this time, according to the vendor. For polling, use `recordedSince` instead, because it also catches changes that were reported late. Unix milliseconds are also accepted. */
         updatedSince?: string
-        /** @description Only rooms with an event recorded at or after this time, regardless of when it occurred. */
+        /** @description Only rooms with an event recorded at or after this time, regardless of when it occurred. Unix milliseconds are also accepted. */
         recordedSince?: string
         /** @description Part of the room's ID, name, or owner. */
         q?: string
@@ -4057,9 +4057,9 @@ export interface operations {
       query?: {
         /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes that write. */
         minPosition?: string
-        /** @description Use only events that occurred at or before this time (`occurredAt`). */
+        /** @description Use only events that occurred at or before this time (`occurredAt`). Unix milliseconds are also accepted. */
         at?: string
-        /** @description Use only events that were recorded at or before this time (`recordedAt`). */
+        /** @description Use only events that were recorded at or before this time (`recordedAt`). Unix milliseconds are also accepted. */
         knownAt?: string
       }
       header?: {
@@ -4533,17 +4533,17 @@ export interface operations {
         limit?: number
         /** @description The `nextCursor` of the previous page. */
         cursor?: string
-        /** @description Use only events that occurred at or before this time (`occurredAt`). */
+        /** @description Use only events that occurred at or before this time (`occurredAt`). Unix milliseconds are also accepted. */
         at?: string
-        /** @description Use only events that were recorded at or before this time (`recordedAt`). */
+        /** @description Use only events that were recorded at or before this time (`recordedAt`). Unix milliseconds are also accepted. */
         knownAt?: string
         /** @description The sort direction. Events are sorted by when they were recorded. Default: asc. */
         order?: 'asc' | 'desc'
         /** @description Only events of these types. Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased. */
         types?: string
-        /** @description Only events that occurred at or after this time. */
+        /** @description Only events that occurred at or after this time. Unix milliseconds are also accepted. */
         from?: string
-        /** @description Only events that occurred before this time. */
+        /** @description Only events that occurred before this time. Unix milliseconds are also accepted. */
         to?: string
         /** @description Set to `operations` to include commands and their outcomes in addition to room changes. */
         include?: 'operations'
@@ -4627,9 +4627,9 @@ export interface operations {
         limit?: number
         /** @description The `nextCursor` of the previous page. */
         cursor?: string
-        /** @description Use only events that occurred at or before this time (`occurredAt`). */
+        /** @description Use only events that occurred at or before this time (`occurredAt`). Unix milliseconds are also accepted. */
         at?: string
-        /** @description Use only events that were recorded at or before this time (`recordedAt`). */
+        /** @description Use only events that were recorded at or before this time (`recordedAt`). Unix milliseconds are also accepted. */
         knownAt?: string
       }
       header?: {
@@ -4709,7 +4709,7 @@ export interface operations {
         roomId?: string
         /** @description Only operations requested by the credential with this ID. */
         requestedBy?: string
-        /** @description Only operations requested at or after this time. */
+        /** @description Only operations requested at or after this time. Unix milliseconds are also accepted. */
         since?: string
       }
       header?: {
@@ -4795,7 +4795,7 @@ export interface operations {
         roomId?: string
         /** @description Only operations requested by the credential with this ID. */
         requestedBy?: string
-        /** @description Only operations requested at or after this time. */
+        /** @description Only operations requested at or after this time. Unix milliseconds are also accepted. */
         since?: string
       }
       header?: {
@@ -4942,9 +4942,9 @@ export interface operations {
         limit?: number
         /** @description The `nextCursor` of the previous page. */
         cursor?: string
-        /** @description Use only events that occurred at or before this time (`occurredAt`). */
+        /** @description Use only events that occurred at or before this time (`occurredAt`). Unix milliseconds are also accepted. */
         at?: string
-        /** @description Use only events that were recorded at or before this time (`recordedAt`). */
+        /** @description Use only events that were recorded at or before this time (`recordedAt`). Unix milliseconds are also accepted. */
         knownAt?: string
       }
       header?: {
@@ -7124,9 +7124,9 @@ export interface operations {
         limit?: number
         /** @description The `nextCursor` of the previous page. */
         cursor?: string
-        /** @description Only broadcasts that had not ended by this time. */
+        /** @description Only broadcasts that had not ended by this time. Unix milliseconds, or a date in `zone`, are also accepted. */
         from?: string
-        /** @description Only broadcasts that started before this time. */
+        /** @description Only broadcasts that started before this time. Unix milliseconds, or a date in `zone`, are also accepted. */
         to?: string
         /** @description Only broadcasts that this account owned for at least part of the time. */
         owner?: string
@@ -7138,7 +7138,7 @@ export interface operations {
         cause?: string
         /** @description The smallest `secondsAtLeast` to include. */
         minSeconds?: number
-        /** @description Only broadcasts with an event recorded at or after this time. */
+        /** @description Only broadcasts with an event recorded at or after this time. Unix milliseconds are also accepted. */
         recordedSince?: string
         /** @description The sort field. Prefix it with `-` for descending order. Default: -startedAt. */
         sort?: 'startedAt' | 'seconds' | 'viewers' | 'coins' | '-startedAt' | '-seconds' | '-viewers' | '-coins'
@@ -7216,9 +7216,9 @@ export interface operations {
       query?: {
         /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes that write. */
         minPosition?: string
-        /** @description Only broadcasts that had not ended by this time. */
+        /** @description Only broadcasts that had not ended by this time. Unix milliseconds, or a date in `zone`, are also accepted. */
         from?: string
-        /** @description Only broadcasts that started before this time. */
+        /** @description Only broadcasts that started before this time. Unix milliseconds, or a date in `zone`, are also accepted. */
         to?: string
         /** @description Only broadcasts that this account owned for at least part of the time. */
         owner?: string
@@ -7485,9 +7485,9 @@ export interface operations {
         roomId?: string
         /** @description Export only events that name this account as owner, previous or new owner, administrator, or actor. */
         account?: string
-        /** @description Export only events that occurred at or after this time. */
+        /** @description Export only events that occurred at or after this time. Unix milliseconds are also accepted. */
         from?: string
-        /** @description Export only events that occurred before this time. */
+        /** @description Export only events that occurred before this time. Unix milliseconds are also accepted. */
         to?: string
         /** @description The event types to export. Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased, CallbackQuarantined, CallbackReplayed, CallbackKept, AuditAccessed, AnomalyReviewed, ErasureRequested, ErasureCompleted, Emptied. */
         types?: string
@@ -7590,9 +7590,9 @@ export interface operations {
   findOwner: {
     parameters: {
       query: {
-        /** @description Use only events that occurred at or before this time (`occurredAt`). */
+        /** @description Use only events that occurred at or before this time (`occurredAt`). Unix milliseconds are also accepted. */
         at?: string
-        /** @description Use only events that were recorded at or before this time (`recordedAt`). */
+        /** @description Use only events that were recorded at or before this time (`recordedAt`). Unix milliseconds are also accepted. */
         knownAt?: string
         /** @description Room ID. */
         roomId: string
@@ -7650,9 +7650,9 @@ export interface operations {
   getReport: {
     parameters: {
       query: {
-        /** @description Use only events that occurred at or before this time (`occurredAt`). */
+        /** @description Use only events that occurred at or before this time (`occurredAt`). Unix milliseconds are also accepted. */
         at?: string
-        /** @description Use only events that were recorded at or before this time (`recordedAt`). */
+        /** @description Use only events that were recorded at or before this time (`recordedAt`). Unix milliseconds are also accepted. */
         knownAt?: string
         /** @description Room ID. */
         roomId: string
@@ -7797,9 +7797,9 @@ export interface operations {
         onBehalfOf?: string
         /** @description Return only requests with this room ID in their path or query string. */
         roomId?: string
-        /** @description Return only requests recorded at or after this time. */
+        /** @description Return only requests recorded at or after this time. Unix milliseconds are also accepted. */
         from?: string
-        /** @description Return only requests recorded before this time. */
+        /** @description Return only requests recorded before this time. Unix milliseconds are also accepted. */
         to?: string
         /** @description Whether to include requests that the console sends automatically on page load. Default: false. */
         automatic?: boolean
@@ -7888,7 +7888,7 @@ export interface operations {
         roomId?: string
         /** @description Return only reviewed (true) or unreviewed (false) anomalies. Default: both. */
         reviewed?: boolean
-        /** @description Return only anomalies whose `knownAt` is at or after this time. */
+        /** @description Return only anomalies whose `knownAt` is at or after this time. Unix milliseconds are also accepted. */
         since?: string
         /** @description A callback is late if it arrives more than this many milliseconds after the change. Default: 60000. */
         lateMs?: number

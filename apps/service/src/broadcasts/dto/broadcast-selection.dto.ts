@@ -1,12 +1,12 @@
-import { OptionalString, OptionalTime } from '../../common/dto/query-fields.js'
+import { OptionalString, OptionalTimeOrDate } from '../../common/dto/query-fields.js'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 
 /** The filters shared by the broadcast list and summary endpoints. */
 export class BroadcastFilterDto {
-  @OptionalTime('Only broadcasts that had not ended by this time.')
+  @OptionalTimeOrDate('Only broadcasts that had not ended by this time.')
   from?: string
 
-  @OptionalTime('Only broadcasts that started before this time.')
+  @OptionalTimeOrDate('Only broadcasts that started before this time.')
   to?: string
 
   @OptionalString(Infinity, 'Only broadcasts that this account owned for at least part of the time.')

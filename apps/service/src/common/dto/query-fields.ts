@@ -3,9 +3,9 @@
 import { applyDecorators } from '@nestjs/common'
 import { Transform } from 'class-transformer'
 import { IsBoolean, IsIn, IsInt, IsString, isTimeZone, Max, MaxLength, Min, ValidateBy } from 'class-validator'
-import { toUtcTimestamp } from '#ledger'
 import { maxVendorClockLeadMs } from '#room'
 import { OptionalField } from './optional-field.js'
+import { parseDate, parseTime } from './parse-time.js'
 
 /** Parses a string. A value of any other type is left for the validation rules to reject. */
 const ParseWith = (parse: (text: string) => unknown): PropertyDecorator =>
@@ -31,13 +31,27 @@ export const QueryBoolean = (description: string): PropertyDecorator =>
     IsBoolean(),
   )
 
-/** An RFC 3339 timestamp. It is converted to UTC and truncated to milliseconds. */
+const timeFormats = 'a timestamp with a time zone, such as 2026-03-26T17:29:16Z, or Unix milliseconds'
+
+/** An RFC 3339 timestamp or Unix milliseconds. It is converted to a UTC timestamp with milliseconds. */
 export const OptionalTime = (description: string): PropertyDecorator =>
   OptionalField(
-    { type: String, format: 'date-time', description },
-    // `toUtcTimestamp` turns an invalid time into null, which this rule rejects.
-    IsString({ message: '$property must be a timestamp with a time zone, such as 2026-03-26T17:29:16Z' }),
-    Transform(({ value }: { value: unknown }) => toUtcTimestamp(value)),
+    { type: String, format: 'date-time', description: `${description} Unix milliseconds are also accepted.` },
+    // `parseTime` turns an invalid time into null, which this rule rejects.
+    IsString({ message: `$property must be ${timeFormats}` }),
+    ParseWith(parseTime),
+  )
+
+/** Like `OptionalTime`, for a request that has a `zone` parameter. A date means midnight in that zone. */
+export const OptionalTimeOrDate = (description: string): PropertyDecorator =>
+  OptionalField(
+    { type: String, format: 'date-time', description: `${description} Unix milliseconds, or a date in \`zone\`, are also accepted.` },
+    IsString({ message: `$property must be a date such as 2026-03-26, ${timeFormats}` }),
+    Transform(({ value, obj }: { value: unknown; obj: { zone?: unknown } }) => {
+      // An invalid zone is reported by that parameter's own rule.
+      const zone = restorePlusSign(String(obj.zone))
+      return typeof value === 'string' ? (parseTime(value) ?? parseDate(value, isUnambiguousTimeZone(zone) ? zone : 'UTC')) : value
+    }),
   )
 
 /** A timestamp that must not be in the future. A small tolerance is allowed, because the vendor's clock may be ahead of ours. */
@@ -59,6 +73,9 @@ const unambiguousAbbreviations = ['UTC', 'UCT', 'GMT', 'WET', 'CET', 'MET', 'EET
 const isUnambiguousTimeZone = (zone: unknown): boolean =>
   isTimeZone(zone) && (!/^[a-z]{3}$/i.test(String(zone)) || unambiguousAbbreviations.includes(String(zone).toUpperCase()))
 
+/** A plus sign that was not percent-encoded arrives as a space. */
+const restorePlusSign = (zone: string): string => zone.replace(/^ (?=\d)/, '+')
+
 export const QueryTimeZone = (description: string): PropertyDecorator =>
   OptionalField(
     { type: String, description: `${description}: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC.` },
@@ -70,8 +87,7 @@ export const QueryTimeZone = (description: string): PropertyDecorator =>
           '$property must be an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Abbreviations such as CST are ambiguous',
       },
     }),
-    // A plus sign that was not percent-encoded arrives as a space.
-    ParseWith((text) => text.replace(/^ (?=\d)/, '+')),
+    ParseWith(restorePlusSign),
   )
 
 /**

@@ -55,7 +55,10 @@ const invalidField = (field: string, message: string, detail = `${field} ${messa
 const cursorProblems: Readonly<
   Record<Extract<LocateCursorResult, { ok: false }>['problem'], { readonly type: ProblemType; readonly message: string }>
 > = {
-  unreadable: { type: 'invalid-request', message: 'must be a cursor from this feed, start, now, or a timestamp' },
+  unreadable: {
+    type: 'invalid-request',
+    message: 'must be a cursor from this feed, start, now, a timestamp with a time zone, or Unix milliseconds',
+  },
   'another-ledger': { type: 'cursor-of-another-ledger', message: 'is a cursor from a different ledger' },
   'not-in-ledger': { type: 'cursor-not-in-ledger', message: 'points to an event that is not in this ledger' },
 }

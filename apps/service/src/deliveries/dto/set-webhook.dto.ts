@@ -2,7 +2,7 @@ import { ApiSchema } from '@nestjs/swagger'
 import { roomEventTypes } from '#room'
 import { OptionalEnumArray, OptionalIdentifier, OptionalInteger, RequiredString } from '../../common/dto/body-fields.js'
 import { OptionalString } from '../../common/dto/query-fields.js'
-import { maxCursorLength } from '../../feed/resolve-cursor.js'
+import { RequiredFeedPosition } from '../../feed/dto/feed-position.js'
 
 @ApiSchema({ name: 'WebhookBody' })
 export class SetWebhookDto {
@@ -15,7 +15,7 @@ export class SetWebhookDto {
   @OptionalIdentifier(48, 'Send only events for this room')
   roomId?: string
 
-  @RequiredString(maxCursorLength, 'Where to begin delivering events: `start`, `now`, a cursor (exclusive), or a timestamp.')
+  @RequiredFeedPosition('Where to begin delivering events: `start`, `now`, a cursor (exclusive), or a timestamp.')
   from: string
 
   @OptionalInteger('Maximum number of events per delivery, from 1 to 500. By default, each delivery is one event rather than an array.', {

@@ -1,9 +1,8 @@
 import { ApiSchema } from '@nestjs/swagger'
-import { RequiredString } from '../../common/dto/body-fields.js'
-import { maxCursorLength } from '../resolve-cursor.js'
+import { RequiredFeedPosition } from './feed-position.js'
 
 @ApiSchema({ name: 'SeekBody' })
 export class SeekDto {
-  @RequiredString(maxCursorLength, '`start`, `now`, a cursor, or a time. A time selects the events recorded at or after it.')
+  @RequiredFeedPosition('`start`, `now`, a cursor, or a time. A time selects the events recorded at or after it.')
   to: string
 }

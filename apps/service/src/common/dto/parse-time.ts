@@ -1,0 +1,52 @@
+// Parses the times in requests. The result is in the ledger's format, UTC with milliseconds, or null if the text is invalid.
+
+/** A smaller number is before March 1973 in milliseconds, so it is most likely in seconds. */
+export const minUnixMs = 1e11
+
+const dayMs = 24 * 3_600_000
+
+/** In a URL, an unencoded plus sign is decoded as a space, so a space is also accepted as the sign of the offset. */
+const timestampPattern = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?)(?:Z| ?([+ -])(\d\d)(?::?(\d\d))?)$/i
+
+/**
+ * Parses Unix milliseconds or an RFC 3339 timestamp. The timestamp may have a space instead of `T`, and an offset such as `+0800` or `+08`.
+ * Digits beyond milliseconds are truncated.
+ */
+export const parseTime = (text: string): string | null => {
+  if (/^\d+$/.test(text)) {
+    return Number(text) >= minUnixMs ? toTimestamp(Number(text)) : null
+  }
+  const [, date, time, sign, offsetHours = '00', offsetMinutes = '00'] = timestampPattern.exec(text) ?? []
+  if (date === undefined || !isCalendarDate(date)) {
+    return null
+  }
+  return toTimestamp(Date.parse(`${date}T${time}${sign === '-' ? '-' : '+'}${offsetHours}:${offsetMinutes}`))
+}
+
+/** Parses a date such as `2026-03-29` as the first moment of that day in a valid time zone. */
+export const parseDate = (text: string, zone: string): string | null => {
+  if (!isCalendarDate(text)) {
+    return null
+  }
+  const utcMidnight = Date.parse(text)
+  // If the clocks change near midnight, the day starts either with the earlier offset or with the later one.
+  const candidates = [utcMidnight - dayMs, utcMidnight + dayMs].map((time) => utcMidnight - getOffsetMs(time, zone))
+  const timesInDay = candidates.filter((time) => time + getOffsetMs(time, zone) >= utcMidnight)
+  return toTimestamp(Math.min(...timesInDay))
+}
+
+/** `Date.parse` alone would accept February 30 and treat it as a day in March. */
+const isCalendarDate = (text: string): boolean => /^\d{4}-\d\d-\d\d$/.test(text) && toTimestamp(Date.parse(text))?.startsWith(text) === true
+
+const getOffsetMs = (time: number, timeZone: string): number => {
+  const formatted = new Intl.DateTimeFormat('en', { timeZone, timeZoneName: 'longOffset' }).format(time)
+  const [, sign, hours = 0, minutes = 0, seconds = 0] = /GMT([+-])(\d\d):(\d\d)(?::(\d\d))?/.exec(formatted) ?? []
+  const offsetSeconds = Number(hours) * 3600 + Number(minutes) * 60 + Number(seconds)
+  return (sign === '-' ? -offsetSeconds : offsetSeconds) * 1000
+}
+
+/** Returns null outside the years 0000 to 9999, because such timestamps would not sort correctly as strings. */
+const toTimestamp = (unixMs: number): string | null => {
+  const timestamp: string | null = new Date(unixMs).toJSON()
+  return timestamp !== null && /^\d{4}-/.test(timestamp) ? timestamp : null
+}
