@@ -1,0 +1,72 @@
+/** The events that say who is on air. They have their own stream, so they never change a room's revision or history. */
+import type { RoomEventMetadata } from '../events.js'
+
+/** @asType integer */
+type Integer = number
+
+export interface Seat {
+  readonly index: Integer
+  /** `null` if the seat is free. */
+  readonly account: string | null
+}
+
+export type OnAirReport =
+  | {
+      /** Accounts took or left seats. A seat that the event does not list is unchanged. */
+      readonly type: 'SeatsChanged'
+      readonly data: { readonly roomId: string; readonly seats: readonly Seat[] }
+    }
+  | {
+      /** Accounts that have owned the room or held one of its seats went online or offline. */
+      readonly type: 'PresenceChanged'
+      readonly data: {
+        readonly roomId: string
+        readonly accounts: readonly string[]
+        readonly online: boolean
+        /** The vendor's `EventCause`, such as `Leave` or `HeartbeatInterrupt`, or `null` if the vendor sent none. */
+        readonly cause: string | null
+      }
+    }
+
+/** An event from a room's on-air stream, with the metadata that the on-air rules use. */
+export type OnAirEvent = OnAirReport & {
+  readonly id: string
+  readonly metadata: Pick<RoomEventMetadata, 'occurredAt' | 'occurredAfter' | 'recordedAt' | 'source'>
+}
+
+export const onAirEventTypes = ['SeatsChanged', 'PresenceChanged'] as const satisfies readonly OnAirReport['type'][]
+
+export const onAirStreamPrefix = 'onAir-'
+
+export const toOnAirStreamName = (roomId: string): string => `${onAirStreamPrefix}${roomId}`
+
+/** Returns the room ID in the name of an on-air stream. */
+export const parseOnAirStreamName = (stream: string): string => stream.slice(onAirStreamPrefix.length)
+
+export const isLostHeartbeat = (event: OnAirReport): boolean =>
+  event.type === 'PresenceChanged' && !event.data.online && event.data.cause === 'HeartbeatInterrupt'
+
+/**
+ * Orders the events of one millisecond. Presence comes before seats, because the vendor may free a seat at the moment it notices a lost
+ * heartbeat, and the account left the air before that moment.
+ */
+const rankWithinMillisecond = (event: OnAirEvent): number => {
+  if (event.type === 'SeatsChanged') {
+    return event.metadata.source === 'reconciliation' ? 4 : 3
+  }
+  if (event.data.online) {
+    return 0
+  }
+  return isLostHeartbeat(event) ? 1 : 2
+}
+
+const compareStrings = (a: string, b: string): number => Number(a > b) - Number(a < b)
+
+/** Removes duplicates and sorts the events by the time at which they occurred. The result does not depend on the order of arrival. */
+export const sortOnAirEvents = (events: readonly OnAirEvent[]): readonly OnAirEvent[] =>
+  [...new Map(events.map((event) => [event.id, event])).values()].toSorted(
+    (a, b) =>
+      compareStrings(a.metadata.occurredAt, b.metadata.occurredAt) ||
+      rankWithinMillisecond(a) - rankWithinMillisecond(b) ||
+      compareStrings(a.id, b.id),
+  )

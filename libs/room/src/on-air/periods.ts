@@ -1,0 +1,225 @@
+/** Works out who was on air during one life of a room. An account is on air while it holds a seat and is not reported offline. */
+import type { TimeBounds } from '../room-state.js'
+import { isLostHeartbeat, sortOnAirEvents, type OnAirEvent, type Seat } from './events.js'
+
+/** A period in which one account was on air in one seat. */
+export interface OnAirPeriod {
+  readonly account: string
+  readonly seat: number
+  /** `null` if the start is known only within `sinceWithin`. */
+  readonly since: string | null
+  readonly sinceWithin?: TimeBounds
+  /** `null` while the account is on air, and if the end is known only within `untilWithin`. */
+  readonly until: string | null
+  readonly untilWithin?: TimeBounds
+  /** `null` while the account is on air. */
+  readonly endedBy: 'left-seat' | 'offline' | 'room-ended' | 'reconciliation' | null
+}
+
+/** The start and end of a life, as a broadcast reports them. */
+export interface LifeTimes {
+  readonly startedAt: string | null
+  readonly startedWithin?: TimeBounds
+  readonly endedAt: string | null
+  readonly endedWithin?: TimeBounds
+}
+
+/** The vendor notices a lost heartbeat after 90 to 110 seconds. */
+const heartbeatTimeoutMs = 110_000
+
+/** When something happened: at the time `by` if `after` is undefined, and otherwise in the interval (after, by]. */
+interface ChangeTime {
+  readonly after?: string | null
+  readonly by: string
+}
+
+/** The range `[from, to)` in which an event belongs to a life. An undefined limit is open. */
+export const getLifeWindow = (life: LifeTimes): { readonly from: string | undefined; readonly to: string | undefined } => ({
+  from: life.startedWithin ? findEarliestTime(life.startedWithin) : (life.startedAt ?? undefined),
+  to: life.endedAt ?? life.endedWithin?.by,
+})
+
+const findEarliestTime = ({ after, by }: TimeBounds): string | undefined => {
+  if (after === null) {
+    return undefined
+  }
+  return after < by ? addMilliseconds(after, 1) : by
+}
+
+/**
+ * Returns the on-air periods of a life, ordered by their start, or `null` if no seat was recorded during that life.
+ * @param events the room's on-air events in any order. Duplicates and events of other lives are ignored.
+ */
+export const buildOnAirPeriods = (life: LifeTimes, events: readonly OnAirEvent[]): readonly OnAirPeriod[] | null => {
+  const eventsOfLife = selectEventsOfLife(life, events)
+  if (!eventsOfLife.some(({ type }) => type === 'SeatsChanged')) {
+    return null
+  }
+  const stage = replay(life, eventsOfLife)
+  const end = life.endedAt === null ? life.endedWithin : { by: life.endedAt }
+  return stage.finish(end).toSorted(compareOnAirPeriods)
+}
+
+/** Returns the occupied seats after the last event of a life, ordered by index. A seat stays occupied while its holder is offline. */
+export const getOccupiedSeats = (life: LifeTimes, events: readonly OnAirEvent[]): readonly Seat[] =>
+  replay(life, selectEventsOfLife(life, events)).occupiedSeats()
+
+/** Returns the time from which the account was certainly on air. */
+export const getLatestOnAirStart = ({ since, sinceWithin }: OnAirPeriod): string => since ?? sinceWithin!.by
+
+const compareOnAirPeriods = (a: OnAirPeriod, b: OnAirPeriod): number =>
+  Date.parse(getLatestOnAirStart(a)) - Date.parse(getLatestOnAirStart(b)) || a.seat - b.seat
+
+const selectEventsOfLife = (life: LifeTimes, events: readonly OnAirEvent[]): readonly OnAirEvent[] => {
+  const { from = '', to } = getLifeWindow(life)
+  return sortOnAirEvents(events.filter(({ metadata: { occurredAt } }) => occurredAt >= from && (to === undefined || occurredAt < to)))
+}
+
+const replay = (life: LifeTimes, events: readonly OnAirEvent[]): Stage => {
+  const stage = new Stage(life.startedAt ?? life.startedWithin?.after ?? null)
+  for (const event of events) {
+    stage.apply(event)
+  }
+  return stage
+}
+
+/** The seats of one life and the presence of their holders, updated event by event. Every life starts with free seats. */
+class Stage {
+  private readonly holderOfSeat = new Map<number, string>()
+  private readonly seatOfAccount = new Map<string, number>()
+  /** The last time at which an event listed each seat. */
+  private readonly seatReportedAt = new Map<number, string>()
+  /** The accounts that are offline, with the time of the latest report that said so. */
+  private readonly offlineReportedAt = new Map<string, string>()
+  private readonly openPeriods = new Map<string, { readonly seat: number; readonly start: ChangeTime }>()
+  private readonly periods: OnAirPeriod[] = []
+  private readonly earliestLifeStart: string | null
+
+  constructor(earliestLifeStart: string | null) {
+    this.earliestLifeStart = earliestLifeStart
+  }
+
+  apply(event: OnAirEvent): void {
+    const { occurredAt } = event.metadata
+    if (event.type === 'SeatsChanged') {
+      for (const seat of event.data.seats.toSorted((a, b) => a.index - b.index)) {
+        this.assignSeat(seat, event)
+        this.seatReportedAt.set(seat.index, occurredAt)
+      }
+      return
+    }
+    const offlineTime = isLostHeartbeat(event)
+      ? { after: addMilliseconds(occurredAt, -heartbeatTimeoutMs), by: occurredAt }
+      : { by: occurredAt }
+    for (const account of event.data.accounts) {
+      if (event.data.online) {
+        this.offlineReportedAt.delete(account)
+        this.startPeriod(account, { by: occurredAt })
+      } else {
+        this.offlineReportedAt.set(account, occurredAt)
+        this.endPeriod(account, offlineTime, 'offline')
+      }
+    }
+  }
+
+  occupiedSeats(): readonly Seat[] {
+    return [...this.holderOfSeat].map(([index, account]) => ({ index, account })).toSorted((a, b) => a.index - b.index)
+  }
+
+  /** Returns all periods. `lifeEnd` is undefined while the room is open. */
+  finish(lifeEnd: ChangeTime | undefined): readonly OnAirPeriod[] {
+    for (const [account, { seat, start }] of this.openPeriods) {
+      if (lifeEnd) {
+        this.endPeriod(account, lifeEnd, 'room-ended')
+      } else {
+        this.periods.push({ account, seat, ...describeStart(start), until: null, endedBy: null })
+      }
+    }
+    return this.periods
+  }
+
+  private assignSeat({ index, account }: Seat, event: OnAirEvent): void {
+    // The vendor may list seats that did not change. Listing an offline holder again does not bring that account back on air.
+    if ((this.holderOfSeat.get(index) ?? null) === account) {
+      return
+    }
+    this.freeSeat(index, event)
+    if (account === null) {
+      return
+    }
+    const previousSeat = this.seatOfAccount.get(account)
+    if (previousSeat !== undefined) {
+      this.freeSeat(previousSeat, event)
+    }
+    this.holderOfSeat.set(index, account)
+    this.seatOfAccount.set(account, index)
+
+    // Taking a seat implies being online, unless the account may have gone offline after taking it.
+    const takenAt = this.findTimeOfSeatChange(index, event)
+    const offlineAt = this.offlineReportedAt.get(account)
+    if (offlineAt === undefined || isCertainlyBefore(offlineAt, takenAt)) {
+      this.offlineReportedAt.delete(account)
+      this.startPeriod(account, takenAt)
+    }
+  }
+
+  private freeSeat(index: number, event: OnAirEvent): void {
+    const holder = this.holderOfSeat.get(index)
+    if (holder === undefined) {
+      return
+    }
+    const endedBy = event.metadata.source === 'reconciliation' ? 'reconciliation' : 'left-seat'
+    this.endPeriod(holder, this.findTimeOfSeatChange(index, event), endedBy)
+    this.holderOfSeat.delete(index)
+    this.seatOfAccount.delete(holder)
+  }
+
+  /** A callback has an exact time. A reconciliation check shows only that the seat changed since it was last known. */
+  private findTimeOfSeatChange(index: number, { metadata }: OnAirEvent): ChangeTime {
+    if (metadata.source !== 'reconciliation') {
+      return { by: metadata.occurredAt }
+    }
+    const lastKnownAt = findLatest(this.earliestLifeStart, this.seatReportedAt.get(index), metadata.occurredAfter)
+    const after = lastKnownAt !== null && lastKnownAt > metadata.occurredAt ? metadata.occurredAt : lastKnownAt
+    return { after, by: metadata.occurredAt }
+  }
+
+  private startPeriod(account: string, start: ChangeTime): void {
+    const seat = this.seatOfAccount.get(account)
+    if (seat !== undefined && !this.openPeriods.has(account)) {
+      this.openPeriods.set(account, { seat, start })
+    }
+  }
+
+  private endPeriod(account: string, end: ChangeTime, endedBy: OnAirPeriod['endedBy']): void {
+    const openPeriod = this.openPeriods.get(account)
+    if (!openPeriod) {
+      return
+    }
+    this.openPeriods.delete(account)
+    const { seat, start } = openPeriod
+    const isEmpty = start.after === undefined && start.by === end.by
+    if (!isEmpty) {
+      this.periods.push({ account, seat, ...describeStart(start), ...describeEnd(start, end), endedBy })
+    }
+  }
+}
+
+const describeStart = ({ after, by }: ChangeTime): Pick<OnAirPeriod, 'since' | 'sinceWithin'> =>
+  after === undefined ? { since: by } : { since: null, sinceWithin: { after, by } }
+
+/** An account was on air at the start of its period, so the bounds of the end begin no earlier than that. */
+const describeEnd = (start: ChangeTime, { after, by }: ChangeTime): Pick<OnAirPeriod, 'until' | 'untilWithin'> =>
+  after === undefined ? { until: by } : { until: null, untilWithin: { after: findLatest(after, start.by), by } }
+
+const isCertainlyBefore = (time: string, { after, by }: ChangeTime): boolean => {
+  if (after === undefined) {
+    return time < by
+  }
+  return after !== null && time <= after
+}
+
+const findLatest = (...times: readonly (string | null | undefined)[]): string | null =>
+  times.reduce<string | null>((latest, time) => (time && (latest === null || time > latest) ? time : latest), null)
+
+const addMilliseconds = (time: string, ms: number): string => new Date(Date.parse(time) + ms).toISOString()

@@ -1,0 +1,104 @@
+import fc from 'fast-check'
+import { describe, expect, it } from 'vitest'
+import { casesOf } from '../../../test/support/random-cases.js'
+import { buildOnAirPeriods, getOccupiedSeats, sumOnAirTime, type LifeTimes, type OnAirEvent } from '../src/index.js'
+import { arbitraryOnAirEvents } from './on-air-events.js'
+
+const start = Date.UTC(2026, 10, 30, 13)
+const at = (seconds: number) => new Date(start + seconds * 1000).toISOString()
+let nextId = 0
+const event = (seconds: number, report: object, metadata = {}) =>
+  ({
+    ...report,
+    id: `e${nextId++}`,
+    metadata: { occurredAt: at(seconds), recordedAt: at(seconds), source: 'callback', ...metadata },
+  }) as OnAirEvent
+const seats = (seconds: number, holders: Record<number, string | null>, metadata = {}) => {
+  const list = Object.entries(holders).map(([index, account]) => ({ index: Number(index), account }))
+  return event(seconds, { type: 'SeatsChanged', data: { roomId: 'r', seats: list } }, metadata)
+}
+const presence = (seconds: number, account: string, cause: string) =>
+  event(seconds, { type: 'PresenceChanged', data: { roomId: 'r', accounts: [account], online: /Enter|Recover/.test(cause), cause } })
+const check = (lastCheck: number) => ({ source: 'reconciliation', occurredAfter: at(lastCheck) })
+const life: LifeTimes = { startedAt: at(0), endedAt: at(3600) }
+
+describe('on-air periods', () => {
+  it('ends a period when the account leaves its seat, goes offline, or the room ends', () => {
+    const events = [seats(10, { 0: 'anna', 1: 'ben', 2: 'eve' }), seats(100, { 1: null }), presence(200, 'eve', 'Leave')]
+    expect(buildOnAirPeriods(life, events)).toEqual([
+      { account: 'anna', seat: 0, since: at(10), until: at(3600), endedBy: 'room-ended' },
+      { account: 'ben', seat: 1, since: at(10), until: at(100), endedBy: 'left-seat' },
+      { account: 'eve', seat: 2, since: at(10), until: at(200), endedBy: 'offline' },
+    ])
+  })
+
+  it('frees the old seat when an account moves, even if the callback lists only the new seat', () => {
+    const events = [seats(10, { 0: 'anna' }), seats(50, { 2: 'anna' })]
+    expect(buildOnAirPeriods(life, events)).toMatchObject([
+      { seat: 0, until: at(50), endedBy: 'left-seat' },
+      { seat: 2, since: at(50) },
+    ])
+    expect(getOccupiedSeats(life, events)).toEqual([{ index: 2, account: 'anna' }])
+  })
+
+  it('keeps an offline account off the air when a callback merely lists its seat again', () => {
+    const events = [seats(10, { 0: 'anna' }), presence(20, 'anna', 'Leave'), seats(30, { 0: 'anna', 1: null })]
+    expect(buildOnAirPeriods(life, events)).toMatchObject([{ until: at(20) }])
+    expect(buildOnAirPeriods(life, [...events, seats(40, { 1: 'anna' })])).toMatchObject([{ until: at(20) }, { seat: 1, since: at(40) }])
+  })
+
+  it('reports the end after a lost heartbeat within 110 s, but no earlier than the start', () => {
+    const events = [
+      seats(10, { 0: 'anna' }),
+      presence(500, 'anna', 'HeartbeatInterrupt'),
+      presence(600, 'anna', 'HeartbeatRecover'),
+      seats(650, { 0: null }),
+      presence(650, 'anna', 'HeartbeatInterrupt'),
+    ]
+    expect(buildOnAirPeriods(life, events)).toMatchObject([
+      { since: at(10), until: null, untilWithin: { after: at(390), by: at(500) }, endedBy: 'offline' },
+      { since: at(600), until: null, untilWithin: { after: at(600), by: at(650) }, endedBy: 'offline' },
+    ])
+  })
+
+  it('gives bounds to a change that reconciliation found, until its late callback arrives', () => {
+    const events = [seats(10, { 0: 'anna' }), seats(900, { 0: 'ben' }, check(300))]
+    expect(buildOnAirPeriods(life, events)).toMatchObject([
+      { account: 'anna', until: null, untilWithin: { after: at(300), by: at(900) }, endedBy: 'reconciliation' },
+      { account: 'ben', since: null, sinceWithin: { after: at(300), by: at(900) } },
+    ])
+    expect(buildOnAirPeriods(life, [...events, seats(400, { 0: 'ben' })])).toMatchObject([{ until: at(400) }, { since: at(400) }])
+  })
+
+  it('counts only certain time if the end of the room is known only within bounds', () => {
+    const superseded = { startedAt: at(0), endedAt: null, endedWithin: { after: at(100), by: at(5000) } }
+    const periods = buildOnAirPeriods(superseded, [seats(10, { 0: 'anna' }), seats(50, { 1: 'ben' }), seats(200, { 2: 'eve' })])!
+    expect(sumOnAirTime(periods, start)).toEqual({
+      onAir: [
+        { account: 'anna', seconds: 90 },
+        { account: 'ben', seconds: 50 },
+        { account: 'eve', seconds: 0 },
+      ],
+      onAirSeconds: 90,
+    })
+  })
+
+  it('starts every life with free seats, and returns null if no seat was recorded in it', () => {
+    const events = [seats(-10, { 0: 'anna' }), presence(5, 'anna', 'Enter'), seats(3600, { 0: 'ben' })]
+    expect(buildOnAirPeriods(life, events)).toBeNull()
+    expect(buildOnAirPeriods(life, [...events, seats(20, { 1: null })])).toEqual([])
+  })
+
+  it('returns the same periods for any order of arrival and any duplicates', () => {
+    const times = fc.integer({ min: -2, max: 12 }).map((step) => start + step * 60_000)
+    const withShuffled = arbitraryOnAirEvents(times).chain((events) =>
+      fc.tuple(fc.constant(events), fc.shuffledSubarray([...events, ...events], { minLength: 2 * events.length })),
+    )
+    fc.assert(
+      fc.property(withShuffled, ([events, shuffled]) => {
+        expect(buildOnAirPeriods(life, shuffled)).toEqual(buildOnAirPeriods(life, events))
+      }),
+      { numRuns: casesOf(2000) },
+    )
+  })
+})
