@@ -224,7 +224,7 @@ FROM ownerships GROUP BY account;
 
 -- Who owned a room in each of its broadcasts, and for how long. `account` is NULL for a period with no known owner. `since` is NULL if the
 -- period began before the broadcast's first fact, and `until` is NULL if its end is not known. `seconds_at_least` is the part of the period
--- during which the room is known to have been open.
+-- during which the room is known to have been open, and it lasts from `known_since` to `known_until`.
 CREATE OR REPLACE VIEW broadcast_owners AS
 WITH lives AS (
   SELECT room, life, since_latest AS first_seen, CASE origin WHEN 'created' THEN since_latest END AS started, open_until, ended FROM room_lives
@@ -246,12 +246,14 @@ WITH lives AS (
   WHERE NOT EXISTS (SELECT 1 FROM owned WHERE owned.room = lives.room AND owned.life = lives.life)
 )
 SELECT room, life, account, since, until, extract(epoch FROM until - since) AS seconds,
-  greatest(0, extract(epoch FROM coalesce(until, open_until, now()) - coalesce(since, first_seen))) AS seconds_at_least
+  greatest(0, extract(epoch FROM coalesce(until, open_until, now()) - coalesce(since, first_seen))) AS seconds_at_least,
+  coalesce(since, first_seen) AS known_since, greatest(coalesce(since, first_seen), coalesce(until, open_until, now())) AS known_until
 FROM periods WHERE since IS NULL OR until IS NULL OR since < until OR is_end_lost;
 
 -- One row per life, with the totals that the vendor reports at its end. `seconds` is NULL while the broadcast is live, and if its start or
 -- end is known only within bounds. `seconds_at_least` is the time during which the room is known to have been open. `owner` is the account
--- that owned it longest, or NULL if the owner is unknown for longer than that.
+-- that owned it longest, or NULL if the owner is unknown for longer than that. The totals belong to a range if `totals_at` is after its
+-- start and no later than its end.
 CREATE OR REPLACE VIEW broadcasts AS
 WITH told AS (
   SELECT room_facts.room, life, room_facts.place, fact, after_end, cause, event->>'operationid' AS operation, event->'data'->'statistics' AS statistics,
@@ -281,8 +283,81 @@ SELECT room_lives.room, room_lives.life, name, CASE WHEN until_latest IS NULL TH
   CAST(statistics->>'totalViewers' AS bigint) AS viewers, CAST(statistics->>'totalGiftsSent' AS bigint) AS gifts_sent,
   CAST(statistics->>'totalGiftCoins' AS bigint) AS gift_coins, CAST(statistics->>'totalUniqueGiftSenders' AS bigint) AS gift_senders,
   CAST(statistics->>'totalLikesReceived' AS bigint) AS likes,
-  greatest(0, extract(epoch FROM coalesce(open_until, now()) - since_latest)) AS seconds_at_least
+  greatest(0, extract(epoch FROM coalesce(open_until, now()) - since_latest)) AS seconds_at_least,
+  coalesce(cause = 'DestroyBySystem', false) AS includes_idle_time, until_latest AS totals_at
 FROM room_lives
 LEFT JOIN ended ON ended.room = room_lives.room AND ended.life = room_lives.life
 LEFT JOIN names ON names.room = room_lives.room AND names.life = room_lives.life
 LEFT JOIN owned ON owned.room = room_lives.room AND owned.life = room_lives.life AND place = 1;
+
+-- One row per period in which an account was on air: it held a seat and was not reported offline. `since` and `until` enclose the certain
+-- part of the period. While the account is on air, `until` is the current time and `ended_by` is NULL.
+CREATE OR REPLACE VIEW on_air AS
+WITH reports AS (
+  SELECT events.room, life, id, occurred, notbefore, event->'data' AS data, type = 'room-ledger.SeatsChanged' AS is_seats,
+    (event->>'origin') = 'reconciliation' AS found, (event->'data'->>'online') = 'true' AS online,
+    (event->'data'->>'online') = 'false' AND (event->'data'->>'cause') = 'HeartbeatInterrupt' AS lost_heartbeat,
+    CASE WHEN origin = 'created' THEN since_latest END AS life_start, until_latest IS NOT NULL AS life_has_ended,
+    CASE WHEN until_earliest IS NOT NULL THEN open_until END AS open_until
+  FROM events JOIN room_lives ON room_lives.room = events.room
+    AND (since_earliest IS NULL OR occurred >= since_earliest) AND (until_latest IS NULL OR occurred < until_latest)
+  WHERE type IN ('room-ledger.SeatsChanged', 'room-ledger.PresenceChanged')
+),
+-- One step per listed seat or account. Within a millisecond, presence comes before seats.
+items AS (
+  SELECT reports.*, CAST(data->'seats'->CAST(n AS integer)->>'index' AS integer) AS seat,
+    coalesce(data->'seats'->CAST(n AS integer)->>'account', data->'accounts'->>CAST(n AS integer)) AS account
+  FROM reports CROSS JOIN LATERAL
+    generate_series(0, CAST(json_array_length(CAST(coalesce(data->'seats', data->'accounts') AS json)) AS integer) - 1) AS list (n)
+), steps AS (
+  SELECT *, row_number() OVER (PARTITION BY room, life ORDER BY occurred,
+    CASE WHEN is_seats AND found THEN 4 WHEN is_seats THEN 3 WHEN online THEN 0 WHEN lost_heartbeat THEN 1 ELSE 2 END, id, seat) AS step
+  FROM items
+),
+-- An account keeps its seat until the next step that lists the seat or seats the account. If one step does both, nothing changes.
+listings AS (
+  SELECT *, lag(occurred) OVER of_seat AS seat_reported,
+    coalesce(lag(step) OVER of_seat = lag(step) OVER of_account, false) AS is_repeated,
+    coalesce(lead(step) OVER of_seat = lead(step) OVER of_account, false) AS continues,
+    least(lead(step) OVER of_seat, lead(step) OVER of_account) AS next_step
+  FROM steps WHERE is_seats
+  WINDOW of_seat AS (PARTITION BY room, life, seat ORDER BY step), of_account AS (PARTITION BY room, life, account ORDER BY step)
+),
+-- `earliest` is the earliest time at which the change can have happened.
+changes AS (
+  SELECT room, life, account, 2 * step AS place, 'seated' AS change, seat, occurred,
+    CASE WHEN found THEN greatest(life_start, seat_reported, notbefore) + INTERVAL '1 millisecond' ELSE occurred END AS earliest,
+    life_has_ended, open_until
+  FROM listings WHERE account IS NOT NULL AND NOT is_repeated
+  UNION ALL
+  SELECT listings.room, listings.life, listings.account, 2 * next.step - 1, CASE WHEN next.found THEN 'reconciliation' ELSE 'left-seat' END,
+    NULL, next.occurred, CASE WHEN next.found THEN least(next.occurred, greatest(listings.occurred, next.notbefore)) ELSE next.occurred END,
+    next.life_has_ended, next.open_until
+  FROM listings JOIN steps next ON next.room = listings.room AND next.life = listings.life AND next.step = listings.next_step
+  WHERE listings.account IS NOT NULL AND NOT continues
+  UNION ALL
+  SELECT room, life, account, 2 * step, CASE WHEN online THEN 'online' ELSE 'offline' END, NULL, occurred,
+    CASE WHEN lost_heartbeat THEN occurred - INTERVAL '110 seconds' ELSE occurred END, life_has_ended, open_until
+  FROM steps WHERE NOT is_seats
+),
+-- Taking a seat implies being online, unless the account may have gone offline after taking it.
+marked AS (
+  SELECT *, count(CASE WHEN change NOT IN ('online', 'offline') THEN 1 END) OVER so_far AS seating,
+    change = 'online' OR (change = 'seated' AND coalesce(max(CASE WHEN change = 'offline' THEN occurred END) OVER so_far < earliest,
+      count(CASE WHEN change = 'offline' THEN 1 END) OVER so_far = 0)) AS comes_online
+  FROM changes WINDOW so_far AS (PARTITION BY room, life, account ORDER BY place)
+), states AS (
+  SELECT *, CASE WHEN coalesce(max(CASE WHEN comes_online THEN place END) OVER so_far, 0)
+      > coalesce(max(CASE WHEN change = 'offline' THEN place END) OVER so_far, 0)
+    THEN max(seat) OVER (PARTITION BY room, life, account, seating) END AS on_air_seat
+  FROM marked WINDOW so_far AS (PARTITION BY room, life, account ORDER BY place)
+), transitions AS (
+  SELECT *, lead(earliest) OVER of_account AS earliest_end, lead(occurred) OVER of_account AS latest_end, lead(change) OVER of_account AS ended_by
+  FROM (SELECT *, lag(on_air_seat) OVER (PARTITION BY room, life, account ORDER BY place) AS previous_seat FROM states) AS compared
+  WHERE on_air_seat IS DISTINCT FROM previous_seat
+  WINDOW of_account AS (PARTITION BY room, life, account ORDER BY place)
+)
+SELECT room, life, account, on_air_seat AS seat, occurred AS since,
+  greatest(occurred, CASE WHEN ended_by IS NOT NULL THEN earliest_end WHEN life_has_ended THEN open_until ELSE now() END) AS until,
+  coalesce(ended_by, CASE WHEN life_has_ended THEN 'room-ended' END) AS ended_by
+FROM transitions WHERE on_air_seat IS NOT NULL;

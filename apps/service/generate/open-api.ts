@@ -24,6 +24,7 @@ export const generateOpenApiDocument = async (): Promise<object> => {
     readConsumerEvents: eventsPage,
     listAccesses: ['libs/ledger/src/access-log.ts', 'AccessPage'],
     listBroadcasts: ['apps/service/src/broadcasts/queries/list-broadcasts.handler.ts', 'BroadcastsPage'],
+    sumBroadcasts: ['apps/service/src/broadcasts/queries/summarize-broadcasts.handler.ts', 'BroadcastSummary'],
   })
   // Preview mode creates no providers, so the application needs neither settings nor a store.
   const module = AppModule.forRoot({} as InfrastructureOptions)

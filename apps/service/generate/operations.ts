@@ -117,6 +117,7 @@ export const operationDetails: { readonly [operationId: string]: OperationDetail
   getRoom: { ...asOf, responses: { 200: ['ETag', 'Ledger-Position'], 304: ['ETag', 'Ledger-Position'] }, extraHeaders: ['If-None-Match'] },
   getRoomHistory: asOf,
   getRoomOwners: asOf,
+  listOnAir: asOf,
   getOperation: { ...notFound, responses: { 200: ['Ledger-Position'] } },
   listEvents: { problems: cursorProblems },
   streamEvents: {
@@ -141,6 +142,7 @@ export const operationDetails: { readonly [operationId: string]: OperationDetail
   reviewAnomaly: { problems: ['not-found', 'not-caught-up'] },
   reviewAnomalies: { problems: ['not-found', 'not-caught-up'] },
   listBroadcasts: { textExamples: { 'text/csv': 'roomId,life,roomName,status\r\nmorning-show,3,Morning show,ended\r\n' } },
+  sumBroadcasts: { textExamples: { 'text/csv': 'key,broadcasts,seconds\r\nmaya,3,22800\r\n' } },
   listAccesses: { textExamples: { 'text/csv': 'at,by,byKind\r\n2026-03-26T17:29:16.000Z,dashboard,apiKey\r\n' } },
   getRecordedEvent: { problems: ['not-found', 'not-caught-up'] },
   getLatestCheckpoint: { problems: merkleTreeProblems, textExamples: { 'text/plain': exampleCheckpoint } },

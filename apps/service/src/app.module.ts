@@ -13,6 +13,7 @@ import { FeedModule } from './feed/feed.module.js'
 import { HealthModule } from './health/health.module.js'
 import { InfrastructureModule, type InfrastructureOptions } from './infrastructure/infrastructure.module.js'
 import { LifecycleService } from './lifecycle.service.js'
+import { OnAirModule } from './on-air/on-air.module.js'
 import { ReconciliationModule } from './reconciliation/reconciliation.module.js'
 import { RoomsModule } from './rooms/rooms.module.js'
 
@@ -22,6 +23,7 @@ import { RoomsModule } from './rooms/rooms.module.js'
     RoomsModule,
     CallbacksModule,
     BroadcastsModule,
+    OnAirModule,
     FeedModule,
     DeliveriesModule,
     AuditModule,

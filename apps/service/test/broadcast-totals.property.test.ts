@@ -4,13 +4,15 @@ import { createBroadcastReader } from '../../../libs/index/src/broadcasts.js'
 import { createBroadcastsWriter } from '../../../libs/index/src/broadcasts-writer.js'
 import { roomIndexSchema } from '../../../libs/index/src/schema.js'
 import { arbitraryLedgers, withTotals } from '../../../libs/room/test/ledgers.js'
+import { arbitraryOnAirEvents } from '../../../libs/room/test/on-air-events.js'
 import { referenceBroadcasts, referenceTotals } from '../../../libs/room/test/reference/broadcasts.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 import { createReadModelFile } from '#index/derived'
 import type { RoomIndex } from '#index'
-import { foldRoom, type RecordedFact } from '#room'
+import { buildOnAirPeriods, foldRoom, getCertainOnAirTime, type RecordedFact } from '#room'
 import { SummarizeBroadcastsHandler, SummarizeBroadcastsQuery } from '../src/broadcasts/queries/summarize-broadcasts.handler.js'
 import { readConsistencyStub } from './always-consistent.js'
+import { finishCalculation, writeOnAirEvents } from './indexed-broadcasts.js'
 
 const start = Date.UTC(2026, 2, 26, 17)
 const hour = 3_600_000
@@ -40,56 +42,65 @@ const zones = [
 ]
 const moment = fc.integer({ min: -100, max: 3000 }).map((hours) => start + hours * hour)
 const queries = fc.record({
-  by: fc.constantFrom('owner', 'room', 'day'),
+  by: fc.constantFrom('owner', 'room', 'day', 'owner-day'),
+  minSeconds: fc.option(fc.constantFrom(0, 1, 40_000), { freq: 2, nil: undefined }),
   zone: fc.constantFrom(...zones),
   period: fc.option(
     fc.tuple(moment, moment).filter(([from, to]) => from < to),
     { nil: undefined },
   ),
-  owner: fc.option(fc.constantFrom('anna', 'ben', 'nobody'), { freq: 2, nil: undefined }),
+  owner: fc.option(fc.constantFrom('anna', 'ben', 'eve', 'nobody'), { freq: 2, nil: undefined }),
 })
+
+const onAirEvents = arbitraryOnAirEvents(fc.integer({ min: -10, max: 200 }).map((step) => start + (step * hour) / 4))
 
 describe('broadcast summaries', () => {
   afterEach(() => void vi.useRealTimers())
 
-  it('matches the reference model on 2,000 random ledgers, grouped by owner, room, or day', async () => {
+  it('matches the reference model on 2,000 random ledgers, for every grouping and filter', async () => {
     const now = start + 100 * day
     vi.useFakeTimers({ now, toFake: ['Date'] })
     await fc.assert(
       fc.asyncProperty(
-        fc.array(arbitraryLedgers, { minLength: 1, maxLength: 3 }),
+        fc.array(fc.tuple(arbitraryLedgers, onAirEvents), { minLength: 1, maxLength: 3 }),
         fc.array(queries, { minLength: 5, maxLength: 5 }),
         async (all, summaryQueries) => {
           using db = createReadModelFile(':memory:', roomIndexSchema)
           const [writer, reader] = [createBroadcastsWriter(db), createBroadcastReader(db)]
-          const rooms = all.map((facts, n) => ({
+          const rooms = all.map(([facts, onAir], n) => ({
+            onAir,
             roomId: `room ${n}`,
             facts: facts.filter(isPossible).map(stretchOverDays).map(withTotals),
           }))
-          for (const { roomId, facts } of rooms) {
+          for (const { roomId, facts, onAir } of rooms) {
             const half = foldRoom(facts.slice(0, facts.length / 2))
             writer.write({ roomId, state: half, previous: undefined })
+            writeOnAirEvents(db, roomId, onAir.slice(0, 7))
             reader.loadBroadcasts()
             writer.write({ roomId, state: foldRoom([...facts, ...facts.slice(0, 3)]), previous: half })
+            writeOnAirEvents(db, roomId, onAir.slice(5))
           }
-          const rows = rooms.flatMap(({ roomId, facts }) => referenceBroadcasts(facts).map((row) => ({ roomId, ...row })))
-          const sumBroadcasts = async (...query: Parameters<typeof reader.sumBroadcasts>) => {
-            const sums = reader.sumBroadcasts(...query)
-            while (sums.addNextBatch()) {}
-            return sums.finish()
-          }
+          const rows = rooms.flatMap(({ roomId, facts, onAir }) =>
+            referenceBroadcasts(facts).map((row) => {
+              const spans = buildOnAirPeriods(row, onAir)?.map(getCertainOnAirTime)
+              return { roomId, ...row, onAir: spans?.map(({ account, from, to }) => ({ account, since: from, until: to ?? now })) ?? null }
+            }),
+          )
+          const sumBroadcasts = async (...query: Parameters<typeof reader.sumBroadcasts>) =>
+            finishCalculation(reader.sumBroadcasts(...query))
           const directory = { ...reader, loadBroadcasts: async () => undefined, sumBroadcasts }
           const handler = new SummarizeBroadcastsHandler(directory as unknown as RoomIndex, readConsistencyStub)
-          for (const { by, zone, period, owner } of summaryQueries) {
+          for (const { by, zone, period, owner, minSeconds } of summaryQueries) {
             const [from, to] = period ?? [0, now + 1]
             const options = {
               by,
               zone,
+              minSeconds,
               ...(owner && { owner }),
               ...(period && { from: new Date(from).toISOString(), to: new Date(to).toISOString() }),
             }
             const result = await handler.execute(new SummarizeBroadcastsQuery(options as SummarizeBroadcastsQuery['options']))
-            const expected = referenceTotals(rows, { by, zone, from, to: Math.min(to, now + 1), now, owner })
+            const expected = referenceTotals(rows, { by, zone, from, to: Math.min(to, now + 1), now, owner, minSeconds })
             expect({ options, items: 'items' in result && result.items.toSorted(byKey) }).toEqual({
               options,
               items: expected.toSorted(byKey),

@@ -1,8 +1,12 @@
-import type { BroadcastTotals } from '#index'
+import type { DatabaseSync } from 'node:sqlite'
+import type { BroadcastTotals, RoomOnAirPeriod, TimeBucket, TotalsGrouping } from '#index'
 import { createReadModelFile } from '#index/derived'
-import { foldRoom, type Broadcast, type RoomEvent } from '#room'
+import { foldRoom, type Broadcast, type OnAirEvent, type RoomEvent } from '#room'
+import type { EventLog, RecordedEvent } from '#store'
 import { createBroadcastsWriter } from '../../../libs/index/src/broadcasts-writer.js'
 import { createBroadcastReader } from '../../../libs/index/src/broadcasts.js'
+import { createOnAirReader } from '../../../libs/index/src/on-air-reader.js'
+import { createOnAirWriter } from '../../../libs/index/src/on-air-writer.js'
 import { roomIndexSchema } from '../../../libs/index/src/schema.js'
 import { broadcastsToCsv } from '../src/broadcasts/broadcasts-csv.js'
 
@@ -11,6 +15,22 @@ interface IndexedBroadcasts {
   /** The cells of each CSV row, by column name. */
   readonly csvRows: readonly Readonly<Record<string, string>>[]
   readonly totalsByOwner: readonly BroadcastTotals[]
+  readonly onAirPeriods: readonly (RoomOnAirPeriod & { readonly roomId: string })[]
+  readonly summarize: (by: TotalsGrouping, buckets: readonly TimeBucket[], minSeconds?: number) => readonly BroadcastTotals[]
+}
+
+export const writeOnAirEvents = (db: DatabaseSync, roomId: string, events: readonly OnAirEvent[]): void => {
+  const recorded = events.map((event) => ({ ...event, stream: `onAir-${roomId}` }) as unknown as RecordedEvent)
+  createOnAirWriter(db, {} as EventLog).write(recorded)
+}
+
+/** Runs every step of a summary and returns its result. */
+export const finishCalculation = <Result>(calculation: Generator<void, Result>): Result => {
+  let step = calculation.next()
+  while (!step.done) {
+    step = calculation.next()
+  }
+  return step.value
 }
 
 /**
@@ -18,13 +38,14 @@ interface IndexedBroadcasts {
  * @param now Unix milliseconds
  */
 export const indexBroadcasts = async (
-  rooms: readonly { readonly roomId: string; readonly events: readonly RoomEvent[] }[],
+  rooms: readonly { readonly roomId: string; readonly events: readonly RoomEvent[]; readonly onAir?: readonly OnAirEvent[] }[],
   now: number,
 ): Promise<IndexedBroadcasts> => {
-  using db = createReadModelFile(':memory:', roomIndexSchema)
+  const db = createReadModelFile(':memory:', roomIndexSchema)
   const writer = createBroadcastsWriter(db)
-  for (const { roomId, events } of rooms) {
+  for (const { roomId, events, onAir = [] } of rooms) {
     writer.write({ roomId, state: foldRoom(events), previous: undefined })
+    writeOnAirEvents(db, roomId, onAir)
   }
 
   const reader = createBroadcastReader(db)
@@ -32,12 +53,18 @@ export const indexBroadcasts = async (
   if (!('items' in page)) {
     throw new Error('The index rejected the request for all broadcasts.')
   }
-  const totals = reader.sumBroadcasts('owner', [{ key: '', from: -Infinity, to: now + 1 }], now)
-  while (totals.addNextBatch()) {}
+  const summarize = (by: TotalsGrouping, buckets: readonly TimeBucket[], minSeconds = 0) =>
+    finishCalculation(reader.sumBroadcasts(by, buckets, now, { minSeconds }))
+  const totalsByOwner = summarize('owner', [{ key: '', from: -Infinity, to: now + 1 }])
+  const { listOnAirPeriods } = createOnAirReader(db)
+  const onAirPeriods = rooms.flatMap(({ roomId }) => {
+    const periods = listOnAirPeriods(roomId, { limit: 500 })
+    return 'items' in periods ? periods.items.map((period) => ({ roomId, ...period })) : []
+  })
 
   // No value in the random ledgers contains a comma.
   const lines = await Array.fromAsync(broadcastsToCsv([page.items]))
   const [header, ...rows] = lines.map((line) => line.trimEnd().split(','))
   const csvRows = rows.map((cells) => Object.fromEntries(header!.map((column, index) => [column, cells[index]!])))
-  return { broadcasts: page.items, csvRows, totalsByOwner: totals.finish() }
+  return { broadcasts: page.items, csvRows, totalsByOwner, onAirPeriods, summarize }
 }

@@ -33,6 +33,15 @@ export const decodeCsvCell = (content: string): string => {
 /** Quotes a cell as in RFC 4180 if it contains a comma, quote, or line break, or if it starts or ends with whitespace. */
 const quote = (cell: string): string => (/[",\r\n]|^\s|\s$/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell)
 
+/** A calendar date in the form YYYY-MM-DD. It is written without escaping, so that a spreadsheet reads it as a date. */
+export class CsvDate {
+  readonly date: string
+
+  constructor(date: string) {
+    this.date = date
+  }
+}
+
 /**
  * Formats one CSV row, including the line ending. docs/reference/export-format.md explains how a program should read the cells.
  * @param cells strings are escaped for spreadsheets, objects are written as JSON, and `null` and `undefined` become empty cells
@@ -45,6 +54,9 @@ const formatCell = (cell: unknown): string => {
   }
   if (typeof cell === 'string') {
     return escapeForSpreadsheet(cell)
+  }
+  if (cell instanceof CsvDate) {
+    return cell.date
   }
   return typeof cell === 'object' ? escapeForSpreadsheet(JSON.stringify(cell)) : String(cell)
 }

@@ -2,7 +2,7 @@
  * Text format helpers that work in both Node and browsers. `csv.ts` writes CSV that is safe to open in a spreadsheet. The other files
  * handle JSON in ways that `JSON.parse` cannot, such as reading a long number without losing digits; start with `scan-json.ts`.
  */
-export { decodeCsvCell, formatCsvRow } from './csv.js'
+export { CsvDate, decodeCsvCell, formatCsvRow } from './csv.js'
 export { decodeText } from './decode-text.js'
 export { readRawJsonMembers } from './raw-json-members.js'
 export { scanJson } from './scan-json.js'

@@ -1,8 +1,8 @@
 import type { DatabaseSync } from 'node:sqlite'
 import type { KnownOwnerPeriod } from '#room'
 
-/** A period in which an account owned a broadcast. `account` is the ID of an interned string. `to` is NaN until the period ends. */
-interface OwnerPeriod {
+/** A period in which an account owned a room or was on air. `account` is the ID of an interned string. `to` is NaN until the period ends. */
+export interface AccountPeriod {
   readonly account: number
   readonly from: number
   readonly to: number
@@ -33,11 +33,13 @@ const columnTypes = {
   recorded: Float64Array,
   /** 1 if the broadcast has separate ownership periods (see `ownersOf`). This column exists only in memory. */
   isShared: Uint8Array,
+  /** 1 if seats were recorded for the broadcast (see `onAirOf`). This column exists only in memory. */
+  hasOnAir: Uint8Array,
 } as const
 type ColumnName = keyof typeof columnTypes
 type Columns = { [Name in ColumnName]: InstanceType<(typeof columnTypes)[Name]> }
 const columnNames = Object.keys(columnTypes) as readonly ColumnName[]
-const storedColumnNames = columnNames.slice(0, -1)
+const storedColumnNames = columnNames.slice(0, -2)
 const isStringColumn = columnNames.map((name) => ['room', 'cause', 'leader'].includes(name))
 const allocateColumns = (length: number) => Object.fromEntries(columnNames.map((name) => [name, new columnTypes[name](length)])) as Columns
 
@@ -52,7 +54,8 @@ export const createBroadcastColumns = (db: DatabaseSync) => {
   const columns = allocateColumns(1024)
   const strings: (string | null)[] = []
   const stringIds = new Map<string | null, number>()
-  const owners = new Map<number, readonly OwnerPeriod[]>()
+  const owners = new Map<number, readonly AccountPeriod[]>()
+  const onAir = new Map<number, readonly AccountPeriod[]>()
   const selectChanges = db.prepare('SELECT * FROM broadcast_figures WHERE change > ? ORDER BY change LIMIT ?')
   selectChanges.setReturnArrays(true)
   let lastChange = 0
@@ -73,7 +76,18 @@ export const createBroadcastColumns = (db: DatabaseSync) => {
     }
     Object.assign(columns, larger)
   }
-  const applyRow = ([change, id, ownersJson, ...values]: readonly unknown[]): void => {
+  const storePeriods = (target: Map<number, readonly AccountPeriod[]>, broadcast: number, json: unknown): void => {
+    if (typeof json !== 'string') {
+      target.delete(broadcast)
+      return
+    }
+    const periods = JSON.parse(json) as readonly KnownOwnerPeriod[]
+    target.set(
+      broadcast,
+      periods.map(({ account, from, to }) => ({ account: intern(account), from, to: to ?? NaN })),
+    )
+  }
+  const applyRow = ([change, id, ownersJson, onAirJson, ...values]: readonly unknown[]): void => {
     const broadcast = Number(id)
     while (broadcast >= columns.life.length) {
       grow()
@@ -84,15 +98,9 @@ export const createBroadcastColumns = (db: DatabaseSync) => {
       columns[name][broadcast] = isStringColumn[index] ? intern(value as string | null) : ((value as number | null) ?? NaN)
     }
     columns.isShared[broadcast] = Number(ownersJson !== null)
-    if (ownersJson === null) {
-      owners.delete(broadcast)
-    } else {
-      const periods = JSON.parse(String(ownersJson)) as readonly KnownOwnerPeriod[]
-      owners.set(
-        broadcast,
-        periods.map(({ account, from, to }) => ({ account: intern(account), from, to: to ?? NaN })),
-      )
-    }
+    columns.hasOnAir[broadcast] = Number(onAirJson !== null)
+    storePeriods(owners, broadcast, ownersJson)
+    storePeriods(onAir, broadcast, onAirJson)
     lastChange = Number(change)
     size = Math.max(size, broadcast + 1)
   }
@@ -109,7 +117,9 @@ export const createBroadcastColumns = (db: DatabaseSync) => {
     /** Returns the highest broadcast number plus 1. */
     size: (): number => size,
     /** Returns the owner periods of a broadcast, or undefined if its `leader` owned it from start to end. */
-    ownersOf: (broadcast: number): readonly OwnerPeriod[] | undefined => owners.get(broadcast),
+    ownersOf: (broadcast: number): readonly AccountPeriod[] | undefined => owners.get(broadcast),
+    /** Returns the periods in which accounts were certainly on air. */
+    onAirOf: (broadcast: number): readonly AccountPeriod[] => onAir.get(broadcast) ?? [],
     /** Loads the next batch of changed rows. Returns true if there may be more. */
     loadNextBatch: (): boolean => {
       const rows = selectChanges.all(lastChange, loadBatchSize) as unknown as readonly (readonly unknown[])[]

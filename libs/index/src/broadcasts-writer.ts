@@ -1,6 +1,9 @@
 import type { DatabaseSync } from 'node:sqlite'
 import {
   buildBroadcasts,
+  buildOnAirPeriods,
+  getCertainOnAirTime,
+  maxTimestamp,
   getEarliestBroadcastEnd,
   getKnownOwnerPeriods,
   findLongestServingOwner,
@@ -8,6 +11,8 @@ import {
   type RoomState,
   type StoredBroadcast,
 } from '#room'
+import { createOnAirEventTable } from './on-air-events.js'
+import { parseViewColumn } from './paging.js'
 import type { RoomChange } from './room-change.js'
 
 /**
@@ -20,14 +25,30 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
   )
   const replaceFigures = db.prepare(
     `INSERT OR REPLACE INTO broadcast_figures
-     VALUES (NULL, (SELECT id FROM broadcasts WHERE room_id = ? AND life = ?), ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
+     VALUES (NULL, (SELECT id FROM broadcasts WHERE room_id = ? AND life = ?), ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
   )
   const markFiguresDeleted = db.prepare(
     'INSERT OR REPLACE INTO broadcast_figures (broadcast, life) SELECT id, 0 FROM broadcasts WHERE room_id = ? AND life > ?',
   )
   const deleteBroadcasts = db.prepare('DELETE FROM broadcasts WHERE room_id = ? AND life > ?')
+  const selectEndingAfter = db.prepare(
+    'SELECT view FROM broadcasts JOIN broadcast_figures ON broadcast = id WHERE broadcasts.room_id = ? AND (latest_ms IS NULL OR latest_ms > ?)',
+  )
+  const onAirEvents = createOnAirEventTable(db)
 
-  const write = (broadcast: StoredBroadcast): void => {
+  const addOnAirPeriods = (stored: StoredBroadcast): StoredBroadcast => {
+    const { onAirPeriods: _outdated, ...broadcast } = stored
+    const events = onAirEvents.readLife(broadcast.roomId, broadcast)
+    const onAirPeriods = buildOnAirPeriods(broadcast, events)
+    if (!onAirPeriods) {
+      return broadcast
+    }
+    const recordedAt = events.reduce((latest, { metadata }) => maxTimestamp(latest, metadata.recordedAt), broadcast.recordedAt)
+    return { ...broadcast, recordedAt, onAirPeriods }
+  }
+
+  const write = (stored: StoredBroadcast): void => {
+    const broadcast = addOnAirPeriods(stored)
     const { roomId, life, startedAt, startedWithin, endedAt, endedWithin, cause, seconds, statistics, uncertain, recordedAt } = broadcast
     if (upsertView.run(roomId, life, JSON.stringify(broadcast)).changes === 0) {
       return
@@ -39,6 +60,7 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
     // The keys must be in column order. The values are bound by position, because binding by name takes four times as long.
     const figures = {
       owners: hasSingleOwner ? null : JSON.stringify(periods),
+      onAir: broadcast.onAirPeriods ? JSON.stringify(broadcast.onAirPeriods.map(getCertainOnAirTime)) : null,
       roomId,
       life,
       from,
@@ -68,6 +90,12 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
 
   return {
     remove,
+    /** Recomputes the on-air periods of the room's broadcasts that had not ended at `since`, in Unix milliseconds. */
+    updateOnAir: (roomId: string, since: number): void => {
+      for (const row of selectEndingAfter.all(roomId, since)) {
+        write(parseViewColumn<StoredBroadcast>(row))
+      }
+    },
     write: ({ roomId, state, previous }: Omit<RoomChange, 'recordedAt'>): void => {
       if (previous && !mayChangeBroadcasts(previous, state)) {
         return

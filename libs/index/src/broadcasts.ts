@@ -1,8 +1,8 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { withMinimumDuration, type Broadcast, type StoredBroadcast } from '#room'
+import { toBroadcastView, type Broadcast, type Interval, type StoredBroadcast } from '#room'
 import { createBroadcastColumns, type BroadcastColumns } from './broadcast-columns.js'
-import type { TotalsGrouping } from './add-broadcasts.js'
-import { createTotalsCalculator, type TotalsAccumulator, type TimeBucket, type TotalsFilter } from './broadcast-totals.js'
+import type { TotalsGrouping } from './totals/totals-query.js'
+import { createTotalsCalculator, type TotalsCalculation, type TimeBucket, type TotalsFilter } from './totals/broadcast-totals.js'
 import { createTopKSelector } from './top-k.js'
 import { encodePageCursor, parseViewColumn, decodePageCursor, type PageResult, type PageRequest } from './paging.js'
 
@@ -88,8 +88,9 @@ export const createBroadcastReader = (db: DatabaseSync) => {
     const results = topItems.finish()
     const page = results.slice(0, limit)
     const end = page.at(-1)
+    const range = toRange(filter)
     return {
-      items: page.map((broadcast) => withMinimumDuration(parseViewColumn<StoredBroadcast>(selectView.get(broadcast)!), now)),
+      items: page.map((broadcast) => toBroadcastView(parseViewColumn<StoredBroadcast>(selectView.get(broadcast)!), now, range)),
       nextCursor: end !== undefined && results.length > limit ? encodePageCursor(listName, [valueOf(end), roomIdOf(end), life[end]]) : null,
     }
   }
@@ -100,11 +101,15 @@ export const createBroadcastReader = (db: DatabaseSync) => {
     /** Returns the start of the earliest broadcast in Unix milliseconds, or undefined if there are no broadcasts. */
     firstBroadcastStart: (): number | undefined => {
       loadChanges()
-      const { from, life } = figures.columns
+      const { from, life, hasOnAir } = figures.columns
       let first = Infinity
       for (let broadcast = 0; broadcast < figures.size(); broadcast += 1) {
         if (life[broadcast] !== 0 && from[broadcast]! < first) {
           first = from[broadcast]!
+        }
+        // If the create callback was lost, an account can be on air before the broadcast's first fact.
+        if (hasOnAir[broadcast] === 1) {
+          first = Math.min(first, figures.onAirOf(broadcast)[0]?.from ?? Infinity)
         }
       }
       return first === Infinity ? undefined : first
@@ -115,13 +120,19 @@ export const createBroadcastReader = (db: DatabaseSync) => {
      * @param buckets in chronological order
      * @param now Unix milliseconds; a live broadcast counts up to this time
      * @param filter selects one room or one owner. With an owner, only that owner's time is counted.
-     * @returns an accumulator whose result is in chronological order for days, and otherwise by descending duration
      */
-    sumBroadcasts: (by: TotalsGrouping, buckets: readonly TimeBucket[], now: number, filter: TotalsFilter = {}): TotalsAccumulator => {
+    sumBroadcasts: (by: TotalsGrouping, buckets: readonly TimeBucket[], now: number, filter: TotalsFilter = {}): TotalsCalculation => {
       loadChanges()
       return startTotals(by, buckets, now, filter)
     },
   }
+}
+
+const toRange = ({ from, to }: BroadcastFilter): Interval | undefined => {
+  if (from === undefined && to === undefined) {
+    return undefined
+  }
+  return { from: from === undefined ? -Infinity : Date.parse(from), to: to === undefined ? Infinity : Date.parse(to) }
 }
 
 const compareStrings = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
@@ -147,7 +158,8 @@ const createMatcher = (
   return (broadcast) =>
     life[broadcast] !== 0 &&
     !(latest[broadcast]! <= from! && !(earliest[broadcast]! >= from!)) &&
-    !(earliest[broadcast]! >= to!) &&
+    // A broadcast that starts and ends exactly at `to` is listed, because its totals belong to this range.
+    !(earliest[broadcast]! >= to! && latest[broadcast] !== to) &&
     !(recorded[broadcast]! < since!) &&
     (minSeconds === undefined || secondsAtLeast(broadcast) >= minSeconds) &&
     (status === undefined || Number.isNaN(latest[broadcast]) === (status === 'live')) &&

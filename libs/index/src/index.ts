@@ -6,7 +6,9 @@
  */
 export type * from './anomalies.js'
 export type * from './broadcasts.js'
-export type { BroadcastTotals, TimeBucket } from './broadcast-totals.js'
+export type { BroadcastTotals, TimeBucket } from './totals/broadcast-totals.js'
+export { isGroupedByDay, isGroupedByOwner, type TotalsGrouping } from './totals/totals-query.js'
+export type * from './on-air-reader.js'
 export type * from './query-types.js'
 export type { SegmentRequest, RoomSegment } from './split-points.js'
 export type { PageResult, Page, PageRequest } from './paging.js'

@@ -1,9 +1,10 @@
 import type { DatabaseSync } from 'node:sqlite'
 import type { RecordedEvent } from '#store'
 import { createLogCheckpointWriter, readLogCheckpoint, type ReadModelWriter, type ProjectorOptions } from '#index/derived'
-import { parseRoomStreamName, roomStreamPrefix } from '#room'
+import { onAirStreamPrefix, parseRoomStreamName, roomStreamPrefix } from '#room'
 import { inTransaction } from '#store/sqlite-file'
 import { createRoomStateBuilder, getEventRecordedAt, type VersionedRoomChange, type RoomStateBuilderOptions } from './room-state-builder.js'
+import { createOnAirWriter } from './on-air-writer.js'
 import { createRoomSnapshotStore } from './room-snapshots.js'
 import { newestRecordedAtSql } from './schema.js'
 import { createRowWriter } from './row-writer.js'
@@ -11,10 +12,16 @@ import { createRowWriter } from './row-writer.js'
 /** The approximate number of room events per transaction during the initial build. All of them are in memory at the same time. */
 const factsPerTransaction = 5_000
 
+export const indexedStreamPrefixes = [roomStreamPrefix, onAirStreamPrefix]
+
+const isRoomStream = (stream: string): boolean => stream.startsWith(roomStreamPrefix)
+const selectRoomEvents = (events: readonly RecordedEvent[]): readonly RecordedEvent[] => events.filter(({ stream }) => isRoomStream(stream))
+
 /** Applies room events to the tables of the index. */
 export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions & ProjectorOptions): ReadModelWriter => {
   const { store, logger } = options
   const writer = createRowWriter(db)
+  const onAirWriter = createOnAirWriter(db, store)
   const snapshots = createRoomSnapshotStore(db)
   const builder = createRoomStateBuilder(store, options, snapshots.read)
   const writeCheckpoint = createLogCheckpointWriter(db)
@@ -35,7 +42,7 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
    */
   const correctClockSkew = (events: readonly RecordedEvent[]): ReadonlyMap<string, string> => {
     const corrections = new Map<string, string>()
-    for (const event of events) {
+    for (const event of selectRoomEvents(events)) {
       const recordedAt = getEventRecordedAt(event)
       if (recordedAt < newestRecordedAt) {
         corrections.set(event.stream, newestRecordedAt)
@@ -73,7 +80,11 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
    * again for most of its events. The checkpoint is written last, so an unfinished build is discarded on the next start.
    */
   const build = async (events: readonly RecordedEvent[], end: bigint): Promise<void> => {
-    const firstRevisions = new Map(events.toReversed().map(({ stream, revision }) => [stream, revision]))
+    const firstRevisions = new Map(
+      selectRoomEvents(events)
+        .toReversed()
+        .map(({ stream, revision }) => [stream, revision]),
+    )
     // A stream that was truncated in the store has no revision 0, so also include rooms that are not in the index yet.
     const unindexedRoomIds = new Set(
       selectUnindexedRooms.all(JSON.stringify([...firstRevisions.keys()].map(parseRoomStreamName))).map(({ value }) => value),
@@ -118,24 +129,29 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
 
   return {
     remove: (streams) => {
-      remove(streams)
+      onAirWriter.remove(streams)
+      remove(streams.filter(isRoomStream))
       logger?.warn({ streams }, `Removing the rooms of streams that were deleted from the store: ${streams.join(', ')}`)
     },
     /** Removes the rooms whose events were rewritten, and then reindexes the ones that still exist. */
     rewrite: async ({ streams }) => {
-      const rooms = streams.filter((stream) => stream.startsWith(roomStreamPrefix))
+      const rooms = streams.filter(isRoomStream)
+      const end = readLogCheckpoint(db)!.position
       remove(rooms)
-      await writeFullRooms(rooms, readLogCheckpoint(db)!.position)
+      await onAirWriter.reload(streams, end)
+      await writeFullRooms(rooms, end)
     },
     writeBatch: async (events) => {
-      const end = (initialBuildEnd ??= (await store.last([roomStreamPrefix]))!.position)
+      const end = (initialBuildEnd ??= (await store.last(indexedStreamPrefixes))!.position)
+      // Writing an on-air event twice changes nothing, so it need not share a transaction with the checkpoint.
+      onAirWriter.write(events)
       const initialEvents = events.filter(({ position }) => position <= end)
       const newEvents = events.slice(initialEvents.length)
       if (initialEvents.length > 0) {
         await build(initialEvents, end)
       }
       if (newEvents.length > 0) {
-        write(await builder.fold(newEvents), correctClockSkew(newEvents), newEvents.at(-1))
+        write(await builder.fold(selectRoomEvents(newEvents)), correctClockSkew(newEvents), newEvents.at(-1))
       }
     },
   }

@@ -1,8 +1,8 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import { openProjector, openReadModelReader, type ReadModelFileOptions, type Projector, type ProjectorOptions } from '#index/derived'
-import { roomStreamPrefix, toRoomStreamName } from '#room'
+import { toRoomStreamName } from '#room'
 import type { RoomStateBuilderOptions } from './room-state-builder.js'
-import { createIndexer } from './indexer.js'
+import { createIndexer, indexedStreamPrefixes } from './indexer.js'
 import { createIndexQueries, type IndexQueries } from './queries.js'
 import type { SegmentRequest, RoomSegment } from './split-points.js'
 import { roomIndexSchema } from './schema.js'
@@ -23,7 +23,7 @@ export const openRoomIndex = async (options: RoomIndexOptions): Promise<RoomInde
 
 /** Opens the write side of the index, which can run in a worker thread. Throws the same errors as `openRoomIndex`. */
 export const openIndexWriter = (options: RoomIndexOptions): Promise<Projector> =>
-  openProjector(options, roomIndexSchema, [roomStreamPrefix], (db) => createIndexer(db, options))
+  openProjector(options, roomIndexSchema, indexedStreamPrefixes, (db) => createIndexer(db, options))
 
 /**
  * Opens the read side of the index.
@@ -61,6 +61,7 @@ export const openIndexReader = (projector: Projector, options: ReadModelFileOpti
     listAnomalies: query('listAnomalies'),
     listBroadcasts: query('listBroadcasts'),
     firstBroadcastStart: query('firstBroadcastStart'),
+    listOnAirPeriods: query('listOnAirPeriods'),
     listRooms: query('listRooms'),
     uncertainLives: query('uncertainLives'),
     search: query('search'),
@@ -84,11 +85,13 @@ export const openIndexReader = (projector: Projector, options: ReadModelFileOpti
       }
     },
     sumBroadcasts: async (...args: Parameters<IndexQueries['sumBroadcasts']>) => {
-      const accumulator = query('sumBroadcasts')(...args)
-      while (accumulator.addNextBatch()) {
+      const calculation = query('sumBroadcasts')(...args)
+      let step = calculation.next()
+      while (!step.done) {
         await yieldToEventLoop()
+        step = calculation.next()
       }
-      return accumulator.finish()
+      return step.value
     },
     /** Recomputes all rows of a room from its events, in the background. */
     repairRoom,

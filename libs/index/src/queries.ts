@@ -4,6 +4,7 @@ import type { IndexedRoom, OperationFilter, RoomFilter, UnreportedChangeSummary,
 import { createAnomalyReader } from './anomalies.js'
 import { createBroadcastReader } from './broadcasts.js'
 import { operationConditions, buildRoomsQuery } from './filters.js'
+import { createOnAirReader } from './on-air-reader.js'
 import { parseViewColumn, readPage, type PageRequest } from './paging.js'
 import { createSplitPointReader } from './split-points.js'
 import { createRoomSnapshotStore } from './room-snapshots.js'
@@ -64,6 +65,7 @@ export const createIndexQueries = (db: DatabaseSync) => {
   return {
     ...createAnomalyReader(db),
     ...createBroadcastReader(db),
+    ...createOnAirReader(db),
     ...createSearchQueries(db),
     ...createSplitPointReader(db),
     loadSnapshot: createRoomSnapshotStore(db).read,

@@ -61,10 +61,13 @@ const tables = `
 
   CREATE TABLE broadcasts (id INTEGER PRIMARY KEY, room_id TEXT, life INTEGER, view TEXT, UNIQUE (room_id, life)) STRICT;
   CREATE TABLE broadcast_figures (
-    change INTEGER PRIMARY KEY, broadcast INTEGER UNIQUE, owners TEXT, room_id TEXT, life INTEGER,
+    change INTEGER PRIMARY KEY, broadcast INTEGER UNIQUE, owners TEXT, on_air TEXT, room_id TEXT, life INTEGER,
     from_ms, to_ms, earliest_ms, latest_ms, seconds, cause TEXT, leader TEXT,
     viewers, gifts_sent, gift_coins, gift_senders, likes, has_totals, is_uncertain, recorded_ms
   );
+  CREATE TABLE on_air_events (
+    room_id TEXT, occurred_at TEXT, event_id TEXT, view TEXT NOT NULL, PRIMARY KEY (room_id, occurred_at, event_id)
+  ) STRICT, WITHOUT ROWID;
 
   CREATE TABLE anomalies (
     room_id TEXT NOT NULL, event_id TEXT NOT NULL, kind TEXT NOT NULL, known_at TEXT NOT NULL, occurred_at TEXT NOT NULL,

@@ -21,7 +21,7 @@ import {
   type Anomaly,
   type Operation,
   type RoomState,
-  withMinimumDuration,
+  toBroadcastView,
 } from '#room'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { openRoomIndex, type RoomIndex } from '../src/index.js'
@@ -159,7 +159,7 @@ const expectAsFolded = async (roomIndex: RoomIndex, store: EventStore): Promise<
   const broadcasts = [...states].flatMap(([id, state]) => buildBroadcasts(id, state))
   const now = Date.parse(fixtures.at(10_000))
   const listed = readAllPages((cursor) => roomIndex.listBroadcasts({ limit: 2, sort: 'startedAt', ...(cursor && { cursor }) }, now))
-  expect(listed.toSorted(compareJson)).toEqual(broadcasts.map((row) => withMinimumDuration(row, now)).toSorted(compareJson))
+  expect(listed.toSorted(compareJson)).toEqual(broadcasts.map((row) => toBroadcastView(row, now)).toSorted(compareJson))
   const whole = { key: 'all', from: 0, to: Date.parse(fixtures.at(10_000)) }
   const [sum] = await roomIndex.sumBroadcasts('day', [whole], whole.to)
   expect(sum?.broadcasts ?? 0).toBe(broadcasts.length)

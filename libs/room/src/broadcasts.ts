@@ -2,11 +2,13 @@
 import { getOwnerSpans, groupByRoomLife, type RoomLifeSpan, type ValueSpan } from './as-of.js'
 import { getInitialLifecycle } from './emptied-lives.js'
 import type { RecordedFact, Statistics } from './events.js'
+import type { BroadcastOnAir } from './on-air/certain-time.js'
+import type { OnAirPeriod } from './on-air/periods.js'
 import type { OwnerTime, RoomSnapshot, RoomState, TimeBounds } from './room-state.js'
 import { buildRoomLifeState, getLifeStatistics } from './room.js'
 import { maxTimestamp, buildRoomTimeline, summarizeFact, type RoomTimelineEntry } from './timeline.js'
 
-export interface Broadcast {
+interface BroadcastFields {
   readonly roomId: string
   readonly life: number
   /** The last known name of the room. */
@@ -16,10 +18,8 @@ export interface Broadcast {
   readonly startedWithin?: TimeBounds
   readonly endedAt: string | null
   readonly endedWithin?: TimeBounds
-  /** The duration in seconds. It is `null` while the broadcast is live, or if its exact start or end is unknown. @fraction */
+  /** How long the room was open, in seconds. It is `null` while the broadcast is live, or if its exact start or end is unknown. @fraction */
   readonly seconds: number | null
-  /** How long the room is known to have been open. A live broadcast counts up to now. Summaries add up this value. @fraction */
-  readonly secondsAtLeast: number
   /**
    * The vendor's reason for destroying the room, or `null` if none was reported. `Superseded` means that the destroy callback was lost and
    * the room ID was reused.
@@ -34,8 +34,25 @@ export interface Broadcast {
   readonly recordedAt: string
 }
 
-/** A broadcast without `secondsAtLeast`, which depends on the current time while the broadcast is live. */
-export type StoredBroadcast = Omit<Broadcast, 'secondsAtLeast'>
+/** A broadcast as the room index stores it. `toBroadcastView` adds the values that depend on the time of the request. */
+export interface StoredBroadcast extends BroadcastFields {
+  /** Omitted if no seat was recorded for this broadcast. */
+  readonly onAirPeriods?: readonly OnAirPeriod[]
+}
+
+export interface Broadcast extends BroadcastFields, BroadcastOnAir {
+  /** How long the room is known to have been open. A live broadcast counts up to now. Summaries add up this value. @fraction */
+  readonly secondsAtLeast: number
+  /** True if the vendor closed the room after an idle period of 10 minutes to 24 hours. That period is part of `seconds`. */
+  readonly includesIdleTime: boolean
+  /** The part of `secondsAtLeast` that lies between `from` and `to`. Present only if the request has one of them. @fraction */
+  readonly secondsInRange?: number
+  /**
+   * True if `statistics` count toward the requested range, because the broadcast ended after `from` and no later than `to`. Present only if
+   * the request has one of them.
+   */
+  readonly totalsInRange?: boolean
+}
 
 /** Builds one broadcast for each time the room was created. The running time is proportional to the number of events. */
 export const buildBroadcasts = (

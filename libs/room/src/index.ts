@@ -38,6 +38,12 @@ export * from './anomalies/new-anomalies.js'
 // Broadcasts: the periods from a room's creation to its destruction.
 export * from './broadcasts.js'
 export * from './known-periods.js'
+export * from './broadcast-view.js'
+export * from './intervals.js'
+// Time on air: who held a seat and was online.
+export * from './on-air/events.js'
+export * from './on-air/periods.js'
+export * from './on-air/certain-time.js'
 // Long streams: keeping only recent events in memory, and reading only part of a stream.
 export * from './compaction.js'
 export * from './split-points.js'

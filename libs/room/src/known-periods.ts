@@ -1,5 +1,5 @@
 /** Computes the periods in which a broadcast is known to have been live. Only these periods count toward broadcast summaries. */
-import type { Broadcast, StoredBroadcast } from './broadcasts.js'
+import type { StoredBroadcast } from './broadcasts.js'
 
 /** A period in which a broadcast is known to have been live under one owner. Times are Unix milliseconds. */
 export interface KnownOwnerPeriod {
@@ -10,7 +10,8 @@ export interface KnownOwnerPeriod {
   readonly to: number | null
 }
 
-const getLatestBroadcastStart = ({ startedAt, startedWithin }: StoredBroadcast): number => Date.parse(startedAt ?? startedWithin!.by)
+/** Returns the latest time at which a broadcast can have started, in Unix milliseconds. */
+export const getLatestBroadcastStart = ({ startedAt, startedWithin }: StoredBroadcast): number => Date.parse(startedAt ?? startedWithin!.by)
 
 /** Returns the earliest time at which a broadcast can have ended, in Unix milliseconds, or `null` if it is still live. */
 export const getEarliestBroadcastEnd = (broadcast: StoredBroadcast): number | null => {
@@ -20,15 +21,6 @@ export const getEarliestBroadcastEnd = (broadcast: StoredBroadcast): number | nu
   const start = getLatestBroadcastStart(broadcast)
   const end = broadcast.endedAt ?? broadcast.endedWithin?.after
   return end ? Math.max(Date.parse(end), start) : start
-}
-
-/**
- * Adds `secondsAtLeast` to a broadcast: the number of seconds for which the room is known to have been open.
- * @param now the current time in Unix milliseconds, used to compute the duration of a broadcast that is still live
- */
-export const withMinimumDuration = (broadcast: StoredBroadcast, now: number): Broadcast => {
-  const openMs = (getEarliestBroadcastEnd(broadcast) ?? now) - getLatestBroadcastStart(broadcast)
-  return { ...broadcast, secondsAtLeast: Math.max(0, openMs) / 1000 }
 }
 
 /** Returns a broadcast's owner periods, which add up to `secondsAtLeast`. The list is never empty, so summaries count every broadcast. */

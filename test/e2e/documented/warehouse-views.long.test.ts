@@ -10,6 +10,7 @@ import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { RecordedEvent } from '#store'
 import {
+  getCertainOnAirTime,
   getKnownOwnerPeriods,
   foldRoom,
   isFact,
@@ -20,14 +21,17 @@ import {
   buildRoomTimeline,
   readOwnerTrail,
   toOwnerTrailEntry,
+  type OnAirEvent,
   type TimeInterval,
   type RoomEvent,
   type TimeBounds,
 } from '#room'
 import { indexBroadcasts } from '../../../apps/service/test/indexed-broadcasts.js'
 import { generateRandomLedgers } from '../../../apps/service/test/random-ledgers.js'
+import { splitIntoDays } from '../../../apps/service/src/broadcasts/days.js'
 import { toCloudEvent } from '../../../libs/feed/src/cloud-event.js'
 import { withTotals } from '../../../libs/room/test/ledgers.js'
+import { arbitraryOnAirEvents } from '../../../libs/room/test/on-air-events.js'
 import { hasEvidenceOfOwner, getTimesAroundOwnerChanges, getTrueOwnerAt, vendorHistories } from '../../../libs/room/test/vendor-history.js'
 import { eventually } from '../../support/eventually.js'
 import { codeOf, startForeign } from '../../support/how-to.js'
@@ -74,10 +78,25 @@ const ledgers = [
       .map((event, index) => (n % 3 === 0 ? event : n % 3 === 1 ? tied(event, index * 7 + n) : overDays(event))),
   })),
   ...atVendor,
-]
+].map((ledger, n) => {
+  // Seats change at and around the times of the room's own events, so that they fall on the edges of its lives.
+  const eventTimes = [start, ...ledger.events.map(({ metadata }) => Date.parse(metadata.occurredAt))].filter(
+    (time) => time > start - 10_000 && time < now - 86_400_000,
+  )
+  const times = fc
+    .tuple(fc.constantFrom(...eventTimes), fc.constantFrom(0, 1, -1, 200, 500, 150_000, 3_600_000))
+    .map(([time, offset]) => time + offset)
+  const [drawn] = fc.sample(arbitraryOnAirEvents(times), { seed: seed + n, numRuns: 1 })
+  return { ...ledger, onAir: drawn!.map((event) => ({ ...event, id: `${event.id}x${n}` })) }
+})
 
+const asStoredEvent = (event: OnAirEvent) => ({
+  ...event,
+  revision: 0,
+  metadata: { ...event.metadata, schema: 1, timeSource: 'eventTime', actor: { kind: 'system', id: 'vendor' }, sdkAppId: 1 },
+})
 const events = ledgers.flatMap((ledger) =>
-  ledger.events.map((event) =>
+  [...ledger.events, ...ledger.onAir.map(asStoredEvent)].map((event) =>
     toCloudEvent({ ...event, stream: `room-${ledger.roomId}`, position: 0n } as unknown as RecordedEvent, 'x', 'http://ledger.test'),
   ),
 )
@@ -113,7 +132,7 @@ const lives = ledgers.flatMap((ledger) =>
   }),
 )
 
-const { broadcasts, csvRows, totalsByOwner } = await indexBroadcasts(ledgers, now)
+const { broadcasts, csvRows, totalsByOwner, onAirPeriods, summarize } = await indexBroadcasts(ledgers, now)
 const toMs = (seconds: number | string | null | undefined): number | null =>
   seconds === null || seconds === undefined || seconds === '' ? null : Math.round(Number(seconds) * 1000)
 const parseTime = (time: string | null | undefined): number | null => (time ? Date.parse(time) : null)
@@ -259,6 +278,43 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     const coins = query('SELECT owner, sum(gift_coins) FROM broadcasts GROUP BY owner HAVING sum(gift_coins) > 0')
     expect(inOrder(times)).toEqual(inOrder(totalsByOwner.flatMap(({ key, seconds }) => (seconds > 0 ? [line(key, toMs(seconds))] : []))))
     expect(inOrder(coins)).toEqual(inOrder(totalsByOwner.flatMap(({ key, giftCoins }) => (giftCoins > 0 ? [line(key, giftCoins)] : []))))
+  })
+
+  it('returns the same certain time on air as the API', () => {
+    const rows = query(`SELECT room, life, account, seat, ${ms('since')}, ${ms('until')}, ended_by FROM on_air WHERE since < until`)
+    const expected = onAirPeriods.flatMap(({ roomId, life, seat, endedBy, ...period }) => {
+      const { account, from, to } = getCertainOnAirTime({ seat, endedBy, ...period })
+      return from < (to ?? now) ? [line(roomId, life, account, seat, from, to ?? now, endedBy)] : []
+    })
+    expect(expected.length).toBeGreaterThan(1000)
+    expect(inOrder(rows)).toEqual(inOrder(expected))
+  })
+
+  it("returns the same figures for last month as the API's summary by owner", async () => {
+    const lastMonth = /WITH month AS[^;]*/.exec(await codeOf(page, 'in the last calendar week'))![0]
+    const rows = query(
+      asOfThen(`SELECT account, ${durationMs('hours * 3600')}, coins FROM (${lastMonth}) AS totals WHERE hours > 0 OR coins > 0`),
+    )
+    const march = summarize('owner', [{ key: '', from: Date.UTC(2026, 2), to: Date.UTC(2026, 3) }])
+    const expected = march.flatMap(({ key, seconds, giftCoins }) => (seconds + giftCoins > 0 ? [line(key, toMs(seconds), giftCoins)] : []))
+    expect(inOrder(rows)).toEqual(inOrder(expected))
+  })
+
+  it("returns the same pay statement as the API's summary by owner and day", async () => {
+    const statement = (await codeOf('docs/how-to/produce-a-pay-statement.md', 'WITH days AS'))
+      .replace('2026-11-01', '2026-03-01')
+      .replace('2026-11-30', '2026-03-31')
+      .replace(/;\s*$/, '')
+    const times = ['seconds', 'distinct_seconds', 'on_air_seconds'].map(durationMs).join()
+    const rows = query(`SELECT day, account, ${times}, gift_coins FROM (${statement}) AS statement`)
+    const days = splitIntoDays(Date.parse('2026-03-01T00:00+07:00'), Date.parse('2026-04-01T00:00+07:00'), 'Asia/Jakarta', 31)!
+    const expected = summarize('owner-day', days, 1800)
+      .filter(({ seconds, onAirSeconds, giftCoins }) => seconds + onAirSeconds + giftCoins > 0)
+      .map(({ day, account, seconds, distinctSeconds, onAirSeconds, giftCoins }) =>
+        line(day, account, ...[seconds, distinctSeconds, onAirSeconds].map(toMs), giftCoins),
+      )
+    expect(expected.length).toBeGreaterThan(20)
+    expect(inOrder(rows)).toEqual(inOrder(expected))
   })
 
   it('returns at least one row for each of the remaining example queries in the warehouse guide', async () => {

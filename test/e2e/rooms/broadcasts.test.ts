@@ -212,6 +212,70 @@ describe('broadcasts', () => {
     await world.api('get', '/v1/broadcasts?bom=true').expect(400)
   })
 
+  describe('across the end of a month in Jakarta', () => {
+    const november = { from: '2025-11-01T00:00:00+07:00', to: '2025-12-01T00:00:00+07:00', zone: 'Asia/Jakarta' }
+    const december = { from: november.to, to: '2026-01-01T00:00:00+07:00', zone: 'Asia/Jakarta' }
+    const jakarta = (time: string) => `2025-${time}:00+07:00`
+    beforeAll(async () => {
+      const show = (roomId: string, from: string, to: string, coins: number, cause = 'DestroyByUser') =>
+        broadcast({ roomId, from: jakarta(from), to: jakarta(to), owners: [['siti']], totals: { TotalGiftCoins: coins }, cause })
+      await show('j-late', '11-30T20:00', '12-01T00:10', 500, 'DestroyBySystem')
+      await show('j-midnight', '11-30T23:00', '12-01T00:00', 70)
+      await show('j-short', '11-29T10:00', '11-29T10:20', 3)
+    })
+
+    it("splits a broadcast's time between the months, and counts its totals in only one", async () => {
+      const rows = async (range: object) =>
+        (await get('', { ...range, sort: 'startedAt', owner: 'siti' })).items.map((row: Record<string, unknown>) => [
+          row['roomId'],
+          row['secondsInRange'],
+          row['totalsInRange'],
+          row['includesIdleTime'],
+        ])
+      expect(await rows(november)).toEqual([
+        ['j-short', 1200, true, false],
+        ['j-late', 14_400, false, true],
+        ['j-midnight', 3600, true, false],
+      ])
+      expect(await rows(december)).toEqual([['j-late', 600, true, true]])
+      expect((await get('', { roomId: 'j-late' })).items[0]).not.toHaveProperty('secondsInRange')
+      const { text } = await world
+        .api('get', '/v1/broadcasts')
+        .query({ ...december, owner: 'siti', format: 'csv' })
+        .expect(200)
+      expect(text).toMatch(/,secondsAtLeast,secondsInRange,totalsInRange,.*\r\n.*,15000,600,true,/)
+    })
+
+    it('returns one item per account and day, without short broadcasts, and counts overlapping rooms once', async () => {
+      const statement = { by: 'owner-day', owner: 'siti', minSeconds: 1800 }
+      expect((await get('/summary', { ...statement, ...november })).items).toMatchObject([
+        {
+          key: '2025-11-30/siti',
+          account: 'siti',
+          day: '2025-11-30',
+          seconds: 18_000,
+          distinctSeconds: 14_400,
+          giftCoins: 70,
+          withIdleTime: 1,
+        },
+      ])
+      expect((await get('/summary', { ...statement, ...december })).items).toMatchObject([{ seconds: 600, giftCoins: 500 }])
+    })
+
+    it('exports the summary as CSV with the same figures', async () => {
+      const { text } = await world
+        .api('get', '/v1/broadcasts/summary')
+        .query({ ...november, by: 'owner-day', format: 'csv' })
+        .expect(200)
+      expect(text.split('\r\n')).toEqual([
+        'key,account,day,broadcasts,seconds,distinctSeconds,onAirSeconds,viewers,giftsSent,giftCoins,giftSenders,likes,withoutStatistics,uncertain,withIdleTime,withoutOnAir',
+        '2025-11-29/siti,siti,2025-11-29,1,1200,1200,0,0,0,3,0,0,0,0,0,1',
+        '2025-11-30/siti,siti,2025-11-30,2,18000,14400,0,0,0,70,0,0,0,0,1,2',
+        '',
+      ])
+    })
+  })
+
   it('denies access to a key without the required scope', async () => {
     expect((await steps.room('b-talk')).status).toBe('destroyed')
     await world.anonymous.get('/v1/broadcasts').expect(401)

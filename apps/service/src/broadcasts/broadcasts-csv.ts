@@ -24,6 +24,11 @@ const columns: { readonly [name: string]: (broadcast: Broadcast) => unknown } = 
   uncertain: ({ uncertain }) => uncertain,
   recordedAt: ({ recordedAt }) => recordedAt,
   secondsAtLeast: ({ secondsAtLeast }) => secondsAtLeast,
+  secondsInRange: ({ secondsInRange }) => secondsInRange,
+  totalsInRange: ({ totalsInRange }) => totalsInRange,
+  includesIdleTime: ({ includesIdleTime }) => includesIdleTime,
+  onAirSeconds: ({ onAirSeconds }) => onAirSeconds,
+  onAir: ({ onAir }) => onAir?.map(({ account, seconds }) => `${account}: ${seconds}`).join('; '),
 }
 
 /** Yields a header line and one line per broadcast. An unknown value is an empty cell. */

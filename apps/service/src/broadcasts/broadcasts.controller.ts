@@ -9,7 +9,8 @@ import { ListBroadcastsDto } from './dto/list-broadcasts.dto.js'
 import { SummarizeBroadcastsDto } from './dto/summarize-broadcasts.dto.js'
 import { ExportBroadcastsQuery } from './queries/export-broadcasts.handler.js'
 import { ListBroadcastsQuery } from './queries/list-broadcasts.handler.js'
-import { SummarizeBroadcastsQuery, type BroadcastSummary } from './queries/summarize-broadcasts.handler.js'
+import { SummarizeBroadcastsQuery } from './queries/summarize-broadcasts.handler.js'
+import { summaryToCsv } from './summary-csv.js'
 
 @ApiTags('queries')
 @RequireScopes('rooms:read')
@@ -22,8 +23,9 @@ export class BroadcastsController {
 
   @Get()
   @ApiOperation({
-    summary: 'List broadcasts with their duration, their owners, and audience statistics',
-    description: '`seconds` is null while a broadcast is live, and if its start or end is known only within bounds.',
+    summary: 'List broadcasts with their open time, their time on air, their owners, and audience statistics',
+    description:
+      '`seconds` is the time that the room was open, which can be longer than anyone was on air. It is null while a broadcast is live, and if its start or end is known only within bounds.',
   })
   async listBroadcasts(
     @Query() { format, bom, ...options }: ListBroadcastsDto,
@@ -34,19 +36,35 @@ export class BroadcastsController {
       const lines = unwrapOrThrow(await this.queryBus.execute(new ExportBroadcastsQuery(options, bom ?? false)))
       return this.downloads.send(request, reply, lines, attachmentHeaders('broadcasts.csv'))
     }
-    if (bom !== undefined) {
-      throw invalidFieldProblem('bom', 'can be used only with format=csv')
-    }
+    rejectByteOrderMark(bom)
     void reply.send(unwrapOrThrow(await this.queryBus.execute(new ListBroadcastsQuery(options))))
   }
 
   @Get('summary')
   @ApiOperation({
-    summary: 'Summarize broadcasts by owner, day, or room',
+    summary: 'Summarize broadcasts by owner, day, room, or owner and day',
     description:
-      "A broadcast's duration is split across the days it spans and the accounts that owned the room. The vendor's audience statistics are attributed to the day the broadcast ended and to the account that owned the room the longest.",
+      "The time that a room was open is split across the days it spans and the accounts that owned the room. The vendor's audience statistics are attributed to the day the broadcast ended and to the account that owned the room the longest.",
   })
-  async sumBroadcasts(@Query() options: SummarizeBroadcastsDto): Promise<BroadcastSummary> {
-    return unwrapOrThrow(await this.queryBus.execute(new SummarizeBroadcastsQuery(options)))
+  async sumBroadcasts(
+    @Query() { format, bom, ...options }: SummarizeBroadcastsDto,
+    @Req() request: AuthenticatedRequest,
+    @Res() reply: FastifyReply,
+  ): Promise<void> {
+    if (format === 'csv') {
+      const { items } = unwrapOrThrow(
+        await this.queryBus.execute(new SummarizeBroadcastsQuery({ ...options, limit: options.limit ?? Infinity })),
+      )
+      const lines = summaryToCsv(items, options.by ?? 'owner', bom ?? false)
+      return this.downloads.send(request, reply, lines, attachmentHeaders('broadcast-summary.csv'))
+    }
+    rejectByteOrderMark(bom)
+    void reply.send(unwrapOrThrow(await this.queryBus.execute(new SummarizeBroadcastsQuery(options))))
+  }
+}
+
+const rejectByteOrderMark = (bom: boolean | undefined): void => {
+  if (bom !== undefined) {
+    throw invalidFieldProblem('bom', 'can be used only with format=csv')
   }
 }

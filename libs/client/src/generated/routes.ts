@@ -52,6 +52,7 @@ export const routes = {
   getSchema: { method: 'get', path: '/schemas/{type}/{version}' },
   listBroadcasts: { method: 'get', path: '/v1/broadcasts' },
   sumBroadcasts: { method: 'get', path: '/v1/broadcasts/summary' },
+  listOnAir: { method: 'get', path: '/v1/rooms/{roomId}/on-air' },
   listCheckpoints: { method: 'get', path: '/v1/audit/checkpoints' },
   getLatestCheckpoint: { method: 'get', path: '/v1/audit/checkpoints/latest' },
   proveInclusion: { method: 'get', path: '/v1/audit/proofs/inclusion' },

@@ -798,8 +798,8 @@ export interface paths {
       cookie?: never
     }
     /**
-     * List broadcasts with their duration, their owners, and audience statistics
-     * @description `seconds` is null while a broadcast is live, and if its start or end is known only within bounds.
+     * List broadcasts with their open time, their time on air, their owners, and audience statistics
+     * @description `seconds` is the time that the room was open, which can be longer than anyone was on air. It is null while a broadcast is live, and if its start or end is known only within bounds.
      */
     get: operations['listBroadcasts']
     put?: never
@@ -818,10 +818,30 @@ export interface paths {
       cookie?: never
     }
     /**
-     * Summarize broadcasts by owner, day, or room
-     * @description A broadcast's duration is split across the days it spans and the accounts that owned the room. The vendor's audience statistics are attributed to the day the broadcast ended and to the account that owned the room the longest.
+     * Summarize broadcasts by owner, day, room, or owner and day
+     * @description The time that a room was open is split across the days it spans and the accounts that owned the room. The vendor's audience statistics are attributed to the day the broadcast ended and to the account that owned the room the longest.
      */
     get: operations['sumBroadcasts']
+    put?: never
+    post?: never
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
+  '/v1/rooms/{roomId}/on-air': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /**
+     * List who was on air in a room, in chronological order
+     * @description An account is on air while it holds a seat and is not reported offline. The vendor does not report whether audio or video was flowing. Seats are recorded only with `LIVE_RECORD_ON_AIR=true`.
+     */
+    get: operations['listOnAir']
     put?: never
     post?: never
     delete?: never
@@ -2181,7 +2201,19 @@ export interface components {
       totalUniqueGiftSenders?: number
       totalLikesReceived?: number
     }
+    AccountOnAir: {
+      account: string
+      seconds: number
+    }
     Broadcast: {
+      /** @description How long the room is known to have been open. A live broadcast counts up to now. Summaries add up this value. */
+      secondsAtLeast: number
+      /** @description True if the vendor closed the room after an idle period of 10 minutes to 24 hours. That period is part of `seconds`. */
+      includesIdleTime: boolean
+      /** @description The part of `secondsAtLeast` that lies between `from` and `to`. Present only if the request has one of them. */
+      secondsInRange?: number
+      /** @description True if `statistics` count toward the requested range, because the broadcast ended after `from` and no later than `to`. Present only if the request has one of them. */
+      totalsInRange?: boolean
       roomId: string
       life: number
       /** @description The last known name of the room. */
@@ -2194,10 +2226,8 @@ export interface components {
       /** Format: date-time */
       endedAt: string | null
       endedWithin?: components['schemas']['Within']
-      /** @description The duration in seconds. It is `null` while the broadcast is live, or if its exact start or end is unknown. */
+      /** @description How long the room was open, in seconds. It is `null` while the broadcast is live, or if its exact start or end is unknown. */
       seconds: number | null
-      /** @description How long the room is known to have been open. A live broadcast counts up to now. Summaries add up this value. */
-      secondsAtLeast: number
       /** @description The vendor's reason for destroying the room, or `null` if none was reported. `Superseded` means that the destroy callback was lost and the room ID was reused. */
       cause: string | null
       owners: components['schemas']['OwnerTime'][]
@@ -2211,6 +2241,10 @@ export interface components {
        * @description The latest recording time of the events that this broadcast may depend on.
        */
       recordedAt: string
+      /** @description Each account's certain time on air, longest first. It is `null` if no seat was recorded for this broadcast. */
+      onAir: components['schemas']['AccountOnAir'][] | null
+      /** @description The time during which at least one account was certainly on air. It is `null` if no seat was recorded for this broadcast. */
+      onAirSeconds: number | null
     }
     BroadcastsPage: {
       items: components['schemas']['Broadcast'][]
@@ -2222,11 +2256,18 @@ export interface components {
     }
     /** @description The totals of a group of broadcasts. */
     BroadcastSum: {
-      /** @description The account, room ID, or day. When grouping by owner, `null` collects the time for which the owner is unknown. */
+      /** @description The account, room ID, day, or `DAY/ACCOUNT`. With `by=owner`, `null` collects the time for which the owner is unknown. */
       key: string | null
+      /** @description Present only with `by=owner-day`. It is `null` for the time for which the owner is unknown. */
+      account?: string | null
+      /** @description Present only with `by=owner-day`. */
+      day?: string
       broadcasts: number
-      /** @description The total duration in seconds, counting only time that is known for certain. */
+      /** @description How long the rooms are known to have been open, in seconds. */
       seconds: number
+      /** @description Like `seconds`, but time in which the account owned several rooms counts once. Present only when grouping by owner. */
+      distinctSeconds?: number
+      /** @description The number of entries into the rooms. A viewer who returns is counted again. */
       viewers: number
       giftsSent: number
       giftCoins: number
@@ -2236,6 +2277,12 @@ export interface components {
       withoutStatistics: number
       /** @description The number of broadcasts whose exact start, end, or time of an owner change is unknown. */
       uncertain: number
+      /** @description The number of broadcasts whose open time includes the idle period after which the vendor closed the room. */
+      withIdleTime: number
+      /** @description Certain time on air. When grouping by owner, it is the account's own time, also as a co-host, with overlaps counted once. Otherwise, it is the sum of the broadcasts' `onAirSeconds`. */
+      onAirSeconds: number
+      /** @description The number of broadcasts for which no seat was recorded, so that their time on air is unknown. */
+      withoutOnAir: number
     }
     Summary: {
       items: components['schemas']['BroadcastSum'][]
@@ -2752,6 +2799,36 @@ export interface components {
       id: string
       type: string
       version: string
+    }
+    OnAirPeriod: {
+      life: number
+      /** @description Present only if the request has `at`. It is false if `at` lies within the bounds of the period's start or end. */
+      certain?: boolean
+      account: string
+      seat: number
+      /**
+       * Format: date-time
+       * @description `null` if the start is known only within `sinceWithin`.
+       */
+      since: string | null
+      sinceWithin?: components['schemas']['Within']
+      /**
+       * Format: date-time
+       * @description `null` while the account is on air, and if the end is known only within `untilWithin`.
+       */
+      until: string | null
+      untilWithin?: components['schemas']['Within']
+      /**
+       * @description `null` while the account is on air.
+       * @enum {string|null}
+       */
+      endedBy: 'reconciliation' | 'left-seat' | 'offline' | 'room-ended' | null
+    }
+    OnAirPage: {
+      items: components['schemas']['OnAirPeriod'][]
+      nextCursor: string | null
+      /** @description How far the room index is behind the log, in events on SQLite and in bytes on EventStoreDB. Omitted if it is up to date. */
+      indexLag?: number
     }
     DriftReport: {
       /** @description How many of the missing rooms in the latest hold have not been marked as destroyed yet. The number decreases once an administrator accepts the deletions. Null if the scan has never been on hold. */
@@ -7132,12 +7209,14 @@ export interface operations {
         owner?: string
         /** @description Only broadcasts in this room. */
         roomId?: string
+        /** @description Only broadcasts whose `secondsAtLeast` is at least this value. */
+        minSeconds?: number
+        /** @description The time zone in which days begin: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
+        zone?: string
         /** @description Only broadcasts with this status. Default: both. */
         status?: 'live' | 'ended'
         /** @description Only broadcasts that ended for this reason. Use a reason reported by the vendor, or `Superseded`. */
         cause?: string
-        /** @description The smallest `secondsAtLeast` to include. */
-        minSeconds?: number
         /** @description Only broadcasts with an event recorded at or after this time. Unix milliseconds are also accepted. */
         recordedSince?: string
         /** @description The sort field. Prefix it with `-` for descending order. Default: -startedAt. */
@@ -7169,6 +7248,8 @@ export interface operations {
            * @example {
            *       "items": [
            *         {
+           *           "secondsAtLeast": 1,
+           *           "includesIdleTime": true,
            *           "roomId": "live-42",
            *           "life": 1,
            *           "roomName": "Evening show",
@@ -7176,7 +7257,6 @@ export interface operations {
            *           "startedAt": "2026-03-26T17:29:16.000Z",
            *           "endedAt": "2026-03-26T17:29:16.000Z",
            *           "seconds": 1,
-           *           "secondsAtLeast": 1,
            *           "cause": null,
            *           "owners": [
            *             {
@@ -7189,7 +7269,14 @@ export interface operations {
            *           "statistics": null,
            *           "statisticsSource": null,
            *           "uncertain": true,
-           *           "recordedAt": "2026-03-26T17:29:16.000Z"
+           *           "recordedAt": "2026-03-26T17:29:16.000Z",
+           *           "onAir": [
+           *             {
+           *               "account": "bob",
+           *               "seconds": 1
+           *             }
+           *           ],
+           *           "onAirSeconds": 1
            *         }
            *       ],
            *       "nextCursor": null
@@ -7224,11 +7311,17 @@ export interface operations {
         owner?: string
         /** @description Only broadcasts in this room. */
         roomId?: string
-        /** @description How to group the totals. Default: owner. */
-        by?: 'owner' | 'day' | 'room'
-        /** @description The time zone that defines a day for `by=day`: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
+        /** @description Only broadcasts whose `secondsAtLeast` is at least this value. */
+        minSeconds?: number
+        /** @description The time zone in which days begin: an IANA name such as Asia/Shanghai, UTC, or an offset such as +08:00. Default: UTC. */
         zone?: string
-        /** @description Maximum number of items to return, from 1 to 500. Default: 500. */
+        /** @description `json` (the default) returns one page. `csv` returns all matches as one file. */
+        format?: 'json' | 'csv'
+        /** @description Starts the CSV file with a byte order mark, so that Excel reads it as UTF-8. */
+        bom?: boolean
+        /** @description How to group the totals. `owner-day` returns one item per account and day, as a pay statement needs. Default: owner. */
+        by?: 'owner' | 'day' | 'room' | 'owner-day'
+        /** @description Maximum number of items to return, from 1 to 500. Default: 500, or all items with `format=csv`. */
         limit?: number
         /** @description The `nextCursor` of the previous page. */
         cursor?: number
@@ -7256,6 +7349,7 @@ export interface operations {
            *       "items": [
            *         {
            *           "key": "key",
+           *           "account": "bob",
            *           "broadcasts": 1,
            *           "seconds": 1,
            *           "viewers": 1,
@@ -7264,18 +7358,90 @@ export interface operations {
            *           "giftSenders": 1,
            *           "likes": 1,
            *           "withoutStatistics": 1,
-           *           "uncertain": 1
+           *           "uncertain": 1,
+           *           "withIdleTime": 1,
+           *           "onAirSeconds": 1,
+           *           "withoutOnAir": 1
            *         }
            *       ],
            *       "nextCursor": null
            *     }
            */
           'application/json': components['schemas']['Summary']
+          /**
+           * @example key,broadcasts,seconds
+           *     maya,3,22800
+           */
+          'text/csv': string
         }
       }
       400: components['responses']['invalid-request']
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  listOnAir: {
+    parameters: {
+      query?: {
+        /** @description A `position` from an earlier response. The request waits up to 5 s until the result includes that write. */
+        minPosition?: string
+        /** @description Maximum number of items to return, from 1 to 500. */
+        limit?: number
+        /** @description The `nextCursor` of the previous page. */
+        cursor?: string
+        /** @description Only periods that had not ended by this time. Unix milliseconds are also accepted. */
+        from?: string
+        /** @description Only periods that started before this time. Unix milliseconds are also accepted. */
+        to?: string
+        /** @description Only periods that contain this time. Unix milliseconds are also accepted. */
+        at?: string
+      }
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path: {
+        /** @description Room ID, percent-encoded. At most 48 bytes. */
+        roomId: string
+      }
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "life": 1,
+           *           "account": "bob",
+           *           "seat": 1,
+           *           "since": "2026-03-26T17:29:16.000Z",
+           *           "until": null,
+           *           "endedBy": "reconciliation"
+           *         }
+           *       ],
+           *       "nextCursor": null
+           *     }
+           */
+          'application/json': components['schemas']['OnAirPage']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      404: components['responses']['not-found.room-not-known-at']
       429: components['responses']['too-many-requests']
       503: components['responses']['issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']

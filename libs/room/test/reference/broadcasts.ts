@@ -103,26 +103,79 @@ const dateIn = (zone: string) => {
   }
 }
 
+type Span = { account: string | null; since: number; until: number }
+type SummarizedBroadcast = ReferenceBroadcast & { roomId: string; onAir: Span[] | null }
+type SummaryOptions = {
+  by: string
+  zone: string
+  from: number
+  to: number
+  now: number
+  owner?: string | undefined
+  minSeconds?: number | undefined
+}
+
+/** Cuts time at every start and end, and adds up the pieces that any span covers. */
+const coveredMs = (spans: readonly Omit<Span, 'account'>[]): number => {
+  const cuts = [...new Set(spans.flatMap(({ since, until }) => [since, until]))].toSorted((a, b) => a - b)
+  const isCovered = (time: number) => spans.some(({ since, until }) => since <= time && time < until)
+  return cuts.slice(1).reduce((total, cut, index) => total + (isCovered(cuts[index]!) ? cut - cuts[index]! : 0), 0)
+}
+
 /**
  * An independent implementation of the broadcast summary. Time is credited to the owner at that time, and statistics to the longest owner
- * and the day on which the broadcast ended. Days are split at local midnight, which falls on a quarter hour in every time zone.
+ * and the day of the broadcast's last moment. Days are split at local midnight, which falls on a quarter hour in every time zone.
  */
 export const referenceTotals = (
-  rows: readonly (ReferenceBroadcast & { roomId: string })[],
-  { by, zone, from, to, now, owner }: { by: string; zone: string; from: number; to: number; now: number; owner?: string | undefined },
+  rows: readonly SummarizedBroadcast[],
+  { by, zone, from, to, now, owner, minSeconds = 0 }: SummaryOptions,
 ) => {
   const dateOf = dateIn(zone)
-  const sums = new Map<string | null, { ms: number; time: Set<string>; doubtful: Set<string>; ended: ReferenceBroadcast[] }>()
-  const sumOf = (key: string | null) => {
-    const sum = sums.get(key) ?? { ms: 0, time: new Set(), doubtful: new Set(), ended: [] }
-    sums.set(key, sum)
-    return sum
+  const byOwner = by.startsWith('owner')
+  const byDay = by.endsWith('day')
+  type Group = {
+    open: Span[]
+    onAir: Map<unknown, Span[]>
+    counted: Set<SummarizedBroadcast>
+    ended: ReferenceBroadcast[]
+    day: string
+    account: string | null
   }
+  const groups = new Map<string | null, Group>()
+  const groupOf = (row: SummarizedBroadcast, account: string | null, time: number): Group => {
+    const day = byDay ? dateOf(time) : ''
+    const key = { owner: account, room: row.roomId, day, 'owner-day': `${day}/${account ?? ''}` }[by] as string | null
+    const group = groups.get(key) ?? { open: [], onAir: new Map(), counted: new Set(), ended: [], day, account }
+    groups.set(key, group)
+    return group
+  }
+  /** Cuts a span to the range and at midnight. An empty span counts on its own day. */
+  const splitSpan = ({ account, since, until }: Span): Span[] => {
+    const pieces: Span[] = []
+    for (let time = Math.max(since, from); time < to && (time < until || time === since);) {
+      const next = Math.min(until, to, byDay ? (Math.floor(time / quarter) + 1) * quarter : Infinity)
+      const previous = pieces.at(-1)
+      if (previous && dateOf(previous.since) === dateOf(time)) {
+        previous.until = next
+      } else {
+        pieces.push({ account, since: time, until: next })
+      }
+      if (next <= time) {
+        break
+      }
+      time = next
+    }
+    return pieces
+  }
+  const isWanted = ({ account }: Span) => owner === undefined || account === owner
+
   for (const row of rows) {
-    const name = `${row.roomId} ${row.life}`
     const begun = Date.parse(row.startedAt ?? row.startedWithin!.by)
     const over = row.endedAt ?? row.endedWithin?.after
     const ended = row.status === 'live' ? now : Math.max(begun, over ? Date.parse(over) : begun)
+    if (minSeconds > 0 && ended - begun < minSeconds * 1000) {
+      continue
+    }
     const stretches = row.owners
       .map(({ account, since, until }) => ({
         account,
@@ -132,27 +185,23 @@ export const referenceTotals = (
       // Drop empty periods that have no known owner.
       .filter(({ account, since, until }) => since < until || (since === until && account !== null))
     const whole = [{ account: null, since: begun, until: ended }]
-    for (const { account, since, until } of (by === 'owner' || owner !== undefined) && stretches.length > 0 ? stretches : whole) {
-      if (owner !== undefined && account !== owner) {
-        continue
-      }
-      // An empty period counts on its own day. Time up to the next quarter hour never crosses midnight.
-      for (let time = Math.max(since, from); time < to && (time < until || time === since);) {
-        const next = Math.min(until, to, by === 'day' ? (Math.floor(time / quarter) + 1) * quarter : Infinity)
-        const sum = sumOf(by === 'owner' ? account : by === 'room' ? row.roomId : dateOf(time))
-        sum.ms += next - time
-        sum.time.add(name)
-        if (row.uncertain) {
-          sum.doubtful.add(name)
-        }
-        if (next <= time) {
-          break
-        }
-        time = next
-      }
+    const open = (byOwner || owner !== undefined) && stretches.length > 0 ? stretches : whole
+    for (const piece of open.filter(isWanted).flatMap(splitSpan)) {
+      const group = groupOf(row, piece.account, piece.since)
+      group.open.push(piece)
+      group.counted.add(row)
     }
+
+    // An account's overlaps count once across all rooms. Otherwise, overlaps count once within each broadcast.
+    const onAir = byOwner ? row.onAir?.filter(isWanted) : open.some(isWanted) ? row.onAir : []
+    for (const piece of (onAir ?? []).flatMap(splitSpan)) {
+      const { onAir: spans } = groupOf(row, piece.account, piece.since)
+      const scope = byOwner ? 'all rooms' : row
+      spans.set(scope, [...(spans.get(scope) ?? []), piece])
+    }
+
     const end = Date.parse(row.endedAt ?? row.endedWithin?.by ?? '')
-    if (!(end >= from && end < to)) {
+    if (!(end > from && end <= to)) {
       continue
     }
     const owned = Map.groupBy(stretches, ({ account }) => account)
@@ -160,21 +209,26 @@ export const referenceTotals = (
       .map(([account, all]) => ({ account, ms: all.reduce((ms, { since, until }) => ms + until - since, 0) }))
       .reduce<{ account: string | null; ms: number }>((most, one) => (one.ms > most.ms ? one : most), { account: null, ms: -1 }).account
     if (owner === undefined || longest === owner) {
-      sumOf(by === 'owner' ? longest : by === 'room' ? row.roomId : dateOf(end)).ended.push(row)
+      groupOf(row, longest, end - 1).ended.push(row)
     }
   }
   const total = (ended: ReferenceBroadcast[], name: keyof Statistics) =>
     ended.reduce((sum, { statistics }) => sum + (statistics?.[name] ?? 0), 0)
-  return [...sums].map(([key, { ms, time, doubtful, ended }]) => ({
+  return [...groups].map(([key, { open, onAir, counted, ended, day, account }]) => ({
     key,
-    broadcasts: time.size,
-    seconds: ms / 1000,
+    ...(by === 'owner-day' && { day, account }),
+    broadcasts: counted.size,
+    seconds: open.reduce((ms, { since, until }) => ms + until - since, 0) / 1000,
+    ...(byOwner && { distinctSeconds: coveredMs(open) / 1000 }),
+    onAirSeconds: [...onAir.values()].reduce((ms, spans) => ms + coveredMs(spans), 0) / 1000,
     viewers: total(ended, 'totalViewers'),
     giftsSent: total(ended, 'totalGiftsSent'),
     giftCoins: total(ended, 'totalGiftCoins'),
     giftSenders: total(ended, 'totalUniqueGiftSenders'),
     likes: total(ended, 'totalLikesReceived'),
     withoutStatistics: ended.filter(({ statistics }) => !statistics).length,
-    uncertain: doubtful.size,
+    uncertain: [...counted].filter(({ uncertain }) => uncertain).length,
+    withIdleTime: [...counted].filter(({ cause }) => cause === 'DestroyBySystem').length,
+    withoutOnAir: [...counted].filter((row) => row.onAir === null).length,
   }))
 }

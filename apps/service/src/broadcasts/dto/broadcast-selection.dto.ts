@@ -1,5 +1,5 @@
-import { OptionalString, OptionalTimeOrDate } from '../../common/dto/query-fields.js'
-import type { ApiErrorResult } from '../../common/errors/refusals.js'
+import { OptionalEnum } from '../../common/dto/optional-field.js'
+import { OptionalString, OptionalTimeOrDate, QueryBoolean, QueryInteger, QueryTimeZone } from '../../common/dto/query-fields.js'
 
 /** The filters shared by the broadcast list and summary endpoints. */
 export class BroadcastFilterDto {
@@ -14,12 +14,18 @@ export class BroadcastFilterDto {
 
   @OptionalString(48, 'Only broadcasts in this room.')
   roomId?: string
+
+  @QueryInteger(0, Number.MAX_SAFE_INTEGER, 'Only broadcasts whose `secondsAtLeast` is at least this value.')
+  minSeconds?: number
+
+  @QueryTimeZone('The time zone in which days begin')
+  zone?: string
 }
 
-/** Returns a validation error if the time range is empty or reversed. */
-export const validateTimeRange = ({ from, to }: BroadcastFilterDto): ApiErrorResult | undefined => {
-  if (from !== undefined && to !== undefined && from >= to) {
-    return { refused: 'bad-field', field: 'to', message: 'must be later than from' }
-  }
-  return undefined
+export class BroadcastFormatDto {
+  @OptionalEnum(['json', 'csv'], '`json` (the default) returns one page. `csv` returns all matches as one file.')
+  format?: 'json' | 'csv'
+
+  @QueryBoolean('Starts the CSV file with a byte order mark, so that Excel reads it as UTF-8.')
+  bom?: boolean
 }

@@ -1,17 +1,18 @@
 import { IntersectionType } from '@nestjs/swagger'
+import type { TotalsGrouping } from '#index'
 import { OptionalEnum } from '../../common/dto/optional-field.js'
-import { QueryInteger, QueryTimeZone } from '../../common/dto/query-fields.js'
+import { QueryInteger } from '../../common/dto/query-fields.js'
 import { MinPositionDto } from '../../common/dto/read.dto.js'
-import { BroadcastFilterDto } from './broadcast-selection.dto.js'
+import { BroadcastFilterDto, BroadcastFormatDto } from './broadcast-selection.dto.js'
 
-export class SummarizeBroadcastsDto extends IntersectionType(MinPositionDto, BroadcastFilterDto) {
-  @OptionalEnum(['owner', 'day', 'room'], 'How to group the totals. Default: owner.')
-  by?: 'owner' | 'day' | 'room'
+export class SummarizeBroadcastsDto extends IntersectionType(MinPositionDto, BroadcastFilterDto, BroadcastFormatDto) {
+  @OptionalEnum(
+    ['owner', 'day', 'room', 'owner-day'],
+    'How to group the totals. `owner-day` returns one item per account and day, as a pay statement needs. Default: owner.',
+  )
+  by?: TotalsGrouping
 
-  @QueryTimeZone('The time zone that defines a day for `by=day`')
-  zone?: string
-
-  @QueryInteger(1, 500, 'Maximum number of items to return, from 1 to 500. Default: 500.')
+  @QueryInteger(1, 500, 'Maximum number of items to return, from 1 to 500. Default: 500, or all items with `format=csv`.')
   limit?: number
 
   @QueryInteger(0, Number.MAX_SAFE_INTEGER, 'The `nextCursor` of the previous page.')

@@ -4,10 +4,10 @@ import type { RoomIndex } from '#index'
 import { isRefusal, type Page } from '#ledger'
 import type { Broadcast } from '#room'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
+import { validateTimeRange } from '../../common/dto/time-range.js'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { ReadConsistencyService, type IndexLag, type RecordedUntil } from '../../infrastructure/read-consistency.service.js'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
-import { validateTimeRange } from '../dto/broadcast-selection.dto.js'
 import type { ListBroadcastsDto } from '../dto/list-broadcasts.dto.js'
 
 export type BroadcastsPage = Page<Broadcast> & IndexLag & RecordedUntil

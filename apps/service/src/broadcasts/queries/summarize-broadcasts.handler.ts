@@ -1,12 +1,12 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
-import type { BroadcastTotals, RoomIndex } from '#index'
+import { isGroupedByDay, type BroadcastTotals, type RoomIndex } from '#index'
 import type { Page } from '#ledger'
+import { validateTimeRange } from '../../common/dto/time-range.js'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { ReadConsistencyService, type IndexLag } from '../../infrastructure/read-consistency.service.js'
 import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 import { splitIntoDays } from '../days.js'
-import { validateTimeRange } from '../dto/broadcast-selection.dto.js'
 import type { SummarizeBroadcastsDto } from '../dto/summarize-broadcasts.dto.js'
 
 /** @schemaName Summary */
@@ -17,8 +17,10 @@ const maxDays = 1_100
 /** The shortest possible day. A daylight saving change can remove up to two hours. */
 const shortestDayMs = 22 * 3_600_000
 
+export type BroadcastSummaryOptions = Omit<SummarizeBroadcastsDto, 'format' | 'bom'>
+
 export class SummarizeBroadcastsQuery extends Query<BroadcastSummary | ApiErrorResult> {
-  constructor(readonly options: SummarizeBroadcastsDto) {
+  constructor(readonly options: BroadcastSummaryOptions) {
     super()
   }
 }
@@ -42,10 +44,11 @@ export class SummarizeBroadcastsHandler implements IQueryHandler<SummarizeBroadc
     const to = options.to === undefined ? now + 1 : Math.min(Date.parse(options.to), now + 1)
     let from = options.from === undefined ? -Infinity : Date.parse(options.from)
     // If the range might exceed the day limit, start it at the earliest broadcast. That lookup is slow, so it is skipped otherwise.
-    if (by === 'day' && to - from >= maxDays * shortestDayMs) {
-      from = Math.max(from, this.roomIndex.firstBroadcastStart() ?? now)
+    if (isGroupedByDay(by) && to - from >= maxDays * shortestDayMs) {
+      // Start just before it, because a broadcast that ends exactly at `from` belongs to the range before.
+      from = Math.max(from, (this.roomIndex.firstBroadcastStart() ?? now) - 1)
     }
-    const periods = by === 'day' ? splitIntoDays(from, to, zone, maxDays) : [{ key: '', from, to }]
+    const periods = isGroupedByDay(by) ? splitIntoDays(from, to, zone, maxDays) : [{ key: '', from, to }]
     if (!periods) {
       return { refused: 'bad-field', field: 'from', message: `must be at most ${maxDays} days before the end of the period` }
     }

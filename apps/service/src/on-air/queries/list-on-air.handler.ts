@@ -1,0 +1,51 @@
+import { Inject } from '@nestjs/common'
+import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
+import type { RoomIndex, RoomOnAirPeriod } from '#index'
+import { isRefusal, type Page, type RoomLedger } from '#ledger'
+import { defaultPageSize } from '../../common/dto/read.dto.js'
+import { validateTimeRange } from '../../common/dto/time-range.js'
+import type { ApiErrorResult } from '../../common/errors/refusals.js'
+import { ReadConsistencyService, type IndexLag } from '../../infrastructure/read-consistency.service.js'
+import { ROOM_INDEX, ROOM_LEDGER } from '../../infrastructure/tokens.js'
+import type { ListOnAirDto } from '../dto/list-on-air.dto.js'
+
+export type OnAirPage = Page<RoomOnAirPeriod> & IndexLag
+
+export class ListOnAirQuery extends Query<OnAirPage | ApiErrorResult> {
+  constructor(
+    readonly roomId: string,
+    readonly options: ListOnAirDto,
+  ) {
+    super()
+  }
+}
+
+@QueryHandler(ListOnAirQuery)
+export class ListOnAirHandler implements IQueryHandler<ListOnAirQuery> {
+  constructor(
+    @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
+    @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
+    private readonly readConsistency: ReadConsistencyService,
+  ) {}
+
+  async execute({ roomId, options }: ListOnAirQuery): Promise<OnAirPage | ApiErrorResult> {
+    const { minPosition, limit = defaultPageSize, ...filter } = options
+    const refusal = validateTimeRange(filter) ?? (await this.readConsistency.waitForIndex(minPosition))
+    if (refusal) {
+      return refusal
+    }
+    const page = this.roomIndex.listOnAirPeriods(roomId, { limit, ...filter })
+    if (isRefusal(page)) {
+      return page
+    }
+    if (page.items.length === 0 && !(await this.isKnownRoom(roomId))) {
+      return this.ledger.unknownRoomRefusal(roomId)
+    }
+    return { ...page, ...(await this.readConsistency.indexLag()) }
+  }
+
+  private async isKnownRoom(roomId: string): Promise<boolean> {
+    const { life } = await this.ledger.loadCurrent(roomId)
+    return Boolean(life)
+  }
+}

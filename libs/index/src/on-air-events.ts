@@ -1,0 +1,32 @@
+import type { DatabaseSync } from 'node:sqlite'
+import { getLifeWindow, parseOnAirStreamName, type LifeTimes, type OnAirEvent } from '#room'
+import type { RecordedEvent } from '#store'
+import { parseViewColumn } from './paging.js'
+
+/** Sorts after every RFC 3339 timestamp. */
+const endOfTime = '~'
+
+/** Keeps only the fields that the on-air rules use. The stored callback body is large and not needed. */
+const toOnAirEvent = ({ id, type, data, metadata }: RecordedEvent): OnAirEvent => {
+  const { occurredAt, occurredAfter, recordedAt, source } = metadata
+  return { id, type, data, metadata: { occurredAt, occurredAfter, recordedAt, source } } as unknown as OnAirEvent
+}
+
+/** A copy of the on-air events, ordered by room and time. A late fact can move a life's start or end, so the events are kept. */
+export const createOnAirEventTable = (db: DatabaseSync) => {
+  const insertEvent = db.prepare('INSERT OR REPLACE INTO on_air_events VALUES (?, ?, ?, ?)')
+  const selectEvents = db.prepare('SELECT view FROM on_air_events WHERE room_id = ? AND occurred_at >= ? AND occurred_at < ?')
+  const deleteEvents = db.prepare('DELETE FROM on_air_events WHERE room_id = ?')
+  return {
+    insert: (recorded: RecordedEvent): OnAirEvent => {
+      const event = toOnAirEvent(recorded)
+      insertEvent.run(parseOnAirStreamName(recorded.stream), event.metadata.occurredAt, event.id, JSON.stringify(event))
+      return event
+    },
+    readLife: (roomId: string, life: LifeTimes): readonly OnAirEvent[] => {
+      const { from = '', to = endOfTime } = getLifeWindow(life)
+      return selectEvents.all(roomId, from, to).map(parseViewColumn<OnAirEvent>)
+    },
+    remove: (roomId: string): void => void deleteEvents.run(roomId),
+  }
+}

@@ -1,0 +1,51 @@
+/** Adds time on air to a summary. */
+import { mergeIntervals } from '#room'
+import type { BroadcastColumns } from '../broadcast-columns.js'
+import { forEachBucket, getEndOrNow, getOwnerPeriods, isGroupedByOwner, isSelected, type TotalsQuery } from './totals-query.js'
+import { totalsOffsets, type TotalsTable } from './totals-table.js'
+
+/** Adds the broadcasts in `[startIndex, endIndex)` that have on-air periods. */
+export const addOnAirToTotals = (
+  broadcasts: BroadcastColumns,
+  query: TotalsQuery,
+  table: TotalsTable,
+  startIndex: number,
+  endIndex: number,
+): void => {
+  const { columns } = broadcasts
+  const addBroadcast = isGroupedByOwner(query.by) ? addRowsOfAccounts : addTimeOfBroadcast
+  const rangeStart = query.starts[0]!
+  for (let broadcast = startIndex; broadcast < endIndex; broadcast += 1) {
+    const endedBeforeRange = columns.latest[broadcast]! < rangeStart
+    if (columns.hasOnAir[broadcast] === 1 && !endedBeforeRange && isSelected(columns, query, broadcast)) {
+      addBroadcast(broadcasts, query, table, broadcast)
+    }
+  }
+}
+
+/**
+ * Gives every account that was on air a row, even if it never owned a room. `AccountTime` measures the time later, because an account's
+ * periods in different rooms can overlap.
+ */
+const addRowsOfAccounts = ({ columns, onAirOf }: BroadcastColumns, query: TotalsQuery, table: TotalsTable, broadcast: number): void => {
+  for (const period of onAirOf(broadcast)) {
+    if (query.owner === undefined || period.account === query.owner) {
+      forEachBucket(query, period, (bucket) => table.useRow(bucket, columns.room[broadcast]!, period.account))
+    }
+  }
+}
+
+/** Adds the time during which at least one account was on air. */
+const addTimeOfBroadcast = (broadcasts: BroadcastColumns, query: TotalsQuery, table: TotalsTable, broadcast: number): void => {
+  const { columns, onAirOf } = broadcasts
+  if (query.owner !== undefined && !getOwnerPeriods(broadcasts, broadcast).some(({ account }) => account === query.owner)) {
+    return
+  }
+  const intervals = onAirOf(broadcast).map(({ from, to }) => ({ from, to: getEndOrNow(from, to, query.now) }))
+  for (const interval of mergeIntervals(intervals)) {
+    forEachBucket(query, interval, (bucket, since, until) => {
+      const row = table.useRow(bucket, columns.room[broadcast]!, columns.leader[broadcast]!)
+      table.add(row, totalsOffsets.onAirMs, until - since)
+    })
+  }
+}

@@ -1,0 +1,65 @@
+import type { BroadcastColumns, AccountPeriod } from '../broadcast-columns.js'
+
+export type TotalsGrouping = 'owner' | 'room' | 'day' | 'owner-day'
+
+/** The grouping and filters of a summary. `owner`, `roomId`, and `idleCause` are IDs of interned strings (see `BroadcastColumns`). */
+export interface TotalsQuery {
+  readonly by: TotalsGrouping
+  readonly owner: number | undefined
+  readonly roomId: number | undefined
+  /** The `cause` of broadcasts that include idle time. */
+  readonly idleCause: number
+  /** Broadcasts that are not known to have lasted this long are left out. */
+  readonly minDurationMs: number
+  readonly now: number
+  /** The bounds of the time buckets. They are in typed arrays because reading numbers from objects is slow. */
+  readonly starts: Float64Array
+  readonly ends: Float64Array
+}
+
+export const isGroupedByOwner = (by: TotalsGrouping): boolean => by === 'owner' || by === 'owner-day'
+
+export const isGroupedByDay = (by: TotalsGrouping): boolean => by === 'day' || by === 'owner-day'
+
+/** Returns the end of a period. A period that has not ended (`to` is NaN) counts up to now. */
+export const getEndOrNow = (from: number, to: number, now: number): number => (Number.isNaN(to) ? Math.max(now, from) : to)
+
+/** Checks the filters that apply to a whole broadcast. The time range and the owner apply to its periods instead. */
+export const isSelected = ({ life, room, from, to }: BroadcastColumns['columns'], query: TotalsQuery, broadcast: number): boolean =>
+  life[broadcast] !== 0 &&
+  (query.roomId === undefined || room[broadcast] === query.roomId) &&
+  (query.minDurationMs === 0 || getEndOrNow(from[broadcast]!, to[broadcast]!, query.now) - from[broadcast]! >= query.minDurationMs)
+
+/** Returns the periods of all owners of a broadcast. */
+export const getOwnerPeriods = ({ columns, ownersOf }: BroadcastColumns, broadcast: number): readonly AccountPeriod[] =>
+  ownersOf(broadcast) ?? [{ account: columns.leader[broadcast]!, from: columns.from[broadcast]!, to: columns.to[broadcast]! }]
+
+/** Returns the index of the last bucket that starts at or before `time`, or 0 if there is none. */
+export const findBucket = (time: number, starts: Float64Array): number => {
+  let [low, high] = [0, starts.length]
+  while (high - low > 1) {
+    const middle = (low + high) >> 1
+    if (starts[middle]! <= time) {
+      low = middle
+    } else {
+      high = middle
+    }
+  }
+  return low
+}
+
+/** Calls `visit` with the part of a period that lies in each time bucket. An empty period belongs to the bucket that contains its start. */
+export const forEachBucket = (
+  { starts, ends, now }: TotalsQuery,
+  period: { readonly from: number; readonly to: number },
+  visit: (bucket: number, from: number, to: number) => void,
+): void => {
+  const { from } = period
+  const to = getEndOrNow(from, period.to, now)
+  if (from >= ends.at(-1)!) {
+    return
+  }
+  for (let bucket = findBucket(from, starts); bucket < starts.length && starts[bucket]! < Math.max(to, from + 1); bucket += 1) {
+    visit(bucket, Math.max(from, starts[bucket]!), Math.min(to, ends[bucket]!))
+  }
+}

@@ -1,0 +1,32 @@
+/** Completes a stored broadcast with the values that depend on the current time or on the requested range. */
+import type { Broadcast, StoredBroadcast } from './broadcasts.js'
+import type { Interval } from './intervals.js'
+import { getEarliestBroadcastEnd, getLatestBroadcastStart } from './known-periods.js'
+import { sumOnAirTime } from './on-air/certain-time.js'
+
+/** The `cause` that the vendor reports when it closes a room after an idle period. */
+export const idleTimeoutCause = 'DestroyBySystem'
+
+/**
+ * @param now Unix milliseconds. A live broadcast counts up to this time.
+ * @param range adds `secondsInRange` and `totalsInRange`. Use an infinite value for an open end.
+ */
+export const toBroadcastView = ({ onAirPeriods, ...stored }: StoredBroadcast, now: number, range?: Interval): Broadcast => {
+  const start = getLatestBroadcastStart(stored)
+  const end = getEarliestBroadcastEnd(stored) ?? now
+  const broadcast = {
+    ...stored,
+    secondsAtLeast: Math.max(0, end - start) / 1000,
+    includesIdleTime: stored.cause === idleTimeoutCause,
+    ...sumOnAirTime(onAirPeriods, now),
+  }
+  if (!range) {
+    return broadcast
+  }
+  const latestEnd = stored.endedAt ?? stored.endedWithin?.by
+  return {
+    ...broadcast,
+    secondsInRange: Math.max(0, Math.min(end, range.to) - Math.max(start, range.from)) / 1000,
+    totalsInRange: latestEnd !== undefined && range.from < Date.parse(latestEnd) && Date.parse(latestEnd) <= range.to,
+  }
+}
