@@ -250,7 +250,7 @@ components:
     RoomMetadataSet:
       name: room-ledger.RoomMetadataSet
       title: RoomMetadataSet
-      summary: Entries in a room's metadata were set.
+      summary: Entries in a room's metadata were set. A value is `null` if an erasure has removed it.
       contentType: application/cloudevents+json
       correlationId:
         location: $message.payload#/correlationid
@@ -564,7 +564,7 @@ components:
               $ref: '#/components/schemas/RoomDestroyed'
     RoomMetadataSetEvent:
       title: RoomMetadataSetEvent
-      description: Entries in a room's metadata were set.
+      description: Entries in a room's metadata were set. A value is `null` if an erasure has removed it.
       allOf:
         - $ref: '#/components/schemas/CloudEvent'
         - properties:
@@ -776,13 +776,17 @@ components:
             viewCount:
               type: integer
             roomName:
-              type: string
+              type:
+                - string
+                - 'null'
             maxMemberCount:
               type: integer
             isMessageDisabled:
               type: boolean
             coverUrl:
-              type: string
+              type:
+                - string
+                - 'null'
             category:
               type: array
               items:
@@ -794,7 +798,9 @@ components:
             takeSeatMode:
               type: string
             notice:
-              type: string
+              type:
+                - string
+                - 'null'
             roomType:
               type: string
             seatTemplate:
@@ -804,7 +810,9 @@ components:
             maxSeatCount:
               type: integer
             customInfo:
-              type: string
+              type:
+                - string
+                - 'null'
             backgroundUrl:
               type: string
             isUnlimitedRoomEnabled:
@@ -816,7 +824,7 @@ components:
       additionalProperties: false
     RoomMetadataSet:
       title: RoomMetadataSet
-      description: Entries in a room's metadata were set.
+      description: Entries in a room's metadata were set. A value is `null` if an erasure has removed it.
       type: object
       properties:
         roomId:
@@ -824,7 +832,9 @@ components:
         entries:
           type: object
           additionalProperties:
-            type: string
+            type:
+              - string
+              - 'null'
       required:
         - roomId
         - entries
@@ -894,7 +904,10 @@ components:
         parameters:
           $ref: '#/components/schemas/OperationParameters'
         reason:
-          type: string
+          type:
+            - string
+            - 'null'
+          description: Null if an erasure has removed it.
         requestedBy:
           $ref: '#/components/schemas/Requester'
       required:
@@ -915,7 +928,10 @@ components:
         parameters:
           $ref: '#/components/schemas/OperationParameters'
         reason:
-          type: string
+          type:
+            - string
+            - 'null'
+          description: Null if an erasure has removed it.
         requestedBy:
           $ref: '#/components/schemas/Requester'
       required:
@@ -936,7 +952,10 @@ components:
         parameters:
           $ref: '#/components/schemas/OperationParameters'
         reason:
-          type: string
+          type:
+            - string
+            - 'null'
+          description: Null if an erasure has removed it.
         requestedBy:
           $ref: '#/components/schemas/Requester'
       required:
@@ -957,7 +976,10 @@ components:
         parameters:
           $ref: '#/components/schemas/OperationParameters'
         reason:
-          type: string
+          type:
+            - string
+            - 'null'
+          description: Null if an erasure has removed it.
         requestedBy:
           $ref: '#/components/schemas/Requester'
       required:
@@ -1036,13 +1058,17 @@ components:
       type: object
       properties:
         roomName:
-          type: string
+          type:
+            - string
+            - 'null'
         maxMemberCount:
           type: integer
         isMessageDisabled:
           type: boolean
         coverUrl:
-          type: string
+          type:
+            - string
+            - 'null'
         category:
           type: array
           items:
@@ -1054,7 +1080,9 @@ components:
         takeSeatMode:
           type: string
         notice:
-          type: string
+          type:
+            - string
+            - 'null'
         roomType:
           type: string
         seatTemplate:
@@ -1064,13 +1092,15 @@ components:
         maxSeatCount:
           type: integer
         customInfo:
-          type: string
+          type:
+            - string
+            - 'null'
         backgroundUrl:
           type: string
         isUnlimitedRoomEnabled:
           type: boolean
       additionalProperties: false
-      description: The attributes of a room. An attribute that was not reported is omitted, never `null`.
+      description: The attributes of a room. An attribute that was not reported is omitted. Text is `null` only if an erasure has removed it.
     Statistics:
       title: Statistics
       type: object
@@ -1091,13 +1121,17 @@ components:
       type: object
       properties:
         roomName:
-          type: string
+          type:
+            - string
+            - 'null'
         maxMemberCount:
           type: integer
         isMessageDisabled:
           type: boolean
         coverUrl:
-          type: string
+          type:
+            - string
+            - 'null'
         category:
           type: array
           items:
@@ -1109,7 +1143,9 @@ components:
         takeSeatMode:
           type: string
         notice:
-          type: string
+          type:
+            - string
+            - 'null'
         roomType:
           type: string
         seatTemplate:
@@ -1119,7 +1155,9 @@ components:
         maxSeatCount:
           type: integer
         customInfo:
-          type: string
+          type:
+            - string
+            - 'null'
         backgroundUrl:
           type: string
         isUnlimitedRoomEnabled:

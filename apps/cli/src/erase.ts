@@ -50,7 +50,7 @@ export const eraseAccount = async (account: string, { reason, dryRun = false }: 
     const printResult = async (result: object): Promise<void> =>
       print(`${JSON.stringify({ ...result, remaining: await remaining() }, null, 2)}\n`)
     if (dryRun) {
-      return await printResult(await erasures.count(account))
+      return await printResult(await erasures.preview({ account }))
     }
     const erasure = await erasures.erase({ account, reason, by: { kind: 'apiKey', id: 'room-ledger erase' } })
     // Wait for compaction even if this erasure was rejected, because the request may have resumed an earlier, interrupted erasure.

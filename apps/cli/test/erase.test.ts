@@ -24,7 +24,12 @@ it('erases an account from all data files while the service is stopped, and prin
   rmSync(callbacks)
 
   const counted = await run('erase', 'xyzzy', '--reason', 'Asked for', '--dry-run')
-  expect(JSON.parse(counted.stdout)).toEqual({ rooms: 1, events: 1, remaining: [expect.stringContaining('Backups')] })
+  expect(JSON.parse(counted.stdout)).toEqual({
+    rooms: 1,
+    events: 1,
+    mentions: { total: 0, kept: 0, items: [] },
+    remaining: [expect.stringContaining('Backups')],
+  })
   expect(await run('erase', 'xyzzy', '--reason', 'xyzzy asked')).toMatchObject({ code: 1, stderr: expect.stringContaining('--reason') })
   expect(await run('erase', 'ben', '--reason', 'x')).toMatchObject({
     code: 1,

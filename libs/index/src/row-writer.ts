@@ -72,7 +72,7 @@ const createRoomsWriter = (db: DatabaseSync): TableWriter => {
     if (previous?.life?.status !== room.status) {
       deleteRoom.run(room.status === 'active' ? 'destroyed' : 'active', roomId)
     }
-    const { roomName = '', category = [], activityStatus = null, isPublicVisible } = room.info
+    const { roomName, category = [], activityStatus = null, isPublicVisible } = room.info
     upsertRoom.run(
       roomId,
       room.status,
@@ -84,7 +84,7 @@ const createRoomsWriter = (db: DatabaseSync): TableWriter => {
       isPublicVisible === undefined ? null : Number(isPublicVisible),
       category.map((tag) => `,${tag},`).join(''),
       normalizeForSearch(roomId),
-      normalizeForSearch(roomName),
+      normalizeForSearch(roomName ?? ''),
     )
   }
 }

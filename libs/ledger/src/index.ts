@@ -21,8 +21,11 @@ export { createCallbackImporter, type CallbackImporter, type ImportResult } from
 export { createQuarantine, type Quarantine, type QuarantinedCallback, type ReplayResult } from './callbacks/quarantine.js'
 export { createCallbackReceiver, type CallbackReceiver } from './callbacks/receive-callbacks.js'
 export { encodeRoomPosition, decodePosition, encodePosition } from './envelope.js'
+export { mentionPolicies, type Mention, type MentionPolicy } from './erasure/eraser.js'
+export { describeKeptMentions, planErasure, type MentionCounts } from './erasure/erasure-plan.js'
 export {
   createAccountErasureService,
+  type ErasurePreview,
   type ErasureCounts,
   type ErasureRequest,
   type AccountErasureService,

@@ -18,6 +18,8 @@ interface Refusals {
   /** `roomIds` lists the rooms that still use the account, and would store its name again right after an erasure. */
   'account-in-use': { readonly roomIds: readonly string[] }
   'reason-names-account': object
+  /** The account is the one that this service uses to call the vendor. */
+  'admin-account': object
   'unknown-erasure': { readonly erasureId: string }
   /** `revision` is -1 if the room is unknown. */
   'precondition-failed': { readonly revision: number }

@@ -2,9 +2,9 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { getSaltPrefix, encryptCursor, type JsonObject, type RecordedEvent } from '#store'
 import { toMerkleLeaf } from '#audit'
-import { createEraser } from '../src/erasure/eraser.js'
+import { createEraser, type Mention, type MentionPolicy } from '../src/erasure/eraser.js'
 
-const erasure = { erasureId: 'e1', account: 'ann', alias: 'erased:7' }
+const erasure = { erasureId: 'e1', account: 'ann', alias: 'erased:7', mentions: 'replace' } as const
 const salt = Buffer.alloc(32, 7).toString('base64')
 const derivedId = (n: number): string => `00000000-0000-5000-8000-${String(n).padStart(12, '0')}`
 
@@ -56,7 +56,7 @@ describe('erasing an account from event data', () => {
     ['an account field, but not in a longer account name', { from: 'ann-b', to: 'ann' }, { from: 'ann-b', to: 'erased:7' }],
     ['a list', { admins: ['carla', 'ann'] }, { admins: ['carla', 'erased:7'] }],
     ['a room ID', { roomId: 'live_ann' }, { roomId: 'live_erased:7' }],
-    ['the start cursor of a consumer', { from: encryptCursor('7@live_ann') }, { from: encryptCursor('7@live_erased:7') }],
+    ['the cursor of a consumer', { cursor: encryptCursor('7@live_ann') }, { cursor: encryptCursor('7@live_erased:7') }],
     ['free text', { info: { roomName: "ann's show, by anna" } }, { info: { roomName: "erased:7's show, by anna" } }],
     [
       'metadata keys and values',
@@ -64,12 +64,15 @@ describe('erasing an account from event data', () => {
       { entries: { 'host-erased:7': 'erased:7', owner: 'erased:7-b' } },
     ],
     [
-      'a credential',
+      'the person behind a credential, but not in its ID',
       { requestedBy: { kind: 'oidc', id: 'ann', onBehalfOf: 'ann' } },
-      { requestedBy: { kind: 'oidc', id: 'erased:7', onBehalfOf: 'erased:7' } },
+      { requestedBy: { kind: 'oidc', id: 'ann', onBehalfOf: 'erased:7' } },
     ],
-    ['an event, and drops its reason and note', { to: 'ann', reason: 'Ann moved to Rome', note: 'Her wish' }, { to: 'erased:7', note: '' }],
-    ['a URL path', { path: '/v1/rooms/live%20ann/x' }, { path: '/v1/rooms/live%20erased%3A7/x' }],
+    [
+      'an event, and drops its reason and note',
+      { to: 'ann', reason: 'Ann moved to Rome', note: 'Her wish' },
+      { to: 'erased:7', reason: null, note: null },
+    ],
   ])('replaces the account in %s', (_, data, expected) => {
     expect(eraseEvent(fact(0, data))?.data).toEqual(expected)
   })
@@ -81,8 +84,8 @@ describe('erasing an account from event data', () => {
     expect(eraseEvent(fact(0, { to: `${account}x`, roomId: 'aab' }), account)).toBeUndefined()
   })
 
-  it("removes a callback's body, IP addresses, and hashes if the account appears only in the body", () => {
-    const body = JSON.stringify({ Operator_Account: 'ben', Guests: ['ann'] })
+  it("removes a callback's body, IP addresses, and hashes if only the body names the account", () => {
+    const body = JSON.stringify({ Operator_Account: 'ben', Guest_Account: ['ann'] })
     const callback = {
       command: 'Live.X',
       clientIp: '10.0.0.1',
@@ -103,6 +106,149 @@ describe('erasing an account from event data', () => {
     })
     const other = JSON.stringify({ Operator_Account: 'ann-b', Text: 'anna' })
     expect(eraseEvent(fact(0, { to: 'ben' }, { callback: { ...callback, body: other } }))).toBeUndefined()
+  })
+})
+
+describe('an event that names the account', () => {
+  it('loses its free text, and keeps its other attributes', () => {
+    const info = { roomName: 'Siti Live', coverUrl: 'https://x.test/siti.png', notice: 'Hi', customInfo: '{}', maxMemberCount: 5 }
+    const data = { from: 'ann', to: 'ben', info, entries: { city: 'Bandung' } }
+    expect(eraseEvent(fact(0, data))?.data).toEqual({
+      from: 'erased:7',
+      to: 'ben',
+      info: { roomName: null, coverUrl: null, notice: null, customInfo: null, maxMemberCount: 5 },
+      entries: { city: null },
+    })
+  })
+
+  it.each([
+    ['a bare number', '10086', '{"Operator_Account":10086}', true],
+    [
+      'a number with more digits than a double has',
+      '12345678901234567891',
+      '{"MemberList":[{"Member_Account":12345678901234567891}]}',
+      true,
+    ],
+    ['a neighboring long number', '12345678901234567891', '{"Member_Account":12345678901234567892}', false],
+    ['the first value of a repeated key', 'ann', '{"To_Account":"ann","To_Account":"ben"}', true],
+    ['a number that is not an account', '10086', '{"To_Account":["ben"],"Coins":10086}', false],
+  ])('is recognized in a stored body: %s', (_, account, body, isNamed) => {
+    const event = fact(0, { command: 'Live.X' }, { callback: { command: 'Live.X', receivedFrom: '::1', body } }, 'callbackKept-Live.X')
+    expect(createEraser({ ...erasure, account, mentions: 'keep' }).eraseIn([event])).toHaveLength(Number(isNamed))
+  })
+
+  it("is recognized by its callback's operator, but not by a credential with the same name", () => {
+    const actor = { kind: 'apiClient', id: 'ann' }
+    expect(eraseEvent(fact(0, { to: 'ben' }, { actor }))?.metadata['actor']).toEqual({ kind: 'apiClient', id: 'erased:7' })
+    expect(eraseEvent(fact(0, { to: 'ben' }, { actor, source: 'command' }))).toBeUndefined()
+  })
+})
+
+describe('mentions', () => {
+  const eraseText = (account: string, customInfo: string, mentions?: MentionPolicy) => {
+    const found: Mention[] = []
+    const eraser = createEraser({ ...erasure, account, mentions, onMention: (mention) => found.push(mention) })
+    const [change] = eraser.eraseIn([fact(0, { to: 'ben', info: { customInfo } })])
+    return { found, text: (change?.after.data['info'] as JsonObject | undefined)?.['customInfo'] ?? customInfo }
+  }
+
+  it.each([
+    ['1', '{"episode": 1, "rate":1.5,"id":12345678901234567891}', '{"episode": "erased:7", "rate":"erased:7.5","id":12345678901234567891}'],
+    ['1', JSON.stringify({ inner: '{"host":1}' }), JSON.stringify({ inner: '{"host":"erased:7"}' })],
+    ['张三', String.raw`{"host":"\u5f20\u4e09"}`, '{"host":"erased:7"}'],
+    ['ann', String.raw`["hi\nann"]`, String.raw`["hi\nerased:7"]`],
+    ['live', 'https://live.example.com/live/1', 'https://erased-7.example.com/erased:7/1'],
+    ['8080', 'http://example.com:8080/a', 'http://erased-7.invalid/a'],
+    ['1', 'http://10.1.0.2/a', 'http://erased-7.invalid/a'],
+    ['ann@x.org', 'https://x.test/?u=ann%40x.org&v=ann%2540x.org', 'https://x.test/?u=erased%3A7&v=erased%3A7'],
+    ['+62811', 'https://x.test/?to%3d%2b62811', 'https://x.test/?to%3derased%3A7'],
+    ['张三', 'https://x.test/%E5%BC%A0%E4%B8%89.png', 'https://x.test/erased%3A7.png'],
+    ['ann lee', 'https://x.test/?q=ann+lee', 'https://x.test/?q=erased:7'],
+    ['10086', '50%10086', '50%erased:7'],
+  ])('replaces %s in %s', (account, text, expected) => {
+    expect(eraseText(account, text, 'replace').text).toBe(expected)
+  })
+
+  it.each([
+    ['ann', 'Ann, anna, and joann'],
+    ['20', 'https://x.test/a%20%20/%20'],
+    ['1', 'erased:1, a%20erased%3A1, and https://erased-1.example.com'],
+    ['erased', 'erased:1'],
+  ])('finds no mention of %s in %s', (account, text) => {
+    expect(eraseText(account, text, 'replace')).toEqual({ found: [], text })
+  })
+
+  it.each([
+    ['1234567', 'by 1234567'],
+    ['12345678', 'by erased:7'],
+    ['张三', 'by 张三'],
+    ['张三丰', 'by erased:7'],
+  ])('replaces a mention of %s by default only if the account has 8 bytes', (account, text) => {
+    expect(eraseText(account, `by ${account}`)).toEqual({ text, found: [{ roomId: 'r1', field: 'customInfo', excerpt: `by ${account}` }] })
+  })
+
+  it('removes the body and the salt of an event with a replaced mention, but no other text', () => {
+    const callback = { command: 'Live.X', clientIp: '10.0.0.1', receivedFrom: '10.0.0.2', body: '{}' }
+    const changed = eraseEvent(fact(0, { to: 'ben', info: { roomName: 'With ann', notice: 'Hi' } }, { callback }))!
+    expect(changed.data['info']).toEqual({ roomName: 'With erased:7', notice: 'Hi' })
+    expect(changed.metadata['callback']).toMatchObject({ ...callback, body: '' })
+    expect(changed.metadata).not.toHaveProperty('salt')
+  })
+})
+
+describe('a room', () => {
+  const event = (revision: number, type: string, data: JsonObject): RecordedEvent => ({
+    ...fact(revision, { roomId: 'live_ann', ...data }, { occurredAt: `2026-03-26T17:0${revision}:00.000Z` }, 'room-live_ann'),
+    type,
+  })
+  const eraseWithKeep = (events: readonly RecordedEvent[]) => createEraser({ ...erasure, mentions: 'keep' }).eraseIn(events)
+
+  it('keeps an ID that contains the account if the account never owned it', () => {
+    const changes = eraseWithKeep([event(0, 'RoomCreated', { owner: 'ben' }), event(1, 'RoomAdminsChanged', { admins: ['ann'] })])
+    expect(changes.map(({ after }) => [after.stream, after.data])).toEqual([
+      ['room-live_ann', { roomId: 'live_ann', admins: ['erased:7'] }],
+    ])
+  })
+
+  it('is renamed if the account has owned it, and loses its name only in a life without another owner', () => {
+    const info = { roomName: 'Show', customInfo: 'x' }
+    const changes = eraseWithKeep([
+      event(0, 'RoomCreated', { owner: 'ann' }),
+      event(1, 'RoomUpdated', { info }),
+      event(2, 'RoomDestroyed', {}),
+      event(3, 'RoomCreated', { owner: 'ann' }),
+      event(4, 'RoomUpdated', { info }),
+      event(5, 'OwnerChanged', { from: 'ann', to: 'ben' }),
+    ])
+    expect(changes.map(({ after }) => after.stream)).toEqual(Array(6).fill('room-live_erased:7'))
+    expect([1, 4].map((index) => changes[index]!.after.data['info'])).toEqual([{ roomName: null, customInfo: 'x' }, info])
+  })
+})
+
+describe('an access log entry', () => {
+  const access = (route: string, path: string, query: JsonObject): RecordedEvent => ({
+    ...fact(9, { route, path, query }, { source: 'command' }, 'auditAccess'),
+    type: 'AuditAccessed',
+  })
+
+  it('loses the account in its room and account parameters, but not in numbers or routes', () => {
+    const entry = access('/v1/rooms/{roomId}/reconcile', '/v1/rooms/live%201/reconcile', {
+      onBehalfOf: '1',
+      from: '1',
+      limit: '1',
+      by: '1',
+    })
+    expect(eraseEvent(entry, '1')?.data).toMatchObject({
+      path: '/v1/rooms/live%20erased%3A7/reconcile',
+      query: { onBehalfOf: 'erased:7', from: '1', limit: '1', by: '1' },
+    })
+  })
+
+  it('refers to an erased event by its new ID', () => {
+    const eraser = createEraser(erasure)
+    const { id } = eraser.eraseIn([fact(0, { to: 'ann' })])[0]!.after
+    const entry = access('/v1/audit/events/{eventId}', `/v1/audit/events/${derivedId(0)}`, { eventId: derivedId(0) })
+    expect(eraser.eraseIn([entry])[0]?.after.data).toMatchObject({ path: `/v1/audit/events/${id}`, query: { eventId: id } })
   })
 })
 

@@ -1,23 +1,23 @@
 /** @asType integer */
 type Integer = number
 
-/** The attributes of a room. An attribute that was not reported is omitted, never `null`. */
+/** The attributes of a room. An attribute that was not reported is omitted. Text is `null` only if an erasure has removed it. */
 export interface RoomInfo {
-  readonly roomName?: string
+  readonly roomName?: string | null
   readonly maxMemberCount?: Integer
   readonly isMessageDisabled?: boolean
-  readonly coverUrl?: string
+  readonly coverUrl?: string | null
   readonly category?: readonly Integer[]
   readonly activityStatus?: Integer
   readonly isPublicVisible?: boolean
   readonly takeSeatMode?: string
-  readonly notice?: string
+  readonly notice?: string | null
   // The remaining fields cannot be updated. `seatTemplate`, `maxSeatCount`, and `isUnlimitedRoomEnabled` can be set at creation.
   readonly roomType?: string
   readonly seatTemplate?: string
   readonly isSeatEnabled?: boolean
   readonly maxSeatCount?: Integer
-  readonly customInfo?: string
+  readonly customInfo?: string | null
   readonly backgroundUrl?: string
   readonly isUnlimitedRoomEnabled?: boolean
 }
@@ -61,7 +61,8 @@ interface RequestData {
   readonly operationId: string
   readonly roomId: string
   readonly parameters: OperationParameters
-  readonly reason?: string
+  /** Null if an erasure has removed it. */
+  readonly reason?: string | null
   readonly requestedBy: Requester
 }
 
@@ -100,9 +101,9 @@ export type Fact =
       }
     }
   | {
-      /** Entries in a room's metadata were set. */
+      /** Entries in a room's metadata were set. A value is `null` if an erasure has removed it. */
       readonly type: 'RoomMetadataSet'
-      readonly data: { readonly roomId: string; readonly entries: Readonly<Record<string, string>> }
+      readonly data: { readonly roomId: string; readonly entries: Readonly<Record<string, string | null>> }
     }
   | {
       /** Entries in a room's metadata were deleted. */
@@ -205,7 +206,12 @@ export interface CallbackEvidence {
    * have it.
    */
   readonly contentSha256?: string
+  /** Empty if an erasure has removed it. */
   readonly body: string
+  /** The `RoomId` in the erased body of a kept or quarantined callback. An import uses it to skip that callback. */
+  readonly roomId?: string
+  /** The `EventTime` in the erased body of a kept or quarantined callback. An import uses it to skip that callback. */
+  readonly eventTime?: string
   /** The rest of the HTTP request. Stored only if callback forwarding is enabled. */
   readonly request?: CallbackRequest
 }

@@ -49,6 +49,10 @@ export const getFieldsConfirmedBy = ({ kind, parameters }: RequestedChange, fact
 export const getMatchingFields = (requested: RoomInfo, reported: RoomInfo): readonly string[] =>
   getSharedFields(requested, reported).filter((field) => isSameValue(requested[field], reported[field]))
 
+/** Returns the fields of `requested` that are also in `reported`, but cannot be compared because an erasure has removed either value. */
+export const getErasedFields = (requested: RoomInfo, reported: RoomInfo): readonly string[] =>
+  getSharedFields(requested, reported).filter((field) => requested[field] === null || reported[field] === null)
+
 /** Returns the fields of `requested` that have any value in `reported`. */
 export const getSharedFields = (requested: RoomInfo, reported: RoomInfo): readonly (keyof RoomInfo)[] =>
   (Object.keys(requested) as (keyof RoomInfo)[]).filter((field) => reported[field] !== undefined)
@@ -208,7 +212,8 @@ const getMismatchedFields = (operation: PendingOperation, { exists, owner, info 
   const isMismatch = (field: string): boolean =>
     !exists || (reported[field] !== undefined && !isSameValue(reported[field], getRequestedValue(operation, field)))
   const bindingFields = getRequestedFields({ kind, parameters: getParametersThatMustMatch(operation.parameters) })
-  return bindingFields.filter((field) => !seen.includes(field) && isMismatch(field))
+  const erasedFields = getErasedFields(operation.parameters, info ?? {})
+  return bindingFields.filter((field) => !seen.includes(field) && !erasedFields.includes(field) && isMismatch(field))
 }
 
 /**

@@ -133,7 +133,10 @@ const findMissedChanges = (
   }
   const isChanged = (field: keyof RoomInfo): boolean =>
     !isSameValue(info[field], life.info[field]) && !concurrentFacts.some((fact) => getReportedInfo(fact)[field] !== undefined)
-  const changedFields = getSharedFields(info, life.info).filter((field) => info[field] !== undefined && isChanged(field))
+  // A value that an erasure has removed is unknown, so a different value at the vendor is not a missed change.
+  const changedFields = getSharedFields(info, life.info).filter(
+    (field) => info[field] !== undefined && life.info[field] !== null && isChanged(field),
+  )
   const isOwnerChanged =
     owner !== undefined && owner !== life.owner && !concurrentFacts.some((fact) => getReportedOwners(fact).to !== undefined)
   const facts: Fact[] = []

@@ -19,12 +19,14 @@ import {
   addEvidenceFromAcceptedCommand,
   addEvidenceFromFact,
   getContradictedFields,
+  getErasedFields,
   getFieldsConfirmedBy,
   getRequestedFields,
   isFieldSuperseded,
   type ObservedRoom,
   type OperationEvidence,
 } from './evidence.js'
+import { getReportedInfo } from './timeline.js'
 
 export type OperationStatus = 'requested' | 'accepted' | 'confirmed' | 'rejected' | 'unresolved'
 
@@ -230,7 +232,9 @@ const applyAttributedFact = (operation: Operation, event: RecordedFact, operatio
       ? { ...operation, status: 'rejected', answeredAt: recordedAt, confirmation: null, cause: acceptedButNotDoneCause }
       : operation
   }
-  const seen = [...new Set([...operation.seen, ...getFieldsConfirmedBy(operation, event)])]
+  // The fact was attributed while both values were known, so an erasure must not reopen the operation.
+  const erasedFields = getErasedFields(operation.parameters, getReportedInfo(event))
+  const seen = [...new Set([...operation.seen, ...getFieldsConfirmedBy(operation, event), ...erasedFields])]
   const missing = getRequestedFields(operation).filter((field) => !seen.includes(field))
   // An update may be confirmed across several callbacks, so wait for the remaining fields. Reconciliation likewise stores events for the
   // changed fields before its final `RoomObserved` event.

@@ -7,7 +7,8 @@ export const reviewEventType = 'AnomalyReviewed'
 export interface Review {
   readonly at: string
   readonly by: Requester
-  readonly note: string
+  /** Null if an erasure has removed it. */
+  readonly note: string | null
 }
 
 export interface ReviewData {
@@ -15,7 +16,7 @@ export interface ReviewData {
   readonly eventId: string
   /** The anomaly kinds that were reviewed. One event can have several. */
   readonly kinds: readonly string[]
-  readonly note: string
+  readonly note: string | null
   readonly requestedBy: Requester
 }
 

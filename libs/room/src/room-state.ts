@@ -22,7 +22,7 @@ export interface Life {
   readonly owner: string | null
   readonly admins: readonly string[]
   readonly info: RoomInfo
-  readonly metadata: Readonly<Record<string, string>>
+  readonly metadata: Readonly<Record<string, string | null>>
   readonly createdAt: string | null
   readonly updatedAt: string
   /** When the room was destroyed. If only a reconciliation check found that it was gone, this is the time of the check. */

@@ -3,7 +3,7 @@ import { getOwnerSpans, groupByRoomLife } from './as-of.js'
 import { clockToleranceMs } from './decide.js'
 import { getInitialLifecycle } from './emptied-lives.js'
 import type { RecordedFact, RoomInfo } from './events.js'
-import { getMatchingFields } from './evidence.js'
+import { getErasedFields, getMatchingFields } from './evidence.js'
 import type { Operation } from './operations.js'
 import type { RoomState, TimeBounds } from './room-state.js'
 import { maxTimestamp, maxVendorClockLeadMs, buildRoomTimeline, summarizeFact, type RoomTimelineEntry } from './timeline.js'
@@ -137,7 +137,8 @@ const reportsSameChange = (report: RoomTimelineEntry<RecordedFact>, finding: Roo
   if (
     callback.type === 'RoomUpdated' &&
     found.type === 'RoomUpdated' &&
-    getMatchingFields(found.data.info, callback.data.info).length === 0
+    getMatchingFields(found.data.info, callback.data.info).length === 0 &&
+    getErasedFields(found.data.info, callback.data.info).length === 0
   ) {
     return false
   }

@@ -160,7 +160,7 @@ describe('before-hooks with forward targets', () => {
     respond = () => ({ status: 200, body: String.raw`{"ErrorCode":102100,"ErrorInfo":"blocked by\nzelda"}` })
     await send(world, giftIn('erasure'))
     await waitForStored(world, 'erasure', 1)
-    await world.api('post', '/v1/erasures').send({ account: 'zelda', reason: 'requested by the user' }).expect(202)
+    await world.api('post', '/v1/erasures').send({ account: 'zelda', mentions: 'replace', reason: 'requested by the user' }).expect(202)
     expect(JSON.stringify((await world.store.events('callback')).map(({ data }) => data))).not.toContain('zelda')
   })
 

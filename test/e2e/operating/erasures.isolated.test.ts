@@ -97,6 +97,7 @@ describe('erasing an account', () => {
     expect(counted.body).toEqual({
       rooms: 4,
       events: expect.any(Number),
+      mentions: { total: 0, kept: 0, items: [] },
       remaining: expect.arrayContaining([expect.stringContaining('Backups')]),
     })
     expect((await get('/v1/rooms/shared/owners')).items[0].to).toBe(ann)
@@ -128,7 +129,7 @@ describe('erasing an account', () => {
     expect(await get('/v1/rooms/live_erased:1')).toMatchObject({
       roomId: 'live_erased:1',
       owner: 'erased:1',
-      info: { roomName: 'The show of erased:1' },
+      info: { roomName: null },
     })
     const texts = await Promise.all(
       [
@@ -249,7 +250,7 @@ describe('responses about other accounts', () => {
         CurrentOwner_Account: owner(k),
         Operator_Account: owner(k - 1),
       })
-      const info = { RoomId, Owner_Account: owner(0), RoomName: `The show of ${owner(0)}` }
+      const info = { RoomId, Owner_Account: owner(0), ...(owner(0) !== ann && { RoomName: `The show of ${owner(0)}` }) }
       const made = { CallbackCommand: 'Live.CallbackAfterCreateRoom', EventTime: at(0), RoomInfo: info, Operator_Account: owner(0) }
       const gone = {
         CallbackCommand: 'Live.CallbackAfterDestroyRoom',

@@ -31,6 +31,7 @@ export const erasureProviders: Provider[] = [
       createAccountErasureService({
         store,
         stamp: { sdkAppId: settings.live.sdkAppId, now: clock.now },
+        adminAccount: settings.live.adminAccount,
         loadCursorEncoder: feed.getCursorEncoder,
         derivedFiles: erasureSync.readModelsToRewrite,
         withDeliveriesPaused: (task) => deliveries.withDeliveriesPaused(task),

@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common'
 import { listManualErasureSteps } from '#feed/deliveries'
-import type { AccountErasureService, RecordedErasure, RetentionService } from '#ledger'
+import { describeKeptMentions, type AccountErasureService, type RecordedErasure, type RetentionService } from '#ledger'
 import { LOGGER, type Logger, type Settings } from '#platform'
 import { DeliveriesService } from '../deliveries/deliveries.service.js'
 import { WebhookRegistry } from '../deliveries/webhook-registry.service.js'
@@ -32,7 +32,10 @@ export class ErasureService {
   /** Returns all erasures, oldest first, each with the manual steps that remain. */
   async list(): Promise<(RecordedErasure & { remaining: readonly string[] })[]> {
     const remaining = await this.remainingSteps()
-    return (await this.erasures.list()).map((erasure) => ({ ...erasure, remaining }))
+    return (await this.erasures.list()).map((erasure) => ({
+      ...erasure,
+      remaining: [...remaining, ...describeKeptMentions(erasure.mentions)],
+    }))
   }
 
   /** Describes what an operator must still do after an erasure, one sentence per step. */

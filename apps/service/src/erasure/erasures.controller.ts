@@ -23,15 +23,16 @@ export class ErasuresController {
   @ApiOperation({
     summary: 'Erase an account',
     description:
-      'Once the response is sent, `erased:N` replaces the account everywhere. The status `done` means that the account is also gone from disk. `remaining` lists the manual steps that are left. If you get a 503, the erasure may already have started. In that case it resumes automatically, and it is safe to repeat the request.',
+      'Once the response is sent, `erased:N` replaces the account everywhere, except in mentions that are kept. The status `done` means that the account is also gone from disk. `remaining` lists the manual steps that are left. If you get a 503, the erasure may already have started. In that case it resumes automatically, and it is safe to repeat the request.',
   })
   async eraseAccount(
-    @Body() { account, reason }: EraseAccountDto,
+    @Body() { account, reason, mentions }: EraseAccountDto,
     @Query() { dryRun = false }: EraseAccountOptionsDto,
     @CurrentRequester() requester: Requester,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<ErasureResult> {
-    const result = unwrapOrThrow(await this.commandBus.execute(new EraseAccountCommand(account, reason, requester, dryRun)))
+    const command = new EraseAccountCommand({ account, reason, mentions, by: requester }, dryRun)
+    const result = unwrapOrThrow(await this.commandBus.execute(command))
     if (dryRun) {
       void reply.status(200)
     }

@@ -4,22 +4,22 @@ export type paths = Record<string, never>
 export type webhooks = Record<string, never>
 export interface components {
   schemas: {
-    /** @description The attributes of a room. An attribute that was not reported is omitted, never `null`. */
+    /** @description The attributes of a room. An attribute that was not reported is omitted. Text is `null` only if an erasure has removed it. */
     RoomInfo: {
-      roomName?: string
+      roomName?: string | null
       maxMemberCount?: number
       isMessageDisabled?: boolean
-      coverUrl?: string
+      coverUrl?: string | null
       category?: number[]
       activityStatus?: number
       isPublicVisible?: boolean
       takeSeatMode?: string
-      notice?: string
+      notice?: string | null
       roomType?: string
       seatTemplate?: string
       isSeatEnabled?: boolean
       maxSeatCount?: number
-      customInfo?: string
+      customInfo?: string | null
       backgroundUrl?: string
       isUnlimitedRoomEnabled?: boolean
     }
@@ -32,20 +32,20 @@ export interface components {
     }
     /** @description The parameters of a command. Creating a room uses `owner` and the room attributes, updating a room uses the attributes, and changing the owner uses `newOwner`. */
     OperationParameters: {
-      roomName?: string
+      roomName?: string | null
       maxMemberCount?: number
       isMessageDisabled?: boolean
-      coverUrl?: string
+      coverUrl?: string | null
       category?: number[]
       activityStatus?: number
       isPublicVisible?: boolean
       takeSeatMode?: string
-      notice?: string
+      notice?: string | null
       roomType?: string
       seatTemplate?: string
       isSeatEnabled?: boolean
       maxSeatCount?: number
-      customInfo?: string
+      customInfo?: string | null
       backgroundUrl?: string
       isUnlimitedRoomEnabled?: boolean
       owner?: string
@@ -107,32 +107,32 @@ export interface components {
         lastInfo?: {
           owner?: string
           viewCount?: number
-          roomName?: string
+          roomName?: string | null
           maxMemberCount?: number
           isMessageDisabled?: boolean
-          coverUrl?: string
+          coverUrl?: string | null
           category?: number[]
           activityStatus?: number
           isPublicVisible?: boolean
           takeSeatMode?: string
-          notice?: string
+          notice?: string | null
           roomType?: string
           seatTemplate?: string
           isSeatEnabled?: boolean
           maxSeatCount?: number
-          customInfo?: string
+          customInfo?: string | null
           backgroundUrl?: string
           isUnlimitedRoomEnabled?: boolean
         }
       }
       /**
        * RoomMetadataSet
-       * @description Entries in a room's metadata were set.
+       * @description Entries in a room's metadata were set. A value is `null` if an erasure has removed it.
        */
       RoomMetadataSet: {
         roomId: string
         entries: {
-          [key: string]: string
+          [key: string]: string | null
         }
       }
       /**
@@ -171,7 +171,8 @@ export interface components {
         operationId: string
         roomId: string
         parameters: components['schemas']['OperationParameters']
-        reason?: string
+        /** @description Null if an erasure has removed it. */
+        reason?: string | null
         requestedBy: components['schemas']['Requester']
       }
       /**
@@ -182,7 +183,8 @@ export interface components {
         operationId: string
         roomId: string
         parameters: components['schemas']['OperationParameters']
-        reason?: string
+        /** @description Null if an erasure has removed it. */
+        reason?: string | null
         requestedBy: components['schemas']['Requester']
       }
       /**
@@ -193,7 +195,8 @@ export interface components {
         operationId: string
         roomId: string
         parameters: components['schemas']['OperationParameters']
-        reason?: string
+        /** @description Null if an erasure has removed it. */
+        reason?: string | null
         requestedBy: components['schemas']['Requester']
       }
       /**
@@ -204,7 +207,8 @@ export interface components {
         operationId: string
         roomId: string
         parameters: components['schemas']['OperationParameters']
-        reason?: string
+        /** @description Null if an erasure has removed it. */
+        reason?: string | null
         requestedBy: components['schemas']['Requester']
       }
       /**

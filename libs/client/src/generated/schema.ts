@@ -1193,7 +1193,7 @@ export interface paths {
     put?: never
     /**
      * Erase an account
-     * @description Once the response is sent, `erased:N` replaces the account everywhere. The status `done` means that the account is also gone from disk. `remaining` lists the manual steps that are left. If you get a 503, the erasure may already have started. In that case it resumes automatically, and it is safe to repeat the request.
+     * @description Once the response is sent, `erased:N` replaces the account everywhere, except in mentions that are kept. The status `done` means that the account is also gone from disk. `remaining` lists the manual steps that are left. If you get a 503, the erasure may already have started. In that case it resumes automatically, and it is safe to repeat the request.
      */
     post: operations['eraseAccount']
     delete?: never
@@ -1573,6 +1573,11 @@ export interface components {
       account: string
       /** @description The reason for the erasure. It is stored permanently, so it must not contain the account ID. At most 1024 bytes. */
       reason: string
+      /**
+       * @description What to do where the account occurs as a word in a room ID or in text, which may be a coincidence. The default is `replace` if the account has at least 8 bytes in UTF-8, and `keep` otherwise.
+       * @enum {string}
+       */
+      mentions?: 'replace' | 'keep'
     }
     SignInBody: {
       /** @description The secret of an API key. */
@@ -1794,7 +1799,8 @@ export interface components {
       /** Format: date-time */
       at: string
       by: components['schemas']['Requester']
-      note: string
+      /** @description Null if an erasure has removed it. */
+      note: string | null
     }
     /** @description The bounds of an unknown time. It is later than `after` and no later than `by`. If `after` is `null`, there is no known lower bound. */
     Within: {
@@ -2134,7 +2140,12 @@ export interface components {
       bodySha256: string
       /** @description The SHA-256 hash of the body's content, ignoring key order, whitespace, and escapes. Used to detect duplicates. Older events may not have it. */
       contentSha256?: string
+      /** @description Empty if an erasure has removed it. */
       body: string
+      /** @description The `RoomId` in the erased body of a kept or quarantined callback. An import uses it to skip that callback. */
+      roomId?: string
+      /** @description The `EventTime` in the erased body of a kept or quarantined callback. An import uses it to skip that callback. */
+      eventTime?: string
       /** @description The rest of the HTTP request. Stored only if callback forwarding is enabled. */
       request?: components['schemas']['CallbackRequest']
     }
@@ -2509,25 +2520,60 @@ export interface components {
       }[]
       lastAnswers: components['schemas']['Attempt'][]
     }
-    /** @description The result of an erasure, with the manual steps that remain. A dry run returns only the counts and the steps. */
+    /** @description A reason why an erasure would be rejected with status 409. */
+    ErasureBlocker: {
+      /** @enum {string} */
+      cause: 'admin-account' | 'owns-active-room' | 'renames-active-room' | 'open-operation'
+      /** @description The affected room. It is null for `admin-account`. */
+      roomId: string | null
+    }
+    /** @description An occurrence of the account in text, which may be a coincidence. */
+    Mention: {
+      /** @description The room that the text belongs to, or null if there is none. */
+      roomId: string | null
+      /** @description Where the text is, such as `roomId`, `roomName`, `metadata.{key}`, or `body.{field}` for a stored callback. */
+      field: string
+      /** @description The match and the text around it. */
+      excerpt: string
+    }
+    /** @description The result of an erasure, with the manual steps that remain. A dry run returns only the counts, the mentions, the blockers, and the steps. */
     ErasureAnswer: {
+      /** @description The reasons why the erasure would be rejected with status 409. Omitted if there are none. */
+      blockers?: components['schemas']['ErasureBlocker'][]
       rooms: number
       events: number
-      /** @description The manual steps that remain after the erasure. */
-      remaining: string[]
-      erasureId?: string
       /** @enum {string} */
       status?: 'running' | 'done'
-      reason?: string
-      requestedBy?: components['schemas']['Requester']
       /** Format: date-time */
       requestedAt?: string
+      requestedBy?: components['schemas']['Requester']
+      erasureId?: string
+      /** @description Null if the person who requested the erasure has since been erased. */
+      reason?: string | null
+      mentions?: {
+        total: number
+        /** @description The number of mentions that the erasure leaves in place. */
+        kept: number
+        /** @description The first 100 mentions. Only a dry run lists them. */
+        items?: components['schemas']['Mention'][]
+      }
+      /** @description The manual steps that remain after the erasure. */
+      remaining: string[]
+    }
+    /** @description Counts the occurrences of the account in text, which may be coincidences. */
+    MentionCounts: {
+      total: number
+      /** @description The number of mentions that the erasure leaves in place. */
+      kept: number
     }
     ErasuresItem: {
       erasureId: string
       /** @enum {string} */
       status: 'running' | 'done'
-      reason: string
+      /** @description Missing if the erasure was recorded without counting them. */
+      mentions?: components['schemas']['MentionCounts']
+      /** @description Null if the person who requested the erasure has since been erased. */
+      reason: string | null
       requestedBy: components['schemas']['Requester']
       /** Format: date-time */
       requestedAt: string
@@ -2539,7 +2585,10 @@ export interface components {
       erasureId: string
       /** @enum {string} */
       status: 'running' | 'done'
-      reason: string
+      /** @description Missing if the erasure was recorded without counting them. */
+      mentions?: components['schemas']['MentionCounts']
+      /** @description Null if the person who requested the erasure has since been erased. */
+      reason: string | null
       requestedBy: components['schemas']['Requester']
       /** Format: date-time */
       requestedAt: string
@@ -2561,22 +2610,22 @@ export interface components {
       delivered: string
       lag: number | null
     }
-    /** @description The attributes of a room. An attribute that was not reported is omitted, never `null`. */
+    /** @description The attributes of a room. An attribute that was not reported is omitted. Text is `null` only if an erasure has removed it. */
     RoomInfo: {
-      roomName?: string
+      roomName?: string | null
       maxMemberCount?: number
       isMessageDisabled?: boolean
-      coverUrl?: string
+      coverUrl?: string | null
       category?: number[]
       activityStatus?: number
       isPublicVisible?: boolean
       takeSeatMode?: string
-      notice?: string
+      notice?: string | null
       roomType?: string
       seatTemplate?: string
       isSeatEnabled?: boolean
       maxSeatCount?: number
-      customInfo?: string
+      customInfo?: string | null
       backgroundUrl?: string
       isUnlimitedRoomEnabled?: boolean
     }
@@ -2586,20 +2635,20 @@ export interface components {
       newOwner?: string
       /** @description Whether cloud video recording is enabled. It can be set only when the room is created, and the vendor never reports it. */
       isCloudRecordEnabled?: boolean
-      roomName?: string
+      roomName?: string | null
       maxMemberCount?: number
       isMessageDisabled?: boolean
-      coverUrl?: string
+      coverUrl?: string | null
       category?: number[]
       activityStatus?: number
       isPublicVisible?: boolean
       takeSeatMode?: string
-      notice?: string
+      notice?: string | null
       roomType?: string
       seatTemplate?: string
       isSeatEnabled?: boolean
       maxSeatCount?: number
-      customInfo?: string
+      customInfo?: string | null
       backgroundUrl?: string
       isUnlimitedRoomEnabled?: boolean
     }
@@ -2607,7 +2656,8 @@ export interface components {
       operationId: string
       roomId: string
       parameters: components['schemas']['OperationParameters']
-      reason?: string
+      /** @description Null if an erasure has removed it. */
+      reason?: string | null
       requestedBy: components['schemas']['Requester']
     }
     /** @description The vendor's response to an API call. A field is omitted if the response did not include it, or if no response arrived. */
@@ -2714,20 +2764,20 @@ export interface components {
             statistics?: components['schemas']['Statistics']
             /** @description The state of the room when it was destroyed. */
             lastInfo?: {
-              roomName?: string
+              roomName?: string | null
               maxMemberCount?: number
               isMessageDisabled?: boolean
-              coverUrl?: string
+              coverUrl?: string | null
               category?: number[]
               activityStatus?: number
               isPublicVisible?: boolean
               takeSeatMode?: string
-              notice?: string
+              notice?: string | null
               roomType?: string
               seatTemplate?: string
               isSeatEnabled?: boolean
               maxSeatCount?: number
-              customInfo?: string
+              customInfo?: string | null
               backgroundUrl?: string
               isUnlimitedRoomEnabled?: boolean
               owner?: string
@@ -2737,7 +2787,7 @@ export interface components {
         | {
             roomId: string
             entries: {
-              [key: string]: string
+              [key: string]: string | null
             }
           }
         | {
@@ -2940,7 +2990,7 @@ export interface components {
       origin: 'observed' | 'created'
       admins: string[]
       metadata: {
-        [key: string]: string
+        [key: string]: string | null
       }
       /** Format: date-time */
       createdAt: string | null
@@ -3062,7 +3112,7 @@ export interface components {
       admins: string[]
       info: components['schemas']['RoomInfo']
       metadata: {
-        [key: string]: string
+        [key: string]: string | null
       }
       /** Format: date-time */
       createdAt: string | null
@@ -3120,7 +3170,7 @@ export interface components {
       origin: 'observed' | 'created'
       admins: string[]
       metadata: {
-        [key: string]: string
+        [key: string]: string | null
       }
       /** Format: date-time */
       createdAt: string | null
@@ -5583,7 +5633,8 @@ export interface operations {
            *             "command": "Live.CallbackAfterChangeOwner",
            *             "receivedFrom": "203.0.113.7",
            *             "bodySha256": "8d1f2f1f0a3c5bb0…",
-           *             "body": "{\"CallbackCommand\":\"Live.CallbackAfterNews\",\"RoomId\":\"live-42\"}"
+           *             "body": "{\"CallbackCommand\":\"Live.CallbackAfterNews\",\"RoomId\":\"live-42\"}",
+           *             "roomId": "live-42"
            *           }
            *         }
            *       ],
@@ -7737,7 +7788,8 @@ export interface operations {
            *         "command": "Live.CallbackAfterChangeOwner",
            *         "receivedFrom": "203.0.113.7",
            *         "bodySha256": "8d1f2f1f0a3c5bb0…",
-           *         "body": "{\"CallbackCommand\":\"Live.CallbackAfterNews\",\"RoomId\":\"live-42\"}"
+           *         "body": "{\"CallbackCommand\":\"Live.CallbackAfterNews\",\"RoomId\":\"live-42\"}",
+           *         "roomId": "live-42"
            *       }
            *     }
            */
@@ -8405,7 +8457,7 @@ export interface operations {
   eraseAccount: {
     parameters: {
       query?: {
-        /** @description Count the events that mention the account, without changing anything or logging the account ID. */
+        /** @description Return the counts, the first 100 mentions, and anything that blocks the erasure. A dry run changes nothing and does not record the account. */
         dryRun?: boolean
       }
       header?: {
@@ -8440,11 +8492,11 @@ export interface operations {
            * @example {
            *       "rooms": 1,
            *       "events": 1,
+           *       "status": "running",
+           *       "reason": "Handed over for the evening",
            *       "remaining": [
            *         "remaining"
-           *       ],
-           *       "status": "running",
-           *       "reason": "Handed over for the evening"
+           *       ]
            *     }
            */
           'application/json': components['schemas']['ErasureAnswer']
@@ -8460,11 +8512,11 @@ export interface operations {
            * @example {
            *       "rooms": 1,
            *       "events": 1,
+           *       "status": "running",
+           *       "reason": "Handed over for the evening",
            *       "remaining": [
            *         "remaining"
-           *       ],
-           *       "status": "running",
-           *       "reason": "Handed over for the evening"
+           *       ]
            *     }
            */
           'application/json': components['schemas']['ErasureAnswer']

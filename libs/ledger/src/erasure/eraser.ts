@@ -1,256 +1,181 @@
-import { randomBytes, randomUUID } from 'node:crypto'
-import { rewriteCursor, type Json, type JsonObject, type RecordedEvent, type EventReplacement } from '#store'
-import { tryParseJson } from '#formats'
-import type { CallbackEvidence } from '#room'
+import { isDeepStrictEqual } from 'node:util'
 import { isAuditedStream } from '#audit'
-import type { BeforeHookResponse } from '../callbacks/raw-callback.js'
+import { isFact, roomStreamPrefix } from '#room'
+import type { EventReplacement, RecordedEvent } from '#store'
 import { merkleTreeStreams } from '../streams.js'
 import { createErasureMetadata } from './erasure-recorder.js'
+import { isAccountValue, isRoomIdValue, isTextValue, readRoomAndTime, type BodyValue } from './rules/callback-body.js'
+import { listEventFields, mapEventFields, type FieldKind, type FieldMapper } from './rules/event-fields.js'
+import { assignNewIds } from './rules/event-ids.js'
+import { analyzeOwnership } from './rules/ownership.js'
+import { createWordReplacer } from './rules/replace-word.js'
+import { getRoomIdOfStream, renameInCursor, renameStream } from './rules/room-references.js'
+import { readCallbackValues, removeBodies } from './rules/stored-callback.js'
 
-interface Erasure {
+export const mentionPolicies = ['replace', 'keep'] as const
+export type MentionPolicy = (typeof mentionPolicies)[number]
+
+/** An account ID with fewer bytes, such as `1` or `live`, is likely to occur in other people's text by chance. */
+const minDistinctiveBytes = 8
+
+export const getDefaultMentionPolicy = (account: string): MentionPolicy =>
+  Buffer.byteLength(account) >= minDistinctiveBytes ? 'replace' : 'keep'
+
+/** An occurrence of the account in text, which may be a coincidence. */
+export interface Mention {
+  /** The room that the text belongs to, or null if there is none. */
+  readonly roomId: string | null
+  /** Where the text is, such as `roomId`, `roomName`, `metadata.{key}`, or `body.{field}` for a stored callback. */
+  readonly field: string
+  /** The match and the text around it. */
+  readonly excerpt: string
+}
+
+export interface EraserOptions {
   readonly erasureId: string
   readonly account: string
   /** The name that replaces the account, such as `erased:7`. */
   readonly alias: string
+  /** The default depends on the length of the account. */
+  readonly mentions?: MentionPolicy | undefined
+  /** Called for each mention, whether it is replaced or kept. Text that is removed anyway has no mentions. */
+  readonly onMention?: (mention: Mention) => void
 }
 
-/** Matches a JSON escape of a printable ASCII character, which could hide the account from a plain text search. */
-const escapedAscii = /\\u00[2-7]/i
-/** The fields that hold an account or a list of accounts, in our events and in the vendor's JSON. */
-const accountFields = /^(owner|newOwner|from|to|admins|account|onBehalfOf)$|Account$/
-/**
- * Fields that contain timestamps or fixed values defined by this service or the vendor. They are never changed, even if their value equals
- * the account name.
- */
-const reservedFields = new Set(
-  `schema occurredAt occurredAfter recordedAt claimedAt receivedAt requestedAt source timeSource sdkAppId attribution operationId salt
-   kind type types change cause status method route command optPlatform takeSeatMode seatTemplate roomType result erasure remains`.split(
-    /\s+/,
-  ),
-)
-/** Fields that hold objects whose keys can contain user data. `entries` is keyed by room metadata key, and `lanes` by stream name. */
-const fieldsWithUserKeys = new Set(['entries', 'lanes'])
-/** Removes the reason and the note, because free text can identify a person without using the account name. */
-const withoutFreeText = ({ reason: _reason, ...data }: JsonObject): JsonObject => ('note' in data ? { ...data, note: '' } : data)
+/** The fields of a callback body that hold the room name, cover URL, and notice. */
+const appearanceFieldsInBody = new Set(['RoomName', 'CoverURL', 'Notice'])
 
-/** Extracts the stored response of a before-hook callback. Its body is a JSON string, so it must be searched like a callback body. */
-const splitResponse = (allData: JsonObject): { readonly data: JsonObject; readonly response?: BeforeHookResponse } => {
-  const { response, ...data } = allData
-  return response === undefined ? { data } : { data, response: response as BeforeHookResponse }
-}
+const hasSameContent = (a: RecordedEvent, b: RecordedEvent): boolean =>
+  a.stream === b.stream && isDeepStrictEqual(a.data, b.data) && isDeepStrictEqual(a.metadata, b.metadata)
 
 /**
- * Replaces an account name with its alias in events. Account fields are replaced only on an exact match. In other strings and in stream
- * names, the name is replaced wherever it is not adjacent to an ASCII letter or digit.
- * @param ids collects a map from old to new event IDs, because delivery progress refers to room events by ID
+ * Applies the rules of an erasure to events (docs/how-to/erase-a-person.md). An eraser remembers the rooms that it has renamed and the
+ * event IDs that it has replaced, so pass it the streams in the order of `sortStreamsForErasure`.
+ * @param newIds collects the new event IDs by old ID
  */
-export const createEraser = ({ erasureId, account, alias }: Erasure, ids = new Map<string, string>()) => {
-  const escapedAccount = account.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')
-  // Match existing aliases too, so that they are skipped. Otherwise, resuming the erasure of the account `1` would match `erased:1`.
-  const alternatives = account.startsWith('erased:') ? escapedAccount : `erased:\\d+|${escapedAccount}`
-  const accountPattern = new RegExp(`(?<![A-Za-z0-9])(?:${alternatives})(?![A-Za-z0-9])`, 'g')
-  /** True if the account name has no characters that need escaping. The vendor's JSON may still escape them unnecessarily. */
-  const needsNoEscaping = /^[\w.~-]+$/.test(account)
-  const replaceWord = (text: string): string => text.replace(accountPattern, (match) => (match === account ? alias : match))
-  const replaceInText = (text: string): string => rewriteCursor(text, replaceWord) ?? replaceWord(text)
-  const replaceInPath = (path: string): string =>
-    path
-      .split('/')
-      .map((part) => {
-        const decoded = tryDecodeUriComponent(part)
-        const replaced = replaceInText(decoded)
-        return replaced === decoded ? part : encodeURIComponent(replaced)
-      })
-      .join('/')
-  /** Replaces the account in a stream name, but only after the first dash. For example, only `live_ann` is searched in `room-live_ann`. */
-  const replaceInStreamName = (stream: string): string => {
-    const start = stream.indexOf('-') + 1
-    return start === 0 ? stream : stream.slice(0, start) + replaceInText(stream.slice(start))
+export const createEraser = (options: EraserOptions, newIds = new Map<string, string>()) => {
+  const { erasureId, account, alias, mentions = getDefaultMentionPolicy(account), onMention } = options
+  const replaceAccount = createWordReplacer(account, alias)
+  const replaceInRoomId = (roomId: string): string => replaceAccount(roomId).text
+  const isAlias = /^erased:\d+$/.test(account)
+  const replacesMentions = mentions === 'replace' && !isAlias
+  /** The rooms that are named after the account, by their new IDs. A resumed erasure finds some of them already renamed. */
+  const namesakeRooms = new Set<string>()
+  const reportedRoomIds = new Set<string>()
+
+  const isNamesake = (roomId: string): boolean => namesakeRooms.has(replaceInRoomId(roomId))
+  const renameRoom = (roomId: string): string => (replacesMentions || isNamesake(roomId) ? replaceInRoomId(roomId) : roomId)
+
+  const handleMentions = (text: string, field: string, roomId: string | null): string => {
+    const result = replaceAccount(text)
+    for (const excerpt of isAlias ? [] : result.excerpts) {
+      onMention?.({ roomId, field, excerpt })
+    }
+    return replacesMentions ? result.text : text
+  }
+
+  /** A room ID is repeated in many events, but its mentions count only once. */
+  const handleRoomId = (roomId: string): string => {
+    if (!reportedRoomIds.has(roomId) && !isNamesake(roomId)) {
+      reportedRoomIds.add(roomId)
+      handleMentions(roomId, 'roomId', roomId)
+    }
+    return renameRoom(roomId)
   }
 
   /**
-   * Replaces the account in a JSON value.
-   * @param fieldName the field that holds the value
-   * @param ids maps old event IDs to new ones
+   * Returns true if a stored callback contains something that must be erased.
+   * @param fieldValues the values of the event's own fields. A fact's body repeats them, and their mentions must not count twice.
    */
-  const replaceInJson = (value: Json, fieldName = '', ids: ReadonlyMap<string, string> = new Map(), isFreeText = false): Json => {
-    if (typeof value === 'string') {
-      if (!isFreeText && reservedFields.has(fieldName)) {
-        return value
+  const inspectBody = (values: readonly BodyValue[], fieldValues: ReadonlySet<string>, roomId: string | null): boolean => {
+    const changedValues = values.filter((value) => {
+      if (isRoomIdValue(value)) {
+        return handleRoomId(value.text) !== value.text
       }
-      // `from` usually holds an account, but for a feed consumer it holds a cursor. The room ID in that cursor may contain the account.
-      if (!isFreeText && accountFields.test(fieldName)) {
-        return value === account ? alias : (rewriteCursor(value, replaceWord) ?? value)
-      }
-      return ids.get(value) ?? (fieldName === 'path' ? replaceInPath(value) : replaceInText(value))
-    }
-    if (typeof value !== 'object' || value === null) {
-      return value
-    }
-    if (Array.isArray(value)) {
-      return value.map((item: Json) => replaceInJson(item, fieldName, ids, isFreeText))
-    }
-    // An object with `kind` and `id` identifies a credential or a person, so treat its `id` as an account field.
-    const isActor = 'kind' in value && 'id' in value
-    return Object.fromEntries(
-      Object.entries(value).map(([field, inner]) => [
-        isFreeText ? replaceInText(field) : field,
-        replaceInJson(inner, isActor && field === 'id' ? 'account' : field, ids, isFreeText || fieldsWithUserKeys.has(field)),
-      ]),
-    )
-  }
-  const containsAccount = (before: Json): boolean => JSON.stringify(before) !== JSON.stringify(replaceInJson(before))
-
-  const callbackNamesAccount = ({ body, request }: Partial<CallbackEvidence>): boolean => {
-    const content = tryParseJson(body ?? '') as Json | undefined
-    return (
-      (content === undefined ? replaceWord(body ?? '') !== body : containsAccount(content)) ||
-      (request !== undefined && containsAccount({ ...request }))
-    )
-  }
-  /** Quickly rules out events that cannot contain the account, which is true of most events. It is ten times faster than a full search. */
-  const mayNameAccount = ({ stream, type, data, metadata }: RecordedEvent): boolean => {
-    if (!needsNoEscaping || type === 'SubjectErased' || !isAuditedStream(merkleTreeStreams, stream)) {
-      return true
-    }
-    const text = JSON.stringify([stream, data, metadata])
-    return text.includes(account) || escapedAscii.test(text)
-  }
-  const namesAccount = (event: RecordedEvent): boolean => {
-    if (!mayNameAccount(event)) {
-      return false
-    }
-    const { callback, ...metadata } = event.metadata
-    const { data, response } = splitResponse(event.data)
-    if (replaceInStreamName(event.stream) !== event.stream || containsAccount(data) || containsAccount(metadata)) {
-      return true
-    }
-    if (response !== undefined && callbackNamesAccount({ body: response.body })) {
-      return true
-    }
-    return callback !== undefined && callbackNamesAccount(callback as Partial<CallbackEvidence>)
+      const isUnseenText = isTextValue(value) && !fieldValues.has(value.text)
+      return isUnseenText && handleMentions(value.text, value.field ? `body.${value.field}` : 'body', roomId) !== value.text
+    })
+    return changedValues.length > 0
   }
 
-  /** Returns undefined if the event needs no change. */
-  const erase = (before: RecordedEvent, isNamed: boolean, ids: ReadonlyMap<string, string>): EventReplacement | undefined => {
-    const { id, stream, metadata } = before
-    const { data, response } = splitResponse(before.data)
-    const { salt: _salt, callback, ...rest } = metadata
-    const redacted = { data: replaceInJson(data, '', ids) as JsonObject, metadata: replaceInJson(rest, '', ids) as JsonObject }
-    if (!isNamed && JSON.stringify([data, rest]) === JSON.stringify([redacted.data, redacted.metadata])) {
+  /** Returns the event without the person's data, or the same object if it has none. The event's ID and references stay unchanged. */
+  const redact = (event: RecordedEvent, isInSoleOwnerLife: boolean): RecordedEvent => {
+    const fields = listEventFields(event)
+    const bodyValues = readCallbackValues(event)
+    const namesAccount =
+      fields.some(({ kind, value }) => kind === 'account' && value === account) ||
+      bodyValues.some((value) => isAccountValue(value) && value.text === account)
+    const roomId = getRoomIdOfStream(event.stream) ?? readRoomAndTime(bodyValues).roomId ?? null
+    const isRemoved = (kind: FieldKind): boolean =>
+      (kind === 'appearance' && isInSoleOwnerLife) || (namesAccount && (kind === 'appearance' || kind === 'free-text'))
+
+    const redactField: FieldMapper = (value, kind, field) => {
+      switch (kind) {
+        case 'account':
+          return value === account ? alias : value
+        case 'room':
+          return handleRoomId(value)
+        case 'stream':
+          return renameStream(value, handleRoomId)
+        case 'other':
+          return value
+        default:
+          return isRemoved(kind) ? null : handleMentions(value, field, roomId)
+      }
+    }
+    const redacted = { ...event, ...mapEventFields(event, redactField), stream: renameStream(event.stream, handleRoomId) }
+
+    const isBodyRemovedAnyway =
+      namesAccount ||
+      bodyValues.some((value) => isRoomIdValue(value) && isNamesake(value.text) && renameRoom(value.text) !== value.text) ||
+      (isInSoleOwnerLife && bodyValues.some(({ field }) => appearanceFieldsInBody.has(field)))
+    const fieldValues = new Set(isFact(event) ? fields.map(({ value }) => value) : [])
+    const mustRemoveBody = isBodyRemovedAnyway || inspectBody(bodyValues, fieldValues, roomId)
+    if (!mustRemoveBody && hasSameContent(event, redacted)) {
+      return event
+    }
+    return removeBodies(redacted, { removesAddresses: namesAccount, replaceInRoomId })
+  }
+
+  const updateReference: FieldMapper = (value, kind) =>
+    kind === 'other' ? (newIds.get(value) ?? renameInCursor(value, renameRoom)) : value
+
+  /** Updates the event's ID and its references to other events, and marks it as erased. Returns undefined if nothing has changed. */
+  const finish = (before: RecordedEvent, redacted: RecordedEvent): EventReplacement | undefined => {
+    const after = { ...redacted, ...mapEventFields(redacted, updateReference), id: newIds.get(before.id) ?? before.id }
+    if (hasSameContent(before, after)) {
       return undefined
     }
-    const renamed = { ...before, ...redacted, id: ids.get(id) ?? id, stream: replaceInStreamName(stream) }
     // Streams outside the Merkle tree have no salt and no proofs, so the event can simply be replaced.
-    if (!isAuditedStream(merkleTreeStreams, stream)) {
-      return { before, after: renamed }
+    if (!isAuditedStream(merkleTreeStreams, before.stream)) {
+      return { before, after }
     }
-    const callbackFields = callback !== undefined && {
-      callback: isNamed ? redactCallback(callback as unknown as CallbackEvidence) : callback,
-    }
-    const remainingData = isNamed ? withoutFreeText(redacted.data) : redacted.data
-    const remainingResponse = response && isNamed ? { ...response, body: '' } : response
-    const after = {
-      ...renamed,
-      data: remainingResponse ? { ...remainingData, response: remainingResponse } : remainingData,
-      metadata: { ...redacted.metadata, ...callbackFields, erasure: createErasureMetadata(erasureId, before) },
-    }
-    return { before, after }
+    const { salt: _salt, ...metadata } = after.metadata
+    return { before, after: { ...after, metadata: { ...metadata, erasure: createErasureMetadata(erasureId, before) } } }
   }
 
   return {
-    /** Returns true if the text contains the account as a separate word. */
-    appearsIn: (text: string): boolean => replaceWord(text) !== text,
-    namesAccount,
-    /** Replaces the account in data that is not part of an event yet. */
-    replaceAccount: (data: JsonObject): JsonObject => replaceInJson(data) as JsonObject,
+    /** Returns the ID that a room has after the erasure. The room's stream must have been passed to `eraseIn`. */
+    renameRoom,
     /**
-     * Computes the replacements for one stream. Process room streams first, because other streams refer to their event IDs.
-     * @param events must be in stream order
+     * Computes the replacements for one stream.
+     * @param events all events of the stream, in stream order
      */
     eraseIn: (events: readonly RecordedEvent[]): readonly EventReplacement[] => {
-      const namingEvents = new Set(events.filter(namesAccount))
-      for (const [oldId, newId] of assignNewIds(events, namingEvents)) {
-        ids.set(oldId, newId)
+      const stream = events[0]?.stream ?? ''
+      const isAccount = (owner: string): boolean => owner === account || owner === alias
+      const ownership = stream.startsWith(roomStreamPrefix) ? analyzeOwnership(events, isAccount) : undefined
+      if (ownership?.hasOwnedRoom) {
+        namesakeRooms.add(replaceInRoomId(getRoomIdOfStream(stream)!))
       }
-      return events.flatMap((event) => erase(event, namingEvents.has(event), ids) ?? [])
+      const redactedEvents = events.map((event) => redact(event, ownership?.soleOwnerEventIds.has(event.id) ?? false))
+      const changedEvents = new Set(events.filter((event, index) => redactedEvents[index] !== event))
+      // An ID is assigned only once, because other streams may already refer to it.
+      for (const [oldId, newId] of assignNewIds(events, changedEvents)) {
+        newIds.set(oldId, newIds.get(oldId) ?? newId)
+      }
+      return events.flatMap((event, index) => finish(event, redactedEvents[index]!) ?? [])
     },
   }
 }
-
-const tryDecodeUriComponent = (part: string): string => {
-  try {
-    return decodeURIComponent(part)
-  } catch {
-    return part
-  }
-}
-
-/**
- * Redacts a callback, leaving only its command and delivery details. The hashes are randomized so that they cannot be used to guess the
- * account.
- */
-const redactCallback = ({ command, optPlatform, receivedFrom, receivedAt, contentSha256 }: CallbackEvidence): JsonObject => ({
-  command,
-  ...(optPlatform !== undefined && { optPlatform }),
-  receivedFrom: receivedFrom === 'import' ? receivedFrom : 'erased',
-  ...(receivedAt !== undefined && { receivedAt }),
-  bodySha256: randomBytes(32).toString('hex'),
-  ...(contentSha256 !== undefined && { contentSha256: randomBytes(32).toString('hex') }),
-  body: '',
-})
-
-/**
- * Returns true if the event ID is a version 5 UUID derived from the event's content, which could be used to guess the account. The IDs of
- * request and outcome events are safe, because they are derived only from the operation ID.
- */
-const hasContentDerivedId = ({ id, data }: RecordedEvent): boolean => id.charAt(14) === '5' && !('operationId' in data)
-
-/**
- * Replaces content-derived event IDs with random ones. Events with the same `occurredAt` are sorted by ID, so the new IDs must preserve
- * that order. Otherwise, the room's owner trail could change.
- */
-const assignNewIds = (events: readonly RecordedEvent[], namingEvents: ReadonlySet<RecordedEvent>): ReadonlyMap<string, string> => {
-  const ids = new Map<string, string>()
-  for (const simultaneous of Map.groupBy(events, ({ metadata }) => metadata['occurredAt']).values()) {
-    if (!simultaneous.some((event) => namingEvents.has(event))) {
-      continue
-    }
-    const sorted = simultaneous.toSorted((a, b) => (a.id < b.id ? -1 : 1))
-    const isReplaced = (event: RecordedEvent | undefined): boolean =>
-      event !== undefined && namingEvents.has(event) && hasContentDerivedId(event)
-    for (let from = 0; from < sorted.length; from += 1) {
-      if (!isReplaced(sorted[from])) {
-        continue
-      }
-      let end = from + 1
-      while (isReplaced(sorted[end])) {
-        end += 1
-      }
-      const randomIds = Array.from({ length: end - from }, () => createIdBetween(sorted[from - 1]?.id, sorted[end]?.id)).toSorted()
-      for (const [index, id] of randomIds.entries()) {
-        ids.set(sorted[from + index]!.id, id)
-      }
-      from = end
-    }
-  }
-  return ids
-}
-
-/**
- * Returns a random ID that sorts between two other IDs. If those IDs are close together, the result shares the shortest necessary prefix
- * with them.
- */
-const createIdBetween = (after = '', before = 'g'): string => {
-  const neighbor = after || before
-  for (let prefixLength = 0, tries = 0; prefixLength < neighbor.length; tries += 1) {
-    const id = neighbor.slice(0, prefixLength) + randomUUID().slice(prefixLength)
-    if (id > after && id < before) {
-      return id
-    }
-    if (tries % 100 === 99) {
-      prefixLength += 1
-    }
-  }
-  return randomUUID()
-}
+export type Eraser = ReturnType<typeof createEraser>

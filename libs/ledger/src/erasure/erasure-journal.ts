@@ -1,5 +1,6 @@
 import { createNonRoomEvent, StoreUnavailableError, type JsonObject, type EventStore, type RecordedEvent } from '#store'
 import type { Requester } from '#room'
+import type { ErasureSubject, MentionCounts } from './erasure-plan.js'
 import { loadJournalCipher } from './journal-cipher.js'
 import { rewriteWithRetry } from './rewrite-with-retry.js'
 
@@ -15,14 +16,19 @@ export const erasureJournalStream = 'erasing'
 const resumedStream = 'resumedErasures'
 const maxBeginAttempts = 20
 
-export interface ErasureRequest {
-  readonly account: string
+export interface ErasureRequest extends ErasureSubject {
   readonly reason: string
   readonly by: Requester
 }
 
+/** A request together with its mention counts, which cannot be computed again once events have been rewritten. */
+export interface PlannedErasure extends ErasureRequest {
+  /** Missing if an earlier release began the erasure. */
+  readonly mentionCounts?: MentionCounts
+}
+
 /** An erasure that has begun and has not yet removed the account from every event. */
-export interface PendingErasure extends ErasureRequest {
+export interface PendingErasure extends PlannedErasure {
   readonly erasureId: string
   /** The name that replaces the account, such as `erased:7`. */
   readonly alias: string
@@ -32,7 +38,7 @@ export interface PendingErasure extends ErasureRequest {
 }
 
 const toPending = ({ data, metadata, revision, position }: RecordedEvent, request: JsonObject): PendingErasure => ({
-  ...(request as unknown as ErasureRequest),
+  ...(request as unknown as PlannedErasure),
   erasureId: String(data['erasureId']),
   alias: `erased:${revision + 1}`,
   position,
@@ -55,7 +61,7 @@ export class ErasureJournal {
   }
 
   /** Records a new erasure. If another instance is already erasing the account, returns that erasure instead. */
-  async begin(erasureId: string, request: ErasureRequest): Promise<PendingErasure> {
+  async begin(erasureId: string, request: PlannedErasure): Promise<PendingErasure> {
     const cipher = await loadJournalCipher(this.#store)
     const event = createNonRoomEvent('ErasureBegun', { erasureId, encrypted: cipher.encrypt(request) }, this.#now())
     // A conflict reports the stream's revision even if the server has truncated all of its events.

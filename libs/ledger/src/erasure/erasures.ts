@@ -7,20 +7,15 @@ import { roomStreamPrefix, type Requester } from '#room'
 import { markErrorAsSensitive, createDeduplicatingAppender, StoreUnavailableError, type EventStore, type RecordedEvent } from '#store'
 import { deriveId, createActionMetadata, type EnvelopeContext } from '../envelope.js'
 import { erasuresStream } from '../streams.js'
-import { createEraser } from './eraser.js'
+import type { Mention } from './eraser.js'
 import { ErasureJournal, type ErasureRequest, type PendingErasure } from './erasure-journal.js'
-import {
-  countAccountMentions,
-  findRoomsUsingAccount,
-  mentionsAccount,
-  scanForAccount,
-  type AccountScan,
-  type ErasureCounts,
-} from './find-account.js'
+import { planErasure, type ErasureBlocker, type ErasureCounts, type ErasureSubject, type MentionCounts } from './erasure-plan.js'
+import { scanForAccount, type AccountScan } from './find-account.js'
 import { createErasureRecorder, getErasureId } from './erasure-recorder.js'
 import { readWholeStream } from './own-events.js'
 import { replaceAccountInStreams, type ErasureChanges } from './rewrite-account.js'
 import { withRewriteLock } from './rewrite-mutex.js'
+import { containsAccount } from './rules/replace-word.js'
 
 export type { ErasureCounts, ErasureRequest }
 
@@ -31,6 +26,8 @@ const unconfirmedTtlMs = 3_600_000
 export interface AccountErasureServiceDeps {
   readonly store: EventStore
   readonly stamp: EnvelopeContext
+  /** The account that this service uses to call the vendor. It cannot be erased. */
+  readonly adminAccount?: string
   /** The read-model databases. The account must be removed from them as well as from the log. */
   readonly derivedFiles: readonly Pick<Projector, 'rewrite' | 'rebuild' | 'compact'>[]
   /** Loads the function that converts an event to its cursor in the event feed. */
@@ -55,14 +52,27 @@ export interface AccountErasureServiceDeps {
 export interface RecordedErasure extends ErasureCounts {
   readonly erasureId: string
   readonly status: 'running' | 'done'
-  readonly reason: string
+  /** Missing if the erasure was recorded without counting them. */
+  readonly mentions?: MentionCounts
+  /** Null if the person who requested the erasure has since been erased. */
+  readonly reason: string | null
   readonly requestedBy: Requester
   readonly requestedAt: string
 }
 
+/** The result of a dry run. */
+export interface ErasurePreview extends ErasureCounts {
+  readonly mentions: MentionCounts & {
+    /** The first 100 mentions. */
+    readonly items: readonly Mention[]
+  }
+  /** The reasons why the erasure would be rejected with status 409. Omitted if there are none. */
+  readonly blockers?: readonly ErasureBlocker[]
+}
+
 type ErasureResult =
   | RecordedErasure
-  | { readonly refused: 'reason-names-account' }
+  | { readonly refused: 'reason-names-account' | 'admin-account' }
   | { readonly refused: 'account-in-use'; readonly roomIds: readonly string[] }
 
 /**
@@ -123,9 +133,9 @@ export const createAccountErasureService = (deps: AccountErasureServiceDeps) => 
 
   /** Returns the public fields of an erasure. The requester is redacted too, because the requester may be the erased person. */
   const describe = (pending: PendingErasure, counts: ErasureCounts) => {
-    const { erasureId, reason, by, requestedAt } = pending
-    const requestedBy = createEraser(pending).replaceAccount({ ...by })
-    return { erasureId, reason, ...counts, requestedBy, requestedAt }
+    const { erasureId, account, alias, reason, by, requestedAt, mentionCounts } = pending
+    const requestedBy = { ...by, ...(by.onBehalfOf === account && { onBehalfOf: alias }) }
+    return { erasureId, reason, ...counts, ...(mentionCounts && { mentions: { ...mentionCounts } }), requestedBy, requestedAt }
   }
 
   const listRecorded = async (): Promise<readonly RecordedErasure[]> => {
@@ -135,10 +145,10 @@ export const createAccountErasureService = (deps: AccountErasureServiceDeps) => 
     return events
       .filter(({ type }) => type === 'ErasureRequested')
       .map(({ data, metadata }) => {
-        const { erasureId, reason, requestedBy, rooms, events } = data as unknown as RecordedErasure
+        const { erasureId, reason, requestedBy, rooms, events, mentions } = data as unknown as RecordedErasure
         const status = done.has(erasureId) ? 'done' : 'running'
         const requestedAt = String(data['requestedAt'] ?? metadata['recordedAt'])
-        return { erasureId, status, rooms, events, reason, requestedBy, requestedAt }
+        return { erasureId, status, rooms, events, ...(mentions && { mentions }), reason, requestedBy, requestedAt }
       })
   }
   const list = async (): Promise<readonly RecordedErasure[]> => {
@@ -204,14 +214,14 @@ export const createAccountErasureService = (deps: AccountErasureServiceDeps) => 
   const beginErasure = async (request: ErasureRequest, erasureId: string): Promise<ErasureResult> => {
     const { account } = request
     const scan = await scanForAccount(store, { account, erasureId })
-    const roomIds = await findRoomsUsingAccount(store, account, scan.streams)
-    if (roomIds.length > 0) {
-      return { refused: 'account-in-use', roomIds }
+    const { blockers, mentions: mentionCounts } = await planErasure(store, request, scan.streams)
+    if (blockers.length > 0) {
+      return { refused: 'account-in-use', roomIds: [...new Set(blockers.flatMap(({ roomId }) => roomId ?? []))] }
     }
     await pauseDeliveries()
     unconfirmed.set(account, { ...request, erasureId })
     changesInProgress.set(erasureId, { streams: new Set(), ids: new Map() })
-    const pending = await journal.begin(erasureId, request)
+    const pending = await journal.begin(erasureId, { ...request, mentionCounts })
     await (pending.erasureId === erasureId ? apply(pending, scan, pending.position) : continueErasure(pending))
     changesInProgress.clear()
     await resumeDeliveries()
@@ -222,10 +232,10 @@ export const createAccountErasureService = (deps: AccountErasureServiceDeps) => 
    * Finds the earlier erasure for a repeated request. Returns undefined if the account has appeared in new events since then, because that
    * requires a new erasure.
    */
-  const findRepeated = async (account: string): Promise<RecordedErasure | undefined> => {
-    const earlier = unconfirmed.get(account)
+  const findRepeated = async (request: ErasureRequest): Promise<RecordedErasure | undefined> => {
+    const earlier = unconfirmed.get(request.account)
     const erasure = earlier && (await find(earlier.erasureId))
-    return erasure && (await countAccountMentions(store, account)).events === 0 ? erasure : undefined
+    return erasure && (await planErasure(store, request)).events === 0 ? erasure : undefined
   }
 
   /** Starts the erasures that could not be written to the journal earlier. */
@@ -310,21 +320,29 @@ export const createAccountErasureService = (deps: AccountErasureServiceDeps) => 
      * @throws StoreUnavailableError
      */
     list,
-    /** Counts the events that mention an account, without changing anything. @throws StoreUnavailableError */
-    count: (account: string): Promise<ErasureCounts> => countAccountMentions(store, account),
+    /** Describes what an erasure would do, without changing anything. @throws StoreUnavailableError */
+    preview: async (subject: ErasureSubject): Promise<ErasurePreview> => {
+      const plan = await planErasure(store, subject)
+      const blockers = subject.account === deps.adminAccount ? [{ cause: 'admin-account', roomId: null } as const] : plan.blockers
+      const mentions = { ...plan.mentions, items: plan.mentionItems }
+      return { rooms: plan.rooms, events: plan.events, mentions, ...(blockers.length > 0 && { blockers }) }
+    },
     /**
      * Erases an account, and resolves once no API response contains it. The disk is compacted later. Repeating a failed request continues
      * the same erasure.
      * @throws StoreUnavailableError if the store failed. If the erasure had already started, it continues in the background.
      */
     erase: async (request: ErasureRequest): Promise<ErasureResult> => {
-      if (mentionsAccount(request.reason, request.account)) {
+      if (containsAccount(request.reason, request.account)) {
         return { refused: 'reason-names-account' }
+      }
+      if (request.account === deps.adminAccount) {
+        return { refused: 'admin-account' }
       }
       try {
         const result = await withRewriteLock(store, async () => {
           await continuePending()
-          const erasure = (await findRepeated(request.account)) ?? (await beginErasure(request, randomUUID()))
+          const erasure = (await findRepeated(request)) ?? (await beginErasure(request, randomUUID()))
           unconfirmed.delete(request.account)
           return erasure
         })

@@ -1,19 +1,13 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
-import { isRoomNotFound } from '#live-engine'
-import { foldRoom, isOperationOpen, readRoomEvents, parseRoomStreamName, roomStreamPrefix } from '#room'
+import { roomStreamPrefix } from '#room'
 import type { EventStore } from '#store'
-import { createEraser } from './eraser.js'
+import { callbackStreams } from '../streams.js'
 import { getErasureId } from './erasure-recorder.js'
-import { erasableStreamPrefixes, isOwnEvent, readWholeStream } from './own-events.js'
+import { erasableStreamPrefixes, isOwnEvent } from './own-events.js'
+import { createCandidateTest } from './rules/candidate-events.js'
 
 /** The scan yields to the event loop after this many events. */
 const batchSize = 200
-
-/** The number of rooms and events that mentioned the account. */
-export interface ErasureCounts {
-  readonly rooms: number
-  readonly events: number
-}
 
 export interface AccountScan {
   readonly streams: ReadonlySet<string>
@@ -27,12 +21,22 @@ export interface AccountScan {
  */
 export const isDeliveryProgressStream = (stream: string): boolean => /^(feedConsumer|webhook|forward)-/.test(stream)
 
-const createMatcher = (account: string) => createEraser({ erasureId: '', account, alias: '' })
+/** Returns true for a stream whose events can get new IDs in an erasure. */
+export const isCallbackStream = (stream: string): boolean => callbackStreams.some((prefix) => stream.startsWith(prefix))
 
-export const mentionsAccount = (text: string, account: string): boolean => createMatcher(account).appearsIn(text)
+/** Sorts streams so that each comes after the streams whose room IDs and event IDs it can refer to. */
+export const sortStreamsForErasure = (streams: Iterable<string>): readonly string[] => {
+  const getRank = (stream: string): number => {
+    if (isCallbackStream(stream)) {
+      return stream.startsWith(roomStreamPrefix) ? 0 : 1
+    }
+    return isDeliveryProgressStream(stream) ? 3 : 2
+  }
+  return [...streams].toSorted((a, b) => getRank(a) - getRank(b))
+}
 
 /**
- * Finds the streams that an erasure must process. These are streams that mention the account, streams that the erasure has already
+ * Finds the streams that an erasure must process. These are streams that may refer to the account, streams that the erasure has already
  * rewritten, and all delivery progress streams.
  * @param earlierScan a previous result to continue from, so that only newer events are scanned
  */
@@ -41,7 +45,7 @@ export const scanForAccount = async (
   { account, erasureId }: { readonly account: string; readonly erasureId: string },
   earlierScan: AccountScan = { streams: new Set(), position: -1n },
 ): Promise<AccountScan> => {
-  const matcher = createMatcher(account)
+  const isCandidate = createCandidateTest(account)
   const streams = new Set(earlierScan.streams)
   let { position } = earlierScan
   let scanned = 0
@@ -49,7 +53,7 @@ export const scanForAccount = async (
   for await (const event of store.readAll({ after: earlierScan.position, prefixes: erasableStreamPrefixes })) {
     const { stream } = event
     const isSkipped = streams.has(stream) || !isOwnEvent(event)
-    if (!isSkipped && (isDeliveryProgressStream(stream) || getErasureId(event) === erasureId || matcher.namesAccount(event))) {
+    if (!isSkipped && (isDeliveryProgressStream(stream) || getErasureId(event) === erasureId || isCandidate(event))) {
       streams.add(stream)
     }
     position = event.position
@@ -59,40 +63,4 @@ export const scanForAccount = async (
     }
   }
   return { streams, position }
-}
-
-/** Counts the rooms and events that an erasure of the account would change. */
-export const countAccountMentions = async (store: EventStore, account: string): Promise<ErasureCounts> => {
-  const matcher = createMatcher(account)
-  const { streams } = await scanForAccount(store, { account, erasureId: '' })
-  let rooms = 0
-  let events = 0
-  for (const stream of streams) {
-    if (!isDeliveryProgressStream(stream)) {
-      rooms += Number(stream.startsWith(roomStreamPrefix))
-      events += matcher.eraseIn(await readWholeStream(store, stream)).length
-    }
-  }
-  return { rooms, events }
-}
-
-/** Finds the rooms where the next callback or reconciliation check would store the account name again. */
-export const findRoomsUsingAccount = async (store: EventStore, account: string, streams: Iterable<string>): Promise<readonly string[]> => {
-  const matcher = createMatcher(account)
-  const roomIds: string[] = []
-  for (const stream of streams) {
-    if (!stream.startsWith(roomStreamPrefix)) {
-      continue
-    }
-    const roomId = parseRoomStreamName(stream)
-    const { life, operations } = foldRoom(readRoomEvents(await Array.fromAsync(store.readStream(stream)), isRoomNotFound))
-    const isActiveForAccount = life?.status === 'active' && (life.owner === account || matcher.appearsIn(roomId))
-    const hasOpenOperationForAccount = operations.some(
-      (operation) => isOperationOpen(operation) && [operation.parameters.owner, operation.parameters.newOwner].includes(account),
-    )
-    if (isActiveForAccount || hasOpenOperationForAccount) {
-      roomIds.push(roomId)
-    }
-  }
-  return roomIds
 }

@@ -2,10 +2,12 @@ import { randomUUID } from 'node:crypto'
 import { parseRoomStreamName, roomStreamPrefix } from '#room'
 import type { EventStore, RecordedEvent, EventReplacement } from '#store'
 import { getIdempotencyStreamName, erasedRequestHash } from '../operations/idempotency.js'
+import { accessLogStream } from '../streams.js'
 import { planLegacyCursorRewrites } from './legacy-cursors.js'
 import { createEraser } from './eraser.js'
 import type { PendingErasure } from './erasure-journal.js'
-import { findRoomsUsingAccount, isDeliveryProgressStream } from './find-account.js'
+import { planErasure } from './erasure-plan.js'
+import { isCallbackStream, sortStreamsForErasure } from './find-account.js'
 import { getErasureId } from './erasure-recorder.js'
 import { readWholeStream } from './own-events.js'
 import { rewriteWithRetry } from './rewrite-with-retry.js'
@@ -60,7 +62,8 @@ export const replaceAccountInStreams = async (
   const eraser = createEraser(pending, changes.ids)
   const read = (stream: string): Promise<RecordedEvent[]> => readWholeStream(store, stream)
   const isResumed = cutoff > pending.position
-  const roomsInUse = isResumed ? await findRoomsUsingAccount(store, pending.account, streams) : []
+  const blockers = isResumed ? (await planErasure(store, pending, streams)).blockers : []
+  const roomsInUse = blockers.map(({ roomId }) => roomId)
 
   /**
    * Reads the events to erase. A resumed erasure also covers events that were written during the interruption, such as access log entries.
@@ -74,9 +77,18 @@ export const replaceAccountInStreams = async (
     return events.filter(({ position }) => position < end)
   }
 
+  let orderedStreams = sortStreamsForErasure(streams)
+  // The access log refers to events by ID, and a crash would lose the list of the IDs that have been replaced. So choose the new IDs
+  // without writing anything, and rewrite the access log first.
+  if (streams.has(accessLogStream)) {
+    for (const stream of orderedStreams.filter(isCallbackStream)) {
+      eraser.eraseIn(await readErasable(stream))
+    }
+    orderedStreams = [accessLogStream, ...orderedStreams.filter((stream) => stream !== accessLogStream)]
+  }
+
   const currentNames = new Set<string>()
-  // Rewrite the delivery progress streams last, because they need the new IDs of the events that they refer to.
-  for (const stream of [...streams].toSorted((a, b) => Number(isDeliveryProgressStream(a)) - Number(isDeliveryProgressStream(b)))) {
+  for (const stream of orderedStreams) {
     changes.streams.add(stream)
     const rewritten = await rewriteWithRetry(store, async () => eraser.eraseIn(await readErasable(stream)))
     const currentName = rewritten[0]?.after.stream ?? stream

@@ -73,7 +73,7 @@ export const problemTypes = {
   'account-in-use': define(
     409,
     'Account in use',
-    "The account owns an active room, appears in an active room's ID, or is named in an unfinished operation. It cannot be erased, because the next callback would store it again. Transfer or destroy those rooms first.",
+    'The account owns an active room, the erasure would rename an active room, or an open operation names the account. The next callback would store the account again, so transfer or destroy those rooms first. `LIVE_ADMIN_ACCOUNT` is always in use.',
   ),
   'drift-not-held': define(
     409,

@@ -123,6 +123,11 @@ const problems: {
     detail: `The account is in use in ${roomIds.length} room(s): ${roomIds.slice(0, maxListedRooms).join(', ')}${roomIds.length > maxListedRooms ? ' …' : ''}.`,
     errors: { account: roomIds.slice(0, maxListedRooms).map((roomId) => `is in use in room ${roomId}`) },
   }),
+  'admin-account': () => ({
+    type: 'account-in-use',
+    detail: 'The account is LIVE_ADMIN_ACCOUNT, which is the operator of every command. It cannot be erased.',
+    errors: { account: ['is LIVE_ADMIN_ACCOUNT'] },
+  }),
   'reason-names-account': () => invalidField('reason', 'must not contain the account, because it is stored permanently'),
   'unknown-erasure': ({ erasureId }) => ({ type: 'not-found', detail: `Erasure ${JSON.stringify(erasureId)} was not found.` }),
   'drift-not-held': ({ state, decision }) => ({

@@ -1,27 +1,38 @@
 import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
-import type { ErasureCounts, AccountErasureService, RecordedErasure } from '#ledger'
-import type { Requester } from '#platform'
+import {
+  describeKeptMentions,
+  type AccountErasureService,
+  type ErasurePreview,
+  type ErasureRequest,
+  type Mention,
+  type MentionCounts,
+  type RecordedErasure,
+} from '#ledger'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { ErasureService } from '../erasure.service.js'
 import { ERASURES } from '../tokens.js'
 
-interface RemainingSteps {
+interface ErasureDetails {
+  readonly mentions?: MentionCounts & {
+    /** The first 100 mentions. Only a dry run lists them. */
+    readonly items?: readonly Mention[]
+  }
   /** The manual steps that remain after the erasure. */
   readonly remaining: readonly string[]
 }
 
 /**
- * The result of an erasure, with the manual steps that remain. A dry run returns only the counts and the steps.
+ * The result of an erasure, with the manual steps that remain. A dry run returns only the counts, the mentions, the blockers, and the steps.
  * @schemaName ErasureAnswer
  */
-export type ErasureResult = ErasureCounts & RemainingSteps & Partial<RecordedErasure>
+export type ErasureResult = Omit<ErasurePreview, 'mentions'> &
+  Partial<Omit<RecordedErasure, 'mentions' | 'rooms' | 'events'>> &
+  ErasureDetails
 
 export class EraseAccountCommand extends Command<ErasureResult | ApiErrorResult> {
   constructor(
-    readonly account: string,
-    readonly reason: string,
-    readonly requestedBy: Requester,
+    readonly request: ErasureRequest,
     readonly isDryRun: boolean,
   ) {
     super()
@@ -35,11 +46,11 @@ export class EraseAccountHandler implements ICommandHandler<EraseAccountCommand>
     private readonly erasureService: ErasureService,
   ) {}
 
-  async execute({ account, reason, requestedBy, isDryRun }: EraseAccountCommand): Promise<ErasureResult | ApiErrorResult> {
-    const result = isDryRun ? await this.erasures.count(account) : await this.erasures.erase({ account, reason, by: requestedBy })
+  async execute({ request, isDryRun }: EraseAccountCommand): Promise<ErasureResult | ApiErrorResult> {
+    const result = isDryRun ? await this.erasures.preview(request) : await this.erasures.erase(request)
     if ('refused' in result) {
       return result
     }
-    return { ...result, remaining: await this.erasureService.remainingSteps() }
+    return { ...result, remaining: [...(await this.erasureService.remainingSteps()), ...describeKeptMentions(result.mentions)] }
   }
 }

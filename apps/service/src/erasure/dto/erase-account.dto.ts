@@ -1,5 +1,7 @@
 import { ApiSchema } from '@nestjs/swagger'
+import { mentionPolicies, type MentionPolicy } from '#ledger'
 import { RequiredIdentifier } from '../../common/dto/body-fields.js'
+import { OptionalEnum } from '../../common/dto/optional-field.js'
 import { QueryBoolean } from '../../common/dto/query-fields.js'
 
 @ApiSchema({ name: 'ErasureBody' })
@@ -9,9 +11,17 @@ export class EraseAccountDto {
 
   @RequiredIdentifier(1024, 'The reason for the erasure. It is stored permanently, so it must not contain the account ID')
   reason: string
+
+  @OptionalEnum(
+    mentionPolicies,
+    'What to do where the account occurs as a word in a room ID or in text, which may be a coincidence. The default is `replace` if the account has at least 8 bytes in UTF-8, and `keep` otherwise.',
+  )
+  mentions?: MentionPolicy
 }
 
 export class EraseAccountOptionsDto {
-  @QueryBoolean('Count the events that mention the account, without changing anything or logging the account ID.')
+  @QueryBoolean(
+    'Return the counts, the first 100 mentions, and anything that blocks the erasure. A dry run changes nothing and does not record the account.',
+  )
   dryRun?: boolean
 }

@@ -1,0 +1,58 @@
+import type { RecordedEvent } from '#store'
+import { accessEventType } from '../../streams.js'
+import { isAccountValue, isRoomIdValue, isTextValue } from './callback-body.js'
+import { listEventFields } from './event-fields.js'
+import { createWordFinder } from './find-word.js'
+import { renameInCursor, getRoomIdOfStream } from './room-references.js'
+import { readCallbackValues } from './stored-callback.js'
+
+/** Matches an escape that could hide a printable ASCII character from a plain text search. */
+const escapedAscii = /\\u00[2-7]|%[2-7]/i
+/** Matches a version 5 UUID, which is the kind of event ID that an erasure replaces. */
+const derivedIdPattern = /^[\da-f]{8}-[\da-f]{4}-5[\da-f]{3}-/
+
+/**
+ * Creates a test for whether an erasure must examine an event's stream. It looks at the event alone, so the erasure may still decide to
+ * change nothing.
+ */
+export const createCandidateTest = (account: string): ((event: RecordedEvent) => boolean) => {
+  const findAccount = createWordFinder(account)
+  const containsAccount = (text: string): boolean => findAccount(text).length > 0
+  const cursorContainsAccount = (value: string): boolean => renameInCursor(value, (name) => (containsAccount(name) ? '-' : name)) !== value
+  /** True if the account has no characters that need escaping. The vendor's JSON may still escape them unnecessarily. */
+  const needsNoEscaping = /^[\w.~-]+$/.test(account)
+
+  /** Rules out most callbacks, ten times faster than a full search. */
+  const isClearlyUnrelated = ({ stream, data, metadata }: RecordedEvent): boolean => {
+    if (metadata['callback'] === undefined) {
+      return false
+    }
+    const text = JSON.stringify([stream, data, metadata])
+    if (text.includes(account)) {
+      return false
+    }
+    return needsNoEscaping && !escapedAscii.test(text)
+  }
+
+  return (event) => {
+    if (isClearlyUnrelated(event)) {
+      return false
+    }
+    const isCandidateField = ({ kind, value }: ReturnType<typeof listEventFields>[number]): boolean => {
+      if (kind === 'account') {
+        return value === account
+      }
+      if (kind === 'other') {
+        return (event.type === accessEventType && derivedIdPattern.test(value)) || cursorContainsAccount(value)
+      }
+      return containsAccount(value)
+    }
+    return (
+      containsAccount(getRoomIdOfStream(event.stream) ?? '') ||
+      listEventFields(event).some(isCandidateField) ||
+      readCallbackValues(event).some((value) =>
+        isAccountValue(value) ? value.text === account : (isRoomIdValue(value) || isTextValue(value)) && containsAccount(value.text),
+      )
+    )
+  }
+}

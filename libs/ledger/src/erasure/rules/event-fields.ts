@@ -1,0 +1,130 @@
+/** Describes what each field of a stored event contains, so that an erasure treats accounts, room IDs, and free text differently. */
+import { unescape } from 'node:querystring'
+import type { Json, JsonObject, RecordedEvent } from '#store'
+import { accessEventType } from '../../streams.js'
+
+/**
+ * - `account`: a vendor account, or the person that a credential acted for.
+ * - `room`: a room ID.
+ * - `stream`: a stream name, which may contain a room ID.
+ * - `appearance`: the room name, cover URL, or notice.
+ * - `free-text`: other text that can identify a person without containing the account.
+ * - `text`: text that can mention an account but is never removed as a whole, such as a metadata key.
+ * - `other`: a fixed value, a credential ID, an event ID, or a cursor.
+ */
+export type FieldKind = 'account' | 'room' | 'stream' | 'appearance' | 'free-text' | 'text' | 'other'
+
+/** Returns the new value of a field. The result for a key or a part of a path must not be null. */
+export type FieldMapper = (value: string, kind: FieldKind, field: string) => string | null
+
+type EventContent = Pick<RecordedEvent, 'type' | 'data' | 'metadata'>
+
+const toKindMap = (fieldsByKind: Partial<Record<FieldKind, readonly string[]>>): ReadonlyMap<string, FieldKind> =>
+  new Map(Object.entries(fieldsByKind).flatMap(([kind, fields]) => fields.map((field) => [field, kind as FieldKind] as const)))
+
+const eventFieldKinds = toKindMap({
+  account: ['owner', 'newOwner', 'admins', 'account', 'accounts', 'onBehalfOf'],
+  room: ['roomId', 'roomIds'],
+  appearance: ['roomName', 'coverUrl', 'notice'],
+  'free-text': ['customInfo', 'reason', 'note'],
+  text: ['backgroundUrl', 'errorInfo', 'keys'],
+})
+
+const parameterKinds = toKindMap({
+  account: ['account', 'subject', 'owner', 'onBehalfOf'],
+  room: ['roomId'],
+  other: `by requestedBy name eventId erasureId operationId cursor after minPosition limit size consistentWith from to at knownAt since zone
+    format bom types kind reviewed lateMs automatic dryRun status sort order`.split(/\s+/),
+})
+
+/** Returns the kind of a path or query parameter in the access log. An unknown parameter can contain any text. */
+export const getParameterKind = (name: string): FieldKind => parameterKinds.get(name) ?? 'text'
+
+const mapEntries = (object: Json | undefined, map: (key: string, value: Json) => readonly [string, Json]): JsonObject =>
+  Object.fromEntries(Object.entries(object as JsonObject).map(([key, value]) => map(key, value as Json)))
+
+const mapJson = (value: Json, field: string, type: string, map: FieldMapper): Json => {
+  if (typeof value === 'string') {
+    // In other events, `from` holds a cursor.
+    const isOwner = type === 'OwnerChanged' && (field === 'from' || field === 'to')
+    return map(value, isOwner ? 'account' : (eventFieldKinds.get(field) ?? 'other'), field === 'keys' ? `metadata.${value}` : field)
+  }
+  if (typeof value !== 'object' || value === null) {
+    return value
+  }
+  if (Array.isArray(value)) {
+    return value.map((item: Json) => mapJson(item, field, type, map))
+  }
+  if (field === 'entries') {
+    return mapEntries(value, (key, text) => [
+      map(key, 'text', `metadata.${key}`)!,
+      typeof text === 'string' ? map(text, 'free-text', `metadata.${key}`) : text,
+    ])
+  }
+  // The keys of `lanes` are the streams whose deliveries are delayed.
+  return mapEntries(value, (key, inner) => [field === 'lanes' ? map(key, 'stream', field)! : key, mapJson(inner, key, type, map)])
+}
+
+const mapAccessPath = (path: string, route: string, map: FieldMapper): string => {
+  const routeSegments = route.split('/')
+  const segments = path.split('/').map((segment, index) => {
+    const name = /^\{(\w+)\}$/.exec(routeSegments[index] ?? '')?.[1]
+    if (name === undefined) {
+      return segment
+    }
+    const value = unescape(segment)
+    const mapped = map(value, getParameterKind(name), 'path')!
+    return mapped === value ? segment : encodeURIComponent(mapped)
+  })
+  return segments.join('/')
+}
+
+const mapAccessRecord = (data: JsonObject, map: FieldMapper): JsonObject =>
+  mapEntries(data, (field, value) => {
+    if (field === 'path') {
+      return [field, mapAccessPath(String(value), String(data['route']), map)]
+    }
+    if (field !== 'query') {
+      return [field, mapJson(value, field, accessEventType, map)]
+    }
+    const query = mapEntries(value, (name, text) => [
+      parameterKinds.has(name) ? name : map(name, 'text', `query.${name}`)!,
+      map(String(text), getParameterKind(name), `query.${name}`),
+    ])
+    return [field, query]
+  })
+
+/** In a callback, an `apiClient` actor is the account that called the vendor's API. In other events, it is one of our credentials. */
+const hasAccountAsActor = ({ actor, source }: JsonObject): boolean => {
+  const kind = (actor as JsonObject | undefined)?.['kind']
+  return kind === 'account' || (kind === 'apiClient' && source === 'callback')
+}
+
+const mapMetadata = (metadata: JsonObject, map: FieldMapper): JsonObject =>
+  mapEntries(metadata, (field, value) => {
+    if (field === 'actor' && hasAccountAsActor(metadata)) {
+      const actor = value as JsonObject
+      return [field, { ...actor, id: map(String(actor['id']), 'account', field) }]
+    }
+    const isReference = field === '$causationId' || field === '$correlationId'
+    return [field, isReference && typeof value === 'string' ? map(value, 'other', field) : value]
+  })
+
+/** Maps every field of an event that can refer to a person. Stored callback and response bodies are not included. */
+export const mapEventFields = ({ type, data, metadata }: EventContent, map: FieldMapper): Pick<RecordedEvent, 'data' | 'metadata'> => ({
+  data:
+    type === accessEventType
+      ? mapAccessRecord(data, map)
+      : mapEntries(data, (field, value) => [field, field === 'response' ? value : mapJson(value, field, type, map)]),
+  metadata: mapMetadata(metadata, map),
+})
+
+/** Lists the fields that `mapEventFields` visits. */
+export const listEventFields = (event: EventContent): readonly { readonly value: string; readonly kind: FieldKind }[] => {
+  const fields: { value: string; kind: FieldKind }[] = []
+  mapEventFields(event, (value, kind) => {
+    fields.push({ value, kind })
+    return value
+  })
+  return fields
+}

@@ -1,0 +1,57 @@
+import { randomUUID } from 'node:crypto'
+import type { RecordedEvent } from '#store'
+
+/**
+ * Returns true if the event ID is a version 5 UUID derived from the event's content, which could be used to guess the account. The IDs of
+ * request and outcome events are safe, because they are derived only from the operation ID.
+ */
+const hasContentDerivedId = ({ id, data }: RecordedEvent): boolean => id.charAt(14) === '5' && !('operationId' in data)
+
+/**
+ * Replaces content-derived event IDs with random ones. Events with the same `occurredAt` are sorted by ID, so the new IDs must preserve
+ * that order. Otherwise, the room's owner trail could change.
+ */
+export const assignNewIds = (events: readonly RecordedEvent[], redactedEvents: ReadonlySet<RecordedEvent>): ReadonlyMap<string, string> => {
+  const ids = new Map<string, string>()
+  for (const simultaneous of Map.groupBy(events, ({ metadata }) => metadata['occurredAt']).values()) {
+    if (!simultaneous.some((event) => redactedEvents.has(event))) {
+      continue
+    }
+    const sorted = simultaneous.toSorted((a, b) => (a.id < b.id ? -1 : 1))
+    const isReplaced = (event: RecordedEvent | undefined): boolean =>
+      event !== undefined && redactedEvents.has(event) && hasContentDerivedId(event)
+    for (let from = 0; from < sorted.length; from += 1) {
+      if (!isReplaced(sorted[from])) {
+        continue
+      }
+      let end = from + 1
+      while (isReplaced(sorted[end])) {
+        end += 1
+      }
+      const randomIds = Array.from({ length: end - from }, () => createIdBetween(sorted[from - 1]?.id, sorted[end]?.id)).toSorted()
+      for (const [index, id] of randomIds.entries()) {
+        ids.set(sorted[from + index]!.id, id)
+      }
+      from = end
+    }
+  }
+  return ids
+}
+
+/**
+ * Returns a random ID that sorts between two other IDs. If those IDs are close together, the result shares the shortest necessary prefix
+ * with them.
+ */
+const createIdBetween = (after = '', before = 'g'): string => {
+  const neighbor = after || before
+  for (let prefixLength = 0, tries = 0; prefixLength < neighbor.length; tries += 1) {
+    const id = neighbor.slice(0, prefixLength) + randomUUID().slice(prefixLength)
+    if (id > after && id < before) {
+      return id
+    }
+    if (tries % 100 === 99) {
+      prefixLength += 1
+    }
+  }
+  return randomUUID()
+}

@@ -1,0 +1,124 @@
+/** An occurrence of a word, as offsets into the original text. */
+export interface Span {
+  readonly start: number
+  readonly end: number
+}
+
+/** Text in which escapes have been decoded. `offsets` maps each index, and the length, to an offset in the original text. */
+interface DecodedText {
+  readonly text: string
+  readonly offsets: readonly number[]
+}
+
+/** A URL that is a parameter of another URL is encoded twice, and JSON can add a third layer. */
+const maxEncodingLayers = 3
+
+const continuationByte = '%[89abAB][\\da-fA-F]'
+/** Matches one percent-encoded UTF-8 character or one JSON escape. */
+const escapePattern = new RegExp(
+  [
+    '%[0-7][\\da-fA-F]',
+    `%[cdCD][\\da-fA-F]${continuationByte}`,
+    `%[eE][\\da-fA-F](?:${continuationByte}){2}`,
+    `%[fF][0-4](?:${continuationByte}){3}`,
+    '\\\\u[\\da-fA-F]{4}',
+    '\\\\["\\\\/bfnrt]',
+  ].join('|'),
+  'g',
+)
+
+/** Matches an alias such as `erased:7`, also in the forms that it has in URLs. */
+const aliasSource = 'erased(?::|-|%(?:25)*3[Aa])\\d+'
+
+const decodeEscape = (escape: string): string => {
+  try {
+    return escape.startsWith('%') ? decodeURIComponent(escape) : (JSON.parse(`"${escape}"`) as string)
+  } catch {
+    // The bytes are not valid UTF-8.
+    return escape
+  }
+}
+
+const decodeOneLayer = ({ text, offsets }: DecodedText): DecodedText => {
+  const decodedOffsets: number[] = []
+  let copiedUpTo = 0
+  const copyOffsets = (end: number): void => {
+    for (; copiedUpTo < end; copiedUpTo += 1) {
+      decodedOffsets.push(offsets[copiedUpTo]!)
+    }
+  }
+  const decodedText = text.replace(escapePattern, (escape: string, index: number) => {
+    const character = decodeEscape(escape)
+    copyOffsets(index + character.length)
+    copiedUpTo = index + escape.length
+    return character
+  })
+  copyOffsets(text.length + 1)
+  return { text: decodedText, offsets: decodedOffsets }
+}
+
+/** Returns the text itself, followed by the result of decoding each layer of escapes. */
+const decodeLayers = (text: string): readonly DecodedText[] => {
+  const layers: DecodedText[] = [{ text, offsets: Array.from({ length: text.length + 1 }, (_, index) => index) }]
+  while (layers.length <= maxEncodingLayers) {
+    const previous = layers.at(-1)!
+    const next = decodeOneLayer(previous)
+    if (next.text === previous.text) {
+      break
+    }
+    layers.push(next)
+  }
+  return layers
+}
+
+const removeOverlaps = (spans: readonly Span[]): readonly Span[] => {
+  const result: Span[] = []
+  for (const span of spans.toSorted((a, b) => a.start - b.start)) {
+    if (span.start >= (result.at(-1)?.end ?? 0)) {
+      result.push(span)
+    }
+  }
+  return result
+}
+
+/**
+ * Creates a function that finds a whole word in a text. A whole word has no adjacent ASCII letter or digit. The search is case-sensitive,
+ * includes percent-encoded and JSON-escaped spellings, and skips aliases such as `erased:7`.
+ */
+export const createWordFinder = (word: string): ((text: string) => readonly Span[]) => {
+  const createPattern = (wordSource: string): RegExp => {
+    const wholeWord = `(?<![A-Za-z0-9])(${wordSource})(?![A-Za-z0-9])`
+    const containsAlias = new RegExp(aliasSource).test(word)
+    return new RegExp(containsAlias ? wholeWord : `${aliasSource}|${wholeWord}`, 'g')
+  }
+  const source = word.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')
+  const textPattern = createPattern(source)
+  // A query string may spell a space as a plus sign.
+  const urlPattern = createPattern(source.replaceAll(' ', '[ +]'))
+
+  return (text) => {
+    const isUrl = text.includes('://') || text.startsWith('/')
+    const findIn = (layer: string): readonly Span[] =>
+      [...layer.matchAll(isUrl ? urlPattern : textPattern)]
+        .filter((match) => match[1] !== undefined)
+        .map((match) => ({ start: match.index, end: match.index + match[0].length }))
+    if (text.search(escapePattern) < 0) {
+      return findIn(text)
+    }
+
+    const layers = decodeLayers(text)
+    const spans = layers.flatMap(({ text: layer, offsets }) =>
+      findIn(layer).map(({ start, end }) => ({ start: offsets[start]!, end: offsets[end]! })),
+    )
+    const boundaries = new Set(layers.at(-1)!.offsets)
+    // The `20` in `%20` is not a word. Outside a URL, however, `50%10086` and `C:\bob` only look as if they contained an escape.
+    const isWord = ({ start, end }: Span): boolean => {
+      if (!boundaries.has(end)) {
+        return false
+      }
+      const extendsPastEscape = Array.from({ length: end - start }, (_, index) => start + index).some((offset) => boundaries.has(offset))
+      return boundaries.has(start) || (!isUrl && extendsPastEscape)
+    }
+    return removeOverlaps(spans.filter(isWord))
+  }
+}

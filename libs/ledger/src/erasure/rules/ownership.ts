@@ -1,0 +1,44 @@
+import { buildRoomTimeline, isFact, summarizeFact, toInMemoryFact, toRoomEvent } from '#room'
+import type { RecordedEvent } from '#store'
+
+export interface RoomOwnership {
+  readonly hasOwnedRoom: boolean
+  /** The IDs of the events in the lives that had no other owner. */
+  readonly soleOwnerEventIds: ReadonlySet<string>
+}
+
+/**
+ * Determines how an account has owned a room.
+ * @param events all events of the room's stream
+ */
+export const analyzeOwnership = (events: readonly RecordedEvent[], isAccount: (owner: string) => boolean): RoomOwnership => {
+  const roomEvents = events.map(toRoomEvent)
+  const timeline = buildRoomTimeline(roomEvents.filter(isFact).map(toInMemoryFact), summarizeFact)
+  const listOwners = (entries: typeof timeline): readonly string[] =>
+    entries.flatMap(({ summary }) => [summary.from, summary.to]).filter((owner) => owner !== undefined)
+
+  const soleOwnerLives = new Set<number>()
+  for (const [life, entries] of Map.groupBy(timeline, (entry) => entry.life)) {
+    const owners = listOwners(entries.filter(({ afterDestroy }) => !afterDestroy))
+    if (owners.length > 0 && owners.every(isAccount)) {
+      soleOwnerLives.add(life)
+    }
+  }
+  const soleOwnerEventIds = new Set(timeline.filter(({ life }) => soleOwnerLives.has(life)).map(({ fact }) => fact.id))
+
+  // A request belongs to the life of the fact that confirmed it. Without such a fact, an update belongs to the life at that time.
+  const lifeByOperationId = new Map(timeline.map(({ fact, life }) => [fact.metadata.operationId, life]))
+  for (const event of soleOwnerLives.size > 0 ? roomEvents : []) {
+    if (event.type !== 'RoomUpdateRequested' && event.type !== 'RoomCreationRequested') {
+      continue
+    }
+    let life = lifeByOperationId.get(event.data.operationId)
+    if (life === undefined && event.type === 'RoomUpdateRequested') {
+      life = timeline.findLast(({ at }) => at <= event.metadata.recordedAt)?.life
+    }
+    if (life !== undefined && soleOwnerLives.has(life)) {
+      soleOwnerEventIds.add(event.id)
+    }
+  }
+  return { hasOwnedRoom: listOwners(timeline).some(isAccount), soleOwnerEventIds }
+}

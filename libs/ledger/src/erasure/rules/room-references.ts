@@ -1,0 +1,37 @@
+import { tryParseJson } from '#formats'
+import { rewriteCursor } from '#store'
+
+type Rename = (name: string) => string
+
+/** Matches the name of a stream that belongs to one room. */
+const roomStreamPattern = /^((?:room|onAir)-)(.+)$/s
+
+/** Returns the ID of the room that a stream belongs to, if any. */
+export const getRoomIdOfStream = (stream: string): string | undefined => roomStreamPattern.exec(stream)?.[2]
+
+export const renameStream = (stream: string, renameRoom: Rename): string =>
+  stream.replace(roomStreamPattern, (_, prefix: string, roomId: string) => prefix + renameRoom(roomId))
+
+/**
+ * Applies a renaming to a stored cursor. Any other string is returned unchanged.
+ * @param rename receives the room IDs, and the other strings of a list cursor
+ */
+export const renameInCursor = (value: string, rename: Rename): string => {
+  // The cursors of forwarded callbacks are stored unencrypted.
+  if (/^[\d.]+@/.test(value)) {
+    return value.replace(/(?<=@).+/s, (stream) => renameStream(stream, rename))
+  }
+  // Some cursors contain a room ID, and others contain the name of the room's stream.
+  const renameRoomOrStream = (name: string): string => {
+    const renamedStream = renameStream(name, rename)
+    return renamedStream === name ? rename(name) : renamedStream
+  }
+  const renamed = rewriteCursor(value, (plaintext) => {
+    const listValues = tryParseJson(plaintext)
+    if (Array.isArray(listValues)) {
+      return JSON.stringify(listValues.map((item: unknown) => (typeof item === 'string' ? rename(item) : item)))
+    }
+    return plaintext.replace(/(?<=@).+/s, renameRoomOrStream)
+  })
+  return renamed ?? value
+}

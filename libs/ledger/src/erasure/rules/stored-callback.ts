@@ -1,0 +1,64 @@
+import { randomBytes } from 'node:crypto'
+import type { CallbackEvidence } from '#room'
+import type { JsonObject, RecordedEvent } from '#store'
+import type { BeforeHookResponse } from '../../callbacks/raw-callback.js'
+import { readBodyValues, readRoomAndTime, type BodyValue } from './callback-body.js'
+
+/** The query parameters and headers of a callback request whose values only the vendor or a proxy sets. */
+const fixedRequestFields =
+  /^(SdkAppid|CallbackCommand|contenttype|ClientIP|OptPlatform|RequestTime|Sign|host|content-.*|accept.*|user-agent|x-forwarded-.*|x-real-ip)$/i
+
+export const getCallback = ({ metadata }: Pick<RecordedEvent, 'metadata'>): CallbackEvidence | undefined =>
+  metadata['callback'] as CallbackEvidence | undefined
+
+const getResponse = ({ data }: Pick<RecordedEvent, 'data'>): BeforeHookResponse | undefined =>
+  data['response'] as BeforeHookResponse | undefined
+
+/** Lists the values in an event's stored callback: its body, the rest of its request, and the response to a before-hook. */
+export const readCallbackValues = (event: RecordedEvent): readonly BodyValue[] => {
+  const { body = '', request, roomId } = getCallback(event) ?? {}
+  const requestFields = request ? [...new URLSearchParams(request.query), ...Object.entries(request.headers)] : []
+  const otherFields = requestFields.filter(([name]) => !fixedRequestFields.test(name))
+  if (roomId !== undefined) {
+    otherFields.push(['RoomId', roomId])
+  }
+  return [
+    ...readBodyValues(body),
+    ...readBodyValues(getResponse(event)?.body ?? ''),
+    ...otherFields.map(([field, text]) => ({ field, text, kind: 'string' }) as const),
+  ]
+}
+
+interface BodyRemovalOptions {
+  readonly removesAddresses: boolean
+  readonly replaceInRoomId: (roomId: string) => string
+}
+
+/** Removes an event's stored bodies. The hashes of the body become random values, so that they cannot be used to guess the account. */
+export const removeBodies = (event: RecordedEvent, { removesAddresses, replaceInRoomId }: BodyRemovalOptions): RecordedEvent => {
+  const callback = getCallback(event)
+  if (!callback) {
+    return event
+  }
+  const { request: _request, clientIp, ...remainder } = callback
+  const redacted: Record<string, unknown> = { ...remainder, bodySha256: randomBytes(32).toString('hex'), body: '' }
+  if (callback.contentSha256 !== undefined) {
+    redacted['contentSha256'] = randomBytes(32).toString('hex')
+  }
+  if (removesAddresses) {
+    redacted['receivedFrom'] = callback.receivedFrom === 'import' ? 'import' : 'erased'
+  } else if (clientIp !== undefined) {
+    redacted['clientIp'] = clientIp
+  }
+  // An import recognizes an erased callback by its room and time. A fact has both in its own fields, but other callbacks do not.
+  if (!('roomId' in event.data)) {
+    const { roomId = callback.roomId, ...time } = readRoomAndTime(readBodyValues(callback.body))
+    Object.assign(redacted, time, roomId !== undefined && { roomId: replaceInRoomId(roomId) })
+  }
+  const response = getResponse(event)
+  return {
+    ...event,
+    data: response ? { ...event.data, response: { ...response, body: '' } } : event.data,
+    metadata: { ...event.metadata, callback: redacted as JsonObject },
+  }
+}
