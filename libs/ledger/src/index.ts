@@ -31,6 +31,7 @@ export {
   type AccountErasureService,
   type RecordedErasure,
 } from './erasure/erasures.js'
+export { findDataBeyondDefaultScope, getRetentionCutoff } from './erasure/expired-data.js'
 export { createRetentionService, type RetentionService, type RetentionStatus } from './erasure/retention.js'
 export { massDeletionDecisions, type MassDeletionDecision, type MassDeletionHold, type DriftScanState } from './drift/drift-hold.js'
 export type { DriftCheckResult } from './drift/drift-scan.js'

@@ -61,6 +61,7 @@ describe('settings', () => {
       },
       deliveryAllow: { hosts: new Set(), networks: expect.any(BlockList) },
       retentionDays: 0,
+      retentionScope: 'rooms',
       confirmationTimeoutMs: 30_000,
       apiKeysFile: 'keys.json',
       oidc: undefined,

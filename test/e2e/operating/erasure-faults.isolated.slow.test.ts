@@ -261,14 +261,14 @@ describe('an erasure interrupted by a store failure', () => {
 
 describe('retention', () => {
   /** @param roomIds the destroyed rooms that the index lists, oldest first */
-  const startRetention = (store: EventStore, { parts }: Fixture, roomIds: readonly string[]) => {
+  const startRetention = (store: EventStore, { parts }: Fixture, roomIds: readonly string[], scope?: 'all') => {
     const listRooms = ({ limit, cursor }: { readonly limit: number; readonly cursor?: string | undefined }) => {
       const from = Number(cursor ?? 0)
       const items = roomIds.slice(from, from + limit).map((roomId) => ({ roomId, updatedAt: '2020-01-01T00:00:00.000Z' }))
       return { items, nextCursor: from + limit < roomIds.length ? String(from + limit) : null }
     }
     const directory = { waitFor: async () => true, listRooms } as never
-    const retention = createRetentionService({ ...parts, store, roomIndex: directory, days: 30, retryPolicy: quickRetries })
+    const retention = createRetentionService({ ...parts, store, roomIndex: directory, days: 30, scope, retryPolicy: quickRetries })
     retention.start()
     onTestFinished(retention.stop)
     return retention
@@ -297,6 +297,46 @@ describe('retention', () => {
       expect(writes).toBeGreaterThanOrEqual(3)
     },
   )
+
+  /** Records an expired life and an active life in one room, and an expired callback. */
+  const fillRoomInUse = async ({ store, account, unique, recordLife, recordFact }: Fixture): Promise<void> => {
+    await recordLife(`host${unique}`, account)
+    await recordFact(`host${unique}`, 'RoomCreated', { owner: 'ben', info: {} })
+    await store.append(`callbackKept-${unique}`, [createNonRoomEvent('CallbackKept', { account }, '2020-01-01T00:00:00.000Z')], 'any')
+  }
+
+  it.each(['before', 'after'] as const)(
+    'empties and records expired lives and callbacks when a write fails %s it takes effect',
+    async (when) => {
+      const writes = await forEachWrite(when, async (fixture, fault) => {
+        await fillRoomInUse(fixture)
+        const { faultyStore, hasFailed } = withWriteFault(fixture.store, fault)
+        const retention = startRetention(faultyStore, fixture, [], 'all')
+        await expect.poll(() => [fixture.forgotten.isCompacted, filesWith(fixture.folder, fixture.account)], soon).toEqual([true, []])
+        await retention.stop()
+
+        const events = await fixture.events()
+        expect(textOf(events)).not.toContain(fixture.account)
+        expectRecorded(events, 3)
+        return hasFailed()
+      })
+      expect(writes).toBeGreaterThanOrEqual(8)
+    },
+  )
+
+  it('records emptied lives at the next startup if a crash interrupted their batch', async () => {
+    const fixture = await openFixture()
+    const { store, parts } = fixture
+    await fillRoomInUse(fixture)
+    const { faultyStore, hasFailed } = withWriteFault(store, { write: 3, when: 'before', isLasting: true })
+    const crashed = startRetention(faultyStore, fixture, [], 'all')
+    await expect.poll(hasFailed, soon).toBe(true)
+    await crashed.stop()
+
+    await createRetentionService({ ...parts, store, roomIndex: {} as never, days: 0 }).resume()
+    expectRecorded(await fixture.events(), 2)
+    expect(fixture.forgotten.isRebuilt).toBe(true)
+  })
 
   it('skips rooms that cannot be purged and continues, even if they fill a whole batch', async () => {
     const fixture = await openFixture()

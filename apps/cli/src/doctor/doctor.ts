@@ -4,6 +4,7 @@ import { parseUrlOption } from '../service-client.js'
 import { loadServeSettings, readEnv } from '../settings.js'
 import { checkConnection } from './check-connection.js'
 import { checkApiKeys, checkAuditKey, checkDataDir, checkFilePermissions } from './check-files.js'
+import { checkRetention } from './check-retention.js'
 import { checkEventStore } from './check-store.js'
 import { checkClock, checkVendor } from './check-vendor.js'
 import {
@@ -65,6 +66,7 @@ async function* runChecks(testTarget: string | true | undefined): AsyncGenerator
     yield createSkippedFinding('sink', 'AUDIT_CHECKPOINT_SINK is not set, so checkpoints are stored only in the event store')
   }
   yield* await checkEventStore(settings)
+  yield* await checkRetention(settings)
   if (inSandbox) {
     yield createSkippedFinding('vendor', 'not checked: the service uses its sandbox')
     if (testTarget !== undefined) {

@@ -57,6 +57,7 @@ export const erasureProviders: Provider[] = [
         store,
         stamp: { sdkAppId: settings.live.sdkAppId, now: clock.now },
         days: settings.retentionDays,
+        scope: settings.retentionScope,
         roomIndex,
         derivedFiles: erasureSync.readModelsToRewrite,
         onRewritten: () => caches.clearAll(),

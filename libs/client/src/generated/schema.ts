@@ -2538,9 +2538,9 @@ export interface components {
     }
     /** @description The result of an erasure, with the manual steps that remain. A dry run returns only the counts, the mentions, the blockers, and the steps. */
     ErasureAnswer: {
+      rooms: number
       /** @description The reasons why the erasure would be rejected with status 409. Omitted if there are none. */
       blockers?: components['schemas']['ErasureBlocker'][]
-      rooms: number
       events: number
       /** @enum {string} */
       status?: 'running' | 'done'
@@ -7706,7 +7706,7 @@ export interface operations {
         from?: string
         /** @description Export only events that occurred before this time. Unix milliseconds are also accepted. */
         to?: string
-        /** @description The event types to export. Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased, CallbackQuarantined, CallbackReplayed, CallbackKept, AuditAccessed, AnomalyReviewed, ErasureRequested, ErasureCompleted, Emptied. */
+        /** @description The event types to export. Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased, CallbackQuarantined, CallbackReplayed, CallbackKept, AuditAccessed, AnomalyReviewed, ErasureRequested, ErasureCompleted, Emptied, LivesEmptied. */
         types?: string
         /** @description Whether to start the file with a byte order mark. CSV only. */
         bom?: boolean

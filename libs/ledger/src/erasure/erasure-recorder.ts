@@ -41,11 +41,13 @@ export const getRedactedEventHashes = ({ metadata }: RecordedEvent): readonly st
 /**
  * Writes `SubjectErased` events with the hashes of redacted events. They prove that the changes came from an erasure, and they notify feed
  * consumers.
+ * @param roomRecordType the type of the records in room streams. The feed delivers only `SubjectErased`.
  */
 export const createErasureRecorder = (
   store: EventStore,
   { sdkAppId, now }: EnvelopeContext,
   loadCursorEncoder?: () => Promise<(event: RecordedEvent) => string>,
+  roomRecordType = 'SubjectErased',
 ) => {
   const append = createDeduplicatingAppender(store)
   /** Takes the records of a room whose stream was permanently deleted. It is a room stream, because the feed delivers only those. */
@@ -86,7 +88,7 @@ export const createErasureRecorder = (
       records.push({
         // The ID is derived from the hashes, so this event is deduplicated only if an earlier one covers the same redacted events.
         id: deriveId('erased', erasureId, hash('sha256', remains.join())),
-        type: 'SubjectErased',
+        type: stream.startsWith(roomStreamPrefix) ? roomRecordType : 'SubjectErased',
         data: { erasureId, ...(cursorOf && { cursors: chunk.map(cursorOf) }) },
         metadata: { ...createActionMetadata(by, now), sdkAppId, remains },
       })

@@ -1,24 +1,24 @@
 import { randomUUID } from 'node:crypto'
 import { Backoff, PeriodicTask } from '#async'
 import type { RoomIndex } from '#index'
-import { createNonRoomEvent, pauseFor, type RecordedEvent, type EventReplacement } from '#store'
-import { isRoomNotFound } from '#live-engine'
-import { foldRoom, isOperationOpen, readRoomEvents, toRoomStreamName } from '#room'
+import { pauseFor, type RecordedEvent } from '#store'
+import { toRoomStreamName, type EmptiedEventData } from '#room'
 import { isRefusal } from '../refusal.js'
-import { expiredRoomStreamPrefix, erasuresStream } from '../streams.js'
-import { erasureJournalStream } from './erasure-journal.js'
+import { expiredRoomStreamPrefix } from '../streams.js'
 import { defaultErasureRetryPolicy, type AccountErasureServiceDeps } from './erasures.js'
-import { createErasureRecorder, getErasureId, createErasureMetadata, getRedactedEventHashes } from './erasure-recorder.js'
+import { findDataBeyondDefaultScope, findExpiredLivesIn, getRetentionCutoff, isRoomExpired, readExpiredCallbacks } from './expired-data.js'
 import { readWholeStream } from './own-events.js'
+import { RetentionBatches, type ExpiredEvent, type RetentionBatchDeps } from './retention-batches.js'
 import { withRewriteLock } from './rewrite-mutex.js'
-import { rewriteWithRetry } from './rewrite-with-retry.js'
 
-interface RetentionDeps extends Omit<
-  AccountErasureServiceDeps,
-  'loadCursorEncoder' | 'withDeliveriesPaused' | 'onErased' | 'shutdownSignal' | 'takeoverCheckMs'
-> {
-  /** A room's data is removed this many days after the room was last destroyed. 0 disables retention. */
+interface RetentionDeps extends RetentionBatchDeps, Pick<AccountErasureServiceDeps, 'logger' | 'retryPolicy'> {
+  /** The number of days after which data expires. 0 disables retention. */
   readonly days: number
+  /**
+   * `rooms` empties only the rooms whose last life has expired, and is the default. `all` also empties the expired lives of room IDs that
+   * are still in use, and expired kept and quarantined callbacks.
+   */
+  readonly scope?: 'rooms' | 'all'
   readonly roomIndex: Pick<RoomIndex, 'listRooms' | 'waitFor'>
 }
 
@@ -34,34 +34,23 @@ const dayMs = 24 * 3_600_000
 /** How often to check for shutdown while waiting, in milliseconds. */
 const pollIntervalMs = 500
 /** The number of expired rooms to process in one batch. */
-const batchSize = 200
+const roomsPerBatch = 200
+/** The batches for rooms that are still in use are smaller, because each room may have years of broadcasts. */
+const roomsWithLivesPerBatch = 50
+const callbacksPerBatch = 5_000
 
-/** Redacts an event that belongs to an expired room. The redacted event keeps only its storage time and its Merkle leaf. */
-const toEmptiedEvent = (erasureId: string, stream: string, event: RecordedEvent): RecordedEvent => ({
-  ...event,
-  stream,
-  id: randomUUID(),
-  type: 'Emptied',
-  data: {},
-  metadata: { schema: 1, recordedAt: event.metadata['recordedAt'] ?? null, erasure: createErasureMetadata(erasureId, event) },
-})
-
-/** Removes the data of rooms that are older than the retention period. Their Merkle leaves remain, so every proof stays valid. */
+/** Removes the data that is older than the retention period. The Merkle leaves remain, so every proof stays valid. */
 export const createRetentionService = (deps: RetentionDeps) => {
-  const { store, stamp, derivedFiles, onRewritten, logger, days, roomIndex, retryPolicy = defaultErasureRetryPolicy } = deps
-  const recorder = createErasureRecorder(store, stamp)
-  const getCutoff = (): string => new Date(Date.parse(stamp.now()) - days * dayMs).toISOString()
+  const { store, stamp, logger, days, scope = 'rooms', roomIndex, retryPolicy = defaultErasureRetryPolicy } = deps
+  const batches = new RetentionBatches(deps)
+  const getCutoff = (): string => getRetentionCutoff(stamp.now(), days)
   const stopping = new AbortController()
-  let rooms = 0
-  /** The ID of the batch in flight. It stays set if the batch fails. */
-  let unfinishedBatchId: string | undefined
-  let needsCompaction = false
+  const resume = (): Promise<void> => withRewriteLock(store, () => batches.finishInterrupted())
 
   /** Returns the events of an expired room. Returns an empty array if the room has been used since the cutoff or has an open operation. */
   const readIfExpired = async (roomId: string, before: string): Promise<readonly RecordedEvent[]> => {
     const events = await readWholeStream(store, toRoomStreamName(roomId))
-    const { life, operations } = foldRoom(readRoomEvents(events, isRoomNotFound))
-    return life?.status === 'destroyed' && life.updatedAt < before && !operations.some(isOperationOpen) ? events : []
+    return isRoomExpired(events, before) ? events : []
   }
 
   /**
@@ -78,88 +67,60 @@ export const createRetentionService = (deps: RetentionDeps) => {
     return expiredIds
   }
 
-  const emptyBatch = async (candidates: readonly string[], before: string): Promise<void> => {
+  const emptyRooms = async (candidates: readonly string[], before: string): Promise<void> => {
     const roomIds = await filterExpired(candidates, before)
     if (roomIds.length === 0) {
       return
     }
-    const erasureId = randomUUID()
-    unfinishedBatchId = erasureId
-    // Append a marker first, because the last event in the log cannot be rewritten.
-    await store.append(erasureJournalStream, [createNonRoomEvent('RoomsEmptied', { erasureId }, stamp.now())], 'any')
-    const changes = await rewriteWithRetry(store, async () => {
-      const batch: EventReplacement[] = []
+    await batches.run('RoomsEmptied', async () => {
+      const expiredEvents: ExpiredEvent[] = []
       for (const roomId of roomIds) {
+        // The events move to a stream with a random name, because the room ID may identify a person.
         const stream = `${expiredRoomStreamPrefix}${randomUUID()}`
         for (const event of await readIfExpired(roomId, before)) {
-          batch.push({ before: event, after: toEmptiedEvent(erasureId, stream, event) })
+          expiredEvents.push({ event, stream })
         }
       }
-      return batch
+      return expiredEvents
     })
-    if (changes.length > 0) {
-      needsCompaction = true
-      const streams = [...new Set(changes.map((change) => change.before.stream))]
-      const ids = changes.map((change) => [change.before.id, change.after.id] as const)
-      await Promise.all(derivedFiles.map((file) => file.rewrite({ streams, ids })))
-      onRewritten()
-      // Write the erasure record last. If it is missing after a crash, `finishInterrupted` knows that the steps above may be incomplete.
-      const emptiedEvents = changes.map(({ after }) => after).toSorted((a, b) => Number(a.position - b.position))
-      await recorder.appendAll(expiredRoomStreamPrefix, emptiedEvents, erasureId, 'room-ledger')
-      rooms += streams.length
-    }
-    unfinishedBatchId = undefined
   }
 
-  /**
-   * Finds retention batches that were interrupted. A batch was interrupted if some of its redacted events are not listed in an erasure
-   * record.
-   */
-  const findUnrecordedBatches = async (): Promise<Set<string>> => {
-    const markers = await Array.fromAsync(store.readStream(erasureJournalStream))
-    if (!markers.some(({ type }) => type === 'RoomsEmptied')) {
-      return new Set()
+  const readExpiredLives = async (streams: readonly string[], before: string): Promise<readonly ExpiredEvent[]> => {
+    const expiredEvents: ExpiredEvent[] = []
+    for (const stream of streams) {
+      const events = await readWholeStream(store, stream)
+      const expiredLives = findExpiredLivesIn(events, before)
+      if (!expiredLives) {
+        continue
+      }
+      const data: EmptiedEventData = { lives: expiredLives.lives, until: expiredLives.until }
+      for (const event of events.filter(({ id }) => expiredLives.eventIds.has(id))) {
+        expiredEvents.push({ event, data })
+      }
     }
-    const unrecordedCounts = new Map<string, number>()
-    const add = (erasureId: unknown, count: number): void => {
-      unrecordedCounts.set(String(erasureId), (unrecordedCounts.get(String(erasureId)) ?? 0) + count)
-    }
-    for await (const event of store.readAll({ prefixes: [expiredRoomStreamPrefix] })) {
-      add(getErasureId(event), 1)
-    }
-    for await (const event of store.readStream(erasuresStream)) {
-      add(event.data['erasureId'], -getRedactedEventHashes(event).length)
-    }
-    return new Set([...unrecordedCounts].filter(([, count]) => count > 0).map(([erasureId]) => erasureId))
+    return expiredEvents
   }
 
-  /** Finishes the batches that a failure or a crash has interrupted. */
-  const finishInterrupted = async (): Promise<void> => {
-    await store.syncRewrites?.()
-    const batchIds = await findUnrecordedBatches()
-    if (unfinishedBatchId !== undefined) {
-      batchIds.add(unfinishedBatchId)
-    }
-    for (const erasureId of batchIds) {
-      const events: RecordedEvent[] = []
-      for await (const event of store.readAll({ prefixes: [expiredRoomStreamPrefix] })) {
-        if (getErasureId(event) === erasureId) {
-          events.push(event)
-        }
-      }
-      if (events.length > 0) {
-        needsCompaction = true
-        await Promise.all(derivedFiles.map((file) => file.rebuild()))
-        onRewritten()
-        await recorder.appendMissing(expiredRoomStreamPrefix, events, erasureId, 'room-ledger')
-        rooms += new Set(events.map(({ stream }) => stream)).size
-      }
-      if (erasureId === unfinishedBatchId) {
-        unfinishedBatchId = undefined
-      }
+  const emptyLives = async (streams: readonly string[], before: string): Promise<void> => {
+    for (let from = 0; from < streams.length && !stopping.signal.aborted; from += roomsWithLivesPerBatch) {
+      const batchStreams = streams.slice(from, from + roomsWithLivesPerBatch)
+      await withRewriteLock(store, () => batches.run('EventsEmptied', () => readExpiredLives(batchStreams, before)))
     }
   }
-  const resume = (): Promise<void> => withRewriteLock(store, finishInterrupted)
+
+  const emptyCallbacks = async (before: string): Promise<void> => {
+    const readAfter = (after: bigint, limit: number) => readExpiredCallbacks(store, before, { after, limit, signal: stopping.signal })
+    let after = -1n
+    while (!stopping.signal.aborted) {
+      const [firstExpired] = await readAfter(after, 1)
+      if (!firstExpired) {
+        return
+      }
+      const readBatch = async () => (await readAfter(after, callbacksPerBatch)).map((event) => ({ event }))
+      await withRewriteLock(store, () => batches.run('EventsEmptied', readBatch))
+      after = firstExpired.position
+    }
+  }
 
   /**
    * Lists destroyed rooms, oldest first. Waits for the index to catch up, so that no room is missed.
@@ -169,7 +130,7 @@ export const createRetentionService = (deps: RetentionDeps) => {
     const head = await store.head()
     while (!stopping.signal.aborted) {
       if (await roomIndex.waitFor(head, pollIntervalMs)) {
-        const page = roomIndex.listRooms({ status: 'destroyed', sort: 'updatedAt', limit: batchSize, cursor })
+        const page = roomIndex.listRooms({ status: 'destroyed', sort: 'updatedAt', limit: roomsPerBatch, cursor })
         if (!isRefusal(page)) {
           return page
         }
@@ -180,7 +141,7 @@ export const createRetentionService = (deps: RetentionDeps) => {
   }
 
   const emptyAll = async (): Promise<void> => {
-    if (unfinishedBatchId !== undefined) {
+    if (batches.hasFailedBatch) {
       await resume()
     }
     const before = getCutoff()
@@ -188,9 +149,16 @@ export const createRetentionService = (deps: RetentionDeps) => {
     let page = days > 0 ? await listDestroyed(undefined) : undefined
     while (page) {
       const candidates = page.items.filter(({ updatedAt }) => updatedAt < before).map(({ roomId }) => roomId)
-      await withRewriteLock(store, () => emptyBatch(candidates, before))
+      await withRewriteLock(store, () => emptyRooms(candidates, before))
       const nextCursor = candidates.length === page.items.length ? page.nextCursor : null
       page = nextCursor === null ? undefined : await listDestroyed(nextCursor)
+    }
+    if (days > 0 && scope === 'all') {
+      const { livesByStream, callbacks } = await findDataBeyondDefaultScope(store, before, stopping.signal)
+      await emptyLives([...livesByStream.keys()], before)
+      if (callbacks > 0) {
+        await emptyCallbacks(before)
+      }
     }
   }
 
@@ -198,9 +166,8 @@ export const createRetentionService = (deps: RetentionDeps) => {
   const runOnce = async (): Promise<void> => {
     emptying = emptyAll()
     await emptying
-    if (needsCompaction && !stopping.signal.aborted) {
-      await Promise.all([store.compact?.(), ...derivedFiles.map((file) => file.compact())])
-      needsCompaction = false
+    if (!stopping.signal.aborted) {
+      await batches.compact()
     }
   }
   const backoff = new Backoff(retryPolicy)
@@ -219,12 +186,12 @@ export const createRetentionService = (deps: RetentionDeps) => {
     },
     onError: (error) => {
       nextRunInMs = backoff.next()
-      logger.error({ err: error }, `Could not remove the data of all rooms older than RETENTION_DAYS. Retrying in ${nextRunInMs / 1000} s`)
+      logger.error({ err: error }, `Could not remove all data older than RETENTION_DAYS. Retrying in ${nextRunInMs / 1000} s`)
     },
   })
   return {
     /** Returns null if retention is disabled and rooms are stored indefinitely. */
-    status: (): RetentionStatus | null => (days === 0 ? null : { days, before: getCutoff(), rooms }),
+    status: (): RetentionStatus | null => (days === 0 ? null : { days, before: getCutoff(), rooms: batches.emptiedRooms }),
     /** Finishes the batches that a crash has interrupted. Call this before serving requests. @throws StoreUnavailableError */
     resume,
     start: (): void => task.start(),

@@ -94,6 +94,8 @@ export const readSettings = (env: Environment) => {
     ...readOriginSettings(reader, live.sdkAppId),
     /** The number of days after which an ended room's data is redacted. 0 keeps it forever. */
     retentionDays: integer('RETENTION_DAYS', 0, 1, 36_500),
+    /** `all` also applies the retention period to the old lives of room IDs that are still in use, and to stored callbacks. */
+    retentionScope: choice('RETENTION_SCOPE', 'rooms', ['rooms', 'all']),
     /** How many rooms per second the background drift scan compares with the vendor. 0 turns the scan off. */
     reconcileRate: decimal('RECONCILE_RATE', 1, 0, 200),
   }

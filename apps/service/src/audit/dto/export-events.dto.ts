@@ -13,6 +13,7 @@ const auditedTypes = [
   'ErasureRequested',
   'ErasureCompleted',
   'Emptied',
+  'LivesEmptied',
 ]
 
 export class ExportEventsDto {
