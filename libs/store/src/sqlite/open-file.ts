@@ -7,6 +7,7 @@ import { createStoreFile, syncDirectory, upgradeStoreFile } from './create-file.
 import { openLastPositionFile, type LastAcknowledgedEvent, type LastPositionFile } from './detect-loss.js'
 import { readStoreFormat } from './inspect-file.js'
 import { UnusableStoreFileError } from './errors.js'
+import { markFileAsReplaced } from './replaced-file.js'
 import { storeFormatVersion } from './schema.js'
 
 export interface StoreFile {
@@ -16,11 +17,13 @@ export interface StoreFile {
   readonly path: string
   /**
    * Replaces the file with a copy from `createCompactedCopy`, after adding the events that were appended since the copy was made.
-   * Afterward, `db` is a new connection.
+   * Afterward, `db` is a new connection, and the queries of all other open connections fail until they reopen the file.
    *
    * @returns false, and leaves the file unchanged, while the integrity check is running or a reader is using the write-ahead log
    */
   replaceWith(copyPath: string): boolean
+  /** Returns what would make `replaceWith` fail now, if anything. */
+  findReplaceBlocker(): 'integrity-check' | 'open-transaction' | undefined
   /**
    * The result of the integrity check, which may still be running while the store is in use. Resolves to a description of the corruption,
    * or to undefined if there is none. Rejects if the check itself fails.
@@ -101,24 +104,31 @@ const lockAndOpen = async (configuredPath: string, limits: IntegrityCheckLimits 
       }
       copyNewEvents(db, copyPath)
       // The write-ahead log must be empty, or SQLite could apply its pages to the new file.
-      if (db.prepare('PRAGMA wal_checkpoint(TRUNCATE)').get()?.['busy'] !== 0) {
+      if (!truncateWriteAheadLog(db)) {
         return false
       }
       using _ = acquireFileSwapLock()
-      db.close()
       try {
         renameSync(copyPath, path)
         for (const suffix of ['-wal', '-shm']) {
           rmSync(path + suffix, { force: true })
         }
         syncDirectory(dirname(path))
+        markFileAsReplaced(db)
       } finally {
+        db.close()
         db = openDatabase(path)
         // The first read creates the new write-ahead log.
         queryHead(db)
         inode = statSync(path).ino
       }
       return true
+    },
+    findReplaceBlocker: () => {
+      if (pendingCheck?.isRunning()) {
+        return 'integrity-check'
+      }
+      return truncateWriteAheadLog(db) ? undefined : 'open-transaction'
     },
     corruption: pendingCheck?.corruption ?? Promise.resolve(undefined),
     close: async (isIntact) => {
@@ -165,6 +175,9 @@ const openDatabase = (path: string): DatabaseSync => {
     throw error
   }
 }
+
+/** Returns false if another connection has a transaction open. */
+const truncateWriteAheadLog = (db: DatabaseSync): boolean => db.prepare('PRAGMA wal_checkpoint(TRUNCATE)').get()?.['busy'] === 0
 
 /** Adds the events that were appended after the copy was made. */
 const copyNewEvents = (db: DatabaseSync, copyPath: string): void => {

@@ -37,11 +37,14 @@ export const openSqliteEventLog = (path: string): EventLog => {
     return { db, reader: withPageCache(createSqliteLogReader(db)) }
   }
   let connection = connect()
+  const reconnect = (): void => {
+    connection.db.close()
+    connection = connect()
+  }
   commitChannel.addEventListener('message', (event) => {
     const { data } = event as unknown as { readonly data: typeof eventsRewrittenMessage | string | null }
     if (typeof data === 'object' && data?.rewritten) {
-      connection.db.close()
-      connection = connect()
+      reconnect()
     }
     growth.notify()
   })
@@ -51,7 +54,7 @@ export const openSqliteEventLog = (path: string): EventLog => {
       throw new StoreUnavailableError('SQLite store: the store is closed')
     }
   }
-  const reader = wrapReaderWithErrorHandling(() => connection.reader, assertOpen, reportCorruption)
+  const reader = wrapReaderWithErrorHandling(() => connection.reader, assertOpen, reportCorruption, reconnect)
   return {
     ...createPagedEventLog(reader, growth, closing.signal),
     close: async () => {

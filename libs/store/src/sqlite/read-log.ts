@@ -2,6 +2,7 @@ import type { DatabaseSync, StatementSync } from 'node:sqlite'
 import { StoreUnavailableError, type JsonObject, type RecordedEvent } from '#store'
 import { translateSqliteError } from './errors.js'
 import { computeRowChecksum, type EventRow } from './integrity.js'
+import { isFileReplacedError } from './replaced-file.js'
 
 /** Reading a page blocks the event loop, so pages are limited in both row count and size. */
 const maxRowsPerPage = 500
@@ -156,18 +157,31 @@ const parseRow = (row: EventRow, checksum: number): RecordedEvent => {
  * Wraps a reader so that every read fails once the store is closed, reports corruption, and throws the errors of the `EventStore` port.
  *
  * @param getReader returns the current reader, which changes when the file is replaced
+ * @param reconnect reopens the file. A reader in another thread needs it, because the writer may replace the file at any time.
  */
 export const wrapReaderWithErrorHandling = (
   getReader: () => SqliteLogReader,
   assertOpen: () => void,
   onCorruption: (error: StoreCorruptedError) => void = () => undefined,
+  reconnect?: () => void,
 ): SqliteLogReader => {
+  const readFromCurrentFile = <Result>(read: (reader: SqliteLogReader) => Result): Result => {
+    try {
+      return read(getReader())
+    } catch (error) {
+      if (!reconnect || !isFileReplacedError(error)) {
+        throw error
+      }
+      reconnect()
+      return readFromCurrentFile(read)
+    }
+  }
   const guard =
     <Args extends readonly unknown[], Result>(read: (reader: SqliteLogReader, ...args: Args) => Result) =>
     (...args: Args): Result => {
       assertOpen()
       try {
-        return read(getReader(), ...args)
+        return readFromCurrentFile((reader) => read(reader, ...args))
       } catch (error) {
         if (error instanceof StoreCorruptedError) {
           onCorruption(error)

@@ -4,7 +4,7 @@ import { setImmediate as yieldToEventLoop, setTimeout as delay } from 'node:time
 import { LRUCache } from 'lru-cache'
 import type { Logger } from 'pino'
 import { Backoff, KeyedMutex } from '#async'
-import { createThrottle, createLogGrowthSignal, StoreUnavailableError, type EventStore, type RecordedEvent } from '#store'
+import { createThrottle, createLogGrowthSignal, pauseFor, StoreUnavailableError, type EventStore, type RecordedEvent } from '#store'
 import type { IntegrityCheckLimits } from './assert-integrity.js'
 import { createCompactedCopy } from './copy-file.js'
 import { createGroupCommit, createSqliteLogWriter, prepareAppend } from './write-log.js'
@@ -19,7 +19,7 @@ import { translateSqliteError } from './errors.js'
 export interface SqliteEventStoreOptions {
   /** The path of the database file. The file and its directory are created if they do not exist. */
   readonly path: string
-  /** Reports corruption that is found while the store is in use. */
+  /** Reports corruption that is found while the store is in use, and a compaction that another program blocks. */
   readonly logger?: Logger | undefined
   readonly integrityLimits?: IntegrityCheckLimits
 }
@@ -60,8 +60,11 @@ const notificationDelay = { initialMs: 20, maxMs: 100 }
  */
 const eventsPerRewrite = 200
 
-/** The delay between attempts to replace the file with its compacted copy. */
-const replaceRetryMs = 50
+/** The delay between attempts to replace the file with its compacted copy. Each failed attempt blocks the event loop for 100 ms. */
+const replaceRetryDelay = { initialMs: 50, maxMs: 1_000 }
+/** After this long, compaction discards its copy and waits until the file is no longer in use. */
+const replaceTimeoutMs = 3_000
+const blockedWarningIntervalMs = 60_000
 
 export const createSqliteEventStore = (
   file: StoreFile,
@@ -148,16 +151,57 @@ export const createSqliteEventStore = (
     await yieldToEventLoop()
   }
 
-  const replaceFileWhenIdle = async (copyPath: string): Promise<void> => {
-    for (;;) {
+  /** Returns false if the file stays in use for too long. */
+  const replaceFileWhenIdle = async (copyPath: string): Promise<boolean> => {
+    const deadline = performance.now() + replaceTimeoutMs
+    const backoff = new Backoff(replaceRetryDelay)
+    while (performance.now() < deadline) {
       assertOpen()
       connection.assertSameFile()
-      if (file.replaceWith(copyPath)) {
-        connection = prepareConnection()
-        commitChannel.postMessage(eventsRewrittenMessage)
+      const { db } = file
+      try {
+        if (file.replaceWith(copyPath)) {
+          return true
+        }
+      } finally {
+        // A replacement that fails may have reopened the file too.
+        if (file.db !== db) {
+          connection = prepareConnection()
+          commitChannel.postMessage(eventsRewrittenMessage)
+        }
+      }
+      await delay(backoff.next())
+    }
+    return false
+  }
+
+  const tryCompact = async (): Promise<boolean> => {
+    assertOpen()
+    const copyPath = `${path}-new`
+    try {
+      await createCompactedCopy(path, copyPath, closing.signal)
+      return await replaceFileWhenIdle(copyPath)
+    } finally {
+      rmSync(copyPath, { force: true })
+    }
+  }
+
+  const waitUntilReplaceable = async (): Promise<void> => {
+    let warnedAt = -Infinity
+    for (;;) {
+      assertOpen()
+      const blocker = file.findReplaceBlocker()
+      if (!blocker) {
         return
       }
-      await delay(replaceRetryMs)
+      if (blocker === 'open-transaction' && performance.now() - warnedAt > blockedWarningIntervalMs) {
+        warnedAt = performance.now()
+        logger?.warn(
+          { file: path },
+          `Erased data is still on disk, because another program has a transaction open on ${path}. End that transaction, or stop the program. Until then, an erasure stays "running".`,
+        )
+      }
+      await pauseFor(replaceRetryDelay.maxMs, closing.signal)
     }
   }
 
@@ -193,19 +237,16 @@ export const createSqliteEventStore = (
         return true
       }),
     rewriteVersion: () => rewriteVersion,
-    compact: () =>
-      mutex.runExclusive('rewrite', async () => {
-        assertOpen()
-        const copyPath = `${path}-new`
-        try {
-          await createCompactedCopy(path, copyPath, closing.signal)
-          await replaceFileWhenIdle(copyPath)
-        } catch (error) {
-          throw translateSqliteError(error)
-        } finally {
-          rmSync(copyPath, { force: true })
+    compact: async () => {
+      try {
+        // Wait without the mutex, so that another program's transaction does not block later erasures.
+        while (!(await mutex.runExclusive('rewrite', tryCompact))) {
+          await waitUntilReplaceable()
         }
-      }),
+      } catch (error) {
+        throw translateSqliteError(error)
+      }
+    },
     assertWritable: async () => {
       assertOpen()
       connection.assertSameFile()

@@ -47,6 +47,23 @@ describe('replacing the database file while other threads use it', () => {
     expect(await collect(store.readAll())).toHaveLength(40)
   })
 
+  it('makes the queries of another open connection fail with the remedy, instead of returning old events', async () => {
+    const path = await createFilledStore()
+    const store = await openSqliteEventStore(path)
+    onTestFinished(() => store.close())
+    const otherProgram = new DatabaseSync(path)
+    const countEvents = otherProgram.prepare('SELECT count(*) AS events FROM events')
+    expect(countEvents.get()).toEqual({ events: 40 })
+
+    await store.compact!()
+    await appendOk(store, 'room-new', numberedEvents(1))
+
+    expect(() => countEvents.get()).toThrow(/file was replaced .* reopen it/)
+    otherProgram.close()
+    using reopened = new DatabaseSync(path, { readOnly: true })
+    expect(reopened.prepare('SELECT count(*) AS events FROM events').get()).toEqual({ events: 41 })
+  })
+
   it('keeps a reader up to date if the store was created in a symlinked directory', async () => {
     const link = join(createDirectoryForTest(), 'link')
     symlinkSync(createDirectoryForTest(), link)

@@ -1,0 +1,32 @@
+import { join } from 'node:path'
+import { DatabaseSync } from 'node:sqlite'
+import { expect, it, onTestFinished } from 'vitest'
+import { filesWith } from '../../support/files-with.js'
+import { createWorld, eventually } from '../../support/world.js'
+
+it("explains why another program's transaction keeps erasures running, accepts further ones, and finishes them afterward", async () => {
+  const world = await createWorld()
+  onTestFinished(() => world.close())
+  const accounts = ['xyzzy', 'plugh']
+  for (const [index, account] of accounts.entries()) {
+    const RoomId = `show${index}`
+    const created = { CallbackCommand: 'Live.CallbackAfterCreateRoom', RoomInfo: { RoomId, Owner_Account: account } }
+    await world.callback({ ...created, EventTime: Date.now() - 2_000 }).expect(200)
+    await world.callback({ CallbackCommand: 'Live.CallbackAfterDestroyRoom', RoomId, EventTime: Date.now() - 1_000 }).expect(200)
+  }
+  using otherProgram = new DatabaseSync(join(world.folder, 'room-ledger.db'), { readOnly: true })
+  otherProgram.exec('BEGIN; SELECT count(*) FROM events')
+  const listErasures = async (): Promise<{ status: string; remaining: string[] }[]> =>
+    (await world.api('get', '/v1/erasures').expect(200)).body.items
+
+  for (const account of accounts) {
+    await world.api('post', '/v1/erasures').send({ account, reason: 'Requested' }).expect(202)
+  }
+  const blocked = { status: 'running', remaining: expect.arrayContaining([expect.stringMatching(/SQLite file open.*transaction open/)]) }
+  expect(await listErasures()).toMatchObject([blocked, blocked])
+
+  otherProgram.exec('COMMIT')
+  await eventually(async () => (await listErasures()).every(({ status }) => status === 'done'))
+  expect(accounts.flatMap((account) => filesWith(world.folder, account))).toEqual([])
+  expect(() => otherProgram.exec('SELECT count(*) FROM events')).toThrow('reopen it')
+})
