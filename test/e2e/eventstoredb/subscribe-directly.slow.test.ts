@@ -9,12 +9,13 @@ describe('the guide to subscribing to EventStoreDB', () => {
   })
   afterAll(() => world.close())
 
-  it('has a program that handles all room events in order across kills and restarts', () =>
+  it('has a program that handles all room events in order across kills and restarts, and applies erasures', () =>
     verifyDocumentedConsumer(world, 'read-directly', {
       page: 'docs/how-to/subscribe-to-eventstoredb.md',
       file: 'follow-store.mjs',
       command: process.execPath,
       env: { EVENT_STORE_URL: world.store.url },
       handled: createEventIdReader('store.db'),
+      keepsCopies: true,
     }))
 })
