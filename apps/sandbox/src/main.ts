@@ -25,6 +25,10 @@ const shutDown = (): void => {
 // Register before listening: a supervisor may send a signal as soon as the port is open.
 process.on('SIGTERM', shutDown)
 process.on('SIGINT', shutDown)
+// The service survives a SIGHUP to its process group, so a sandbox that it started must survive too.
+if (process.send) {
+  process.on('SIGHUP', () => undefined)
+}
 
 const listening = sandbox.listen().catch((error: NodeJS.ErrnoException) => {
   if (error.code !== 'EADDRINUSE') {
