@@ -21,6 +21,7 @@ export class VendorHealthCheck implements HealthCheck {
     const { breaker, configurationFault } = this.liveEngine.status()
     // The vendor's error message is left out, because the readiness endpoint is public.
     const fault = configurationFault && { errorCode: configurationFault.errorCode, at: configurationFault.at }
-    return { ok: outcome === 'ok' || outcome === 'refused', detail: { outcome, breaker, ...(fault && { configurationFault: fault }) } }
+    const ok = outcome === 'ok' || outcome === 'refused'
+    return { ok, detail: { outcome: ok ? 'ok' : outcome, breaker, ...(fault && { configurationFault: fault }) } }
   }
 }

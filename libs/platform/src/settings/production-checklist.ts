@@ -1,4 +1,4 @@
-import { relative } from 'node:path'
+import { basename, isAbsolute, relative } from 'node:path'
 import type { Settings } from './load-settings.js'
 
 export interface ChecklistItem {
@@ -12,30 +12,52 @@ export interface ChecklistItem {
 /** The result of one check. Its detail is shown only if the check fails, unless `alwaysIncludeDetail` is set. */
 type Check = readonly [ok: boolean, detail: string, alwaysIncludeDetail?: true]
 
+/** No real sender has this address (RFC 5737), so an allowlist that contains it is a catch-all such as 0.0.0.0/0. */
+const documentationAddress = '203.0.113.1'
+
+const isInside = (directory: string, path: string): boolean => {
+  const relativePath = relative(directory, path)
+  return !/^\.\.($|[/\\])/.test(relativePath) && !isAbsolute(relativePath)
+}
+
 /**
  * Checks the settings against the recommendations in docs/how-to/go-to-production.md. No item prevents startup, because an operator may
- * have a good reason to skip any of them.
+ * have a good reason to skip any of them. An item is left out if it does not apply, or if the settings cannot tell whether it is done.
  */
 export const buildProductionChecklist = (settings: Settings): readonly ChecklistItem[] => {
   const { live, audit, eventStore, host, ledgerOrigin, publicUrl, trustedProxies, requireReason, metricsScope, dataDir } = settings
   const connectionString = eventStore.kind === 'eventstoredb' ? eventStore.connectionString : ''
   const isLocal = /^(localhost|127\.[\d.]+|::1)$/.test(host)
+  const isHttps = publicUrl?.startsWith('https://') === true
+  const isBehindProxy = publicUrl !== undefined || trustedProxies !== undefined
+  const hasStoreTls = !/[?&]tls=false\b/i.test(connectionString)
+  const hasStorePassword = /^[^:]+:\/\/[^/?]*@/.test(connectionString)
+  const hasDefaultPassword = connectionString.includes(':changeit@')
+  const isSinkInDataDir =
+    audit.checkpointSink !== undefined && !/^https:/i.test(audit.checkpointSink) && isInside(dataDir, audit.checkpointSink)
+  const allowsAnySender = live.callbackAllowedIps?.check(documentationAddress) ?? true
+  /** The items that are not listed here always apply. */
+  const appliesById: Readonly<Record<string, boolean>> = {
+    // The service cannot know whether clients share a key, except that they must share the sandbox's only key.
+    'api-keys': basename(settings.apiKeysFile ?? '') === 'sandbox-api-keys.json',
+    'metrics-closed': !isLocal || isBehindProxy || metricsScope !== undefined,
+    // Without TLS, the client does not send the password. A default password in the URL is still worth reporting.
+    'store-password': hasStorePassword && (hasStoreTls || hasDefaultPassword),
+    'store-tls': eventStore.kind === 'eventstoredb',
+  }
   const checks: Readonly<Record<string, Check>> = {
     'real-vendor': [!settings.sandbox, 'LIVE_BASE_URL points to a sandbox instead of the vendor, so the rooms are not real'],
-    'api-keys': [
-      settings.apiKeysFile !== undefined || settings.oidc !== undefined,
-      'API_KEYS_FILE is not set, so clients do not have their own API keys',
-    ],
+    'api-keys': [false, 'API_KEYS_FILE is not set, so clients do not have their own API keys'],
     'ledger-origin': [
       !ledgerOrigin.startsWith('room-ledger.local/'),
       'LEDGER_ORIGIN is the default, so checkpoints do not have a unique name. Set it before the first start, because it cannot be changed later',
     ],
     'checkpoint-sink': [
-      audit.checkpointSink !== undefined,
-      'AUDIT_CHECKPOINT_SINK is not set, so anyone who can restore or alter the store can alter its checkpoints too. Set it to a location that they cannot write to',
+      audit.checkpointSink !== undefined && !isSinkInDataDir,
+      `AUDIT_CHECKPOINT_SINK is ${isSinkInDataDir ? 'inside DATA_DIR' : 'not set'}, so anyone who can restore or alter the store can alter its checkpoints too. Set it to a location that they cannot write to`,
     ],
     'signing-key-apart': [
-      relative(dataDir, audit.signingKeyFile).startsWith('..'),
+      !isInside(dataDir, audit.signingKeyFile),
       `AUDIT_SIGNING_KEY_FILE: keep a copy of ${audit.signingKeyFile} in a safe place. Without it, this ledger cannot sign new checkpoints`,
       true,
     ],
@@ -52,31 +74,25 @@ export const buildProductionChecklist = (settings: Settings): readonly Checklist
       'LIVE_CALLBACK_PATH_SECRET is not set, so anyone who obtains a callback signature can reuse it for up to a minute',
     ],
     'callback-senders': [
-      live.callbackAllowedIps !== undefined,
-      "LIVE_CALLBACK_ALLOWED_IPS is not set, so callbacks are accepted from any IP address, not only the vendor's",
+      !allowsAnySender,
+      `LIVE_CALLBACK_ALLOWED_IPS is ${live.callbackAllowedIps ? 'too wide' : 'not set'}, so callbacks are accepted from any IP address, not only the vendor's`,
     ],
-    'public-url-https': [
-      publicUrl?.startsWith('https://') === true,
-      'PUBLIC_URL is not an https:// URL, so requests and their API keys can be read in transit',
-    ],
+    'public-url-https': [isHttps, 'PUBLIC_URL is not an https:// URL, so requests and their API keys can be read in transit'],
     'trusted-proxies': [
       trustedProxies !== undefined,
       'TRUSTED_PROXIES is not set, so all clients behind your TLS proxy appear to have the same IP address',
     ],
     'metrics-closed': [
-      isLocal || metricsScope !== undefined,
-      'METRICS_SCOPE is not set, so anyone who can reach the service can read its metrics',
+      metricsScope !== undefined,
+      'METRICS_SCOPE is not set, so anyone who can reach the service can read its metrics, unless your proxy blocks /metrics',
     ],
     'store-password': [
-      !/:changeit@/.test(connectionString),
+      !hasDefaultPassword,
       'EVENT_STORE_URL uses the default EventStoreDB password. Change it on the server and in the URL',
     ],
-    'store-tls': [
-      !/[?&]tls=false\b/i.test(connectionString),
-      'EVENT_STORE_URL has tls=false, so anyone on the network path can read and alter the ledger',
-    ],
+    'store-tls': [hasStoreTls, 'EVENT_STORE_URL has tls=false, so anyone on the network path can read and alter the ledger'],
   }
-  return Object.entries(checks).map(([id, [ok, detail, alwaysIncludeDetail]]) =>
-    ok && !alwaysIncludeDetail ? { id, ok } : { id, ok, detail },
-  )
+  return Object.entries(checks)
+    .filter(([id]) => appliesById[id] ?? true)
+    .map(([id, [ok, detail, alwaysIncludeDetail]]) => (ok && !alwaysIncludeDetail ? { id, ok } : { id, ok, detail }))
 }
