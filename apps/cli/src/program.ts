@@ -11,7 +11,10 @@ import type * as Webhooks from './webhooks.js'
 const lazy =
   <Args extends readonly unknown[]>(load: () => Promise<(...args: Args) => unknown>, userErrorExitCode?: number) =>
   async (...args: Args): Promise<void> => {
-    const [{ runCommand }, { withPreservedOwnership }] = await Promise.all([import('./run-command.js'), import('./file-ownership.js')])
+    const { runCommand } = await import('./run-command.js')
+    const { withPreservedOwnership } = await import('./file-ownership.js')
+    const { applyConfiguredProxy } = await import('./settings.js')
+    await applyConfiguredProxy()
     await runCommand(() => withPreservedOwnership(async () => (await load())(...args)), userErrorExitCode)
   }
 

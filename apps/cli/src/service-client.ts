@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { decodeText } from '#formats'
+import { isProxyVariable, SettingsError } from '#platform/settings'
 import { getErrorCode, UserError } from './run-command.js'
+import { loadProxySettings } from './settings.js'
 
 /** A request that got no response, or a response with a status other than 2xx. */
 export interface ServiceFailure {
@@ -33,6 +35,7 @@ export const createServiceClient = (
 ) => {
   const baseUrl = parseUrlOption(url)
   const secret = readSecret(key)
+  assertValidProxySettings()
 
   const toFailure = async (response: Response): Promise<ServiceFailure> => {
     const { status, headers } = response
@@ -116,6 +119,17 @@ export const parseUrlOption = ([option, text]: OptionValue<string>): string => {
     throw new UserError(`${option} must be a URL such as http://127.0.0.1:3000`)
   }
   return url.href.replace(/\/+$/, '')
+}
+
+/** Fails instead of silently bypassing a proxy whose setting is invalid. An unreadable `.env` file is ignored, because none is needed. */
+const assertValidProxySettings = (): void => {
+  try {
+    loadProxySettings()
+  } catch (error) {
+    if (!(error instanceof SettingsError) || error.problems.some(({ variable }) => isProxyVariable(variable))) {
+      throw new UserError((error as Error).message, { cause: error })
+    }
+  }
 }
 
 const readSecret = ([option, source]: OptionValue<string>): string => {

@@ -1,6 +1,9 @@
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import {
+  applyProxySettings,
+  readProxySettings,
+  SettingsError,
   createSettingsReader,
   isSet,
   loadSettings,
@@ -40,3 +43,27 @@ export const withSandboxDefaults = (env: Environment) => {
  * @throws SettingsError
  */
 export const loadServeSettings = (env = readEnv()): Settings => loadSettings(isVendorConfigured(env) ? env : withSandboxDefaults(env))
+
+/**
+ * Reads only the proxy settings, for commands that need no others.
+ * @throws SettingsError
+ */
+export const loadProxySettings = (): Settings['proxy'] => {
+  const reader = createSettingsReader(readEnv())
+  const proxy = readProxySettings(reader)
+  if (reader.problems.length > 0) {
+    throw new SettingsError(reader.problems)
+  }
+  return proxy
+}
+
+/** Applies the proxy before a command runs. Invalid settings are left to the commands that send requests, so that the others still work. */
+export const applyConfiguredProxy = async (): Promise<void> => {
+  try {
+    await applyProxySettings(loadProxySettings())
+  } catch (error) {
+    if (!(error instanceof SettingsError)) {
+      throw error
+    }
+  }
+}

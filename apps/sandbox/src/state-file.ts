@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { decodeText } from '#formats'
 import type { CallbackTarget } from './callback-sender.js'
 import type { AutoDestroyTimers } from './rooms/auto-destroy.js'
 import type { SandboxRoom } from './rooms/room.js'
@@ -22,7 +23,7 @@ export function readStateFile(path: string): SavedState | undefined {
   if (!existsSync(path)) {
     return undefined
   }
-  const state = JSON.parse(readFileSync(path, 'utf8')) as Partial<SavedState> | null
+  const state = JSON.parse(decodeText(readFileSync(path))) as Partial<SavedState> | null
   if (state?.version !== 1 || !Array.isArray(state.rooms)) {
     throw new Error(`${path} is not a sandbox state file`)
   }

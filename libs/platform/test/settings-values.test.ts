@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest'
-import { loadSettings, readSettings, type Environment } from '../src/settings/index.js'
+import { buildProductionChecklist, loadSettings, readSettings, type Environment } from '../src/settings/index.js'
 
 const token = 'the-token-of-this-year'
 const env = {
@@ -112,5 +112,48 @@ describe('values that no shell has processed', () => {
     process.chdir(workingDirectory)
 
     expect(problems).toEqual([expect.stringMatching(/^DATA_DIR means .* Move it there/)])
+  })
+})
+
+describe('proxy settings', () => {
+  it('prefers the lower-case variables, and reads host:port as an HTTP proxy', () => {
+    const variables = { https_proxy: 'lower.test:3128', HTTPS_PROXY: 'http://upper.test', NO_PROXY: '"a.test, b.test"' }
+    expect(loadSettings({ ...env, ...variables }).proxy).toEqual({
+      httpProxy: '',
+      httpsProxy: 'http://lower.test:3128/',
+      noProxy: 'a.test,b.test',
+    })
+  })
+
+  it.each(['socks5://proxy.test', 'http://user:hunter2%@proxy.test', 'http://user:1/hunter2@proxy.test'])(
+    'rejects %s without printing it',
+    (value) => {
+      const problems = listProblems({ HTTPS_PROXY: value })
+      expect(problems).toEqual([expect.stringMatching(/^HTTPS_PROXY must be/)])
+      expect(problems.join()).not.toContain('hunter2')
+    },
+  )
+})
+
+describe('the production checklist', () => {
+  const esdb = (url: string) => ({ EVENT_STORE_URL: url, AUDIT_SIGNING_KEY_FILE: 'key.pem' })
+  it.each<[id: string, expected: string, variables: Environment]>([
+    ['store-tls', 'absent', {}],
+    ['store-password', 'absent', {}],
+    ['store-tls', 'done', esdb('esdb://store.test')],
+    ['store-password', 'absent', esdb('esdb://store.test')],
+    ['store-password', 'open', esdb('esdb://admin:changeit@store.test')],
+    ['store-password', 'done', esdb('esdb://admin:other@store.test')],
+    ['api-keys', 'absent', {}],
+    ['metrics-closed', 'absent', {}],
+    ['metrics-closed', 'open', { PUBLIC_URL: 'https://ledger.test' }],
+    ['metrics-closed', 'open', { HOST: '0.0.0.0' }],
+    ['metrics-closed', 'done', { METRICS_SCOPE: 'metrics:read' }],
+    ['checkpoint-sink', 'open', { AUDIT_CHECKPOINT_SINK: 'data/checkpoints' }],
+    ['checkpoint-sink', 'done', { AUDIT_CHECKPOINT_SINK: 'https://sink.test' }],
+    ['callback-senders', 'open', { LIVE_CALLBACK_ALLOWED_IPS: '0.0.0.0/0' }],
+  ])('reports %s as %s with %j', (id, expected, variables) => {
+    const item = buildProductionChecklist(loadSettings({ ...env, ...variables })).find((candidate) => candidate.id === id)
+    expect(item?.ok).toBe({ absent: undefined, open: false, done: true }[expected])
   })
 })

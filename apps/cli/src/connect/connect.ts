@@ -8,7 +8,7 @@ import {
   nonBlockingHooksFlag,
   type VendorFailure,
 } from '#live-engine'
-import { readSettings, SettingsError, type Settings } from '#platform/settings'
+import { isProxyVariable, readSettings, SettingsError, type Settings } from '#platform/settings'
 import { checkBeforeHooks, checkBeforeHookTakeover } from '../doctor/check-before-hooks.js'
 import { redactCallbackUrl } from '../doctor/check-connection.js'
 import { explainVendorFailure } from '../doctor/check-vendor.js'
@@ -109,7 +109,7 @@ export const connectVendor = async ({ url, dryRun = false, yes = false, nonBlock
  */
 const readVendorSettings = (): Settings['live'] => {
   const { settings, problems } = readSettings(readEnv())
-  const vendorProblems = problems.filter(({ variable }) => variable.startsWith('LIVE_'))
+  const vendorProblems = problems.filter(({ variable }) => variable.startsWith('LIVE_') || isProxyVariable(variable))
   if (vendorProblems.length > 0) {
     throw new SettingsError(vendorProblems)
   }

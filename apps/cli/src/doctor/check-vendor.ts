@@ -48,7 +48,7 @@ const findRemedy = (errorCode: number): string | undefined => {
   return classifyErrorCode(errorCode) === 'unlisted' ? `undocumented error code: ${supportRemedy}` : undefined
 }
 
-const describeUnreachable = (cause: string, { baseUrl, timeoutMs }: Settings['live']): string => {
+const describeUnreachable = (cause: string, { baseUrl, timeoutMs, proxy }: Settings['live']): string => {
   const remedies: Readonly<Record<string, string>> = {
     timeout: `no response within ${timeoutMs} ms: check the network, firewalls, and LIVE_TIMEOUT_MS`,
     connection: 'cannot connect: check LIVE_BASE_URL, DNS, firewalls, and certificates',
@@ -56,7 +56,7 @@ const describeUnreachable = (cause: string, { baseUrl, timeoutMs }: Settings['li
   }
   const httpStatus = /^http-(\d+)$/.exec(cause)?.[1]
   const remedy = httpStatus ? `unexpected HTTP ${httpStatus}: check LIVE_BASE_URL and any proxies` : (remedies[cause] ?? cause)
-  return `LIVE_BASE_URL: ${baseUrl}: ${remedy}`
+  return `LIVE_BASE_URL: ${baseUrl}: ${remedy}${proxy ? '. Also check the proxy and its credentials' : ''}`
 }
 
 /** Clock skew up to this value is harmless, because callback signatures are valid for a minute (vendor docs: trtc 64412). */

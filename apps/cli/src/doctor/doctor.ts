@@ -5,6 +5,7 @@ import { loadServeSettings, readEnv } from '../settings.js'
 import { checkConnection } from './check-connection.js'
 import { checkApiKeys, checkAuditKey, checkDataDir, checkFilePermissions } from './check-files.js'
 import { checkRetention } from './check-retention.js'
+import { describeProxy } from './check-proxy.js'
 import { checkEventStore } from './check-store.js'
 import { checkClock, checkVendor } from './check-vendor.js'
 import {
@@ -58,6 +59,7 @@ async function* runChecks(testTarget: string | true | undefined): AsyncGenerator
   const settings = loadServeSettings(env)
   const sandboxNote = '; LIVE_BASE_URL is not set, so the service will start a vendor sandbox'
   yield createOkFinding('settings', `valid${inSandbox ? sandboxNote : ''}`)
+  yield* describeProxy(settings)
   yield checkDataDir(settings)
   yield* checkFilePermissions(settings)
   yield checkApiKeys(settings, inSandbox && !isSet(env, 'API_KEYS_FILE'))

@@ -31,7 +31,7 @@ export const deliveriesProviders: Provider[] = [
   {
     provide: BeforeHookRelay,
     inject: [SETTINGS],
-    useFactory: (settings: Settings) => new BeforeHookRelay(settings.live.callbackForwardUrls, recordForwardingAttempt),
+    useFactory: (settings: Settings) => new BeforeHookRelay(settings.live.callbackForwardUrls, recordForwardingAttempt, settings.proxy),
   },
   {
     provide: INSTANCE_ID,
@@ -47,7 +47,7 @@ export const deliveriesProviders: Provider[] = [
   {
     provide: WEBHOOK_HTTP_CLIENT,
     inject: [SETTINGS],
-    useFactory: (settings: Settings): WebhookHttpClient => createDeliveryClient(settings.deliveryAllow),
+    useFactory: (settings: Settings): WebhookHttpClient => createDeliveryClient(settings.deliveryAllow, { proxy: settings.proxy }),
   },
   {
     provide: WEBHOOKS,
@@ -88,6 +88,7 @@ export const deliveriesProviders: Provider[] = [
         prefixes: callbackStreams,
         since: feed.locateTime,
         urls: settings.live.callbackForwardUrls,
+        proxy: settings.proxy,
         instanceId,
         logger: logger.child({ context: 'forwarding' }),
         onAttempt: recordForwardingAttempt,

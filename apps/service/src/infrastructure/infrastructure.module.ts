@@ -54,13 +54,13 @@ const sharedProviders: Provider[] = [
   {
     provide: TRACING,
     inject: [SETTINGS, LOGGER],
-    useFactory: async ({ tracesEndpoint, live }: Settings, logger: Logger) => {
+    useFactory: async ({ tracesEndpoint, live, proxy }: Settings, logger: Logger) => {
       if (tracesEndpoint === undefined) {
         return undefined
       }
       // OpenTelemetry is slow to load, so it is imported only when tracing is on.
       const { createTracing } = await import('./tracing/tracing.js')
-      return createTracing(tracesEndpoint, live.baseUrl, logger.child({ context: 'tracing' }))
+      return createTracing(tracesEndpoint, live.baseUrl, logger.child({ context: 'tracing' }), proxy)
     },
   },
   {

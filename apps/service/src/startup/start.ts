@@ -1,6 +1,6 @@
 import { addSettingNameToStoreError } from '#ledger/open'
 import { createLogger, type Logger } from '#platform/logging'
-import { openApiKeys, type ApiKeys, type Environment, type Settings } from '#platform/settings'
+import { applyProxySettings, openApiKeys, type ApiKeys, type Environment, type Settings } from '#platform/settings'
 import { openResources } from '../infrastructure/resources.js'
 import { loadAndVerifySettings } from './verify-settings.js'
 import { restrictFilePermissions } from './file-permissions.js'
@@ -25,6 +25,7 @@ export const startService = async (env: Environment): Promise<RunningService> =>
 /** Starts the service with settings that `loadAndVerifySettings` has validated. See `LifecycleService` for the remaining startup steps. */
 export const startWithSettings = async (settings: Settings): Promise<RunningService> => {
   const logger = createLogger(settings.logLevel)
+  await applyProxySettings(settings.proxy)
   const apiKeys = settings.apiKeysFile === undefined ? undefined : openApiKeys(settings.apiKeysFile, { isSandbox: settings.sandbox })
   const permissionWarnings = restrictFilePermissions(settings)
   const resources = await openResources(settings, logger, importApp)

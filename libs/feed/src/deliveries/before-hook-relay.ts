@@ -1,4 +1,5 @@
-import { Agent, request } from 'undici'
+import { request, type Dispatcher } from 'undici'
+import { createDispatcher, type ProxySettings } from '#outbound'
 import type { ForwardedCallback } from './callback-source.js'
 import { getForwardingTargetName, appendQueryString } from './forward-target.js'
 import type { ForwardResult } from './best-effort-forwarder.js'
@@ -25,7 +26,7 @@ export type RelayResult = HookResponse | 'unreachable' | 'timeout'
 interface Target {
   readonly url: string
   readonly name: string
-  readonly agent: Agent
+  readonly agent: Dispatcher
 }
 
 /**
@@ -39,12 +40,13 @@ export class BeforeHookRelay {
   constructor(
     urls: readonly string[],
     private readonly onAttempt?: (target: string, result: ForwardResult) => void,
+    proxy?: ProxySettings,
   ) {
     // Each target gets its own connection pool, so that an unresponsive target or other queued callbacks cannot delay an approval request.
     this.targets = [...new Set(urls)].map((url) => ({
       url,
       name: getForwardingTargetName(url),
-      agent: new Agent({ connections: maxConnections, allowH2: false }),
+      agent: createDispatcher(proxy, { pool: { connections: maxConnections } }),
     }))
   }
 

@@ -1,4 +1,5 @@
 import type { Logger } from 'pino'
+import type { ProxySettings } from '#outbound'
 import type { ConsumerStore, ConsumerRegistration } from '#feed'
 import { createBestEffortForwarder, type ForwardResult } from './best-effort-forwarder.js'
 import {
@@ -23,6 +24,7 @@ export const forwardingStreamNames = { registry: 'forwards', progress: 'forward-
 
 interface CallbackForwarderOptions extends CallbackSourceDeps {
   readonly urls: readonly string[]
+  readonly proxy?: ProxySettings | undefined
   /** A consumer store that uses `forwardingStreamNames`. */
   readonly consumers: ConsumerStore
   readonly instanceId: string | undefined
@@ -35,13 +37,21 @@ const retryDelays = { first: 1_000, max: 60_000 }
 /**
  * Forwards vendor callbacks to other backends. Typically, these backends received the callbacks directly before the ledger was installed.
  */
-export const createCallbackForwarder = ({ urls, consumers, instanceId, logger, onAttempt, ...sourceDeps }: CallbackForwarderOptions) => {
+export const createCallbackForwarder = ({
+  urls,
+  proxy,
+  consumers,
+  instanceId,
+  logger,
+  onAttempt,
+  ...sourceDeps
+}: CallbackForwarderOptions) => {
   const { store, prefixes } = sourceDeps
   const shutdown = new AbortController()
   // Each target has its own connection pool, so that a hanging target does not delay the others.
   const targets = urls.map((url) => {
     const name = getForwardingTargetName(url)
-    const client = createDeliveryClient(undefined)
+    const client = createDeliveryClient(undefined, { proxy })
     const send = ({ query, headers, body }: ForwardedCallback, timeoutMs?: number) =>
       client.post(appendQueryString(url, query), headers, body, { timeoutMs })
     const bestEffort = createBestEffortForwarder(send, (result) => onAttempt?.(name, result), shutdown.signal)

@@ -1,7 +1,8 @@
 import { lookup as dnsLookup } from 'node:dns'
 import type { IncomingHttpHeaders } from 'node:http'
-import { Agent, buildConnector, request } from 'undici'
-import { type DeliveryAllowlist, assertHostAllowed, createRestrictedLookup } from './target-allowlist.js'
+import { buildConnector, request } from 'undici'
+import { createDispatcher, type ProxySettings } from '#outbound'
+import { type DeliveryAllowlist, assertHostAllowed, assertProxiedHostAllowed, createRestrictedLookup } from './target-allowlist.js'
 
 /** Caps the `Retry-After` delay at one hour. */
 const maxRetryAfterMs = 3_600_000
@@ -50,6 +51,7 @@ export interface DeliveryNetworkOptions {
   readonly lookup?: typeof dnsLookup
   /** The certificate authorities to trust. Defaults to Node's built-in list. */
   readonly ca?: Buffer
+  readonly proxy?: ProxySettings | undefined
 }
 
 /**
@@ -57,15 +59,18 @@ export interface DeliveryNetworkOptions {
  * @param allowlist The client refuses to connect to private addresses that are not in this list. Pass undefined to disable the check
  *   for URLs that the operator has configured.
  */
-export const createDeliveryClient = (allowlist: DeliveryAllowlist | undefined, { lookup = dnsLookup, ca }: DeliveryNetworkOptions = {}) => {
+export const createDeliveryClient = (
+  allowlist: DeliveryAllowlist | undefined,
+  { lookup = dnsLookup, ca, proxy }: DeliveryNetworkOptions = {},
+) => {
   // Deliveries do not need HTTP/2, and it would give a malicious target more ways to exhaust resources.
   const connectOptions = { timeout: defaultTimeoutMs, allowH2: false, ca }
   const connect = buildConnector(allowlist ? { ...connectOptions, lookup: createRestrictedLookup(allowlist, lookup) } : connectOptions)
-  const agent = new Agent({
-    connections: 32,
-    headersTimeout: defaultTimeoutMs,
-    bodyTimeout: defaultTimeoutMs,
-    connect: (options, done) => {
+  const agent = createDispatcher(proxy, {
+    pool: { connections: 32, headersTimeout: defaultTimeoutMs, bodyTimeout: defaultTimeoutMs },
+    ca,
+    beforeTunnel: allowlist && ((hostname) => assertProxiedHostAllowed(hostname, allowlist, lookup)),
+    connectDirectly: (options, done) => {
       try {
         if (allowlist) {
           assertHostAllowed(options.hostname, allowlist)

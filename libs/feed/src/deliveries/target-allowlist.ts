@@ -1,4 +1,4 @@
-import type { lookup as dnsLookup } from 'node:dns'
+import type { lookup as dnsLookup, LookupAddress } from 'node:dns'
 import { isIP, type BlockList, type LookupFunction } from 'node:net'
 import ipaddr from 'ipaddr.js'
 
@@ -28,8 +28,12 @@ const isInAllowedNetwork = ({ networks }: DeliveryAllowlist, ip: string): boolea
   return networks.check(address.toString(), address.kind())
 }
 
+const isAllowedAddress = (allowlist: DeliveryAllowlist, ip: string): boolean => isPublic(ip) || isInAllowedNetwork(allowlist, ip)
+
 /** Host names that refer to this machine or its local network. Tencent Cloud serves instance credentials under `tencentyun.com`. */
 const localNames = /(^|\.)(localhost|localdomain|local|lan|home|corp|intranet|private|internal|home\.arpa|tencentyun\.com)$/
+
+const isLocalName = (host: string): boolean => localNames.test(host) || !host.includes('.')
 
 /** Removes IPv6 brackets and trailing dots, to match the format of the allowlist. */
 const normalizeHost = (hostname: string): string => hostname.replace(/^\[|\]$/g, '').replace(/\.+$/, '')
@@ -56,7 +60,7 @@ export const validateTargetUrl = (targetUrl: string, allowlist: DeliveryAllowlis
   if (isAllowed) {
     return undefined
   }
-  const isLocal = isIpAddress ? !isPublic(host) : localNames.test(host) || !host.includes('.')
+  const isLocal = isIpAddress ? !isPublic(host) : isLocalName(host)
   return isLocal ? 'must not point to a private, local, or reserved address unless it is listed in DELIVERY_ALLOW' : undefined
 }
 
@@ -68,7 +72,27 @@ const privateAddressError = new Error('the host resolves to a private address')
  */
 export const assertHostAllowed = (hostname: string, allowlist: DeliveryAllowlist): void => {
   const host = normalizeHost(hostname)
-  if (isIP(host) > 0 && !allowlist.hosts.has(host) && !isPublic(host) && !isInAllowedNetwork(allowlist, host)) {
+  if (isIP(host) > 0 && !allowlist.hosts.has(host) && !isAllowedAddress(allowlist, host)) {
+    throw privateAddressError
+  }
+}
+
+/**
+ * Checks a host before a proxy is asked to connect to it. The proxy resolves the name again and may pick any of its addresses, so all of
+ * them must be allowed. A public name that does not resolve here is accepted, because networks with a proxy often have no public DNS.
+ * @throws Error if the host is private and not in the allowlist.
+ */
+export const assertProxiedHostAllowed = async (hostname: string, allowlist: DeliveryAllowlist, lookup: typeof dnsLookup): Promise<void> => {
+  const host = normalizeHost(hostname)
+  if (isIP(host) > 0 || allowlist.hosts.has(host)) {
+    assertHostAllowed(host, allowlist)
+    return
+  }
+  const addresses = await new Promise<readonly LookupAddress[]>((resolve) => {
+    lookup(hostname, { all: true }, (error, found) => resolve(error ? [] : found))
+  })
+  const isPrivate = addresses.length === 0 ? isLocalName(host) : addresses.some(({ address }) => !isAllowedAddress(allowlist, address))
+  if (isPrivate) {
     throw privateAddressError
   }
 }
@@ -86,7 +110,7 @@ export const createRestrictedLookup =
       }
       const allowedAddresses = allowlist.hosts.has(normalizeHost(hostname))
         ? addresses
-        : addresses.filter(({ address }) => isPublic(address) || isInAllowedNetwork(allowlist, address))
+        : addresses.filter(({ address }) => isAllowedAddress(allowlist, address))
       const [first] = allowedAddresses
       if (!first) {
         done(privateAddressError, [])

@@ -1,3 +1,4 @@
+import type { ProxySettings } from '#outbound'
 import { randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { backoffDelay } from '#async'
@@ -62,6 +63,7 @@ export interface LiveEngineSettings {
   readonly timeoutMs: number
   /** The maximum calls per second to each API. Defaults to 200, the vendor's limit per application (vendor docs: trtc 63398). */
   readonly rateLimit?: number
+  readonly proxy?: ProxySettings | undefined
   /** The clock for UserSig timestamps, in Unix milliseconds. */
   readonly now?: () => number
   /** Called after every attempt, including retries and attempts that got no response. */
@@ -99,7 +101,7 @@ export type VendorCaller = ReturnType<typeof createVendorCaller>
  */
 export const createVendorCaller = (settings: LiveEngineSettings) => {
   const { sdkAppId, adminAccount, secretKey, timeoutMs, rateLimit = 200, now = Date.now } = settings
-  const transport = createTransport(settings.baseUrl, timeoutMs)
+  const transport = createTransport(settings.baseUrl, timeoutMs, settings.proxy)
   const faults = createConfigurationFaultTracker(settings.onConfigurationFault, now)
   const breaker = createCircuitBreaker()
   const limiters = new Map<string, ReturnType<typeof createRateLimiter>>()

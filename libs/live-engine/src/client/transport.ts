@@ -1,3 +1,5 @@
+import type { ProxySettings } from '#outbound'
+
 /** The result of an HTTP request. It contains the response body for HTTP 200, and otherwise a failure code and any readable error body. */
 export type HttpResult =
   | { readonly ok: true; readonly body: Uint8Array }
@@ -15,15 +17,14 @@ const maxResponseBytes = 1024 * 1024
  * Requests never throw and report only the kind of failure, because the HTTP client's error messages could contain the URL, which
  * includes the UserSig.
  */
-export const createTransport = (baseUrl: string, connectTimeoutMs: number) => {
+export const createTransport = (baseUrl: string, connectTimeoutMs: number, proxy?: ProxySettings) => {
   const { origin, pathname } = new URL(baseUrl)
   const prefix = pathname.replace(/\/+$/, '')
   // Disable the pool's own timeouts, so that only the abort signal sets the deadline.
   const limits = { headersTimeout: 0, bodyTimeout: 0, maxResponseSize: maxResponseBytes }
-  // With HTTP/2, all calls would share one connection and fail together if it dropped.
-  const poolOptions = { connections: 64, allowH2: false, connect: { timeout: connectTimeoutMs } }
+  const options = { pool: { connections: 64, ...limits }, connectTimeoutMs }
   // Import undici lazily, because threads and commands that never call the vendor also load this file.
-  const poolPromise = import('undici').then(({ Pool }) => new Pool(origin, { ...poolOptions, ...limits }))
+  const poolPromise = import('#outbound').then(({ createDispatcher }) => createDispatcher(proxy, options))
   const headers = { 'content-type': 'application/json', accept: 'application/json' }
   return {
     /** @param signal aborts on timeout or shutdown, and covers both the headers and the body */
@@ -31,7 +32,7 @@ export const createTransport = (baseUrl: string, connectTimeoutMs: number) => {
       let status: number | undefined
       try {
         const pool = await poolPromise
-        const response = await pool.request({ method: 'POST', path: prefix + path, headers, body, signal })
+        const response = await pool.request({ origin, method: 'POST', path: prefix + path, headers, body, signal })
         status = response.statusCode
         // Always consume the body, or the connection cannot be reused.
         const bytes = await response.body.bytes()

@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { type Environment, isKubernetesVariable, isSet } from './environment.js'
 import { readLiveSettings, readSandboxMode } from './live-settings.js'
+import { readProxySettings } from './proxy-settings.js'
 import {
   readAccessSettings,
   readAuditSettings,
@@ -73,7 +74,8 @@ export const readSettings = (env: Environment) => {
   const dataDir = path('DATA_DIR') ?? 'data'
   const sandboxMode = readSandboxMode(reader)
   const isSandbox = sandboxMode !== undefined
-  const live = readLiveSettings(reader, isSandbox)
+  const proxy = readProxySettings(reader)
+  const live = { ...readLiveSettings(reader, isSandbox), proxy }
   const settings = {
     host: string('HOST') ?? '127.0.0.1',
     port: integer('PORT', 3000, 0, 65535),
@@ -82,6 +84,8 @@ export const readSettings = (env: Environment) => {
     /** Whether the vendor is simulated. If so, the rooms are not real, and the example secrets from the documentation are allowed. */
     sandbox: isSandbox,
     live,
+    /** The proxy for outbound HTTP requests. */
+    proxy,
     confirmationTimeoutMs: integer('CONFIRMATION_TIMEOUT_MS', 30_000, 100, 86_400_000),
     ...readAccessSettings(reader),
     requireReason: choice('REQUIRE_REASON', 'false', ['true', 'false']) === 'true',

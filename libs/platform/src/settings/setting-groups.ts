@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { scopes, type Scope } from '../auth/credential.js'
 import { isLoopback, parseIpRanges } from './addresses.js'
 import { invalidEventStoreUrlMessage, parseEventStoreUrl, type EventStoreSettings } from './event-store-url.js'
+import { expandHomeDirectory } from './raw-values.js'
 import type { SettingsReader } from './settings-reader.js'
 
 /**
@@ -132,5 +133,6 @@ export const readEventStoreSettings = (
   } else if (string('AUDIT_SIGNING_KEY_FILE') === undefined) {
     report('AUDIT_SIGNING_KEY_FILE', 'is required with EventStoreDB, because all instances must sign with the same key')
   }
-  return store
+  // The certificate options of a connection string are paths too.
+  return { ...store, connectionString: url.replace(/(?<=[?&]\w+File=)~\/[^&]*/gi, expandHomeDirectory) }
 }

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { connect, type PeerCertificate, type TLSSocket } from 'node:tls'
 import { toServerName } from './server-name.js'
+import { decodeText } from '#formats'
 
 const handshakeTimeoutMs = 3_000
 
@@ -17,7 +18,7 @@ export const diagnoseCertificates = async (connectionString: string): Promise<st
     return undefined
   }
   const caFile = options.get('tlscafile')
-  const ca = caFile === undefined ? undefined : readFileSync(caFile)
+  const ca = caFile === undefined ? undefined : decodeText(readFileSync(caFile))
   for (const host of hosts.split(',')) {
     const [, hostname = '', port = '2113'] = /^\[?(.*?)\]?(?::(\d+))?$/.exec(host) ?? []
     const problem = await diagnoseHost(hostname, Number(port), ca)
@@ -28,7 +29,7 @@ export const diagnoseCertificates = async (connectionString: string): Promise<st
   return undefined
 }
 
-const diagnoseHost = (host: string, port: number, ca: Buffer | undefined): Promise<string | undefined> =>
+const diagnoseHost = (host: string, port: number, ca: string | undefined): Promise<string | undefined> =>
   new Promise((resolve) => {
     // Accepting any certificate is safe here, because this socket sends no data. The real client does its own verification.
     const socket = connect({

@@ -2,6 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { EventStoreDBClient } from '@eventstore/db-client'
 import type { Logger } from 'pino'
 import { omitIpServerNamesInGrpc } from './server-name.js'
+import { withUtf8CertificateFiles } from './certificate-files.js'
 
 /** The connection string is unusable. The message explains why, and never contains the password. */
 export class InvalidConnectionStringError extends Error {
@@ -93,7 +94,9 @@ const createClient = (connectionString: string, logger?: Logger): EventStoreDBCl
     omitIpServerNamesInGrpc()
   }
   try {
-    return withRedactedWarnings(connectionString, logger, () => EventStoreDBClient.connectionString(connectionString))
+    return withUtf8CertificateFiles(connectionString, (converted) =>
+      withRedactedWarnings(converted, logger, () => EventStoreDBClient.connectionString(converted)),
+    )
   } catch (error) {
     // The client's message is not passed on, because it may quote the connection string and its password.
     const isFileError = error instanceof Error && error.message.includes('certificate')

@@ -1,3 +1,4 @@
+import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer, type AddressInfo } from 'node:net'
 import { describe, expect, it, vi } from 'vitest'
 import { StoreUnavailableError } from '#store'
@@ -29,6 +30,16 @@ describe.concurrent('opening the store when the server does not respond', () => 
     const opening = openEsdbEventStore({ connectionString: cluster.url })
     await expect(expectWithin('a response', opening)).rejects.toThrow(/the server is not responding/)
     await cluster.close()
+  })
+
+  it('connects with a CA certificate that was saved as UTF-16', async () => {
+    const double = await startDouble({ tls: true })
+    const caFile = /tlsCAFile=(.+)/.exec(double.url)![1]!
+    writeFileSync(caFile, `\uFEFF${readFileSync(caFile, 'utf8')}`, 'utf16le')
+    const store = await openEsdbEventStore({ connectionString: double.url, retryForMs: 1_000 })
+    expect(await store.head()).toBeTypeOf('bigint')
+    await store.close()
+    await double.close()
   })
 
   it.each([

@@ -5,6 +5,7 @@ import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-http'
 import { defaultResource, detectResources, envDetector, resourceFromAttributes } from '@opentelemetry/resources'
 import { BatchSpanProcessor, RandomIdGenerator, TracerProvider, type SpanExporter } from '@opentelemetry/sdk-trace'
 import type { Logger } from 'pino'
+import { createNodeAgentOptions, type ProxySettings } from '#outbound'
 
 /** How long to wait for the collector at shutdown. It is short so that the service still meets its shutdown deadline. */
 const finalFlushTimeoutMs = 1000
@@ -15,10 +16,14 @@ const timeoutMillis = 5000
  * Sends spans to a collector in batches. Spans that the collector does not accept are dropped.
  * @param endpoint The collector's base URL. `/v1/traces` is appended, as the OpenTelemetry specification requires.
  */
-export const openTracer = (endpoint: string, logger: Logger) => {
+export const openTracer = (endpoint: string, logger: Logger, proxy?: ProxySettings) => {
   const random = new RandomIdGenerator()
   let fixedIds: SpanContext | undefined
-  const exporter = new OTLPTraceExporter({ url: `${endpoint.replace(/\/+$/, '')}/v1/traces`, timeoutMillis })
+  const exporter = new OTLPTraceExporter({
+    url: `${endpoint.replace(/\/+$/, '')}/v1/traces`,
+    timeoutMillis,
+    httpAgentOptions: createNodeAgentOptions(proxy, endpoint),
+  })
   const provider = new TracerProvider({
     resource: defaultResource()
       .merge(resourceFromAttributes({ 'service.name': 'room-ledger' }))

@@ -3,6 +3,7 @@ import { defaultTextMapGetter, ROOT_CONTEXT, SpanKind, SpanStatusCode, trace, ty
 import { W3CTraceContextPropagator } from '@opentelemetry/core'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { Logger } from 'pino'
+import type { ProxySettings } from '#outbound'
 import { getCommandPath, type LiveEngineSettings } from '#live-engine'
 import { toRedactedPath } from '#platform'
 import { getOperationSpanContext, openTracer } from './tracer.js'
@@ -20,8 +21,8 @@ interface RequestTrace {
 export type Tracing = ReturnType<typeof createTracing>
 
 /** Traces write requests and the vendor calls that they make. A callback's trace links to the trace of the command that caused it. */
-export const createTracing = (endpoint: string, vendorUrl: string, logger: Logger) => {
-  const { tracer, startRoot, close } = openTracer(endpoint, logger)
+export const createTracing = (endpoint: string, vendorUrl: string, logger: Logger, proxy?: ProxySettings) => {
+  const { tracer, startRoot, close } = openTracer(endpoint, logger, proxy)
   const propagator = new W3CTraceContextPropagator()
   const requests = new AsyncLocalStorage<RequestTrace>()
   const { hostname, port, protocol } = new URL(vendorUrl)

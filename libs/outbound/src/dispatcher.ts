@@ -1,0 +1,50 @@
+import { Agent, EnvHttpProxyAgent, Pool, setGlobalDispatcher, type buildConnector, type Dispatcher } from 'undici'
+import { isLoopbackHost } from './is-loopback-host.js'
+
+/** The values of `HTTP_PROXY`, `HTTPS_PROXY`, and `NO_PROXY`. An unset variable is an empty string. The URLs may contain a password. */
+export interface ProxySettings {
+  readonly httpProxy: string
+  readonly httpsProxy: string
+  readonly noProxy: string
+}
+
+interface DispatcherOptions {
+  /** The options of the connection pool for each origin. */
+  readonly pool?: Pick<Pool.Options, 'connections' | 'headersTimeout' | 'bodyTimeout' | 'maxResponseSize'>
+  /** The timeout for each step of opening a connection or a tunnel. Defaults to 10 s. */
+  readonly connectTimeoutMs?: number
+  /** The certificate authorities to trust for targets. Defaults to Node's built-in list. */
+  readonly ca?: Buffer | undefined
+  /** Opens direct connections in place of undici's default connector. */
+  readonly connectDirectly?: buildConnector.connector
+  /** Runs before each tunnel through the proxy is requested. If it rejects, the connection fails with that error. */
+  readonly beforeTunnel?: ((hostname: string) => Promise<void>) | undefined
+}
+
+/** Creates an HTTP/1.1 dispatcher that uses the proxy, if there is one. Loopback targets and the hosts in `NO_PROXY` bypass it. */
+export const createDispatcher = (proxy: ProxySettings | undefined, options: DispatcherOptions = {}): Dispatcher => {
+  const { pool, connectTimeoutMs: timeout = 10_000, ca, connectDirectly, beforeTunnel } = options
+  // With HTTP/2, all requests to an origin would share one connection and fail together if it dropped.
+  const directOptions = { ...pool, allowH2: false, connect: connectDirectly ?? { timeout, ca } }
+  if (!proxy) {
+    return new Agent(directOptions)
+  }
+  const createTunnelClient = (proxyUrl: URL, clientOptions: object): Dispatcher => {
+    // Without this timeout, a request would wait for minutes for a proxy that accepts the connection but never responds.
+    const client = new Pool(proxyUrl.origin, { ...clientOptions, headersTimeout: timeout })
+    const requestTunnel = client.connect.bind(client)
+    const connect = async (tunnel: Dispatcher.ConnectOptions): Promise<Dispatcher.ConnectData> => {
+      await beforeTunnel?.(new URL(`http://${tunnel.path}`).hostname)
+      return requestTunnel(tunnel)
+    }
+    return Object.assign(client, { connect })
+  }
+  const proxyOptions = { ...directOptions, ...proxy, proxyTls: { timeout }, requestTls: { timeout, ca }, clientFactory: createTunnelClient }
+  // undici has no built-in exception for loopback, and its `noProxy` option cannot express an IP range.
+  return new Agent({
+    factory: (origin) => (isLoopbackHost(new URL(origin).hostname) ? new Pool(origin, directOptions) : new EnvHttpProxyAgent(proxyOptions)),
+  })
+}
+
+/** Sends this thread's `fetch` requests through the proxy, including the requests that libraries make. */
+export const useProxyForFetch = (proxy: ProxySettings): void => setGlobalDispatcher(createDispatcher(proxy))

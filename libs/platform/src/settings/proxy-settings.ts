@@ -1,0 +1,58 @@
+import type { ProxySettings } from '#outbound'
+import { isSet } from './environment.js'
+import type { SettingsReader } from './settings-reader.js'
+
+/** Reads the proxy for outbound HTTP requests. Returns undefined if there is none. */
+export const readProxySettings = (reader: SettingsReader): ProxySettings | undefined => {
+  const httpProxy = readProxyUrl(reader, 'HTTP_PROXY')
+  const httpsProxy = readProxyUrl(reader, 'HTTPS_PROXY')
+  const bypassedHosts = reader.list(selectSpelling(reader, 'NO_PROXY'))
+  // undici recognizes the wildcard only if it is the whole value.
+  const noProxy = bypassedHosts.includes('*') ? '*' : bypassedHosts.join(',')
+  return httpProxy === '' && httpsProxy === '' ? undefined : { httpProxy, httpsProxy, noProxy }
+}
+
+export const isProxyVariable = (variable: string): boolean => /^(https?|no)_proxy/i.test(variable)
+
+/** The lower-case variable takes precedence, as it does in curl and undici. */
+const selectSpelling = ({ env }: SettingsReader, variable: string): string =>
+  isSet(env, variable.toLowerCase()) ? variable.toLowerCase() : variable
+
+const readProxyUrl = (reader: SettingsReader, upperCaseVariable: string): string => {
+  const variable = selectSpelling(reader, upperCaseVariable)
+  const value = reader.secret(variable)
+  if (value === undefined) {
+    return ''
+  }
+  // As in curl, `host:port` means an HTTP proxy.
+  const url = URL.parse(value.includes('://') ? value : `http://${value}`)
+  if (url && /^https?:$/.test(url.protocol) && url.pathname === '/' && !url.search && !url.hash && hasDecodableCredentials(url)) {
+    return url.href
+  }
+  reader.report(
+    variable,
+    'must be an http:// or https:// URL such as http://proxy.example.org:3128. Percent-encode special characters in a password',
+  )
+  return ''
+}
+
+const hasDecodableCredentials = ({ username, password }: URL): boolean => {
+  try {
+    decodeURIComponent(`${username}:${password}`)
+    return true
+  } catch {
+    return false
+  }
+}
+
+/** Applies the proxy to `fetch` and to the EventStoreDB driver. Clients with their own connection pools get it as an option instead. */
+export const applyProxySettings = async (proxy: ProxySettings | undefined): Promise<void> => {
+  if (!proxy) {
+    return
+  }
+  // The gRPC library reads `https_proxy` from the environment by itself, and has no exception for loopback.
+  // oxlint-disable-next-line node/no-process-env
+  process.env['no_grpc_proxy'] ??= [proxy.noProxy, 'localhost', '127.0.0.0/8', '::1'].filter((hosts) => hosts !== '').join(',')
+  const { useProxyForFetch } = await import('#outbound')
+  useProxyForFetch(proxy)
+}
