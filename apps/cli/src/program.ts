@@ -57,7 +57,7 @@ export const createProgram = (): Command => {
   program
     .command('adopt')
     .description('Add rooms that were created before the ledger was set up. See docs/how-to/complete-the-record.md')
-    .argument('[file]', 'a file of room IDs, one per line or in the first column of a table')
+    .argument('[file]', 'a file of room IDs: one per line, a column of a table, or a JSON array')
     .option('--public', "adopt the vendor's public rooms instead of reading a file")
     .option('--service <url>', 'go through the running service at this URL instead of opening the store')
     .option('--key-file <file>', 'a file that contains an API key with the admin scope, for use with --service')

@@ -43,6 +43,8 @@ describe('readRecords', () => {
     ['several gzip members with byte order marks', Buffer.concat(inLines.map((line) => gzipSync(`\uFEFF${line}\n`)))],
     ['an array on one line', JSON.stringify(records)],
     ['a pretty-printed array', `\uFEFF${JSON.stringify(records, null, 2)}\n`],
+    ['a comment before a pretty-printed array', `# exported {today}\n${JSON.stringify(records, null, 2)}`],
+    ['comments around an array with one object per line', `// "start\r\n[\r\n${inLines.join(',\r\n')}\r\n]\r\n# end`],
     ['a gzipped array', gzipSync(JSON.stringify(records, null, '\t'))],
     ['one array per line', inLines.map((line) => `[${line}]`).join('\n')],
     ['pretty-printed objects', pretty.join('\n')],
@@ -85,6 +87,8 @@ it.each([
   ['a truncated array', JSON.stringify(records).slice(0, -1), 'is truncated'],
   ['a truncated object', pretty.join('\n').slice(0, -2), 'is truncated'],
   ['text between objects', `${pretty[1]}\nERROR\n${pretty[0]}`, 'contains something other than JSON objects at byte'],
+  ['a title before an array', `Callbacks\n\n[\n${inLines.join(',\n')}\n]`, 'tail -n +3 '],
+  ['a title before pretty-printed objects', `Callbacks\n${pretty.join('\n')}`, 'tail -n +2 '],
   ['an extra closing bracket', `${pretty[1]}]`, 'has an unmatched closing bracket'],
 ])('rejects the entire file if it contains %s', async (_what, content, why) => {
   await expect(read(content)).rejects.toThrow(why)
@@ -92,6 +96,7 @@ it.each([
 
 it.each([
   ['a truncated first line', `${inLines[0]!.slice(0, -1)}\n${inLines[1]}\n`],
+  ['a comment and a broken line', `# exported\n${inLines[0]}\n{"a":\n${inLines[1]}\n`],
   ['a first line that is not JSON', `started\n${inLines[1]}\n`],
   ['lines that start with a timestamp', `2026-03-01T10:00:00Z ${inLines[0]}\n2026-03-01T10:00:00Z ${inLines[1]}\n`],
 ])('falls back to reading line by line for a file with %s', async (_what, content) => {

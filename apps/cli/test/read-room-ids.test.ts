@@ -29,6 +29,21 @@ it.each<[string, string | Buffer]>([
   ['a table with semicolons', rows(';')],
   ['a table with tabs, in UTF-16', Buffer.from(`\uFEFF${rows('\t', '\r\n')}`, 'utf16le')],
   ['a table with empty rows', `${rows(',', '\r\n')}\r\n,\r\n\r\n`],
+  ['a JSON array', '["show-1", "0042"]'],
+  ['a pretty-printed JSON array after a comment', '# rooms\n[\n  "show-1",\n  "0042"\n]\n'],
+  ['a JSON array of objects', '[{"id": 1, "roomId": "show-1"}, {"id": 2, "roomId": "0042"}]'],
+  ['a vendor response', '{"ErrorCode": 0, "Response": {"Next": "", "RoomList": [{"RoomId": "show-1"}, {"RoomId": "0042"}]}}'],
+  ['one JSON object per line', '{"room_id": "show-1"}\n{"room_id": "0042"}\n'],
+  ['a table with a sep= line', `sep=;\r\n${rows(';', '\r\n')}`],
+  ['a list with a sep= line', 'sep=;\nshow-1\n0042\n'],
+  ['a table with title rows', `Spring\nExported 1 March, 10:00\n\n${rows(',')}`],
+  ['a table with padded title rows', `Room IDs;\n;\n${rows(';')}`],
+  ['a table with a title and no header', 'Spring\nshow-1,Morning\n0042,Evening\n'],
+  ['a list with a title and a header', 'Spring\n\nroom id\nshow-1\n0042\n'],
+  ['a list with a title', 'Rooms to adopt\nshow-1\n0042\n'],
+  ['the second column of a table', 'name,Room ID\nMorning,show-1\nEvening,0042\n'],
+  ['a table with a repeated header', 'room id,name\nshow-1,Morning\nroom id,name\n0042,Evening\n'],
+  ['a table with text formulas', 'id,name\n="show-1",Morning\n="0042",Evening\n'],
   ['a table with a multiline cell', 'id,text\nshow-1,"a\nb"\n0042,c\n'],
   [
     'a CSV file exported by the ledger',
@@ -49,6 +64,22 @@ it('treats each line as one ID when a file has commas and quotes but is not a ta
   expect(await readIdsFrom('a,b')).toEqual(['a,b'])
 })
 
-it.each(['', '\n# none\n'])('rejects a file with no room IDs (content: %j)', async (content) => {
+it('keeps IDs that only resemble JSON, a title, or a header', async () => {
+  expect(await readIdsFrom('[vip]1\nmy room\nid\nroom\n')).toEqual(['[vip]1', 'my room', 'id', 'room'])
+})
+
+it('keeps every digit of a numeric ID in JSON', async () => {
+  expect(await readIdsFrom('[144115216631667826, 7]')).toEqual(['144115216631667826', '7'])
+})
+
+it.each([
+  ['["show-1", "show-2"', 'is not valid'],
+  ['["show-1", null]', 'item 2 is neither'],
+  ['[{"name": "Morning"}]', 'item 1 is neither'],
+])('rejects the JSON %s', async (content, message) => {
+  await expect(readIdsFrom(content)).rejects.toThrow(message)
+})
+
+it.each(['', '[]', '\n# none\n'])('rejects a file with no room IDs (content: %j)', async (content) => {
   await expect(readIdsFrom(content)).rejects.toThrow('contains no room IDs')
 })

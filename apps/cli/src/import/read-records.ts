@@ -57,6 +57,7 @@ const createRecordBuffer = (noun: 'line' | 'object') => {
 }
 
 const lineFeed = 0x0a
+const carriageReturn = 0x0d
 
 /**
  * Reads a file line by line. Only one line is in memory at a time, up to the size limit.
@@ -96,6 +97,7 @@ export const readRecords = async (
   from: { readonly bytes: number; readonly lines: number },
 ): Promise<AsyncIterable<InputRecord>> => {
   if (await isLineBased(file)) {
+    await assertNoDocumentBelowTitle(file)
     return readLines(file, from)
   }
   if (from.lines === 0) {
@@ -114,9 +116,39 @@ async function* skipRecords(objects: AsyncIterable<InputRecord>, count: number):
   }
 }
 
+const isBlankOrComment = (line: string): boolean => /^\s*($|#|\/\/)/.test(line)
+
+/** How many lines to search for the start of a JSON document. */
+const maxTitleLines = 50
+
+/**
+ * Rejects a file in which other text precedes a JSON array or a pretty-printed object. Read line by line, such a file would be imported
+ * only in part.
+ */
+const assertNoDocumentBelowTitle = async (file: string): Promise<void> => {
+  let previousLine = ''
+  for await (const { number, text } of readLines(file, { bytes: 0, lines: 0 })) {
+    const line = text.trim()
+    if (number > maxTitleLines || (line.startsWith('{') && previousLine !== '[' && tryParseJson(line) !== undefined)) {
+      return
+    }
+    const continuesDocument = (previousLine === '[' && line.startsWith('{')) || (previousLine === '{' && line.startsWith('"'))
+    if (continuesDocument && number === 2) {
+      throw new UserError(`${file} is not valid JSON. Nothing was imported. To find the mistake, run: jq . ${file}`)
+    }
+    if (continuesDocument || (number > 1 && /^\[\s*\{/.test(line))) {
+      const firstLine = continuesDocument ? number - 1 : number
+      throw new UserError(
+        `${file} has other text before the JSON on line ${firstLine}. Nothing was imported. Remove it with: tail -n +${firstLine} ${file} > ${file}.json`,
+      )
+    }
+    previousLine = line
+  }
+}
+
 const isLineBased = async (file: string): Promise<boolean> => {
   for await (const { text, why } of readLines(file, { bytes: 0, lines: 0 })) {
-    if (text.trim() === '') {
+    if (isBlankOrComment(text)) {
       continue
     }
     const value = why === undefined ? tryParseJson(text) : undefined
@@ -156,18 +188,21 @@ const recordArrayKeyPattern = new RegExp(`"(?:${recordArrayNames.join('|')})"\\s
 /** How far into a wrapper object, in bytes, to look for an array of records. The limit is approximate. */
 const maxBytesBeforeArray = 100_000
 
-const [quote, backslash, openBrace, closeBrace, openBracket, closeBracket] = Buffer.from('"\\{}[]')
+const [quote, backslash, openBrace, closeBrace, openBracket, closeBracket, numberSign, slash] = Buffer.from('"\\{}[]#/')
 /** The bytes allowed between objects: whitespace, commas, a byte order mark, and the line breaks U+0085, U+2028, and U+2029. */
 const separatorBytes = new Set(Buffer.from(' \t\r\n,\uFEFF\u0085\u2028\u2029'))
 
 /**
- * Yields the outermost objects, including those inside arrays. Only one object is in memory at a time.
+ * Yields the outermost objects, including those inside arrays. Only one object is in memory at a time. Comment lines between
+ * objects are skipped.
  * @param file the file name for error messages
  * @throws UserError if the file is malformed
  */
 async function* readObjects(chunks: AsyncIterable<Buffer>, file: string): AsyncGenerator<InputRecord> {
   const fail = (why: string): never => {
-    throw new UserError(`${file} ${why}. Nothing was imported. Fix the file, or convert it to one JSON object per line.`)
+    const filter = outerDepth > 0 ? "-cn --stream 'fromstream(1|truncate_stream(inputs))'" : '-c .'
+    const command = `jq ${filter} ${file} > ${file}.ndjson`
+    throw new UserError(`${file} ${why}. Nothing was imported. Fix the file, or extract the objects before that point with: ${command}`)
   }
   let [end, number] = [0, 0]
   const record = createRecordBuffer('object')
@@ -177,12 +212,15 @@ async function* readObjects(chunks: AsyncIterable<Buffer>, file: string): AsyncG
   /** The value of `outerDepth` inside the current array of records, or 0 outside of one. Properties that follow the array are skipped. */
   let recordArrayDepth = 0
   let isAfterRecordArray = false
+  let isInComment = false
 
   for await (const chunk of chunks) {
     let start = 0
     for (let at = 0; at < chunk.length; at += 1) {
       const byte = chunk[at]!
-      if (isInString) {
+      if (isInComment) {
+        isInComment = byte !== lineFeed && byte !== carriageReturn
+      } else if (isInString) {
         if (isEscaped) {
           isEscaped = false
         } else if (byte === backslash) {
@@ -190,6 +228,8 @@ async function* readObjects(chunks: AsyncIterable<Buffer>, file: string): AsyncG
         } else if (byte === quote) {
           isInString = false
         }
+      } else if (depth === 0 && (byte === numberSign || byte === slash)) {
+        isInComment = true
       } else if (byte === openBrace || byte === openBracket) {
         if (isAfterRecordArray || (depth === 0 && byte === openBracket)) {
           outerDepth += 1

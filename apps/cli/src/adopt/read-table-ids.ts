@@ -1,0 +1,128 @@
+import { parse } from 'csv-parse/sync'
+import { decodeCsvCell } from '#formats'
+import { printError } from '../run-command.js'
+import { isIdHeader, isRoomIdHeader, quoteId, type IdCandidate } from './id-candidate.js'
+
+interface Row {
+  /** The line number, starting at 1. */
+  readonly line: number
+  readonly cells: readonly string[]
+}
+
+/** Excel writes this as the first line to declare the delimiter. */
+const delimiterDeclaration = /^"?sep=(.)"?[,;\t ]*$/i
+const defaultDelimiters = [',', ';', '\t', '|']
+/** How many rows to search for the header. */
+const maxTitleRows = 20
+
+/**
+ * Reads room IDs from a table or from a list with one per line. They are in the column that the header names, or else in the first one.
+ * Each skipped title or header is reported, because it could be a real room ID.
+ */
+export const readTableIds = (text: string): readonly IdCandidate[] => {
+  const lines = text.split(/\r\n|[\r\n\u0085\u2028\u2029]/)
+  const [, declaredDelimiter] = delimiterDeclaration.exec(lines[0]!) ?? []
+  // The declaration is blanked instead of removed, so that line numbers stay correct.
+  const body = declaredDelimiter === undefined ? lines : lines.with(0, '')
+  const rows = parseRows(body, declaredDelimiter)
+  const header = findHeader(rows)
+  const firstDataRow = header ? header.rowIndex + 1 : countTitleRows(rows)
+  for (const [index, { line, cells }] of rows.slice(0, firstDataRow).entries()) {
+    const kind = index === header?.rowIndex ? 'column header' : 'title'
+    printError(`Skipping line ${line} (${quoteId(cells.filter((cell) => cell !== '').join(', '))}), which looks like a ${kind}.`)
+  }
+  const column = header?.column ?? findFirstUsedColumn(rows.slice(firstDataRow))
+  if (rows.some(({ cells }) => cells.length > 1)) {
+    printError(`Reading the file as a table with room IDs in ${column === 0 ? 'the first column' : `column ${column + 1}`}.`)
+  }
+  // Files that were concatenated repeat their header.
+  const repeatedHeader = header && rows[header.rowIndex]!.cells[column]
+  return rows
+    .slice(firstDataRow)
+    .map(({ line, cells }) => ({ location: `line ${line}`, id: cells[column] ?? '' }))
+    .filter(({ id }) => id !== '' && id !== repeatedHeader)
+}
+
+/** Splits the lines into cells if they form a table. Otherwise, each line is one cell. Blank rows and comments are dropped. */
+const parseRows = (lines: readonly string[], declaredDelimiter: string | undefined): readonly Row[] => {
+  const text = lines.join('\n')
+  const declaredTable = declaredDelimiter === undefined ? undefined : parseCsv(text, declaredDelimiter)
+  const tables = defaultDelimiters.map((delimiter) => parseCsv(text, delimiter)).filter((rows) => rows !== undefined)
+  const isQuotedList = (rows: readonly Row[]): boolean => /^\s*=?"/m.test(text) && rows.every(({ cells }) => cells.length === 1)
+  const table = declaredTable ?? tables.find(hasHeaderWithColumns) ?? tables.find(hasRegularColumns) ?? tables.find(isQuotedList)
+  const toRow = (line: string, index: number): Row => ({ line: index + 1, cells: [line.trim()] })
+  return table ?? lines.map(toRow).filter(({ cells: [id] }) => id !== '' && !id!.startsWith('#'))
+}
+
+/** Returns undefined if the text is not valid CSV with this delimiter. */
+const parseCsv = (text: string, delimiter: string): readonly Row[] | undefined => {
+  try {
+    const options = {
+      delimiter,
+      info: true,
+      skip_empty_lines: true,
+      trim: true,
+      comment: '#',
+      comment_no_infix: true,
+      relax_column_count: true,
+    }
+    // A spreadsheet keeps the leading zeros of a value that is written as ="0042".
+    const csv = text.replace(/(?<=^|[,;\t|])=(?="[^"]*")/gm, '')
+    const rows = parse(csv, options) as unknown as { info: { lines: number }; record: string[] }[]
+    return rows
+      .map(({ info, record }) => ({ line: info.lines, cells: record.map((cell) => decodeCsvCell(cell).trim()) }))
+      .filter(({ cells }) => cells.some((cell) => cell !== ''))
+  } catch {
+    return undefined
+  }
+}
+
+const hasHeaderWithColumns = (rows: readonly Row[]): boolean => {
+  const header = findHeader(rows)
+  return header !== undefined && rows[header.rowIndex]!.cells.length > 1
+}
+
+/** Checks that at least two rows follow the titles, and that they all have the same number of columns, which is at least two. */
+const hasRegularColumns = (rows: readonly Row[]): boolean => {
+  const dataRows = rows.slice(countTitleRows(rows))
+  const width = dataRows[0]?.cells.length ?? 0
+  return dataRows.length >= 2 && width >= 2 && dataRows.every(({ cells }) => cells.length === width)
+}
+
+const countFilledCells = ({ cells }: Row): number => cells.filter((cell) => cell !== '').length
+
+/**
+ * Finds the header. A name that can only mean the room ID may be in any of the first rows. A name that could also be a value, such as `id`,
+ * counts only directly below the titles.
+ */
+const findHeader = (rows: readonly Row[]): { readonly rowIndex: number; readonly column: number } | undefined => {
+  const findColumn = (row: Row | undefined, isHeader: (name: string) => boolean): number => row?.cells.findIndex(isHeader) ?? -1
+  // The last row is never the header, because no data would follow it.
+  const firstRows = rows.slice(0, Math.min(maxTitleRows, rows.length - 1))
+  const namedRows = firstRows.filter((row) => findColumn(row, isRoomIdHeader) >= 0)
+  // A row with several cells is preferred, because the title above a table may be "Room IDs".
+  const namedRow = namedRows.find((row) => countFilledCells(row) > 1) ?? namedRows[0]
+  if (namedRow) {
+    return { rowIndex: rows.indexOf(namedRow), column: findColumn(namedRow, isRoomIdHeader) }
+  }
+  const rowIndex = countTitleRows(rows)
+  const column = findColumn(firstRows[rowIndex], isIdHeader)
+  return column < 0 ? undefined : { rowIndex, column }
+}
+
+/** Room IDs may contain spaces, so a line counts as a title only if it has a word that titles typically have. */
+const titleText = /^(?=.*\s).*(\b(rooms|list|report|export(ed)?|generated|table|sheet)\b|:\s)|列表|导出/i
+
+/** Counts the leading rows that are titles. They have fewer columns than the table below them, or a single cell that reads like a title. */
+const countTitleRows = (rows: readonly Row[]): number => {
+  const tableWidth = rows.at(-1)?.cells.length ?? 0
+  const isTitle = (row: Row): boolean =>
+    row.cells.length < tableWidth || (countFilledCells(row) === 1 && titleText.test(row.cells.join('')))
+  const titleCount = rows.findIndex((row) => !isTitle(row))
+  // If all or very many rows look like titles, they are the data.
+  return titleCount < 0 || titleCount > maxTitleRows ? 0 : titleCount
+}
+
+/** A table does not have to start in a spreadsheet's first column. */
+const findFirstUsedColumn = (rows: readonly Row[]): number =>
+  Math.max(0, rows[0]?.cells.findIndex((_, column) => rows.some(({ cells }) => cells[column])) ?? 0)
