@@ -29,6 +29,7 @@ it.each<[string, string | Buffer]>([
   ['a table with semicolons', rows(';')],
   ['a table with tabs, in UTF-16', Buffer.from(`\uFEFF${rows('\t', '\r\n')}`, 'utf16le')],
   ['a table with empty rows', `${rows(',', '\r\n')}\r\n,\r\n\r\n`],
+  ['a Markdown code block', '```csv\nshow-1\n0042\n```\n'],
   ['a JSON array', '["show-1", "0042"]'],
   ['a pretty-printed JSON array after a comment', '# rooms\n[\n  "show-1",\n  "0042"\n]\n'],
   ['a JSON array of objects', '[{"id": 1, "roomId": "show-1"}, {"id": 2, "roomId": "0042"}]'],
@@ -80,6 +81,6 @@ it.each([
   await expect(readIdsFrom(content)).rejects.toThrow(message)
 })
 
-it.each(['', '[]', '\n# none\n'])('rejects a file with no room IDs (content: %j)', async (content) => {
+it.each(['', '[]', 'room id,name\n', '\n# none\n'])('rejects a file with no room IDs (content: %j)', async (content) => {
   await expect(readIdsFrom(content)).rejects.toThrow('contains no room IDs')
 })

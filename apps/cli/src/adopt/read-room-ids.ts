@@ -6,6 +6,8 @@ import { readJsonIds } from './read-json-ids.js'
 import { readTableIds } from './read-table-ids.js'
 
 const maxReportedErrors = 20
+/** A list that was copied from a chat or a ticket may still be inside a Markdown code block. */
+const codeFence = /^```\w*[ \t]*$/gm
 
 /**
  * Reads the distinct room IDs from a file that has one per line, from a table, or from JSON. Blank lines and lines that start with
@@ -15,7 +17,7 @@ const maxReportedErrors = 20
 export const readRoomIds = async (file: string): Promise<readonly string[]> => {
   const ids = new Set<string>()
   const errors: string[] = []
-  const text = await readUtf8File(file)
+  const text = (await readUtf8File(file)).replace(codeFence, '')
   for (const { location, id } of readJsonIds(text, file) ?? readTableIds(text)) {
     const problem = checkRoomId(id)
     if (problem === undefined) {

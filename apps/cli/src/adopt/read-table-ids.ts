@@ -93,12 +93,11 @@ const countFilledCells = ({ cells }: Row): number => cells.filter((cell) => cell
 
 /**
  * Finds the header. A name that can only mean the room ID may be in any of the first rows. A name that could also be a value, such as `id`,
- * counts only directly below the titles.
+ * counts only directly below the titles and above other rows.
  */
 const findHeader = (rows: readonly Row[]): { readonly rowIndex: number; readonly column: number } | undefined => {
   const findColumn = (row: Row | undefined, isHeader: (name: string) => boolean): number => row?.cells.findIndex(isHeader) ?? -1
-  // The last row is never the header, because no data would follow it.
-  const firstRows = rows.slice(0, Math.min(maxTitleRows, rows.length - 1))
+  const firstRows = rows.slice(0, maxTitleRows)
   const namedRows = firstRows.filter((row) => findColumn(row, isRoomIdHeader) >= 0)
   // A row with several cells is preferred, because the title above a table may be "Room IDs".
   const namedRow = namedRows.find((row) => countFilledCells(row) > 1) ?? namedRows[0]
@@ -107,7 +106,7 @@ const findHeader = (rows: readonly Row[]): { readonly rowIndex: number; readonly
   }
   const rowIndex = countTitleRows(rows)
   const column = findColumn(firstRows[rowIndex], isIdHeader)
-  return column < 0 ? undefined : { rowIndex, column }
+  return column < 0 || rowIndex === rows.length - 1 ? undefined : { rowIndex, column }
 }
 
 /** Room IDs may contain spaces, so a line counts as a title only if it has a word that titles typically have. */

@@ -66,6 +66,9 @@ const runImport = async (
     return 1
   }
   removeImportProgress(file)
+  if (Object.values(tally).every((count) => count === 0)) {
+    printError(`${file} contains no callbacks. Check the command that created it.`)
+  }
   print(`${formatSummary(tally)}${tally.rejected > 0 ? `\nThe rejected lines and the reasons are in ${rejected.path}.` : ''}\n`)
   return tally.rejected > 0 ? 1 : 0
 }
