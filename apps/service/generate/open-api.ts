@@ -1,5 +1,5 @@
 import { globSync } from 'node:fs'
-import { NestFactory } from '@nestjs/core'
+import { ModulesContainer, NestFactory } from '@nestjs/core'
 import { FastifyAdapter } from '@nestjs/platform-fastify'
 import { DocumentBuilder, SwaggerModule } from '@nestjs/swagger'
 import { problemTypes, type ProblemType } from '#platform'
@@ -16,6 +16,21 @@ const controllers = [
 ]
 /** Pages of events are sent as pre-serialized JSON, so their type cannot be inferred from the controller. */
 const eventsPage = ['apps/service/src/feed/events-page.ts', 'EventsPage'] as const
+
+/** Lists the controller methods whose DTO declares `static readonly isOptional = true`. Nest describes every body as required. */
+const findMethodsWithOptionalBody = (modules: ModulesContainer): readonly string[] =>
+  [...modules.values()]
+    .flatMap((module) => [...module.controllers.values()])
+    .flatMap(({ metatype }) => {
+      const prototype = metatype!.prototype as object
+      return Object.getOwnPropertyNames(prototype).filter((method) => {
+        const parameterTypes = (Reflect.getMetadata('design:paramtypes', prototype, method) ?? []) as (
+          | { isOptional?: boolean }
+          | undefined
+        )[]
+        return parameterTypes.some((type) => type?.isOptional === true)
+      })
+    })
 
 /** Generates the OpenAPI 3.1 document from the code. Nest describes the requests, and the responses are derived from their types. */
 export const generateOpenApiDocument = async (): Promise<object> => {
@@ -52,6 +67,12 @@ export const generateOpenApiDocument = async (): Promise<object> => {
     ]),
   )
   const named = { ...bodies, ...responses.named, Problem: problem }
+  const operationsWithOptionalBody = findMethodsWithOptionalBody(app.get(ModulesContainer))
+  for (const { operationId = '', requestBody } of Object.values(paths).flatMap((path) => Object.values(path) as OpenApiOperation[])) {
+    if (requestBody && 'content' in requestBody && operationsWithOptionalBody.includes(operationId)) {
+      requestBody.required = false
+    }
+  }
   const callback = describeVendorCallback()
   paths['/callbacks/live'] = { post: callback }
   responses.byMethod.set(callback.operationId!, callbackResponseSchema)

@@ -39,6 +39,12 @@ describe('the OpenAPI document', () => {
     expect([isValid(body), ...changes.map((change) => isValid({ ...body, ...change }))]).toEqual([true, ...changes.map(() => false)])
   })
 
+  it('marks a request body as optional only if the service accepts a request without it', () => {
+    const { paths } = JSON.parse(text)
+    expect(paths['/v1/webhooks/{name}/secret'].post.requestBody.required).toBe(false)
+    expect(paths['/v1/webhooks/{name}/seek'].post.requestBody.required).toBe(true)
+  })
+
   it("passes Redocly's recommended lint rules", async () => {
     const config = await createConfig({ extends: ['recommended'] })
     const findings = await lintFromString({ source: text, absoluteRef: file, config })
