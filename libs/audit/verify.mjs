@@ -28,6 +28,26 @@ var __toESM = (mod, isNodeMode, target) => (target = mod != null ? __create(__ge
 	value: mod,
 	enumerable: true
 }) : target, mod));
+// libs/formats/src/decode-text.ts
+/**
+* Decodes a text file in UTF-8 or UTF-16, and removes its byte order mark. Without a mark, the first character must be ASCII. In UTF-16,
+* one of its two bytes is then 0, and the position of that byte reveals the byte order.
+*/
+var decodeText = (bytes) => {
+	const [first, second] = bytes;
+	if (first === 255 && second === 254 || first !== 0 && second === 0) return new TextDecoder("utf-16le").decode(bytes);
+	if (first === 254 && second === 255 || first === 0 && second !== 0) return new TextDecoder("utf-16be").decode(bytes);
+	return new TextDecoder("utf-8").decode(bytes);
+};
+// libs/formats/src/try-parse-json.ts
+/** Parses JSON, or returns undefined if the text is not valid JSON. */
+var tryParseJson = (text) => {
+	try {
+		return JSON.parse(text);
+	} catch {
+		return;
+	}
+};
 // libs/platform/src/observability/escape-control-characters.ts
 /**
 * Matches characters that a terminal interprets or hides: control characters other than the line feed, format characters such as
@@ -1078,15 +1098,6 @@ var findFirstLeafDifference = (listed, found) => {
 };
 /** Converts each four-byte hash prefix to a number for easy comparison. */
 var toUint32Array = (hints) => new Uint32Array(new Uint8Array(hints).buffer, 0, Math.floor(hints.length / hintSize));
-// libs/formats/src/try-parse-json.ts
-/** Parses JSON, or returns undefined if the text is not valid JSON. */
-var tryParseJson = (text) => {
-	try {
-		return JSON.parse(text);
-	} catch {
-		return;
-	}
-};
 // libs/audit/src/export/verify/parse-line.ts
 /**
 * Parses one line of an export. The line must be formatted exactly as the ledger writes it, or as `JSON.stringify` writes it after
@@ -1181,6 +1192,7 @@ var optionalStrings = optional((value) => Array.isArray(value) && value.every(is
 var filterFields = {
 	roomId: optionalString,
 	account: optionalString,
+	subject: optionalString,
 	from: optionalString,
 	to: optionalString,
 	types: optionalStrings
@@ -1823,8 +1835,7 @@ var describeVerdict = ({ ok, findings, count, events, filtered, filter, checkpoi
 */
 var readFileOption = ([option, file]) => {
 	try {
-		const bytes = readFileSync(file);
-		return new TextDecoder(bytes[0] === 255 ? "utf-16le" : "utf-8").decode(bytes);
+		return decodeText(readFileSync(file));
 	} catch (error) {
 		throw new UserError(`${option}: ${file} cannot be read (${getErrorCode(error)})`, { cause: error });
 	}

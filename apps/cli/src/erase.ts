@@ -1,22 +1,40 @@
 import { listManualErasureSteps, webhookStreamNames } from '#feed/deliveries'
 import { createConsumerStore, createFeed } from '#feed'
-import { createAccountErasureService, isRefusal } from '#ledger'
+import {
+  containsAccount,
+  createAccountErasureService,
+  describeKeptMentions,
+  isRefusal,
+  type AccountErasureService,
+  type ErasurePreview,
+  type MentionPolicy,
+  type RecordedErasure,
+} from '#ledger'
 import { removeReadModelFile } from '#index/derived'
 import { logger } from './logger.js'
-import { print, UserError } from './run-command.js'
+import { checkAccount, readAccounts, type ListedAccount } from './read-accounts.js'
+import { print, printError, UserError } from './run-command.js'
 import { loadServeSettings } from './settings.js'
 import { openLocalLedger, checkStoreExists } from './stores.js'
 
 interface EraseOptions {
   readonly reason: string
+  readonly file?: string
+  readonly mentions?: MentionPolicy
   readonly dryRun?: boolean
 }
 
+type EraseResult = ErasurePreview | RecordedErasure | { readonly error: string }
+
+const reasonProblem = '--reason must not contain the account name, because the reason is stored permanently.'
+
 /**
  * Runs `room-ledger erase`, which does the same as `POST /v1/erasures` while the service is stopped.
+ * @returns the exit code, which is 1 if an account in the file could not be erased
  * @throws UserError
  */
-export const eraseAccount = async (account: string, { reason, dryRun = false }: EraseOptions): Promise<void> => {
+export const eraseAccounts = async (account: string | undefined, options: EraseOptions): Promise<number> => {
+  const accounts = await listAccounts(account, options)
   const settings = loadServeSettings()
   const storeProblem = checkStoreExists(settings.eventStore)
   if (storeProblem) {
@@ -33,6 +51,7 @@ export const eraseAccount = async (account: string, { reason, dryRun = false }: 
       store,
       stamp: { sdkAppId: settings.live.sdkAppId, now },
       derivedFiles: [{ rewrite: removeDerivedFiles, rebuild: removeDerivedFiles, compact: async () => undefined }],
+      adminAccount: settings.live.adminAccount,
       loadCursorEncoder: feed.getCursorEncoder,
       onRewritten: () => undefined,
       // Stop retrying when the command exits. A failed erasure resumes the next time the command is run or the service starts.
@@ -47,25 +66,76 @@ export const eraseAccount = async (account: string, { reason, dryRun = false }: 
         webhooks: consumers(webhookStreamNames),
         keepsOriginals: settings.eventStore.kind === 'eventstoredb',
       })
-    const printResult = async (result: object): Promise<void> =>
-      print(`${JSON.stringify({ ...result, remaining: await remaining() }, null, 2)}\n`)
-    if (dryRun) {
-      return await printResult(await erasures.preview({ account }))
-    }
-    const erasure = await erasures.erase({ account, reason, by: { kind: 'apiKey', id: 'room-ledger erase' } })
-    // Wait for compaction even if this erasure was rejected, because the request may have resumed an earlier, interrupted erasure.
-    await erasures.waitForCompaction()
-    if (isRefusal(erasure)) {
-      throw new UserError(explainRejection(erasure))
-    }
-    await printResult((await erasures.list()).find(({ erasureId }) => erasureId === erasure.erasureId)!)
+    const results = await eraseEach(erasures, accounts, options)
+    const steps = await remaining()
+    const outputs = results.map((result) =>
+      'error' in result ? result : { ...result, remaining: [...steps, ...describeKeptMentions(result.mentions)] },
+    )
+    return options.file === undefined ? printResult(outputs[0]!) : printResults(outputs, accounts)
   } finally {
     exiting.abort()
     await store.close()
   }
 }
 
-const explainRejection = (refusal: { readonly refused: string; readonly roomIds?: readonly string[] }): string =>
-  refusal.roomIds
-    ? `The account is in use in these rooms: ${refusal.roomIds.join(', ')}. Transfer the rooms to another account or destroy them first.`
-    : '--reason must not contain the account name, because the reason is stored permanently.'
+const listAccounts = async (account: string | undefined, { file, reason, dryRun }: EraseOptions): Promise<readonly ListedAccount[]> => {
+  if ((account === undefined) === (file === undefined)) {
+    throw new UserError('Specify either an account or --file.')
+  }
+  const problem = account === undefined ? undefined : checkAccount(account)
+  if (problem !== undefined) {
+    throw new UserError(`The account ${problem}.`)
+  }
+  const accounts = account === undefined ? await readAccounts(file!) : [{ line: 1, account }]
+  // Check all accounts first, because every erasure stores the reason.
+  if (!dryRun && accounts.some((listed) => containsAccount(reason, listed.account))) {
+    throw new UserError(reasonProblem)
+  }
+  return accounts
+}
+
+/** Returns one result per account. An account that cannot be erased does not stop the others. */
+const eraseEach = async (
+  erasures: AccountErasureService,
+  accounts: readonly ListedAccount[],
+  { reason, mentions, dryRun }: EraseOptions,
+): Promise<readonly EraseResult[]> => {
+  const results: EraseResult[] = []
+  for (const { account } of accounts) {
+    const request = { account, reason, mentions, by: { kind: 'apiKey', id: 'room-ledger erase' } } as const
+    const result = dryRun ? await erasures.preview(request) : await erasures.erase(request)
+    results.push(isRefusal(result) ? { error: explainRejection(result) } : result)
+  }
+  // Wait for compaction even if every erasure was rejected, because a request may have resumed an earlier, interrupted erasure.
+  await erasures.waitForCompaction()
+  const currentById = new Map((await erasures.list()).map((erasure) => [erasure.erasureId, erasure]))
+  return results.map((result) => ('erasureId' in result ? currentById.get(result.erasureId)! : result))
+}
+
+const printResult = (result: EraseResult): number => {
+  if ('error' in result) {
+    throw new UserError(result.error)
+  }
+  print(`${JSON.stringify(result, null, 2)}\n`)
+  return 0
+}
+
+/** Identifies each result by its line number, so that a saved copy of the output does not say who was erased. */
+const printResults = (results: readonly EraseResult[], accounts: readonly ListedAccount[]): number => {
+  const rows = results.map((result, index) => ({ line: accounts[index]!.line, ...result }))
+  print(`${JSON.stringify(rows, null, 2)}\n`)
+  const failures = rows.filter((row) => 'error' in row)
+  for (const { line, error } of failures) {
+    printError(`The account on line ${line} was not erased. ${error}`)
+  }
+  return failures.length > 0 ? 1 : 0
+}
+
+const explainRejection = ({ refused, roomIds }: { readonly refused: string; readonly roomIds?: readonly string[] }): string => {
+  if (roomIds) {
+    return `The account is in use in these rooms: ${roomIds.join(', ')}. Transfer the rooms to another account or destroy them first.`
+  }
+  return refused === 'admin-account'
+    ? 'The account is LIVE_ADMIN_ACCOUNT, which is the operator of every command. It cannot be erased.'
+    : reasonProblem
+}

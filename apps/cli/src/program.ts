@@ -77,10 +77,17 @@ export const createProgram = (): Command => {
   program
     .command('erase')
     .description('Erase an account from the ledger while the service is stopped. See docs/how-to/erase-a-person.md')
-    .argument('<account>', 'the account ID at the vendor')
+    .argument('[account]', 'the account ID at the vendor')
+    .option('--file <file>', 'erase every account in a file that has one account per line')
     .requiredOption('--reason <text>', 'the reason for the erasure (stored permanently; do not include the account name)')
-    .option('--dry-run', 'count the affected rooms and events without erasing anything')
-    .action(lazy(async () => (await import('./erase.js')).eraseAccount))
+    .addOption(
+      new Option(
+        '--mentions <policy>',
+        'what to do with the account in room IDs and text (default: replace if the account has at least 8 bytes, otherwise keep)',
+      ).choices(['replace', 'keep']),
+    )
+    .option('--dry-run', 'show the counts, mentions, and blockers without erasing anything')
+    .action(lazy(async () => (await import('./erase.js')).eraseAccounts))
 
   program
     .command('rotate-key')
@@ -118,7 +125,8 @@ export const createProgram = (): Command => {
     )
     .option('--bom', 'write a byte order mark (csv only)')
     .option('--room <id>', 'only events of this room')
-    .option('--account <id>', 'only events that mention this account')
+    .option('--account <id>', 'only events with this account as owner, administrator, or actor')
+    .option('--subject <id>', 'every event that an erasure of this account would change, for a data access request')
     .option('--from <time>', 'only events that happened at or after this time (RFC 3339)')
     .option('--to <time>', 'only events that happened before this time (RFC 3339)')
     .option('--types <names>', 'only these event types, separated by commas')

@@ -13,10 +13,14 @@ const ownerChange = (roomId: string, owner: string, EventTime: number) =>
     EventTime,
   })
 
-it('erases an account from all data files while the service is stopped, and prints the result', async () => {
+const createLedger = () => {
   const directory = mkdtempSync(join(tmpdir(), 'room-ledger-erase-'))
   onTestFinished(() => rmSync(directory, { recursive: true }))
-  const run = (...args: readonly string[]) => callProgram(args, { DATA_DIR: directory }, directory)
+  return { directory, run: (...args: readonly string[]) => callProgram(args, { DATA_DIR: directory }, directory) }
+}
+
+it('erases an account from all data files while the service is stopped, and prints the result', async () => {
+  const { directory, run } = createLedger()
   const filesContaining = (text: string) => readdirSync(directory).filter((name) => readFileSync(join(directory, name)).includes(text))
   const callbacks = join(directory, 'callbacks.ndjson')
   writeFileSync(callbacks, [ownerChange('a', 'xyzzy', 1774546156000), ownerChange('b', 'carla', 1774546157000)].join('\n'))
@@ -41,4 +45,38 @@ it('erases an account from all data files while the service is stopped, and prin
   expect(JSON.parse(erased.stdout)).toMatchObject({ status: 'done', rooms: 1, events: 1, reason: 'Asked for' })
   expect(filesContaining('xyzzy')).toEqual([])
   expect(JSON.parse((await run('erase', 'xyzzy', '--reason', 'x', '--dry-run')).stdout)).toMatchObject({ rooms: 0, events: 0 })
+})
+
+it('erases the accounts in a file, continues past an account in use, and does not import them again', async () => {
+  const { directory, run } = createLedger()
+  const changes = [
+    ownerChange('live_张三', 'dora', 1774546155000),
+    ownerChange('a', '张三', 1774546156000),
+    ownerChange('b', 'auth0|7', 1774546157000),
+  ]
+  writeFileSync(join(directory, 'callbacks.ndjson'), changes.join('\n'))
+  await run('import', 'callbacks.ndjson')
+  writeFileSync(join(directory, 'list.txt'), '\uFEFF张三\r\n\r\n ben \r\nauth0|7\r\n张三\r\n', 'utf16le')
+
+  expect(await run('erase', '--file', 'list.txt', '--reason', 'For auth0|7')).toMatchObject({ code: 1, stdout: '' })
+  const { code, stdout, stderr } = await run('erase', '--file', 'list.txt', '--reason', 'Restored a backup')
+  expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringContaining('The account on line 3 was not erased.') })
+  expect(JSON.parse(stdout)).toMatchObject([
+    { line: 1, status: 'done', events: 1, mentions: { total: 1, kept: 1 } },
+    { line: 3, error: expect.stringContaining('in use') },
+    { line: 4, status: 'done', events: 1 },
+  ])
+  expect((await run('import', 'callbacks.ndjson')).stdout).toMatch(/^0 recorded, 1 duplicate, .* 2 erased/)
+  const preview = await run('erase', '张三', '--reason', 'x', '--mentions', 'replace', '--dry-run')
+  expect(JSON.parse(preview.stdout)).toMatchObject({ mentions: { total: 1, kept: 0 }, blockers: [{ cause: 'renames-active-room' }] })
+})
+
+it.each([
+  ['is empty', Buffer.from('\n \n'), 'contains no accounts'],
+  ['is a table', Buffer.from('ann\t2026-01-01'), 'Line 1 of list.txt contains a tab'],
+  ['is in another encoding', Buffer.from('616e6e0ad5c5c8fd', 'hex'), 'Line 2 of list.txt is not valid UTF-8'],
+])('erases nothing if the file %s', async (_, content, message) => {
+  const { directory, run } = createLedger()
+  writeFileSync(join(directory, 'list.txt'), content)
+  expect(await run('erase', '--file', 'list.txt', '--reason', 'x')).toMatchObject({ code: 1, stderr: expect.stringContaining(message) })
 })

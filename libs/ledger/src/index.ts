@@ -22,6 +22,8 @@ export { createQuarantine, type Quarantine, type QuarantinedCallback, type Repla
 export { createCallbackReceiver, type CallbackReceiver } from './callbacks/receive-callbacks.js'
 export { encodeRoomPosition, decodePosition, encodePosition } from './envelope.js'
 export { mentionPolicies, type Mention, type MentionPolicy } from './erasure/eraser.js'
+export { getParameterKind } from './erasure/rules/event-fields.js'
+export { containsAccount } from './erasure/rules/replace-word.js'
 export { describeKeptMentions, planErasure, type MentionCounts } from './erasure/erasure-plan.js'
 export {
   createAccountErasureService,

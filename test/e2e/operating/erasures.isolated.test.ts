@@ -1,23 +1,13 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { readExportLines, createTrustedKeyLookup, verifyExport } from '#audit/export/verify'
 import { toCanonicalJson, hashLeaf } from '#audit'
 import { verifyInclusion } from '../../../libs/audit/test/support/verify-proofs.js'
 import { eventually } from '../../support/eventually.js'
 import { filesWith, readFilesIn } from '../../support/files-with.js'
+import { verdictOn } from '../../support/verify-export.js'
 import { createWorld, type World } from '../../support/world.js'
 
 /** This account name appears nowhere else in a ledger, not even as part of a word. */
 const ann = 'xyzzy'
-
-/** Verifies an export. @param old An earlier checkpoint that the export must extend. */
-const verdictOn = async ({ url, secret, api }: World, query = '', old?: string) => {
-  const trust = createTrustedKeyLookup((await api('get', '/v1/audit/public-key?format=vkey').expect(200)).text)
-  if (!trust.ok) {
-    throw new Error('the key cannot be read')
-  }
-  const answer = await fetch(`${url}/v1/audit/export${query}`, { headers: { authorization: `Bearer ${secret}` } })
-  return verifyExport(readExportLines(answer.body!), { ...trust, old })
-}
 
 describe('erasing an account', () => {
   let world: World

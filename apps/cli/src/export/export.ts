@@ -16,6 +16,7 @@ interface ExportOptions {
   readonly bom?: boolean
   readonly room?: string
   readonly account?: string
+  readonly subject?: string
   readonly from?: string
   readonly to?: string
   readonly types?: string
@@ -50,9 +51,10 @@ const getKeyOption = ({ keyFile, keyEnv }: ExportOptions): OptionValue<'--key-fi
 }
 
 /** Builds the filter in the normalized form that the service writes to the export's header line. */
-const buildFilter = ({ room, account, from, to, types }: ExportOptions): ExportFilter => ({
+const buildFilter = ({ room, account, subject, from, to, types }: ExportOptions): ExportFilter => ({
   ...(room !== undefined && { roomId: room }),
   ...(account !== undefined && { account }),
+  ...(subject !== undefined && { subject }),
   ...(from !== undefined && { from: parseTimeOption('--from', from) }),
   ...(to !== undefined && { to: parseTimeOption('--to', to) }),
   ...(types !== undefined && { types: [...new Set(types.split(','))].toSorted() }),

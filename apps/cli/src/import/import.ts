@@ -27,7 +27,7 @@ export const importCallbacks = async (file: string, options: ServiceOptions): Pr
   return runImport(file, fingerprint, importer).finally(importer.close)
 }
 
-const zeroCounts: ImportCounts = { recorded: 0, duplicate: 0, quarantined: 0, kept: 0, ignored: 0, rejected: 0 }
+const zeroCounts: ImportCounts = { recorded: 0, duplicate: 0, quarantined: 0, kept: 0, ignored: 0, rejected: 0, erased: 0 }
 
 const runImport = async (
   file: string,
@@ -73,8 +73,10 @@ const runImport = async (
   return tally.rejected > 0 ? 1 : 0
 }
 
-const formatSummary = ({ recorded, duplicate, quarantined, kept, ignored, rejected }: ImportCounts): string =>
-  `${recorded} recorded, ${formatCount(duplicate, 'duplicate')}, ${quarantined} quarantined, ${kept} stored, ${ignored} ignored, ${rejected} rejected.`
+const formatSummary = ({ recorded, duplicate, quarantined, kept, ignored, rejected, erased }: ImportCounts): string => {
+  const counts = `${recorded} recorded, ${formatCount(duplicate, 'duplicate')}, ${quarantined} quarantined, ${kept} stored, ${ignored} ignored, ${rejected} rejected`
+  return erased > 0 ? `${counts}, ${erased} erased (skipped because an erasure has removed them).` : `${counts}.`
+}
 
 /**
  * Imports one batch, skipping blank lines, and resolves when it is on disk.
@@ -87,7 +89,8 @@ const importBatch = async (importer: Importer, batch: readonly InputRecord[], pr
   const lineNumbers = readable.map(({ number }) => number)
   const results = (await importer.importLines(texts, lineNumbers)).values()
   const rejected: RejectedLine[] = []
-  const tally = { ...previousCounts }
+  // The progress file of an earlier release lacks some counts.
+  const tally = { ...zeroCounts, ...previousCounts }
   for (const { number, text, why } of lines) {
     const outcome = why === undefined ? results.next().value! : ({ result: 'rejected', why } as const)
     tally[outcome.result] += 1

@@ -68,7 +68,9 @@ export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog
     }
     const access = {
       requestId: request.id,
-      ...maskErasedIdentifiers(describeAccess(request), (name) => this.erasedNames.mayBeErased(name)),
+      ...(await maskErasedIdentifiers(describeAccess(request), (parameter, value) =>
+        this.erasedNames.mayBeErased(parameter, value, this.accessLog),
+      )),
       ...(isAutomaticRead(request) && { automatic: true }),
       requestedBy: { ...requester },
     }

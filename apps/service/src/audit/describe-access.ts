@@ -1,3 +1,4 @@
+import { unescape } from 'node:querystring'
 import type { AuthenticatedRequest } from '#platform'
 
 /** The details of an HTTP request that are stored in the access log. */
@@ -13,7 +14,7 @@ export interface AccessDescription {
 }
 
 /** The query parameters that contain a room ID or an account ID. */
-export const roomAndAccountParameters: readonly string[] = ['account', 'roomId']
+export const roomAndAccountParameters: readonly string[] = ['account', 'subject', 'roomId']
 
 /** Length limits in characters. Valid requests stay far below them, and longer values are truncated. */
 const maxLength = { path: 1_000, name: 100, value: 500 }
@@ -51,18 +52,22 @@ export const describeAccess = ({ method, url, routeOptions, query, headers }: Au
   return isTruncated ? { ...description, cut: true } : description
 }
 
-/** Masks path and query parameters that may identify an erased account or room, so that the access log does not store them again. */
-export const maskErasedIdentifiers = (access: AccessDescription, mayBeErased: (name: string) => boolean): AccessDescription => {
+/** Masks path and query parameters that may identify an erased account, room, or event, so that the access log does not store them again. */
+export const maskErasedIdentifiers = async (
+  access: AccessDescription,
+  mayBeErased: (parameter: string, value: string) => Promise<boolean>,
+): Promise<AccessDescription> => {
   const routeSegments = access.route.split('/')
-  const pathSegments = access.path.split('/').map((segment, index) => {
-    const isParameter = routeSegments[index]?.startsWith('{')
-    return isParameter && mayBeErased(decodeURIComponent(segment)) ? erasedPlaceholder : segment
+  const pathSegments = access.path.split('/').map(async (segment, index) => {
+    const parameter = /^\{(\w+)\}$/.exec(routeSegments[index] ?? '')?.[1]
+    return parameter !== undefined && (await mayBeErased(parameter, unescape(segment))) ? erasedPlaceholder : segment
   })
-  const parameters = Object.entries(access.query).map(([name, value]): [string, string] => [
+  const parameters = Object.entries(access.query).map(async ([name, value]): Promise<[string, string]> => [
     name,
-    roomAndAccountParameters.includes(name) && mayBeErased(value) ? erasedPlaceholder : value,
+    value !== redactedPlaceholder && (await mayBeErased(name, value)) ? erasedPlaceholder : value,
   ])
-  return { ...access, path: pathSegments.join('/'), query: Object.fromEntries(parameters) }
+  const [maskedSegments, maskedParameters] = await Promise.all([Promise.all(pathSegments), Promise.all(parameters)])
+  return { ...access, path: maskedSegments.join('/'), query: Object.fromEntries(maskedParameters) }
 }
 
 /** Truncation may split a surrogate pair, which `toWellFormed` repairs. */

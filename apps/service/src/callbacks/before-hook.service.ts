@@ -5,7 +5,7 @@ import { Problem, type ProblemOptions } from '#platform'
 import { acknowledgment, invalidCallbackProblem } from './callback-responses.js'
 import { decompressBody } from './decompress-body.js'
 
-/** How long to wait for pending writes at shutdown. Shutdown must finish within 10 s, and draining requests can take 7 s. */
+/** How long to wait for pending writes. Shutdown must finish within 10 s, and draining requests can take 7 s. */
 const flushTimeoutMs = 2_000
 
 const approval: HookResponse = { ...acknowledgment, body: Buffer.from(acknowledgment.body) }
@@ -42,7 +42,7 @@ export class BeforeHookService {
   constructor(
     private readonly read: CallbackReader,
     private readonly relay: Pick<BeforeHookRelay, 'send' | 'close'>,
-    private readonly recorder: Pick<BeforeHookRecorder, 'record' | 'close'>,
+    private readonly recorder: Pick<BeforeHookRecorder, 'record' | 'flush' | 'close'>,
     private readonly now: () => string,
   ) {}
 
@@ -51,6 +51,15 @@ export class BeforeHookService {
     const outcome = this.relayAndRecord(request).finally(() => this.inFlight.delete(outcome))
     this.inFlight.add(outcome)
     return outcome
+  }
+
+  /**
+   * Waits until the callbacks received so far are stored.
+   * @throws StoreUnavailableError
+   */
+  async flush(): Promise<void> {
+    await Promise.allSettled(this.inFlight)
+    await this.recorder.flush(flushTimeoutMs)
   }
 
   /** Waits until all in-flight callbacks are handled and stored. Call it after closing the HTTP server and before closing the store. */

@@ -21,14 +21,18 @@ export const PathParameter =
   }
 
 /** The maximum room ID length that the vendor allows, in UTF-8 bytes. */
-const maxRoomIdBytes = 48
+export const maxRoomIdBytes = 48
+
+/** An erasure can make a room ID longer than the vendor allows. To check an ID's length, count each alias as one character. */
+export const collapseAliases = (roomId: string): string => roomId.replace(/erased(?::|%3A)\d{1,10}/g, '_')
 
 /** Returns an error message, or undefined if the room ID is valid. */
 export const validateRoomId = (roomId: string): string | undefined => {
-  if (Buffer.byteLength(roomId) > maxRoomIdBytes) {
+  if (Buffer.byteLength(collapseAliases(roomId)) > maxRoomIdBytes) {
     return `must be at most ${maxRoomIdBytes} bytes`
   }
   return /\p{Cc}/u.test(roomId) || roomId === '' ? 'must not be empty or contain control characters' : undefined
 }
 
-export const RoomIdParam = (): ParameterDecorator => PathParameter('roomId', 'Room ID, percent-encoded. At most 48 bytes.', validateRoomId)
+export const RoomIdParam = (): ParameterDecorator =>
+  PathParameter('roomId', 'Room ID, percent-encoded. At most 48 bytes, unless an erasure has renamed the room.', validateRoomId)

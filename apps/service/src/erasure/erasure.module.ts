@@ -1,4 +1,5 @@
 import { Module } from '@nestjs/common'
+import { CallbacksModule } from '../callbacks/callbacks.module.js'
 import { DeliveriesModule } from '../deliveries/deliveries.module.js'
 import { FeedModule } from '../feed/feed.module.js'
 import { EraseAccountHandler } from './commands/erase-account.handler.js'
@@ -14,7 +15,7 @@ import { RETENTION } from './tokens.js'
  * the caches in `CacheRegistry`.
  */
 @Module({
-  imports: [FeedModule, DeliveriesModule],
+  imports: [CallbacksModule, FeedModule, DeliveriesModule],
   controllers: [ErasuresController],
   providers: [...erasureProviders, EraseAccountHandler, ErasureService, ErasureSync, ErasedIdentifierDetector],
   exports: [RETENTION, ErasureService, ErasureSync, ErasedIdentifierDetector],

@@ -4,6 +4,7 @@ import type { RoomIndex } from '#index'
 import { createAccountErasureService, createRetentionService } from '#ledger'
 import { LOGGER, type Logger, type Settings } from '#platform'
 import { markErrorAsSensitive, type EventStore } from '#store'
+import { BeforeHookService } from '../callbacks/before-hook.service.js'
 import { DeliveriesService } from '../deliveries/deliveries.service.js'
 import { FEED } from '../feed/tokens.js'
 import { CacheRegistry } from '../infrastructure/cache-registry.js'
@@ -16,7 +17,7 @@ import { ERASURES, RETENTION } from './tokens.js'
 export const erasureProviders: Provider[] = [
   {
     provide: ERASURES,
-    inject: [SETTINGS, EVENT_STORE, FEED, ErasureSync, CacheRegistry, DeliveriesService, Clock, ShutdownSignal, LOGGER],
+    inject: [SETTINGS, EVENT_STORE, FEED, ErasureSync, CacheRegistry, DeliveriesService, BeforeHookService, Clock, ShutdownSignal, LOGGER],
     useFactory: (
       settings: Settings,
       store: EventStore,
@@ -24,6 +25,7 @@ export const erasureProviders: Provider[] = [
       erasureSync: ErasureSync,
       caches: CacheRegistry,
       deliveries: DeliveriesService,
+      beforeHooks: BeforeHookService,
       clock: Clock,
       shutdown: ShutdownSignal,
       logger: Logger,
@@ -35,6 +37,7 @@ export const erasureProviders: Provider[] = [
         loadCursorEncoder: feed.getCursorEncoder,
         derivedFiles: erasureSync.readModelsToRewrite,
         withDeliveriesPaused: (task) => deliveries.withDeliveriesPaused(task),
+        flushQueuedEvents: () => beforeHooks.flush(),
         onRewritten: () => caches.clearAll(),
         onErased: (account) => eraseFromSandbox(settings, account, logger),
         shutdownSignal: shutdown.signal,

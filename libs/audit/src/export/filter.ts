@@ -7,6 +7,11 @@ export interface ExportFilter {
   readonly roomId?: string
   /** Matches events that name this account as an owner (previous, new, requested, or last known), an administrator, or the actor. */
   readonly account?: string
+  /**
+   * Selects the events that an erasure of this account would change. That depends on other events, so only the service can decide it, and
+   * `matchesExportFilter` ignores this field.
+   */
+  readonly subject?: string
   /** Matches events whose `occurredAt` is at or after this time: an RFC 3339 UTC timestamp with milliseconds. */
   readonly from?: string
   /** Matches events whose `occurredAt` is before this time. */

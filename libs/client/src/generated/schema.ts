@@ -2361,7 +2361,7 @@ export interface components {
       results: (
         | {
             /** @enum {string} */
-            result: 'recorded' | 'duplicate' | 'ignored' | 'kept'
+            result: 'recorded' | 'duplicate' | 'ignored' | 'kept' | 'erased'
           }
         | {
             /** @enum {string} */
@@ -4202,7 +4202,7 @@ export interface operations {
         'On-Behalf-Of'?: string
       }
       path: {
-        /** @description Room ID, percent-encoded. At most 48 bytes. */
+        /** @description Room ID, percent-encoded. At most 48 bytes, unless an erasure has renamed the room. */
         roomId: string
       }
       cookie?: never
@@ -4288,7 +4288,7 @@ export interface operations {
         'On-Behalf-Of'?: string
       }
       path: {
-        /** @description Room ID, percent-encoded. At most 48 bytes. */
+        /** @description Room ID, percent-encoded. At most 48 bytes, unless an erasure has renamed the room. */
         roomId: string
       }
       cookie?: never
@@ -4401,7 +4401,7 @@ export interface operations {
         'On-Behalf-Of'?: string
       }
       path: {
-        /** @description Room ID, percent-encoded. At most 48 bytes. */
+        /** @description Room ID, percent-encoded. At most 48 bytes, unless an erasure has renamed the room. */
         roomId: string
       }
       cookie?: never
@@ -4539,7 +4539,7 @@ export interface operations {
         'On-Behalf-Of'?: string
       }
       path: {
-        /** @description Room ID, percent-encoded. At most 48 bytes. */
+        /** @description Room ID, percent-encoded. At most 48 bytes, unless an erasure has renamed the room. */
         roomId: string
       }
       cookie?: never
@@ -4683,7 +4683,7 @@ export interface operations {
         'On-Behalf-Of'?: string
       }
       path: {
-        /** @description Room ID, percent-encoded. At most 48 bytes. */
+        /** @description Room ID, percent-encoded. At most 48 bytes, unless an erasure has renamed the room. */
         roomId: string
       }
       cookie?: never
@@ -4767,7 +4767,7 @@ export interface operations {
         'On-Behalf-Of'?: string
       }
       path: {
-        /** @description Room ID, percent-encoded. At most 48 bytes. */
+        /** @description Room ID, percent-encoded. At most 48 bytes, unless an erasure has renamed the room. */
         roomId: string
       }
       cookie?: never
@@ -4847,7 +4847,7 @@ export interface operations {
         'On-Behalf-Of'?: string
       }
       path: {
-        /** @description Room ID, percent-encoded. At most 48 bytes. */
+        /** @description Room ID, percent-encoded. At most 48 bytes, unless an erasure has renamed the room. */
         roomId: string
       }
       cookie?: never
@@ -5260,7 +5260,7 @@ export interface operations {
         'On-Behalf-Of'?: string
       }
       path: {
-        /** @description Room ID, percent-encoded. At most 48 bytes. */
+        /** @description Room ID, percent-encoded. At most 48 bytes, unless an erasure has renamed the room. */
         roomId: string
       }
       cookie?: never
@@ -7458,7 +7458,7 @@ export interface operations {
         'On-Behalf-Of'?: string
       }
       path: {
-        /** @description Room ID, percent-encoded. At most 48 bytes. */
+        /** @description Room ID, percent-encoded. At most 48 bytes, unless an erasure has renamed the room. */
         roomId: string
       }
       cookie?: never
@@ -7702,6 +7702,8 @@ export interface operations {
         roomId?: string
         /** @description Export only events that name this account as owner, previous or new owner, administrator, or actor. */
         account?: string
+        /** @description Export only the events that an erasure of this account would change, with the default for `mentions`. Use it to answer a data access request. */
+        subject?: string
         /** @description Export only events that occurred at or after this time. Unix milliseconds are also accepted. */
         from?: string
         /** @description Export only events that occurred before this time. Unix milliseconds are also accepted. */

@@ -24,6 +24,8 @@ interface QueuedHook {
   readonly size: number
   /** True if an earlier append failed. The event may have been stored despite the error. */
   isRetry: boolean
+  /** Resolves when the hook leaves the queue. */
+  readonly completion: PromiseWithResolvers<void>
 }
 
 /**
@@ -58,9 +60,20 @@ export class BeforeHookRecorder {
       this.droppedCount += 1
       return
     }
-    this.queue.add({ stream: getRawCallbackStreamName(hook), event, size, isRetry: false })
+    this.queue.add({ stream: getRawCallbackStreamName(hook), event, size, isRetry: false, completion: Promise.withResolvers() })
     this.queueSize += size
     this.draining ??= this.drain()
+  }
+
+  /**
+   * Waits until the callbacks that are queued now have been stored.
+   * @throws StoreUnavailableError if that takes longer than the timeout
+   */
+  async flush(timeoutMs: number): Promise<void> {
+    const allStored = Promise.all([...this.queue].map(({ completion }) => completion.promise))
+    if (!(await Promise.race([allStored, sleep(timeoutMs, undefined, { ref: false })]))) {
+      throw new StoreUnavailableError('Some before-hooks are still waiting to be stored')
+    }
   }
 
   /** Makes a final attempt to store the queued callbacks, and logs how many could not be stored. */
@@ -110,6 +123,7 @@ export class BeforeHookRecorder {
     for (const hook of hooks) {
       this.queue.delete(hook)
       this.queueSize -= hook.size
+      hook.completion.resolve()
     }
     return 'done'
   }

@@ -4,7 +4,8 @@ import type { CallbackReceiver } from './receive-callbacks.js'
 
 /** The result of importing one line. */
 export type ImportResult =
-  | { readonly result: 'recorded' | 'duplicate' | 'ignored' | 'kept' }
+  /** `erased` means that the line was skipped, because an erased event has the same command, time, and room ID. */
+  | { readonly result: 'recorded' | 'duplicate' | 'ignored' | 'kept' | 'erased' }
   /** `why` explains why the callback was not recognized, or why the line cannot be imported. */
   | { readonly result: 'quarantined' | 'rejected'; readonly why: string }
 

@@ -14,6 +14,7 @@ import {
   type RoomState,
 } from '#room'
 import type { RoomLedger } from '../room-ledger.js'
+import { createErasedCallbackFinder } from './erased-callbacks.js'
 import { isPassthroughCallback, toRawCallbackEvent, getRawCallbackStreamName, type BeforeHookDetails } from './raw-callback.js'
 
 /**
@@ -30,6 +31,9 @@ export type CallbackReceipt =
     }
   | { readonly kind: 'duplicate' | 'kept' | 'ignored' }
   | { readonly kind: 'quarantined' | 'refused'; readonly why: string }
+
+/** The result of importing a callback. `erased` means that it was skipped, because an erasure has removed a person from it. */
+export type ImportReceipt = CallbackReceipt | { readonly kind: 'erased' }
 
 /**
  * A callback as it was received. The `BeforeHookDetails` fields apply only to before-hooks (callbacks that precede an action). A
@@ -55,6 +59,7 @@ export interface CallbackReceiverDeps {
  */
 export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
   const appendOnce = createDeduplicatingAppender(deps.store)
+  const findErased = createErasedCallbackFinder(deps.store)
   const parse = (incoming: IncomingCallback): ParsedCallback & BeforeHookDetails => {
     const callback = deps.read(incoming, deps.now())
     if (!isPassthroughCallback(callback) || !isBeforeHook(incoming.command, callback.callback.body)) {
@@ -107,14 +112,16 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
     },
 
     /**
-     * Stores a batch of callbacks. Callbacks for the same room are stored in order, several per append. Different rooms are processed
-     * concurrently.
+     * Stores a batch of past callbacks, except those that have been erased. Callbacks for the same room are stored in order, several per
+     * append. Different rooms are processed concurrently.
      * @returns a receipt for each callback, once all of them are durable
      */
-    receiveAll: async (incomingCallbacks: readonly IncomingCallback[]): Promise<readonly CallbackReceipt[]> => {
+    receiveAll: async (incomingCallbacks: readonly IncomingCallback[]): Promise<readonly ImportReceipt[]> => {
       const callbacks = incomingCallbacks.map(parse)
-      const receipts = new Map<ParsedCallback, CallbackReceipt>()
-      await forEachConcurrent([...Map.groupBy(callbacks, streamOf)], async ([stream, streamCallbacks]) => {
+      const erasedCallbacks = await findErased(callbacks)
+      const receipts = new Map<ParsedCallback, ImportReceipt>([...erasedCallbacks].map((callback) => [callback, { kind: 'erased' }]))
+      const newCallbacks = callbacks.filter((callback) => !erasedCallbacks.has(callback))
+      await forEachConcurrent([...Map.groupBy(newCallbacks, streamOf)], async ([stream, streamCallbacks]) => {
         for (const [index, receipt] of (await recordAll(stream, streamCallbacks)).entries()) {
           receipts.set(streamCallbacks[index]!, receipt)
         }

@@ -38,6 +38,8 @@ export interface AccountErasureServiceDeps {
    * Runs the task with event deliveries paused, because they could write cached room IDs back into the log. Default: nothing is paused.
    */
   readonly withDeliveriesPaused?: (task: () => Promise<void>) => Promise<void>
+  /** Stores the events that are queued in memory. Otherwise, they could bring the account back after the erasure. */
+  readonly flushQueuedEvents?: () => Promise<void>
   /** Removes the account from places outside the ledger. Called before the erasure is complete, possibly more than once. */
   readonly onErased?: (account: string) => Promise<void>
   /** Stops the background retries. */
@@ -213,11 +215,14 @@ export const createAccountErasureService = (deps: AccountErasureServiceDeps) => 
 
   const beginErasure = async (request: ErasureRequest, erasureId: string): Promise<ErasureResult> => {
     const { account } = request
+    await deps.flushQueuedEvents?.()
     const scan = await scanForAccount(store, { account, erasureId })
     const { blockers, mentions: mentionCounts } = await planErasure(store, request, scan.streams)
     if (blockers.length > 0) {
       return { refused: 'account-in-use', roomIds: [...new Set(blockers.flatMap(({ roomId }) => roomId ?? []))] }
     }
+    // The scan takes a while, so more events may have been queued.
+    await deps.flushQueuedEvents?.()
     await pauseDeliveries()
     unconfirmed.set(account, { ...request, erasureId })
     changesInProgress.set(erasureId, { streams: new Set(), ids: new Map() })
@@ -322,6 +327,7 @@ export const createAccountErasureService = (deps: AccountErasureServiceDeps) => 
     list,
     /** Describes what an erasure would do, without changing anything. @throws StoreUnavailableError */
     preview: async (subject: ErasureSubject): Promise<ErasurePreview> => {
+      await deps.flushQueuedEvents?.()
       const plan = await planErasure(store, subject)
       const blockers = subject.account === deps.adminAccount ? [{ cause: 'admin-account', roomId: null } as const] : plan.blockers
       const mentions = { ...plan.mentions, items: plan.mentionItems }

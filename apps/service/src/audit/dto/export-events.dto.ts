@@ -1,6 +1,7 @@
 import { roomEventTypes } from '#room'
 import { OptionalEnum } from '../../common/dto/optional-field.js'
 import { OptionalString, OptionalTime, QueryBoolean, QueryEnumList, QueryInteger } from '../../common/dto/query-fields.js'
+import { OptionalRoomId } from '../../common/dto/room-id-field.js'
 
 /** The event types in the Merkle tree: room events, quarantined or allowlisted callbacks, access logs, anomaly reviews, and erasures. */
 const auditedTypes = [
@@ -20,11 +21,17 @@ export class ExportEventsDto {
   @OptionalEnum(['ndjson', 'csv'], '`ndjson` (default) can be verified, and `csv` is for reading.')
   format?: 'ndjson' | 'csv'
 
-  @OptionalString(48, 'Export only events for this room. Returns 404 if the room is not in the ledger.')
+  @OptionalRoomId('Export only events for this room. Returns 404 if the room is not in the ledger.')
   roomId?: string
 
   @OptionalString(Infinity, 'Export only events that name this account as owner, previous or new owner, administrator, or actor.')
   account?: string
+
+  @OptionalString(
+    1024,
+    'Export only the events that an erasure of this account would change, with the default for `mentions`. Use it to answer a data access request.',
+  )
+  subject?: string
 
   @OptionalTime('Export only events that occurred at or after this time.')
   from?: string

@@ -1,5 +1,6 @@
 import { OptionalEnum } from '../../common/dto/optional-field.js'
 import { OptionalString, OptionalTime, QueryBoolean, QueryInteger } from '../../common/dto/query-fields.js'
+import { OptionalRoomId } from '../../common/dto/room-id-field.js'
 
 export class ListAccessLogDto {
   @OptionalString(Infinity, 'Return only requests made with the credential that has this ID.')
@@ -8,7 +9,7 @@ export class ListAccessLogDto {
   @OptionalString(128, 'Return only requests made on behalf of this person.')
   onBehalfOf?: string
 
-  @OptionalString(48, 'Return only requests with this room ID in their path or query string.')
+  @OptionalRoomId('Return only requests with this room ID in their path or query string.')
   roomId?: string
 
   @OptionalTime('Return only requests recorded at or after this time.')

@@ -1,7 +1,8 @@
 import { IntersectionType } from '@nestjs/swagger'
 import { anomalyKinds, legacyAnomalyKinds } from '#room'
-import { OptionalString, OptionalTime, QueryBoolean, QueryEnumList, QueryInteger } from '../../common/dto/query-fields.js'
+import { OptionalTime, QueryBoolean, QueryEnumList, QueryInteger } from '../../common/dto/query-fields.js'
 import { PageDto } from '../../common/dto/read.dto.js'
+import { OptionalRoomId } from '../../common/dto/room-id-field.js'
 
 const maxLateMs = 366 * 24 * 3600 * 1000
 
@@ -14,7 +15,7 @@ class AnomalyFilterDto {
   @QueryEnumList(anomalyKinds, 'The kinds of anomaly to return. Default: all', legacyAnomalyKinds)
   kind?: string[]
 
-  @OptionalString(48, 'Return only anomalies for this room. Returns 404 if the room is not in the ledger.')
+  @OptionalRoomId('Return only anomalies for this room. Returns 404 if the room is not in the ledger.')
   roomId?: string
 
   @QueryBoolean('Return only reviewed (true) or unreviewed (false) anomalies. Default: both.')

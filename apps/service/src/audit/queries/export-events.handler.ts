@@ -2,7 +2,7 @@ import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
 import type { AuditLog } from '#audit'
 import { ResumePointNotFoundError, writeCsv, writeNdjson } from '#audit/export'
-import { erasuresStream, isRefusal } from '#ledger'
+import { erasuresStream, isRefusal, planErasure } from '#ledger'
 import { foldRoom, describeOwnerGaps, type OwnershipGapNote, readOwnerTrail, toRoomStreamName, toRoomEvent, toOwnerTrailEntry } from '#room'
 import type { EventStore } from '#store'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
@@ -37,7 +37,7 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
   ) {}
 
   async execute({ options }: ExportEventsQuery): Promise<EventExportStream | ApiErrorResult> {
-    const { format = 'ndjson', size: requestedSize, bom, after, roomId, account, from, to, types } = options
+    const { format = 'ndjson', size: requestedSize, bom, after, roomId, account, subject, from, to, types } = options
     const refusal = checkOptions(options)
     if (refusal) {
       return refusal
@@ -62,7 +62,8 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
 
     const origin = this.signingKey.verifier.name
     const request = {
-      filter: { roomId, account, from, to, types: types && [...new Set(types)].toSorted() },
+      subjectEventIds: subject === undefined ? undefined : (await planErasure(this.store, { account: subject })).eventIds,
+      filter: { roomId, account, subject, from, to, types: types && [...new Set(types)].toSorted() },
       checkpoint: { size, note, origin },
       signer: { name: origin, privateKey: this.signingKey.privateKey },
       notes: roomId === undefined ? [] : await this.readOwnerNotes(roomId, size),

@@ -1,5 +1,6 @@
 import { OptionalEnum } from '../../common/dto/optional-field.js'
 import { OptionalString, OptionalTimeOrDate, QueryBoolean, QueryInteger, QueryTimeZone } from '../../common/dto/query-fields.js'
+import { OptionalRoomId } from '../../common/dto/room-id-field.js'
 
 /** The filters shared by the broadcast list and summary endpoints. */
 export class BroadcastFilterDto {
@@ -12,7 +13,7 @@ export class BroadcastFilterDto {
   @OptionalString(Infinity, 'Only broadcasts that this account owned for at least part of the time.')
   owner?: string
 
-  @OptionalString(48, 'Only broadcasts in this room.')
+  @OptionalRoomId('Only broadcasts in this room.')
   roomId?: string
 
   @QueryInteger(0, Number.MAX_SAFE_INTEGER, 'Only broadcasts whose `secondsAtLeast` is at least this value.')

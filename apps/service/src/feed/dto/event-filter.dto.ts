@@ -1,6 +1,7 @@
 import { roomEventTypes } from '#room'
 import { OptionalString, QueryEnumList } from '../../common/dto/query-fields.js'
 import { maxCursorLength } from '../resolve-cursor.js'
+import { OptionalRoomId } from '../../common/dto/room-id-field.js'
 
 export class EventFilterDto {
   @OptionalString(
@@ -12,6 +13,6 @@ export class EventFilterDto {
   @QueryEnumList(roomEventTypes, 'Return only events of these types')
   types?: string[]
 
-  @OptionalString(48, 'Return only events for this room.')
+  @OptionalRoomId('Return only events for this room.')
   roomId?: string
 }

@@ -2,12 +2,13 @@ import { IntersectionType } from '@nestjs/swagger'
 import type { OperationStatus } from '#room'
 import { OptionalString, OptionalTime, QueryEnumList } from '../../common/dto/query-fields.js'
 import { PageDto } from '../../common/dto/read.dto.js'
+import { OptionalRoomId } from '../../common/dto/room-id-field.js'
 
 class OperationFiltersDto {
   @QueryEnumList(['requested', 'accepted', 'confirmed', 'rejected', 'unresolved'], 'Only operations with one of these statuses')
   status?: OperationStatus[]
 
-  @OptionalString(48, 'Only operations on this room.')
+  @OptionalRoomId('Only operations on this room.')
   roomId?: string
 
   @OptionalString(255, 'Only operations requested by the credential with this ID.')

@@ -90,6 +90,7 @@ const optionalStrings = optional((value) => Array.isArray(value) && value.every(
 const filterFields: Checks<ExportFilter> = {
   roomId: optionalString,
   account: optionalString,
+  subject: optionalString,
   from: optionalString,
   to: optionalString,
   types: optionalStrings,

@@ -11,6 +11,8 @@ export interface ExportSource {
 
 export interface ExportRequest {
   readonly filter: ExportFilter
+  /** The IDs of the events that `filter.subject` selects. Required if that filter is set. */
+  readonly subjectEventIds?: ReadonlySet<string> | undefined
   /** The checkpoint that the export is based on. It is written to the last line, and all proofs refer to its root hash. */
   readonly checkpoint: { readonly size: number; readonly note: string; readonly origin: string }
   /** The key that signs (seals) the export. Without a seal, changes to the filter cannot be detected. */
@@ -51,7 +53,7 @@ const eventsPerYield = 100
  */
 export async function* readEventsForExport(
   { store, log }: ExportSource,
-  { filter, checkpoint: { size } }: ExportRequest,
+  { filter, subjectEventIds, checkpoint: { size } }: ExportRequest,
   includeErasureRecords: boolean,
 ) {
   const stream = filter.roomId === undefined ? undefined : toRoomStreamName(filter.roomId)
@@ -60,6 +62,13 @@ export async function* readEventsForExport(
       ? store.readAll({ after: last?.position, prefixes: log.streams })
       : store.readStream(stream, { from: last && last.revision + 1 })
   const selector = createExportSelector(filter)
+  const isSelected = (event: RecordedEvent): boolean => {
+    const matchesSubject = filter.subject === undefined || subjectEventIds?.has(event.id) === true
+    if (!includeErasureRecords) {
+      return matchesSubject && matchesExportFilter(filter, event)
+    }
+    return (matchesSubject || selector.isRequiredErasureRecord(event)) && selector.select(event)
+  }
   let scanned = 0
   let last: RecordedEvent | undefined
   for await (const event of readAfter()) {
@@ -76,7 +85,7 @@ export async function* readEventsForExport(
       break
     }
     last = event
-    if (includeErasureRecords ? selector.select(event) : matchesExportFilter(filter, event)) {
+    if (isSelected(event)) {
       const leaf = toMerkleLeaf(event)
       const leafHash = hashLeaf(leaf.leaf)
       if (!leafHash.equals(log.leafHash(index))) {

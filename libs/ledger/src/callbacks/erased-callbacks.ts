@@ -1,0 +1,101 @@
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
+import { LRUCache } from 'lru-cache'
+import type { ParsedCallback } from '#live-engine'
+import type { EventStore, RecordedEvent } from '#store'
+import { readBodyValues, readRoomAndTime } from '../erasure/rules/callback-body.js'
+import { getCallback } from '../erasure/rules/stored-callback.js'
+import { callbackStreams, erasuresStream } from '../streams.js'
+import { isPassthroughCallback } from './raw-callback.js'
+
+/** How long the list of erased callbacks stays cached after the last batch of an import. */
+const cacheTtlMs = 60_000
+const eventsPerYield = 1_000
+/** A wildcard stands for an account within a room ID, so it cannot be longer than a room ID. */
+const wildcard = '.{1,48}'
+
+/** The only details of a callback that remain after an erasure. */
+interface CallbackIdentity {
+  /** The event type of a fact, or the command of any other callback. */
+  readonly command: string
+  readonly time: string | undefined
+  readonly roomId: string | undefined
+}
+
+/** The room IDs of the erased callbacks, by command and time. */
+type ErasedCallbacks = ReadonlyMap<string, readonly string[]>
+
+const toKey = ({ command, time = '' }: CallbackIdentity): string => `${command} ${time}`
+
+const identifyEvent = (event: RecordedEvent): CallbackIdentity | undefined => {
+  const { type, data, metadata } = event
+  const callback = getCallback(event)
+  if (!callback) {
+    return undefined
+  }
+  if (typeof data['roomId'] === 'string') {
+    return { command: type, time: String(metadata['claimedAt'] ?? metadata['occurredAt']), roomId: data['roomId'] }
+  }
+  return { command: String(data['command']), time: callback.eventTime ?? callback.receivedAt, roomId: callback.roomId }
+}
+
+const identifyCallback = (parsed: ParsedCallback): CallbackIdentity | undefined => {
+  if (parsed.kind === 'fact') {
+    const { fact, claimedAt, occurredAt } = parsed.fact
+    return { command: fact.type, time: claimedAt ?? occurredAt, roomId: fact.data.roomId }
+  }
+  if (!isPassthroughCallback(parsed)) {
+    return undefined
+  }
+  const { roomId, eventTime } = readRoomAndTime(readBodyValues(parsed.callback.body))
+  return { command: parsed.command, time: eventTime ?? parsed.callback.receivedAt, roomId }
+}
+
+/** Compares room IDs. An alias such as `erased:7` in the erased ID matches any text. */
+const matchesRoomId = (erasedRoomId: string, roomId: string): boolean => {
+  const parts = erasedRoomId.split(/erased(?::|%3A)\d+/).map((part) => part.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'))
+  return new RegExp(`^${parts.join(wildcard)}$`, 's').test(roomId)
+}
+
+const readErasedCallbacks = async (store: EventStore): Promise<ErasedCallbacks> => {
+  const roomIdsByKey = new Map<string, string[]>()
+  let scanned = 0
+  for await (const event of store.readAll({ prefixes: callbackStreams })) {
+    const identity = event.metadata['erasure'] === undefined ? undefined : identifyEvent(event)
+    if (identity) {
+      const roomIds = roomIdsByKey.get(toKey(identity)) ?? []
+      roomIds.push(identity.roomId ?? '')
+      roomIdsByKey.set(toKey(identity), roomIds)
+    }
+    scanned += 1
+    if (scanned % eventsPerYield === 0) {
+      await yieldToEventLoop()
+    }
+  }
+  return roomIdsByKey
+}
+
+/**
+ * Creates a function that finds the callbacks whose events have been erased. Their event IDs were replaced, so the usual duplicate
+ * detection cannot recognize them. The function throws StoreUnavailableError.
+ */
+export const createErasedCallbackFinder = (store: EventStore) => {
+  const cache = new LRUCache<number, ErasedCallbacks>({ max: 1, ttl: cacheTtlMs, ttlAutopurge: true, updateAgeOnGet: true })
+
+  return async (callbacks: readonly ParsedCallback[]): Promise<ReadonlySet<ParsedCallback>> => {
+    const erasureRecords = await Array.fromAsync(store.readStream(erasuresStream, { limit: 1 }))
+    if (erasureRecords.length === 0) {
+      return new Set()
+    }
+    await store.syncRewrites?.()
+    const version = store.rewriteVersion?.() ?? 0
+    const erasedCallbacks = cache.get(version) ?? (await readErasedCallbacks(store))
+    cache.set(version, erasedCallbacks)
+
+    const isErased = (callback: ParsedCallback): boolean => {
+      const identity = identifyCallback(callback)
+      const erasedRoomIds = identity && erasedCallbacks.get(toKey(identity))
+      return erasedRoomIds?.some((erasedRoomId) => matchesRoomId(erasedRoomId, identity?.roomId ?? '')) ?? false
+    }
+    return new Set(callbacks.filter(isErased))
+  }
+}

@@ -1,0 +1,110 @@
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { startReceiver } from '../../support/receiver.js'
+import { verdictOn } from '../../support/verify-export.js'
+import { adminAccount, createWorld, eventually, type World } from '../../support/world.js'
+
+const hookCommand = 'Live.CallbackBeforeSendGift'
+let world: World
+let backend: Awaited<ReturnType<typeof startReceiver>>
+let hookResponse: Promise<number> = Promise.resolve(200)
+let eventTime = Date.now() - 3_600_000
+
+const callback = (command: string, body: object) =>
+  world.callback({ CallbackCommand: `Live.CallbackAfter${command}`, EventTime: (eventTime += 1_000), ...body }).expect(200)
+const create = (RoomId: string, owner: string) => callback('CreateRoom', { RoomInfo: { RoomId, Owner_Account: owner } })
+const destroy = (RoomId: string) => callback('DestroyRoom', { RoomId, EventType: 'DestroyBySystem' })
+const erase = (account: string, options: object = {}, query = '') =>
+  world.api('post', `/v1/erasures${query}`).send({ account, reason: 'Requested', ...options })
+const preview = async (account: string, options?: object) => (await erase(account, options, '?dryRun=true').expect(200)).body
+const get = async (path: string) => (await world.api('get', path).expect(200)).body
+
+beforeAll(async () => {
+  backend = await startReceiver(({ body }) => (body.includes(hookCommand) ? hookResponse : 200))
+  world = await createWorld({ LIVE_CALLBACK_FORWARD_URL: backend.url, LIVE_CALLBACK_KEEP: hookCommand })
+})
+afterAll(async () => {
+  await world.close()
+  await backend.close()
+})
+
+it('rejects the erasure of the admin account, and reports it in a dry run', async () => {
+  expect((await erase(adminAccount).expect(409)).body.type).toBe('/problems/account-in-use')
+  expect((await preview(adminAccount)).blockers).toEqual([{ cause: 'admin-account', roomId: null }])
+})
+
+it("is blocked by another person's active room only if a replaced mention would rename it", async () => {
+  await create('live_sri_2', 'sri_2')
+  await create('stage', 'sri')
+  expect((await preview('sri')).blockers).toEqual([{ cause: 'owns-active-room', roomId: 'stage' }])
+  await destroy('stage')
+  expect((await preview('sri', { mentions: 'replace' })).blockers).toEqual([{ cause: 'renames-active-room', roomId: 'live_sri_2' }])
+  await erase('sri', { mentions: 'replace' }).expect(409)
+
+  const { body } = await erase('sri').expect(202)
+  expect(body.mentions).toEqual({ total: 1, kept: 1 })
+  expect(body.remaining.at(-1)).toMatch(/^1 mention .*"replace"/)
+  expect(JSON.stringify(body)).not.toContain('sri')
+  expect(await get(`/v1/erasures/${body.erasureId}`)).toMatchObject({ mentions: body.mentions, remaining: body.remaining })
+  expect(await get('/v1/rooms/live_sri_2')).toMatchObject({ owner: 'sri_2', status: 'active' })
+})
+
+it('keeps operations confirmed and credentials unchanged when a request loses its text', async () => {
+  const command = (method: 'post' | 'patch', path: string, body: object) => world.api(method, path).set('Prefer', 'wait=10').send(body)
+  await command('post', '/v1/rooms', { roomId: 'managed', owner: 'ben', seatTemplate: 'VideoDynamicGrid9Seats' }).expect(200)
+  // The test's API key has the ID `all`.
+  const { body } = await command('patch', '/v1/rooms/managed', { roomName: 'New name' }).set('On-Behalf-Of', 'all').expect(200)
+  await erase('all').expect(202)
+  const operation = await get(`/v1/operations/${body.operationId}`)
+  expect(operation).toMatchObject({ status: 'confirmed', parameters: { roomName: null } })
+  expect(operation.requestedBy).toEqual({ kind: 'apiKey', id: 'all', onBehalfOf: expect.stringMatching(/^erased:\d+$/) })
+  expect(await get('/v1/rooms/managed')).toMatchObject({ info: { roomName: 'New name' }, pendingOperations: [] })
+})
+
+it('removes the name and the old event IDs from the access log, and does not record them again', async () => {
+  await create('logged', 'quux')
+  await destroy('logged')
+  const [{ eventId }] = (await get('/v1/rooms/logged/owners')).items
+  const paths = [`/v1/audit/events/${eventId}`, `/v1/audit/proofs/inclusion?eventId=${eventId}`, '/v1/audit/access-log?onBehalfOf=quux']
+  await world.api('get', '/v1/audit/checkpoints').set('On-Behalf-Of', 'quux').expect(200)
+  await world.api('get', '/v1/audit/checkpoints').set('On-Behalf-Of', 'mei').expect(200)
+  await Promise.all(paths.map((path) => world.api('get', path)))
+  expect(JSON.stringify(await get('/v1/audit/access-log'))).toContain(eventId)
+
+  const { events } = await preview('quux')
+  expect((await erase('quux').expect(202)).body.events).toBe(events)
+  await Promise.all(
+    [...paths, '/v1/audit/export?format=csv&subject=quux', '/v1/audit/access-log?onBehalfOf=mei'].map((path) => world.api('get', path)),
+  )
+  const stored = JSON.stringify(await get('/v1/audit/access-log?limit=200'))
+  expect(stored).not.toMatch(new RegExp(`quux|${eventId}`))
+  expect(stored).toContain('"filter":{"onBehalfOf":"mei"}')
+  expect(await verdictOn(world)).toMatchObject({ ok: true, findings: [] })
+})
+
+it('serves a room whose new ID is longer than the vendor allows', async () => {
+  const suffix = 'x'.repeat(45)
+  await create(`42_${suffix}`, '42')
+  await destroy(`42_${suffix}`)
+  await erase('42').expect(202)
+  const { roomId } = (await get('/v1/rooms')).items.find((room: { roomId: string }) => room.roomId.endsWith(suffix))
+  expect(await get(`/v1/rooms/${roomId}`)).toMatchObject({ roomId: expect.stringMatching(/^erased:\d+_x/) })
+  expect((await get(`/v1/events?roomId=${roomId}`)).events).toHaveLength(3)
+  expect(await verdictOn(world, `?roomId=${roomId}`)).toMatchObject({ ok: true })
+})
+
+it('includes a before-hook that was received but not yet stored', async () => {
+  const backendResponse = Promise.withResolvers<number>()
+  hookResponse = backendResponse.promise
+  const { url } = world.callback('', { command: hookCommand })
+  const hook = fetch(url, { method: 'POST', body: JSON.stringify({ CallbackCommand: hookCommand, Operator_Account: 'zork' }) })
+  await eventually(() => backend.deliveries.some(({ body }) => body.includes('zork')))
+
+  const erasure = erase('zork')
+    .expect(202)
+    .then(({ body }) => body)
+  // The backend responds only after the erasure has been requested.
+  setTimeout(() => backendResponse.resolve(200), 500)
+  await hook
+  expect(await erasure).toMatchObject({ events: 1 })
+  expect(await preview('zork')).toMatchObject({ events: 0 })
+})
