@@ -48,7 +48,7 @@ describe('point-in-time queries on 1,000 random ledgers', () => {
     }
     roomIndex = await openRoomIndex({ store, file: join(tempDir, 'directory.db') })
     projections = createEmbeddedProjections(store, projectionDefinitions)
-    ledger = createRoomLedger(store, { sdkAppId: 1, now: () => new Date().toISOString() })
+    ledger = createRoomLedger(store, { sdkAppId: 1, now: () => new Date().toISOString() }, undefined, { factsPerSegment: 2 })
     await roomIndex.start()
     await roomIndex.catchUp(60_000)
   })
@@ -97,7 +97,7 @@ describe('point-in-time queries on 1,000 random ledgers', () => {
   })
 
   it('returns the same owner trail as the reference model', async () => {
-    const owners = new GetOwnerTrailHandler(projections, ledger, roomIndex, createPageCache(), readConsistencyStub)
+    const owners = new GetOwnerTrailHandler(projections, ledger, createPageCache(), readConsistencyStub)
     await check(async (sample) => {
       const result = await unwrap(owners.execute(new GetOwnerTrailQuery(sample.roomId, sample.asOf)).then(parsed))
       const { items, gaps } = referenceTrail(getKnownFacts(sample), sample.asOf.at)
@@ -106,7 +106,7 @@ describe('point-in-time queries on 1,000 random ledgers', () => {
   })
 
   it('returns the same history as the reference model, in recorded order', async () => {
-    const histories = new GetRoomHistoryHandler(projections, ledger, roomIndex, createPageCache(), readConsistencyStub)
+    const histories = new GetRoomHistoryHandler(projections, ledger, createPageCache(), readConsistencyStub)
     const readAll = async (roomId: string, params: object) => {
       const items: object[] = []
       let cursor: string | null = null

@@ -7,4 +7,5 @@ export { ConcurrencyLimiter, type ConcurrencyLimits, type LimitReached, type Con
 export { forEachConcurrent } from './for-each-concurrent.js'
 export { createKeyedBatcher } from './keyed-batcher.js'
 export { KeyedMutex } from './keyed-mutex.js'
+export { mapInSlices, yieldIfBusy } from './time-slices.js'
 export { PeriodicTask, type PeriodicTaskOptions } from './periodic-task.js'

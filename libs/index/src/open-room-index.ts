@@ -4,7 +4,6 @@ import { toRoomStreamName } from '#room'
 import type { RoomStateBuilderOptions } from './room-state-builder.js'
 import { createIndexer, indexedStreamPrefixes } from './indexer.js'
 import { createIndexQueries, type IndexQueries } from './queries.js'
-import type { SegmentRequest, RoomSegment } from './split-points.js'
 import { roomIndexSchema } from './schema.js'
 import { markErrorAsSensitive } from '#store'
 
@@ -63,7 +62,6 @@ export const openIndexReader = (projector: Projector, options: ReadModelFileOpti
     firstBroadcastStart: query('firstBroadcastStart'),
     listOnAirPeriods: query('listOnAirPeriods'),
     listRooms: query('listRooms'),
-    uncertainLives: query('uncertainLives'),
     search: query('search'),
     recordedUntil: query('recordedUntil'),
     findOperation: query('findOperation'),
@@ -99,9 +97,5 @@ export const openIndexReader = (projector: Projector, options: ReadModelFileOpti
      * Returns the stored snapshot of a room with a long history. Apply the events after the snapshot's revision to get the current state.
      */
     loadSnapshot: (roomId: string) => tryRead((reader) => reader.loadSnapshot(roomId, () => repairRoom(roomId))),
-    /** Returns the smallest segment of a room's stream that covers the requested range. */
-    findSegment: (roomId: string, request: SegmentRequest): RoomSegment => tryRead((reader) => reader.findSegment(roomId, request)) ?? {},
-    /** Returns the revision of the last vendor-reported event that was indexed for the room, or -1 if there is none. */
-    lastFactRevisionOf: (roomId: string): number => tryRead((reader) => reader.lastFactRevisionOf(roomId)) ?? -1,
   }
 }

@@ -6,7 +6,6 @@ import { createBroadcastReader } from './broadcasts.js'
 import { operationConditions, buildRoomsQuery } from './filters.js'
 import { createOnAirReader } from './on-air-reader.js'
 import { parseViewColumn, readPage, type PageRequest } from './paging.js'
-import { createSplitPointReader } from './split-points.js'
 import { createRoomSnapshotStore } from './room-snapshots.js'
 import { newestRecordedAtSql } from './schema.js'
 import { createSearchQueries } from './search.js'
@@ -67,7 +66,6 @@ export const createIndexQueries = (db: DatabaseSync) => {
     ...createBroadcastReader(db),
     ...createOnAirReader(db),
     ...createSearchQueries(db),
-    ...createSplitPointReader(db),
     loadSnapshot: createRoomSnapshotStore(db).read,
     /** Lists the rooms that have at least one vendor-reported event. */
     listRooms: (query: RoomFilter & PageRequest) => readPage<IndexedRoom>(db, query, buildRoomsQuery(query)),

@@ -5,20 +5,12 @@ import { createBroadcastsWriter } from './broadcasts-writer.js'
 import { normalizeForSearch } from './filters.js'
 import { createOwnersWriter } from './owners-writer.js'
 import type { RoomChange, TableWriter } from './room-change.js'
-import { createSplitPointWriter } from './split-points.js'
 import { perRoomTables } from './schema.js'
 
 /** Writes and removes all rows of a room. Call its methods inside a transaction. */
 export const createRowWriter = (db: DatabaseSync) => {
   const broadcasts = createBroadcastsWriter(db)
-  const writers = [
-    createRoomsWriter,
-    createOperationsWriter,
-    createOwnersWriter,
-    createReconciliationWriter,
-    createAnomaliesWriter,
-    createSplitPointWriter,
-  ]
+  const writers = [createRoomsWriter, createOperationsWriter, createOwnersWriter, createReconciliationWriter, createAnomaliesWriter]
     .map((create) => create(db))
     .concat(broadcasts.write)
   const upsertLastCallback = db.prepare('INSERT INTO callbacks_heard VALUES (1, ?) ON CONFLICT DO UPDATE SET at = max(at, excluded.at)')

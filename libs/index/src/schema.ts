@@ -6,9 +6,6 @@ import type { ReadModelSchema } from '#index/derived'
  */
 const filterColumns = 'owner, activity_status, is_public_visible, categories, folded_id, folded_name'
 
-/** Matches ownership periods whose exact start or end is unknown. */
-export const isUncertainOwnershipSql = `instr(view, 'Within":{') > 0`
-
 /**
  * Every index on `rooms` starts with the status column, so one index serves both active and destroyed rooms. Listing all rooms merges the
  * two index ranges. The numeric columns have no declared type, so that an unexpected value from the vendor cannot stop the indexer.
@@ -29,11 +26,6 @@ const tables = `
   CREATE TABLE room_states (
     room_id TEXT PRIMARY KEY, revision INTEGER NOT NULL, position INTEGER NOT NULL, state TEXT NOT NULL, sha256 TEXT NOT NULL
   ) STRICT;
-
-  CREATE TABLE room_cuts (
-    room_id TEXT NOT NULL, revision INTEGER NOT NULL, life INTEGER NOT NULL, created_at TEXT NOT NULL, sha256 TEXT NOT NULL,
-    PRIMARY KEY (room_id, revision), UNIQUE (room_id, life)
-  ) STRICT, WITHOUT ROWID;
 
   CREATE TABLE rooms_to_ask_about (room_id TEXT PRIMARY KEY) STRICT, WITHOUT ROWID;
 
@@ -57,7 +49,6 @@ const tables = `
     account TEXT NOT NULL, since TEXT NOT NULL, room_id TEXT NOT NULL, event_id TEXT NOT NULL, view TEXT NOT NULL,
     PRIMARY KEY (account, since, room_id, event_id)
   ) STRICT, WITHOUT ROWID;
-  CREATE INDEX doubtful_ownerships ON ownerships (room_id) WHERE ${isUncertainOwnershipSql};
 
   CREATE TABLE broadcasts (id INTEGER PRIMARY KEY, room_id TEXT, life INTEGER, view TEXT, UNIQUE (room_id, life)) STRICT;
   CREATE TABLE broadcast_figures (
@@ -96,7 +87,6 @@ const tables = `
 export const perRoomTables = [
   'room_views',
   'room_states',
-  'room_cuts',
   'rooms_to_ask_about',
   'unreported_changes',
   'operations',
@@ -106,7 +96,7 @@ export const perRoomTables = [
 ]
 
 /** Increment `formatVersion` whenever the tables above or their contents change. */
-export const roomIndexSchema: ReadModelSchema = { formatVersion: 20, tables }
+export const roomIndexSchema: ReadModelSchema = { formatVersion: 21, tables }
 
 /** Selects the newest `recorded_at`. The indexer never stores an earlier time for a subsequent event. */
 export const newestRecordedAtSql = 'SELECT max(recorded_at) AS recorded_at FROM room_views'

@@ -6,7 +6,6 @@ import { anomalyConditions, anomalyOrder } from '../src/anomalies.js'
 import { operationConditions, buildRoomsQuery } from '../src/filters.js'
 import { buildPageSql } from '../src/paging.js'
 import { roomsPossiblyOwnedSql } from '../src/queries.js'
-import { uncertainBroadcastsSql } from '../src/split-points.js'
 import { roomIndexSchema } from '../src/schema.js'
 import { searchAccountsSql, searchRoomsSql } from '../src/search.js'
 
@@ -128,10 +127,5 @@ describe('query plans', () => {
     const parameters = { account: 'anna', from: '', at: 'x', knownAt: null, limit: 9 }
     const plan = db.prepare(`EXPLAIN QUERY PLAN ${roomsPossiblyOwnedSql}`).all(parameters)
     expect(plan.map(({ detail }) => String(detail))).toEqual(['SEARCH named_owners USING PRIMARY KEY (account=? AND room_id>?)'])
-  })
-
-  it("uses the partial index to find a room's broadcasts with uncertain ownership", () => {
-    const [search] = db.prepare(`EXPLAIN QUERY PLAN ${uncertainBroadcastsSql}`).all('r1')
-    expect(search!['detail']).toBe('SEARCH ownerships USING INDEX doubtful_ownerships (room_id=?)')
   })
 })

@@ -4,7 +4,7 @@ import { AggregateStore, type AggregateStoreOptions, type CommandOptions, type E
 import { isRoomNotFound } from '#live-engine'
 import {
   evolveRoom,
-  foldRoom,
+  getRoomStateInSegment,
   initialRoomState,
   assignLifeNumbers,
   FullHistoryRequiredError,
@@ -18,6 +18,8 @@ import {
 } from '#room'
 import { UnchangedRoomCache } from './drift/unchanged-checks.js'
 import { encodeRoomPosition, addEventMetadata, type EnvelopeContext } from './envelope.js'
+import type { RoomTimeline } from './reading/timeline/room-timeline.js'
+import { TimelineCache } from './reading/timeline/timeline-cache.js'
 import type { Refusal } from './refusal.js'
 
 /**
@@ -34,6 +36,8 @@ export interface RoomLedgerOptions extends Pick<AggregateStoreOptions<RoomState>
   readonly loadSnapshot?: (roomId: string) => VersionedState<RoomState> | undefined
   /** Called when a room's snapshot does not match the state computed from its full history. */
   readonly onSnapshotMismatch?: (roomId: string) => void
+  /** The minimum number of facts in a segment of a room's timeline. */
+  readonly factsPerSegment?: number
 }
 
 /** The events to append to a room's stream, either alone or with a result for the caller of `record`. */
@@ -59,7 +63,19 @@ export const createRoomLedger = (
   onConfirmed: OperationConfirmedListener = () => undefined,
   options: RoomLedgerOptions = {},
 ) => {
-  const rooms = createRoomAggregates(store, options)
+  const { factsPerSegment, ...aggregateOptions } = options
+  const rooms = createRoomAggregates(store, aggregateOptions)
+  const timelines = new TimelineCache({
+    store,
+    factsPerSegment,
+    cacheEpoch: options.cacheEpoch,
+    loadRoom: (roomId) => rooms.load(toRoomStreamName(roomId)),
+    onBuilt: async (timeline) => {
+      if (isCompacted(timeline.room) && !(await matchesCurrentState(timeline))) {
+        options.onSnapshotMismatch?.(timeline.roomId)
+      }
+    },
+  })
   /** Emits the name of a stream after this process has appended to it. */
   const changes = new EventEmitter().setMaxListeners(0)
   let newestPosition = -1n
@@ -84,11 +100,15 @@ export const createRoomLedger = (
 
     unchangedChecks: new UnchangedRoomCache(),
 
-    /** Reads the events from revision `from` up to, but not including, `to`, and folds them as if the stream had no other events. */
-    loadSegment: async (roomId: string, from = 0, to = Number.MAX_SAFE_INTEGER) => {
-      const events = await Array.fromAsync(store.readStream(toRoomStreamName(roomId), { from, limit: to - from }))
-      return { events, room: foldRoom(readRoomEvents(events, isRoomNotFound)) }
-    },
+    /**
+     * Runs a query on the room's timeline. The first query for a room reads its whole stream in short time slices, and later queries read
+     * only the segments that they need. The query may run more than once.
+     */
+    queryTimeline: <Result>(roomId: string, run: (timeline: RoomTimeline) => Promise<Result>): Promise<Result> =>
+      timelines.query(roomId, run),
+
+    /** Drops the cached timelines, which contain personal data. */
+    clearTimelines: (): void => timelines.clear(),
 
     /** Returns the log position of the newest event that this ledger has written, or -1n before its first write. */
     lastWrittenPosition: (): bigint => newestPosition,
@@ -163,6 +183,18 @@ export const createRoomLedger = (
 export type RoomLedger = ReturnType<typeof createRoomLedger>
 
 const isCompacted = (room: RoomState): boolean => room.snapshot !== undefined
+
+/** Checks the room's current state, which may come from a stored snapshot, against the timeline that was just built from its stream. */
+const matchesCurrentState = async ({ roomId, room, segments, reader }: RoomTimeline): Promise<boolean> => {
+  // If the stream was truncated after the snapshot was taken, the snapshot reflects events that no longer exist.
+  const wasTruncated = segments.every(({ revisions }) => revisions[0] !== room.firstRevision)
+  if (wasTruncated) {
+    return true
+  }
+  const { facts } = await reader.readSegment(roomId, segments.at(-1)!)
+  const { state } = getRoomStateInSegment(segments, segments.length - 1, facts, undefined)
+  return stringify(state.life) === stringify(room.life)
+}
 
 /** Connects the room domain to the generic aggregate store. */
 const createRoomAggregates = (

@@ -5,7 +5,7 @@
 import { getInitialLifecycle } from './emptied-lives.js'
 import type { RecordedFact, RoomInfo } from './events.js'
 import { isSameValue } from './evidence.js'
-import { FullHistoryRequiredError, type Life, type RoomState, type TimeBounds } from './room-state.js'
+import { FullHistoryRequiredError, type RoomState, type TimeBounds } from './room-state.js'
 import { findLastRecordedFact, buildRoomLifeState, foldOperations } from './room.js'
 import {
   getChangeLowerBound,
@@ -73,18 +73,40 @@ export const getRoomStateAsOf = (state: RoomState, asOf: PointInTimeFilter): Roo
   const calls = state.calls.filter(
     ({ metadata }) => matchesKnownAtFilter(metadata.recordedAt, asOf) && matchesOccurredAtFilter(metadata.occurredAt, asOf),
   )
+  const earlierState = { ...state, facts, operations: foldOperations(facts, calls), calls, ...findLastRecordedFact(facts) }
   const life = buildRoomLifeState(occurred)
-  const earlierState = { ...state, facts, life, operations: foldOperations(facts, calls), calls, ...findLastRecordedFact(facts) }
-  if (!life || at === undefined) {
-    return { state: earlierState, uncertain: [] }
+  if (at === undefined) {
+    return { state: { ...earlierState, life }, uncertain: [] }
   }
   const lives = groupByRoomLife(known)
+  return applyUncertainty({ ...earlierState, life }, lives, findUncertainPeriods(lives), at)
+}
+
+/**
+ * Completes a state that was folded up to `at` with what later facts reveal about that time.
+ * @param lives must include the life of `state`
+ * @param periods must include every period that contains `at`
+ */
+export const applyUncertainty = (state: RoomState, lives: Lives, periods: readonly UncertainPeriod[], at: string): RoomStateAsOf => {
+  const { life } = state
+  if (!life) {
+    return { state, uncertain: [] }
+  }
+  const uncertain = periods
+    .filter((period) => isWithinBounds(at, period) && (period.field === 'status' || period.life === life.life))
+    .map(({ life: _life, ...field }) => field)
+    .toSorted(compareUncertainFields)
   const currentLife = lives.find((span) => span.life === life.life)!
-  const uncertain = findUncertainFields(lives, life, at)
   const isOwnerKnown = !uncertain.some(({ field }) => field === 'owner')
   const owner = isOwnerKnown ? findOwnerInLife(currentLife, at) : null
-  return { state: { ...earlierState, life: { ...life, owner } }, uncertain }
+  return { state: { ...state, life: { ...life, owner } }, uncertain }
 }
+
+const uncertainFieldRanks: Readonly<Record<string, number>> = { status: -2, owner: -1 }
+
+/** Puts the status first, then the owner, and then the attributes in alphabetical order. */
+const compareUncertainFields = (a: UncertainField, b: UncertainField): number =>
+  (uncertainFieldRanks[a.field] ?? 0) - (uncertainFieldRanks[b.field] ?? 0) || a.field.localeCompare(b.field, 'en')
 
 /** The events of one broadcast, from the room's creation to its destruction, and what is known about its start and end times. */
 export interface RoomLifeSpan<T> {
@@ -257,7 +279,7 @@ export const isAfterUnreportedChange = ({ link, from }: Pick<ValueSpan<unknown, 
   previous !== undefined && (link === 'inferred' || (link === 'gap' && from === null))
 
 /** True if an event gives the exact time of a change. Reconciliation and `RoomDestroyed` events give only an upper bound. */
-const reportsChange = ({ type, source }: FactSummary): boolean =>
+export const reportsChange = ({ type, source }: FactSummary): boolean =>
   type !== 'RoomDestroyed' && type !== 'RoomObserved' && source !== 'reconciliation'
 
 /**
@@ -297,29 +319,31 @@ const findOwnerInLife = <T>(life: RoomLifeSpan<T>, at: string): string | null =>
 
 type Lives = readonly RoomLifeSpan<RecordedFact>[]
 
-/**
- * Finds the fields of a room whose value is unknown at a given time.
- * @param lives all known broadcasts of the room, including events after `at`
- * @param life the state of the room at `at`
- */
-const findUncertainFields = (lives: Lives, life: Life, at: string): readonly UncertainField[] => {
-  const currentLife = lives.find((span) => span.life === life.life)!
-  const attributes = getObservedFields(currentLife).flatMap((field) => {
-    const spans = buildValueSpans(currentLife, ({ fact }) => getReportedInfo(fact)[field])
-    return findUncertainPeriods(field, spans)
-  })
-  const fields = [
-    ...lives.flatMap(findUncertainStatus),
-    ...findUncertainPeriods('owner', getOwnerSpans(currentLife)),
-    ...findUncertainOwnerBetweenLives(lives, life),
-    // If an attribute was never reported before, there is no evidence that it ever had another value.
-    ...attributes.filter(({ candidates }) => candidates.length > 1),
-  ]
-  return fields.filter((field) => isWithinBounds(at, field))
+/** A period in which the value of one field is unknown. */
+export interface UncertainPeriod extends UncertainField {
+  readonly life: number
 }
 
+/** Returns every period in which a field of the room is unknown. Each period ends at the time of the fact that revealed it. */
+export const findUncertainPeriods = (lives: Lives): readonly UncertainPeriod[] =>
+  lives.flatMap((span, index) => {
+    const owners = getOwnerSpans(span)
+    const attributes = getObservedFields(span).flatMap((field) => {
+      const spans = buildValueSpans(span, ({ fact }) => getReportedInfo(fact)[field])
+      return findUncertainValues(field, spans)
+    })
+    const fields = [
+      ...findUncertainStatus(span),
+      ...findUncertainValues('owner', owners),
+      ...findUncertainOwnerBetweenLives(owners.at(-1)?.value ?? null, lives[index + 1]),
+      // If an attribute was never reported before, there is no evidence that it ever had another value.
+      ...attributes.filter(({ candidates }) => candidates.length > 1),
+    ]
+    return fields.map((field) => ({ ...field, life: span.life }))
+  })
+
 /** Returns the periods in which a field's value is uncertain. There is one for each span whose exact start is unknown. */
-const findUncertainPeriods = <V, T>(field: string, spans: readonly ValueSpan<V, T>[]): readonly UncertainField[] =>
+const findUncertainValues = <V, T>(field: string, spans: readonly ValueSpan<V, T>[]): readonly UncertainField[] =>
   spans.flatMap(({ value, sinceWithin }, index) => {
     const previous = spans[index - 1]
     return sinceWithin ? [{ field, candidates: previous ? [previous.value, value] : [value], ...sinceWithin }] : []
@@ -341,8 +365,7 @@ const isReusedWithoutCreate = ({ life, placed }: RoomLifeSpan<unknown>): boolean
  * Returns the period in which the owner is uncertain because the room was re-created without a `RoomCreated` event. Until the first event
  * of the new room, the owner could be either the old owner or the new owner.
  */
-const findUncertainOwnerBetweenLives = (lives: Lives, { life, owner }: Life): readonly UncertainField[] => {
-  const next = lives.find((span) => span.life === life + 1)
+const findUncertainOwnerBetweenLives = (owner: string | null, next: RoomLifeSpan<RecordedFact> | undefined): readonly UncertainField[] => {
   if (!next || !isReusedWithoutCreate(next)) {
     return []
   }

@@ -1,7 +1,10 @@
 /** Builds a room's change history from the entries of the `room-history` projection. */
 import { matchesKnownAtFilter, type PointInTimeFilter } from './as-of.js'
+import type { RecordedFact } from './events.js'
 import {
   buildRoomTimeline,
+  getReportedInfo,
+  getReportedOwners,
   withPlausibleTime,
   type RoomProjectionEntry,
   type FactSummary,
@@ -53,21 +56,65 @@ export interface HistoryEntry extends Omit<HistoryProjectionEntry, 'from' | 'to'
   readonly afterDestroy: boolean
 }
 
+/** The lowest stream revisions among some facts of one life. An older fact with a higher revision arrived late. */
+export interface LowestRevisions {
+  readonly ofAnyFact: number
+  /** Among the facts that set each field. */
+  readonly byField: ReadonlyMap<string, number>
+}
+
+/** What the history of one timeline segment needs to know about the other segments. */
+export interface HistoryContext {
+  /** The room's lifecycle before the segment. */
+  readonly lifecycle: LifecycleState
+  /** The value of each field before the segment. */
+  readonly values: ReadonlyMap<string, HistoryValue>
+  /** Describes the facts after the segment that belong to its last life. */
+  readonly laterFacts: LowestRevisions
+}
+
+/** The `room-history` projection emits at most this many values for one fact. */
+const maxValuesPerEntry = 128
+
+/** Returns the values that the `room-history` projection emits for a fact. */
+export const getReportedValues = (fact: RecordedFact): readonly FieldValue[] => {
+  const { to: owner } = getReportedOwners(fact)
+  const ownerValues: readonly FieldValue[] = owner === undefined ? [] : [['owner', owner]]
+  const values = [...ownerValues, ...(Object.entries(getReportedInfo(fact)) as FieldValue[]), ...getMetadataAndAdminValues(fact)]
+  // The projection cannot emit half of a surrogate pair.
+  return values
+    .slice(0, maxValuesPerEntry)
+    .map(([field, value]) => [field.toWellFormed(), typeof value === 'string' ? value.toWellFormed() : value])
+}
+
+const getMetadataAndAdminValues = ({ type, data }: RecordedFact): readonly FieldValue[] => {
+  switch (type) {
+    case 'RoomMetadataSet':
+      return Object.entries(data.entries).map(([key, value]) => [`metadata.${key}`, value])
+    case 'RoomMetadataDeleted':
+      return data.keys.map((key) => [`metadata.${key}`, null])
+    case 'RoomAdminsChanged':
+      return data.admins.map((account) => [`admin.${account}`, data.change === 'add'])
+    default:
+      return []
+  }
+}
+
 /**
  * Builds a room's history, in recording order. The input may be in any order and may cover any number of broadcasts. The running time is
  * proportional to the number of reported values.
  * @param asOf `knownAt` limits the events that are considered, and `at` then limits the entries that are returned
- * @param initial the lifecycle state before the first event, if the input starts in the middle of the stream
+ * @param context describes the facts before and after the input, if the input is only one segment of the room's timeline
  */
 export const readHistory = (
   facts: Iterable<HistoryProjectionEntry>,
   asOf: PointInTimeFilter = {},
-  initial?: LifecycleState,
+  context?: HistoryContext,
 ): readonly HistoryEntry[] => {
   const known = [...facts].filter(({ recordedAt }) => matchesKnownAtFilter(recordedAt, asOf)).map(withPlausibleTime)
-  const placed = buildRoomTimeline(known, summarizeHistoryFact, initial)
-  const lateness = computeLateness(placed)
-  const valuesByLife = new Map<number, Map<string, HistoryValue>>()
+  const placed = buildRoomTimeline(known, summarizeHistoryFact, context?.lifecycle)
+  const lateness = computeLateness(placed, context?.laterFacts)
+  const valuesByLife = new Map<number, Map<string, HistoryValue>>(context && [[context.lifecycle.life, new Map(context.values)]])
   return placed
     .map(({ fact, at, life, afterDestroy }, index) => {
       const { from: _from, to: _to, exists: _exists, values, omitted, ...entry } = fact
@@ -101,8 +148,15 @@ interface Lateness {
 }
 
 /** Determines which events arrived out of order by scanning from the newest event to the oldest. */
-const computeLateness = (placed: readonly RoomTimelineEntry<HistoryProjectionEntry>[]): readonly Lateness[] => {
-  const lowestRevisionByKey = new Map<string, number>()
+const computeLateness = (
+  placed: readonly RoomTimelineEntry<HistoryProjectionEntry>[],
+  laterFacts?: LowestRevisions,
+): readonly Lateness[] => {
+  const lastLife = placed.at(-1)?.life
+  const lowestRevisionByKey = new Map([[`${lastLife}`, laterFacts?.ofAnyFact ?? Infinity]])
+  for (const [field, revision] of laterFacts?.byField ?? []) {
+    lowestRevisionByKey.set(`${lastLife} ${field}`, revision)
+  }
   const trackAndCheckLate = (key: string, revision: number): boolean => {
     const lowest = lowestRevisionByKey.get(key) ?? Infinity
     lowestRevisionByKey.set(key, Math.min(lowest, revision))

@@ -46,7 +46,9 @@ export * from './on-air/periods.js'
 export * from './on-air/certain-time.js'
 // Long streams: keeping only recent events in memory, and reading only part of a stream.
 export * from './compaction.js'
-export * from './split-points.js'
+export * from './segments/segment.js'
+export * from './segments/split.js'
+export * from './segments/segment-queries.js'
 // Retention: emptying the oldest lives of a room ID that is still in use.
 export * from './emptied-lives.js'
 export * from './expired-lives.js'

@@ -43,6 +43,19 @@ export const findOwnerAt = (
 ): OwnerLookupResult => {
   const known = facts.filter(({ metadata }) => matchesKnownAtFilter(metadata.recordedAt, { knownAt }))
   const { items } = readOwnerTrail(known.map(toOwnerTrailEntry), {}, initial)
+  return findOwnerInTrail(items, buildRoomTimeline(known, summarizeFact, initial), at)
+}
+
+/**
+ * Determines who owned a room at `at`, from the parts of its owner trail and timeline around that time.
+ * @param items consecutive items of the owner trail. They must include the last ownership that began by `at`, and the next two.
+ * @param placed the facts around `at`, including the first fact of the life at that time
+ */
+export const findOwnerInTrail = (
+  items: readonly OwnerTrailItem[],
+  placed: readonly PlacedRecordedFact[],
+  at: string,
+): OwnerLookupResult => {
   const owner = items.findLast((item) => wasOwnerAt(item, at) === 'yes')
   if (owner) {
     return { is: 'owned', owner: owner.to, ...toInterval(owner), evidence: [owner.eventId] }
@@ -51,7 +64,7 @@ export const findOwnerAt = (
   if (possibleOwners.length > 0) {
     return describePossibleOwners(possibleOwners, items, at)
   }
-  return explainMissingOwner(buildRoomTimeline(known, summarizeFact, initial), items, at)
+  return explainMissingOwner(placed, items, at)
 }
 
 /** Builds the lookup result for a time at which the owner is uncertain, because the exact time of an owner change is unknown. */

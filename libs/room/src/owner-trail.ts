@@ -7,6 +7,7 @@ import {
   isWithinBounds,
   matchesKnownAtFilter,
   type PointInTimeFilter,
+  type RoomLifeSpan,
   type TimeInterval,
   type ValueSpan,
 } from './as-of.js'
@@ -87,19 +88,27 @@ export interface OwnerTrail {
  */
 export const readOwnerTrail = (entries: Iterable<OwnerTrailEntry>, asOf: PointInTimeFilter = {}, initial?: LifecycleState): OwnerTrail => {
   const known = [...entries].filter(({ recordedAt }) => matchesKnownAtFilter(recordedAt, asOf)).map(withPlausibleTime)
-  const allItems = groupByRoomLife(buildRoomTimeline(known, (entry) => entry, initial)).flatMap((life) => {
-    const spans = getOwnerSpans(life)
-    // Ignore events that occurred after the requested time when deciding which events arrived late.
-    const occurred = life.placed.filter(({ at }) => matchesOccurredAtFilter(at, asOf))
-    const lateChanges = findLateChanges(occurred, new Set(spans.map(({ reportedBy }) => reportedBy)))
-    return spans.map((span) => toTrailItem(life.life, span, lateChanges.has(span.reportedBy)))
-  })
-  const { at } = asOf
-  const items =
-    at === undefined ? allItems : allItems.filter((item) => hasBegun(item, at) !== 'no').map((item) => reopenIfNotEnded(item, at))
+  const lives = groupByRoomLife(buildRoomTimeline(known, (entry) => entry, initial))
+  const items = limitTrailToTime(buildTrailItems(lives, asOf.at), asOf.at)
   const gaps = findGaps(items)
   return { items, continuous: gaps.length === 0, gaps }
 }
+
+/**
+ * Returns one item for each ownership period in the given lives.
+ * @param at changes that occurred after this time do not make an item late
+ */
+export const buildTrailItems = (lives: readonly RoomLifeSpan<OwnerTrailEntry>[], at?: string): readonly OwnerTrailItem[] =>
+  lives.flatMap((life) => {
+    const spans = getOwnerSpans(life)
+    const occurred = life.placed.filter((placed) => matchesOccurredAtFilter(placed.at, { at }))
+    const lateChanges = findLateChanges(occurred, new Set(spans.map(({ reportedBy }) => reportedBy)))
+    return spans.map((span) => toTrailItem(life.life, span, lateChanges.has(span.reportedBy)))
+  })
+
+/** Keeps the periods that may have begun by `at`, and removes the end of a period that was still ongoing then. */
+export const limitTrailToTime = (items: readonly OwnerTrailItem[], at: string | undefined): readonly OwnerTrailItem[] =>
+  at === undefined ? items : items.filter((item) => hasBegun(item, at) !== 'no').map((item) => reopenIfNotEnded(item, at))
 
 /** Returns one ownership period for each item in a room's owner trail. */
 export const getRoomOwnerships = (
@@ -107,20 +116,14 @@ export const getRoomOwnerships = (
   { facts, snapshot, emptied }: Pick<RoomState, 'facts' | 'snapshot' | 'emptied'>,
   asOf: PointInTimeFilter = {},
 ): readonly AccountOwnership[] =>
-  readOwnerTrail(facts.map(toOwnerTrailEntry), asOf, getInitialLifecycle({ snapshot, emptied })).items.map(
-    ({ to: account, life, since, sinceWithin, until, untilWithin, timeSource, eventId, link }) => ({
-      account,
-      roomId,
-      life,
-      since,
-      sinceWithin,
-      until,
-      untilWithin,
-      timeSource,
-      eventId,
-      link,
-    }),
+  readOwnerTrail(facts.map(toOwnerTrailEntry), asOf, getInitialLifecycle({ snapshot, emptied })).items.map((item) =>
+    toAccountOwnership(roomId, item),
   )
+
+export const toAccountOwnership = (roomId: string, item: OwnerTrailItem): AccountOwnership => {
+  const { to: account, life, since, sinceWithin, until, untilWithin, timeSource, eventId, link } = item
+  return { account, roomId, life, since, sinceWithin, until, untilWithin, timeSource, eventId, link }
+}
 
 /**
  * Finds the owner changes in one broadcast that were recorded after a newer change.
@@ -176,13 +179,7 @@ const toTrailItem = (life: number, span: ValueSpan<string, OwnerTrailEntry>, isL
   }
 }
 
-const findGaps = (items: readonly OwnerTrailItem[]): readonly OwnerGap[] =>
-  items.flatMap((item, index) => {
-    const previous = items[index - 1]?.life === item.life ? items[index - 1] : undefined
-    return previous && isAfterUnreportedChange(item, previous)
-      ? [{ life: item.life, expected: previous.to, found: item.to, eventId: item.eventId }]
-      : []
-  })
+const findGaps = (items: readonly OwnerTrailItem[]): readonly OwnerGap[] => findOwnerCaveats(items).flatMap(({ gap }) => gap ?? [])
 
 type Verdict = 'yes' | 'no' | 'maybe'
 
@@ -231,16 +228,37 @@ export interface OwnershipGapNote {
   readonly text: string
 }
 
-/** Returns a note for each period in which it is unknown who owned the room or whether the room still existed. */
-export const describeOwnerGaps = (
-  items: readonly Pick<OwnerTrailItem, 'life' | 'to' | 'sinceWithin' | 'untilWithin' | 'eventId'>[],
-): readonly OwnershipGapNote[] =>
-  items.flatMap(({ life, to, sinceWithin, untilWithin, eventId }, index) => {
-    const previous = items[index - 1]?.life === life ? items[index - 1] : undefined
-    const isLast = items[index + 1]?.life !== life
-    const owners = previous === undefined ? `${to} by then` : `${previous.to} or ${to}, or somebody in between whom nobody reported`
-    return [
-      ...(sinceWithin ? [{ eventId, text: `Life ${life}: owner ${describeTimeBounds(sinceWithin)}: ${owners}.` }] : []),
-      ...(untilWithin && isLast ? [{ eventId, text: `Life ${life}: end of the room ${describeTimeBounds(untilWithin)}.` }] : []),
-    ]
+/** A period in which it is unknown who owned the room or whether the room still existed. */
+export interface OwnerCaveat {
+  readonly bounds: TimeBounds
+  readonly note: OwnershipGapNote
+  /** Set if an owner change is missing. */
+  readonly gap?: OwnerGap | undefined
+}
+
+/** Returns the uncertain periods of an owner trail in chronological order. */
+export const findOwnerCaveats = (items: readonly OwnerTrailItem[]): readonly OwnerCaveat[] =>
+  items.flatMap((item, index) => {
+    const { life, to, sinceWithin, untilWithin, eventId } = item
+    const caveats: OwnerCaveat[] = []
+    if (sinceWithin) {
+      const previous = items[index - 1]?.life === life ? items[index - 1] : undefined
+      const owners = previous === undefined ? `${to} by then` : `${previous.to} or ${to}, or somebody in between whom nobody reported`
+      const text = `Life ${life}: owner ${describeTimeBounds(sinceWithin)}: ${owners}.`
+      const gap = previous && isAfterUnreportedChange(item, previous) ? { life, expected: previous.to, found: to, eventId } : undefined
+      caveats.push({ bounds: sinceWithin, note: { eventId, text }, gap })
+    }
+    const isLastOfLife = items[index + 1]?.life !== life
+    if (untilWithin && isLastOfLife) {
+      caveats.push({ bounds: untilWithin, note: { eventId, text: `Life ${life}: end of the room ${describeTimeBounds(untilWithin)}.` } })
+    }
+    return caveats
   })
+
+/** True if the uncertain period had begun by `at`, so that the owner trail as of that time mentions it. */
+export const isCaveatVisibleAt = ({ bounds }: OwnerCaveat, at: string | undefined): boolean =>
+  at === undefined || hasPassed(null, bounds, at) !== 'no'
+
+/** Returns a note for each period in which it is unknown who owned the room or whether the room still existed. */
+export const describeOwnerGaps = (items: readonly OwnerTrailItem[]): readonly OwnershipGapNote[] =>
+  findOwnerCaveats(items).map(({ note }) => note)

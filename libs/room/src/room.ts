@@ -147,7 +147,7 @@ export const foldFacts = (facts: readonly RecordedFact[], snapshot?: RoomSnapsho
  * Sorts events by the time they occurred and removes duplicates. Earlier releases deduplicated callbacks by their bytes, so a retry with
  * different formatting may be stored as a second event with its own ID. In that case, only the copy that was recorded first is kept.
  */
-const sortAndDeduplicate = (facts: readonly RecordedFact[]): readonly RecordedFact[] => {
+export const sortAndDeduplicate = (facts: readonly RecordedFact[]): readonly RecordedFact[] => {
   const factsById = new Map(facts.map((fact) => [fact.id, fact]))
   const sorted = [...factsById.values()].toSorted((a, b) => compareFacts(getFactSortKey(a), getFactSortKey(b)))
   if (!sorted.some(({ knownByBytes }) => knownByBytes)) {
@@ -208,7 +208,8 @@ export const tryAppendToTimeline = (
 export const buildRoomLifeState = (placed: readonly RoomTimelineEntry<RecordedFact>[], snapshot?: RoomSnapshot): Life | undefined =>
   placed.filter(({ at }) => !snapshot || at > snapshot.until).reduce<Life | undefined>(evolveLife, snapshot?.life)
 
-const evolveLife = (current: Life | undefined, placed: RoomTimelineEntry<RecordedFact>): Life | undefined => {
+/** Applies the next fact in event-time order to the state of the room's most recent life. */
+export const evolveLife = (current: Life | undefined, placed: RoomTimelineEntry<RecordedFact>): Life | undefined => {
   const { fact, beginsLife, afterDestroy } = placed
   if (beginsLife) {
     return applyFact(createLife(placed), placed)

@@ -120,6 +120,8 @@ export interface LifecycleState {
   readonly isOpen: boolean
   /** When the most recent broadcast ended, if that is known. */
   readonly endedAt?: string
+  /** The owner of the open room, if known. It decides the order of simultaneous owner changes that follow. */
+  readonly owner?: string | undefined
 }
 
 /** The lifecycle state of a room before its first event. */
@@ -163,7 +165,7 @@ export const buildRoomTimeline = <T>(
   const placed: RoomTimelineEntry<T>[] = []
   const deferredCreates: Entry<T>[] = []
   let lifecycle = initial
-  let owner: string | undefined
+  let { owner } = initial
   let lostLifeStart = initial.life > 0 && !initial.isOpen ? findUnreportedRecreationIndex(sorted, 0, initial.endedAt) : undefined
   const place = ({ fact, summary }: Entry<T>, at: string, beginsLostLife = false): void => {
     const next = beginsLostLife

@@ -1,14 +1,6 @@
 import { SerializedJson } from '#formats'
-import { encodeRoomPosition, type Refusal } from '#ledger'
-import {
-  getRoomStateAsOf,
-  toRoomView,
-  type RoomInfo,
-  type RoomState,
-  type RoomView,
-  type PointInTimeFilter,
-  type UncertainField,
-} from '#room'
+import { encodeRoomPosition, readRoomAsOf, type Refusal, type RoomTimeline } from '#ledger'
+import { toRoomView, type RoomInfo, type RoomState, type RoomView, type PointInTimeFilter, type UncertainField } from '#room'
 import { memoizeByObject } from './memoize.js'
 
 export interface PresentedRoom extends NonNullable<ReturnType<typeof toResponse>> {}
@@ -26,14 +18,15 @@ type NullableRoomInfo = { readonly [Field in keyof RoomInfo]: RoomInfo[Field] | 
 export const presentRoom = (roomId: string, state: RoomState, uncertain: readonly UncertainField[] = []): PresentedRoom | undefined =>
   uncertain.length > 0 ? toResponse(roomId, state, uncertain) : toCachedResponse(state, roomId)
 
-/** Reconstructs the room at an earlier point in time from the events in its current state. */
-export const roomAsOf = (roomId: string, currentState: RoomState, asOf: PointInTimeFilter): PresentedRoom | Refusal => {
-  const { state, uncertain } = getRoomStateAsOf(currentState, asOf)
+/** Reconstructs the room at an earlier point in time. */
+export const presentRoomAsOf = async (timeline: RoomTimeline, asOf: PointInTimeFilter): Promise<PresentedRoom | Refusal> => {
+  const { roomId } = timeline
+  const { state, uncertain } = await readRoomAsOf(timeline, asOf)
   const room = presentRoom(roomId, state, uncertain)
   if (room) {
     return room
   }
-  return currentState.life ? { refused: 'room-not-known-at', roomId, standpoint: asOf } : { refused: 'unknown-room', roomId }
+  return timeline.room.life ? { refused: 'room-not-known-at', roomId, standpoint: asOf } : { refused: 'unknown-room', roomId }
 }
 
 export const serializeRoom = memoizeByObject((room: PresentedRoom) => new SerializedJson(room))

@@ -3,6 +3,7 @@ import type { RoomIndex } from '#index'
 import { createRoomLedger, type OperationConfirmedListener, type RoomLedger } from '#ledger'
 import { registerHistogram, LOGGER, type Logger, type Settings } from '#platform'
 import type { EventStore } from '#store'
+import { CacheRegistry } from './cache-registry.js'
 import { Clock } from './clock.js'
 import { EVENT_STORE, ROOM_INDEX, ROOM_LEDGER, SETTINGS } from './tokens.js'
 
@@ -18,10 +19,10 @@ const measureConfirmation: OperationConfirmedListener = ({ kind, requestedAt }, 
 
 export const roomLedgerProvider: Provider<RoomLedger> = {
   provide: ROOM_LEDGER,
-  inject: [SETTINGS, EVENT_STORE, ROOM_INDEX, Clock, LOGGER],
-  useFactory: (settings: Settings, store: EventStore, roomIndex: RoomIndex, clock: Clock, logger: Logger) =>
-    createRoomLedger(store, { sdkAppId: settings.live.sdkAppId, now: clock.now }, measureConfirmation, {
-      // An erasure changes `roomIndex.fileId`, which invalidates all cached rooms. This cache therefore does not need `CacheRegistry`.
+  inject: [SETTINGS, EVENT_STORE, ROOM_INDEX, CacheRegistry, Clock, LOGGER],
+  useFactory: (settings: Settings, store: EventStore, roomIndex: RoomIndex, caches: CacheRegistry, clock: Clock, logger: Logger) => {
+    const ledger = createRoomLedger(store, { sdkAppId: settings.live.sdkAppId, now: clock.now }, measureConfirmation, {
+      // An erasure changes `roomIndex.fileId`, which invalidates all cached rooms.
       cacheEpoch: roomIndex.fileId,
       loadSnapshot: roomIndex.loadSnapshot,
       onSnapshotMismatch: roomIndex.repairRoom,
@@ -30,5 +31,8 @@ export const roomLedgerProvider: Provider<RoomLedger> = {
           { context: 'ledger', stream, revision },
           `The events of ${stream} before revision ${revision} are gone. The stream was deleted in the event store, or has $maxAge, $maxCount, or $tb set.`,
         ),
-    }),
+    })
+    caches.register(ledger.clearTimelines)
+    return ledger
+  },
 }

@@ -43,21 +43,15 @@ export const openStore = async (
     store,
     projections: (projectionsLogger) => {
       const serverProjections = projections(projectionDefinitions, { check: validateProjection, logger: projectionsLogger })
-      let embedded = createEmbeddedProjections(store, projectionDefinitions)
-      let rewrittenUpTo = rewritten.upTo()
+      const embedded = createEmbeddedProjections(store, projectionDefinitions)
       // The server's projections still show the original content of rewritten events, so rooms with such events are projected in process.
-      const readEmitted: Projections['readEmitted'] = (stream, options) => {
-        if (!rewritten.isIn(`room${stream.slice(stream.indexOf('-'))}`)) {
-          return serverProjections.readEmitted(stream, options)
-        }
-        // If events have been rewritten again, recreate the in-process projections, because they have cached the old events.
-        if (rewrittenUpTo !== rewritten.upTo()) {
-          embedded = createEmbeddedProjections(store, projectionDefinitions)
-          rewrittenUpTo = rewritten.upTo()
-        }
-        return embedded.readEmitted(stream, options)
+      const getProjections = (stream: string): Projections =>
+        rewritten.isIn(`room${stream.slice(stream.indexOf('-'))}`) ? embedded : serverProjections
+      return {
+        ...serverProjections,
+        readEmitted: (stream, options) => getProjections(stream).readEmitted(stream, options),
+        readEmittedFor: (stream, events) => getProjections(stream).readEmittedFor(stream, events),
       }
-      return { ...serverProjections, readEmitted }
     },
   }
 }

@@ -1,8 +1,10 @@
 import { decodeListCursor, encodeListCursor } from '#store'
 import type { RoomIndex, Page, PageRequest } from '#index'
-import { wasOwnerAt, getRoomOwnerships, type Ownership, type PointInTimeFilter } from '#room'
+import { limitTrailToTime, toAccountOwnership, wasOwnerAt, type Ownership, type PointInTimeFilter } from '#room'
 import type { Refusal } from '../refusal.js'
 import type { RoomLedger } from '../room-ledger.js'
+import { readOwnerships, readOwnershipsAround } from './ownerships.js'
+import { getTimelineKnownAt, type RoomTimeline } from './timeline/room-timeline.js'
 
 /** Limits how many rooms and events are read for one page. When either limit is reached, the page ends even if it is not full. */
 const maxRooms = 200
@@ -18,7 +20,7 @@ type OwnershipsQuery = PointInTimeFilter & PageRequest
 export type OwnershipAsOf = Ownership & { readonly certain?: boolean }
 
 /**
- * Lists the rooms that an account owned as of a given time, by reading the stream of each candidate room. Items are sorted by room ID and
+ * Lists the rooms that an account owned as of a given time, by reading the timeline of each candidate room. Items are sorted by room ID and
  * then by time, so that pagination is stable during concurrent changes.
  */
 export const readOwnershipsAsOf = async (
@@ -39,19 +41,37 @@ export const readOwnershipsAsOf = async (
     if (items.length === limit || index === maxRooms || factCount >= maxFacts) {
       return { items, nextCursor: encodeListCursor(roomId, 0) }
     }
-    const room = await ledger.load(roomId)
-    factCount += room.facts.length
+    const { owned, eventCount } = await ledger.queryTimeline(roomId, async (timeline) => ({
+      owned: await readRoomOwnerships(timeline, account, { at, knownAt }),
+      eventCount: timeline.revision + 1,
+    }))
+    factCount += eventCount
     const start = roomId === from ? skipCount : 0
     const end = start + limit - items.length
-    const owned = getRoomOwnerships(roomId, room, { at, knownAt }).flatMap(({ account: owner, ...ownership }) =>
-      owner === account ? filterByTime(ownership, at) : [],
-    )
     items.push(...owned.slice(start, end))
     if (end < owned.length) {
       return { items, nextCursor: encodeListCursor(roomId, end) }
     }
   }
   return { items, nextCursor: null }
+}
+
+const readRoomOwnerships = async (
+  current: RoomTimeline,
+  account: string,
+  { at, knownAt }: PointInTimeFilter,
+): Promise<readonly OwnershipAsOf[]> => {
+  const timeline = await getTimelineKnownAt(current, knownAt)
+  const trail =
+    at === undefined
+      ? (await Array.fromAsync(readOwnerships(timeline))).flat()
+      : limitTrailToTime(await readOwnershipsAround(timeline, at), at)
+  return trail
+    .filter(({ to }) => to === account)
+    .flatMap((item) => {
+      const { account: _account, ...ownership } = toAccountOwnership(timeline.roomId, item)
+      return filterByTime(ownership, at)
+    })
 }
 
 /** If `at` is set, keeps the ownership only if it was, or may have been, in effect at that time. */

@@ -1,17 +1,20 @@
+import { yieldIfBusy } from '#async'
 import type { PageRequest } from '#index'
 import { decodeListCursor, encodeListCursor, type JsonObject } from '#store'
 import {
+  findSegmentAt,
   matchesOccurredAtFilter,
   matchesKnownAtFilter,
-  readHistory,
+  readSegmentHistory,
+  type HistoryEntry,
   type HistoryProjectionEntry,
   type RoomEvent,
   type PointInTimeFilter,
 } from '#room'
 import { encodeRoomPosition } from '../envelope.js'
 import { isRefusal, type Refusal } from '../refusal.js'
-import { createRequestLookup, type RequestAttribution } from './request-lookup.js'
-import type { LoadedSegment, RoomReader } from './room-reader.js'
+import { readProjectedEntries, refuseIfProjectionIsBehind, type ProjectionReader } from './projected-entries.js'
+import { getTimelineKnownAt, hasFactsAt, type RoomTimeline } from './timeline/room-timeline.js'
 
 /** The cursor contains the room stream revision of the last returned entry, so it stays valid when the projection is rebuilt. */
 export interface HistoryQuery extends PointInTimeFilter, PageRequest {
@@ -24,51 +27,93 @@ export interface HistoryQuery extends PointInTimeFilter, PageRequest {
   readonly includeOperations: boolean
 }
 
-/** Reads a page of a room's history in the order in which it was stored. Loads only the part of the stream that the page needs. */
-export const readHistoryPage = async (reader: RoomReader<HistoryProjectionEntry>, roomId: string, query: HistoryQuery) => {
-  const { order, limit, cursor } = query
+/** Reads a page of a room's history in the order in which it was stored. It reads only the segments that the page needs. */
+export const readHistoryPage = async (current: RoomTimeline, query: HistoryQuery, projections: ProjectionReader) => {
+  const { roomId, operations } = current
+  const { at, knownAt, limit, cursor } = query
+  const timeline = await getTimelineKnownAt(current, knownAt)
+  if (!hasFactsAt(timeline, query)) {
+    return { refused: 'room-not-known-at', roomId, standpoint: { at, knownAt } } satisfies Refusal
+  }
   // Also accept cursors from release 9db1f1e, which contain a second number after the revision.
   const cursorKey = cursor === undefined ? undefined : (decodeListCursor(cursor, ['count']) ?? decodeListCursor(cursor, ['count', 'count']))
   if (cursor !== undefined && !cursorKey) {
     return { refused: 'bad-cursor' } satisfies Refusal
   }
-  const isAscending = order === 'asc'
-  const remaining: (Entry & RequestAttribution)[] = []
-  /** The range of revisions that has not been read yet: `[from, to)`. */
-  let [from, to] = isAscending ? [cursorKey ? cursorKey[0] + 1 : 0, Infinity] : [0, cursorKey ? cursorKey[0] : Infinity]
-  for (let span = limit; from < to && remaining.length <= limit; span *= 2) {
-    const [first, last] = isAscending
-      ? [from, from + span]
-      : [Math.min(to, reader.lastFactRevision) - span, Math.min(to, reader.lastFactRevision)]
-    const segment = await reader.read({ by: 'revision', first, last })
-    if (isRefusal(segment)) {
-      return segment
+  const entries = await readEntriesAfter(timeline, query, cursorKey?.[0], projections).catch(refuseIfProjectionIsBehind)
+  if (isRefusal(entries)) {
+    return entries
+  }
+  await yieldIfBusy()
+  const items = entries
+    .slice(0, limit)
+    .map((entry) => ({ ...entry, ...operations.getAttribution(entry.operationId), position: encodeRoomPosition(roomId, entry.revision) }))
+  return { items, nextCursor: entries.length > limit ? encodeListCursor(items.at(-1)!.revision) : null }
+}
+
+/** Returns the entries after the cursor in the requested order: a full page, and one more entry if there is another page. */
+const readEntriesAfter = async (
+  timeline: RoomTimeline,
+  query: HistoryQuery,
+  cursorRevision: number | undefined,
+  projections: ProjectionReader,
+): Promise<readonly Entry[]> => {
+  // A rank is a revision that increases in the requested order.
+  const toRank = (revision: number): number => (query.order === 'asc' ? revision : -revision)
+  const cursorRank = cursorRevision === undefined ? -Infinity : toRank(cursorRevision)
+  let entries: readonly Entry[] = []
+  for (const { index, firstRank } of findCandidateSegments(timeline, query, toRank, cursorRank)) {
+    const extraEntry = entries[query.limit]
+    if (extraEntry && toRank(extraEntry.revision) < firstRank) {
+      break
     }
-    const entries = buildEntries(segment, query).filter(({ revision }) => revision >= from && revision < to)
-    remaining.push(...(isAscending ? entries : entries.toReversed()))
-    if (isAscending) {
-      from = segment.to?.revision ?? Infinity
-    } else {
-      to = segment.from?.revision ?? 0
+    const segmentEntries = await readSegmentEntries(timeline, index, query, projections)
+    entries = [...entries, ...segmentEntries.filter(({ revision }) => toRank(revision) > cursorRank)]
+      .toSorted((a, b) => toRank(a.revision) - toRank(b.revision))
+      .slice(0, query.limit + 1)
+  }
+  return entries
+}
+
+/**
+ * Finds the segments that may have a matching entry after the cursor, ordered by their first such event. Segments are ordered by event
+ * time, so a late event can move its segment to an earlier page.
+ */
+const findCandidateSegments = (
+  { segments }: RoomTimeline,
+  { order, types, from, to, at }: HistoryQuery,
+  toRank: (revision: number) => number,
+  cursorRank: number,
+): readonly { readonly index: number; readonly firstRank: number }[] => {
+  const firstIndex = from === undefined ? 0 : findSegmentAt(segments, from)
+  const lastIndex = Math.min(...[to, at].map((time) => (time === undefined ? segments.length - 1 : findSegmentAt(segments, time))))
+  const isAfterCursor = (revision: number | undefined): boolean => revision !== undefined && toRank(revision) > cursorRank
+  const candidates: { readonly index: number; readonly firstRank: number }[] = []
+  for (let index = firstIndex; index <= lastIndex; index += 1) {
+    const { revisions, types: segmentTypes } = segments[index]!
+    const hasMatchingType = !types || segmentTypes.some((type) => types.includes(type))
+    if (hasMatchingType && isAfterCursor(order === 'asc' ? revisions.at(-1) : revisions[0])) {
+      const firstRevision = order === 'asc' ? revisions.find(isAfterCursor) : revisions.findLast(isAfterCursor)
+      candidates.push({ index, firstRank: toRank(firstRevision!) })
     }
   }
-  const items = remaining.slice(0, limit).map((entry) => ({ ...entry, position: encodeRoomPosition(roomId, entry.revision) }))
-  return { items, nextCursor: remaining.length > limit ? encodeListCursor(items.at(-1)!.revision) : null }
+  return candidates.toSorted((a, b) => a.firstRank - b.firstRank)
 }
 
-const buildEntries = (
-  { room, entries, lifecycle }: LoadedSegment<HistoryProjectionEntry>,
+const readSegmentEntries = async (
+  { roomId, segments, reader }: RoomTimeline,
+  index: number,
   query: HistoryQuery,
-): readonly (Entry & RequestAttribution)[] => {
-  const calls = query.includeOperations ? room.calls.filter((call) => isVisibleAsOf(call, query)).map(toCallEntry) : []
-  const findRequest = createRequestLookup(room)
-  return [...readHistory(entries, query, lifecycle), ...calls]
-    .filter((entry) => matches(entry, query))
-    .toSorted((a, b) => a.revision - b.revision)
-    .map((entry) => ({ ...entry, ...findRequest(entry.operationId) }))
+  projections: ProjectionReader,
+): Promise<readonly Entry[]> => {
+  const { facts, calls } = await reader.readSegment(roomId, segments[index]!)
+  const projected = await readProjectedEntries<HistoryProjectionEntry>(projections, { emitted: 'roomHistory', roomId }, facts)
+  await yieldIfBusy()
+  const callEntries = query.includeOperations ? calls.filter((call) => isVisibleAsOf(call, query)).map(toCallEntry) : []
+  return [...readSegmentHistory(segments, index, projected, query.at), ...callEntries].filter((entry) => matches(entry, query))
 }
 
-type Entry = ReturnType<typeof readHistory>[number] | ReturnType<typeof toCallEntry>
+type Entry = HistoryEntry | ReturnType<typeof toCallEntry>
 
 const isVisibleAsOf = ({ metadata }: RoomEvent, asOf: PointInTimeFilter): boolean =>
   matchesKnownAtFilter(metadata.recordedAt, asOf) && matchesOccurredAtFilter(metadata.occurredAt, asOf)

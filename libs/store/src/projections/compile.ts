@@ -1,6 +1,6 @@
 import vm from 'node:vm'
-import type { RecordedEvent } from '#store'
 import type { ProjectionDefinition } from './definitions.js'
+import type { SourceEvent } from './projections.js'
 
 /** Thrown when a projection's source code has a bug. Retrying will not help. */
 export class ProjectionFault extends Error {
@@ -10,7 +10,7 @@ export class ProjectionFault extends Error {
 /** An event that a handler passed to `emit`. */
 export interface CapturedEmitCall {
   /** The event that the handler was processing. */
-  readonly cause: RecordedEvent
+  readonly cause: SourceEvent
   readonly stream: string
   readonly type: string
   /** The event body, serialized as JSON. */
@@ -29,7 +29,7 @@ export interface CompiledProjection {
    * @throws ProjectionFault if a handler throws. The message names the event.
    * @throws Error if the run timed out because the machine was busy
    */
-  run(events: readonly RecordedEvent[]): readonly CapturedEmitCall[]
+  run(events: readonly SourceEvent[]): readonly CapturedEmitCall[]
 }
 
 type Handler = (state: object, event: object) => void
@@ -78,7 +78,7 @@ export const compileProjection = (definition: ProjectionDefinition, runScript = 
   const globals = vm.runInContext('globalThis', context) as Record<string, unknown>
   const handlers = new Map<string, Handler>()
   let category = ''
-  let currentEvent: RecordedEvent | undefined
+  let currentEvent: SourceEvent | undefined
   let emissions: CapturedEmitCall[] = []
 
   const when = (handlersByType: Readonly<Record<string, Handler>>): void => {
@@ -142,7 +142,7 @@ export const compileProjection = (definition: ProjectionDefinition, runScript = 
 }
 
 /** Converts an event to the shape that EventStoreDB passes to a handler. */
-const toHandlerEvent = ({ stream, id, type, revision, data, metadata }: RecordedEvent): object => ({
+const toHandlerEvent = ({ stream, id, type, revision, data, metadata }: SourceEvent): object => ({
   streamId: stream,
   eventId: id,
   eventType: type,

@@ -1,44 +1,31 @@
-import { LRUCache } from 'lru-cache'
 import { v5 } from 'uuid'
 import type { EventLog, Json, JsonObject, RecordedEvent } from '#store'
 import { compileProjection, ProjectionFault, type CompiledProjection, type CapturedEmitCall } from './compile.js'
 import type { ProjectionDefinition } from './definitions.js'
-import type { EmittedEvent, Projections } from './projections.js'
+import type { EmittedEvent, Projections, SourceEvent } from './projections.js'
 
-/** Limits the total size of all cached entries, measured as JSON. */
-const maxCachedCharacters = 8 * 1024 * 1024
 /** The number of events that a projection processes before it yields to the event loop. */
 const eventsPerRun = 500
 /** The UUID namespace for the IDs of emitted events. */
 const idNamespace = '0c9a3c1e-5c0e-5d6a-9c0f-3d1c4d7f2a11'
 
-interface CachedOutput {
-  /** The revision of the last source event that was processed, or -1 if there is none. */
-  readonly revision: number
-  readonly entries: readonly EmittedEvent[]
-  readonly characters: number
-}
-
 /** A projection applied to the stream of one room. */
 interface RoomProjection {
   readonly sourceStream: string
-  readonly project: (events: readonly RecordedEvent[]) => readonly CapturedEmitCall[]
+  readonly project: (events: readonly SourceEvent[]) => readonly CapturedEmitCall[]
 }
 
 /**
  * Runs the projections in this process, for stores that cannot run them. A room's events are projected when its output is read. Each
- * entry depends on only one event, so the output is cached and extended as the room's stream grows.
+ * entry depends on only one event, so `readEmittedFor` projects only the events that it is given, and nothing is cached.
  *
  * @example
  * const projections = createEmbeddedProjections(store, projectionDefinitions)
  * for await (const entry of projections.readEmitted('ownerTrail-room1')) console.log(entry.data)
  */
 export const createEmbeddedProjections = (store: EventLog, definitions: readonly ProjectionDefinition[]): Projections => {
-  const outputs = new LRUCache<string, CachedOutput>({ maxSize: maxCachedCharacters, sizeCalculation: ({ characters }) => characters + 1 })
   const compiledByName = new Map<string, CompiledProjection>()
   const processedCounts = new Map<string, number>()
-  /** Incremented on each rebuild. Output from a read that started before a rebuild is not cached, because it may contain erased data. */
-  let generation = 0
 
   const assertKnownProjection = (name: string): void => {
     if (!definitions.some((definition) => definition.name === name)) {
@@ -74,33 +61,20 @@ export const createEmbeddedProjections = (store: EventLog, definitions: readonly
       return []
     }
     const { sourceStream, project } = projection
-    const generationAtStart = generation
-    const cached = outputs.get(stream) ?? { revision: -1, entries: [], characters: 0 }
     const emissions: CapturedEmitCall[] = []
     const batch: RecordedEvent[] = []
-    let { revision } = cached
-    for await (const event of store.readStream(sourceStream, { from: revision + 1 })) {
-      revision = event.revision
+    for await (const event of store.readStream(sourceStream)) {
       batch.push(event)
       if (batch.length === eventsPerRun) {
         emissions.push(...project(batch.splice(0)))
       }
     }
-    if (revision === cached.revision) {
-      return cached.entries
-    }
-    emissions.push(...project(batch))
-    const entries = [...cached.entries, ...emissions.map((emission, index) => toEntry(emission, cached.entries.length + index))]
-    const characters = emissions.reduce((sum, { data }) => sum + data.length, cached.characters)
-    if (generation === generationAtStart) {
-      outputs.set(stream, { revision, entries, characters })
-    }
-    return entries
+    return [...emissions, ...project(batch)].map((emission, revision) => toEntry(emission, revision))
   }
 
   return {
     start: async () => undefined,
-    stop: async () => outputs.clear(),
+    stop: async () => undefined,
     readEmitted: async function* (stream, { direction = 'forwards', from, limit = Infinity } = {}) {
       const entries = await loadEntries(stream)
       const ordered = direction === 'forwards' ? entries.slice(from ?? 0) : entries.slice(0, (from ?? Infinity) + 1).toReversed()
@@ -123,18 +97,14 @@ export const createEmbeddedProjections = (store: EventLog, definitions: readonly
       }))
     },
     enable: async (name) => assertKnownProjection(name),
-    rebuild: async (name) => {
-      assertKnownProjection(name)
-      generation += 1
-      outputs.clear()
-    },
+    rebuild: async (name) => assertKnownProjection(name),
   }
 }
 
 const toCamelCase = (name: string): string => name.replace(/-./g, ([, letter]) => letter!.toUpperCase())
 
 /** Retries a run that timed out because the machine was busy or suspended. */
-const runWithRetries = (run: CompiledProjection['run'], events: readonly RecordedEvent[], retriesLeft = 3): readonly CapturedEmitCall[] => {
+const runWithRetries = (run: CompiledProjection['run'], events: readonly SourceEvent[], retriesLeft = 3): readonly CapturedEmitCall[] => {
   try {
     return run(events)
   } catch (error) {
@@ -146,7 +116,7 @@ const runWithRetries = (run: CompiledProjection['run'], events: readonly Recorde
 }
 
 const toEntry = ({ cause, stream, type, data }: CapturedEmitCall, revision: number): EmittedEvent => {
-  const { $correlationId } = cause.metadata
+  const { $correlationId } = cause.metadata as JsonObject
   const metadata: JsonObject = { $causedBy: cause.id, ...($correlationId !== undefined && { $correlationId }) }
   return {
     stream,

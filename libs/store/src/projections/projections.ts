@@ -1,5 +1,11 @@
 import type { Json, JsonObject, RecordedEvent } from '#store'
 
+/** An event that a projection processes. */
+export interface SourceEvent extends Pick<RecordedEvent, 'stream' | 'revision' | 'id' | 'type'> {
+  readonly data: object
+  readonly metadata: object
+}
+
 /** An event that a projection emitted. */
 export interface EmittedEvent {
   readonly stream: string
@@ -43,8 +49,11 @@ export interface Projections {
   stop(): Promise<void>
   /** Reads a projection's output stream, omitting entries from before the last rebuild. A missing stream yields nothing. */
   readEmitted(stream: string, options?: ReadEmittedOptions): AsyncIterable<EmittedEvent>
-  /** Returns the entries that were emitted for consecutive source events, in the same order. */
-  readEmittedFor(stream: string, events: readonly RecordedEvent[]): Promise<readonly Json[]>
+  /**
+   * Returns the entries that were emitted for source events of one stream, given in revision order. The result may also include the
+   * entries for the events between them.
+   */
+  readEmittedFor(stream: string, events: readonly SourceEvent[]): Promise<readonly Json[]>
   status(): Promise<ProjectionStatus[]>
   /** Returns true if every projection is `Running`. It is cheaper than `status`, because it does not measure their lag. */
   areRunning(): Promise<boolean>

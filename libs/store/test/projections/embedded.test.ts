@@ -41,14 +41,13 @@ const entries = (projections: Projections, stream = 'roomCount-1', options?: Rea
 const revisions = async (...args: Parameters<typeof entries>) => (await entries(...args)).map(({ revision }) => revision)
 
 describe('the embedded projection engine', () => {
-  it('processes only the new events on each read', async () => {
+  it('projects only the events that it is given, without reading the stream', async () => {
     const projections = createEmbeddedProjections(store, [counting()])
-    await appendEvents(2)
-    expect((await entries(projections)).map(({ data }) => data)).toEqual([{ revision: 0 }, { revision: 2 }])
+    await appendEvents(3)
+    const events = await Array.fromAsync(store.readStream('room-1', { from: 2 }))
     read = 0
-    await appendEvents(1)
-    expect(await revisions(projections)).toEqual([0, 1, 2])
-    expect(read).toBe(2)
+    expect(await projections.readEmittedFor('roomCount-1', events)).toEqual([{ revision: 2 }, { revision: 4 }])
+    expect(read).toBe(0)
   })
 
   it('supports reading in both directions, from a revision, and with a limit', async () => {
@@ -104,14 +103,4 @@ describe('the embedded projection engine', () => {
     const projections = createEmbeddedProjections(store, [counting(`if (!globalThis.slept) { globalThis.slept = true; ${still} }`)])
     expect(await revisions(projections)).toEqual([0])
   })
-})
-
-it('does not cache projection output from a read that overlapped with a rebuild', async () => {
-  await store.append('room-a', [{ id: crypto.randomUUID(), type: 'Happened', data: {}, metadata: {} }], 'any')
-  const projections = createEmbeddedProjections(store, [counting()])
-  const inFlight = Array.fromAsync(projections.readEmitted('roomCount-a'))
-  await projections.rebuild('room-count')
-  await inFlight
-  await Array.fromAsync(projections.readEmitted('roomCount-a'))
-  expect(read).toBe(2)
 })

@@ -2,12 +2,12 @@ import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
 import type { AuditLog } from '#audit'
 import { ResumePointNotFoundError, writeCsv, writeNdjson } from '#audit/export'
-import { erasuresStream, isRefusal, planErasure } from '#ledger'
-import { foldRoom, describeOwnerGaps, type OwnershipGapNote, readOwnerTrail, toRoomStreamName, toRoomEvent, toOwnerTrailEntry } from '#room'
+import { erasuresStream, getTimelineAtRevision, isRefusal, planErasure, type RoomLedger } from '#ledger'
+import { toRoomStreamName, type OwnershipGapNote } from '#room'
 import type { EventStore } from '#store'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import type { SigningKey } from '../../infrastructure/signing-key.js'
-import { AUDIT_LOG, EVENT_STORE, SIGNING_KEY } from '../../infrastructure/tokens.js'
+import { AUDIT_LOG, EVENT_STORE, ROOM_LEDGER, SIGNING_KEY } from '../../infrastructure/tokens.js'
 import { CheckpointsService } from '../checkpoints.service.js'
 import type { ExportEventsDto } from '../dto/export-events.dto.js'
 import { checkRoomId, checkTimeRange, invalidFieldError } from '../validation.js'
@@ -31,6 +31,7 @@ const afterNotInExport = invalidFieldError('after', 'is not the ID of an event i
 export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
   constructor(
     @Inject(EVENT_STORE) private readonly store: EventStore,
+    @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
     @Inject(AUDIT_LOG) private readonly auditLog: AuditLog,
     @Inject(SIGNING_KEY) private readonly signingKey: SigningKey,
     private readonly checkpoints: CheckpointsService,
@@ -91,9 +92,21 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
 
   /** Describes the gaps in a room's owner trail. It ignores events after the checkpoint, so that exports are reproducible. */
   private async readOwnerNotes(roomId: string, treeSize: number): Promise<readonly OwnershipGapNote[]> {
-    const events = await Array.fromAsync(this.store.readStream(toRoomStreamName(roomId)))
-    const room = foldRoom(events.filter(({ id }) => this.isInTree(id, treeSize)).map(toRoomEvent))
-    return describeOwnerGaps(readOwnerTrail(room.facts.map(toOwnerTrailEntry), {}, room.emptied).items)
+    const lastRevision = await this.findLastRevisionInTree(roomId, treeSize)
+    return this.ledger.queryTimeline(roomId, async (timeline) => {
+      const { segments } = await getTimelineAtRevision(timeline, lastRevision)
+      return segments.flatMap(({ ownerCaveats }) => ownerCaveats.map(({ note }) => note))
+    })
+  }
+
+  /** Returns the revision of the room's last event that the checkpoint covers, or -1 if there is none. */
+  private async findLastRevisionInTree(roomId: string, treeSize: number): Promise<number> {
+    for await (const { id, revision } of this.store.readStream(toRoomStreamName(roomId), { direction: 'backwards' })) {
+      if (this.isInTree(id, treeSize)) {
+        return revision
+      }
+    }
+    return -1
   }
 }
 

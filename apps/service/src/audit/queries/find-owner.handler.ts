@@ -1,7 +1,7 @@
 import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
-import type { RoomLedger } from '#ledger'
-import { type TimeInterval, type OwnerLookupResult, findOwnerAt } from '#room'
+import { getTimelineKnownAt, readOwnerAt, type RoomLedger } from '#ledger'
+import type { TimeInterval, OwnerLookupResult } from '#room'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { ROOM_LEDGER } from '../../infrastructure/tokens.js'
 import type { OwnerLookupDto } from '../dto/owner-lookup.dto.js'
@@ -49,9 +49,10 @@ export class FindOwnerHandler implements IQueryHandler<FindOwnerQuery> {
     }
     const at = lookup.at ?? new Date().toISOString()
     const knownAt = lookup.knownAt ?? at
-    const { facts, emptied } = await this.ledger.load(roomId)
-    const knownNow = findOwnerAt(facts, { at }, emptied)
-    const knownThen = findOwnerAt(facts, { at, knownAt }, emptied)
+    const { knownNow, knownThen } = await this.ledger.queryTimeline(roomId, async (timeline) => ({
+      knownNow: await readOwnerAt(timeline, at),
+      knownThen: await readOwnerAt(await getTimelineKnownAt(timeline, knownAt), at),
+    }))
     const formatTimes = createTimeFormatter(zone)
     return {
       roomId,

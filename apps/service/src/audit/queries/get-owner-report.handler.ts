@@ -1,17 +1,27 @@
 import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
+import { mapInSlices } from '#async'
 import type { AuditLog } from '#audit'
-import { createRequestLookup, isRefusal, buildOwnerPage, type RoomLedger } from '#ledger'
+import {
+  getTimelineKnownAt,
+  isRefusal,
+  readLifeEnds,
+  readOwnerAt,
+  readOwnerPage,
+  readRoomAsOf,
+  type LifeEnd,
+  type RoomLedger,
+  type RoomTimeline,
+} from '#ledger'
 import type { Requester } from '#platform'
-import { getRoomStateAsOf, groupByRoomLife, summarizeFact, buildRoomTimeline, type RoomState, toOwnerTrailEntry, findOwnerAt } from '#room'
+import { maxTimestamp, type Life, type PointInTimeFilter } from '#room'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { AUDIT_LOG, ROOM_LEDGER } from '../../infrastructure/tokens.js'
-import { roomAsOf } from '../../common/room.presenter.js'
+import { presentRoomAsOf } from '../../common/room.presenter.js'
 import { CheckpointsService } from '../checkpoints.service.js'
 import type { OwnerLookupDto } from '../dto/owner-lookup.dto.js'
 import { describeOwner } from '../owner-sentence.js'
 import { renderOwnerReport, type ReportPage } from '../report/owner-report.js'
-import type { RoomDestroyedRow } from '../report/report-rows.js'
 import { createTimeFormatter } from '../time-formatter.js'
 import { checkRoomId } from '../validation.js'
 
@@ -34,20 +44,13 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
 
   async execute({ lookup, requester }: GetOwnerReportQuery): Promise<ReportPage | ApiErrorResult> {
     const { roomId, zone = 'UTC', ...asOf } = lookup
-    const { at, knownAt } = asOf
     const refusal = checkRoomId(roomId)
     if (refusal) {
       return refusal
     }
-    const currentState = await this.ledger.load(roomId)
-    const room = roomAsOf(roomId, currentState, asOf)
-    if (isRefusal(room)) {
-      return room
-    }
-    // Include owner changes after the requested time. Otherwise, a past owner would be shown as "still owner".
-    const trail = buildOwnerPage(roomId, currentState, currentState.facts.map(toOwnerTrailEntry), { knownAt })
-    if (isRefusal(trail)) {
-      return trail
+    const content = await this.ledger.queryTimeline(roomId, (timeline) => readReportContent(timeline, asOf))
+    if (isRefusal(content)) {
+      return content
     }
     // Sign after loading the room, so that the checkpoint covers every event in the report.
     const checkpoint = await this.checkpoints.signNow()
@@ -55,16 +58,15 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
       return checkpoint
     }
 
-    const generatedAt = new Date().toISOString()
-    const ownership = findOwnerAt(currentState.facts, { ...asOf, at: at ?? generatedAt }, currentState.emptied)
+    const { room, trail, ownership, ends, lastRecordedAt, generatedAt } = content
     return renderOwnerReport({
       ...asOf,
       ...trail,
       room,
-      owners: trail.items.map((item) => ({ ...item, index: this.auditLog.indexOf(item.eventId) })),
+      owners: await mapInSlices(trail.items, (item) => this.withLogIndex(item)),
       sentence: describeOwner(ownership, { roomId, ...asOf }, createTimeFormatter(zone)),
-      ends: this.buildEndRows(currentState, knownAt),
-      lastRecordedAt: findLastRecordedAt(currentState, knownAt),
+      ends: await mapInSlices(ends, (row) => ({ ...row, destroyed: row.destroyed && this.withLogIndex(row.destroyed) })),
+      lastRecordedAt,
       zone,
       checkpoint: checkpoint.note,
       generatedAt,
@@ -72,30 +74,41 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
     })
   }
 
-  /** Returns one report row for each time the room was destroyed. Events recorded after `knownAt` are ignored. */
-  private buildEndRows(currentState: RoomState, knownAt: string | undefined): readonly RoomDestroyedRow[] {
-    const { facts, life: latestLife } = getRoomStateAsOf(currentState, { knownAt }).state
-    const findRequestOf = createRequestLookup(currentState)
-    return groupByRoomLife(buildRoomTimeline(facts, summarizeFact, currentState.emptied)).flatMap(
-      ({ life, end, placed }): readonly RoomDestroyedRow[] => {
-        if (!end) {
-          return []
-        }
-        const { id: eventId, type, data, metadata } = placed.at(-1)!.fact
-        if (type !== 'RoomDestroyed') {
-          return [{ life, end, destroyed: undefined }]
-        }
-        // If the destruction was discovered by polling the vendor, its cause may have arrived later in a callback.
-        const cause = data.cause ?? (latestLife?.life === life ? latestLife.destroyCause : null)
-        const index = this.auditLog.indexOf(eventId)
-        return [{ life, end, destroyed: { ...metadata, ...findRequestOf(metadata.operationId), eventId, index, cause } }]
-      },
-    )
+  private withLogIndex<Row extends { readonly eventId: string }>(row: Row): Row & { readonly index: number | undefined } {
+    return { ...row, index: this.auditLog.indexOf(row.eventId) }
   }
 }
 
-/** Returns the time at which the room's latest event was recorded, as of `knownAt`. Requires at least one event recorded by then. */
-const findLastRecordedAt = ({ facts }: RoomState, knownAt: string | undefined): string => {
-  const recordedTimes = facts.map(({ metadata }) => metadata.recordedAt).filter((time) => knownAt === undefined || time <= knownAt)
-  return recordedTimes.toSorted().at(-1)!
+/** Reads everything that the report shows about a room. Events recorded after `knownAt` are ignored. */
+const readReportContent = async (current: RoomTimeline, asOf: PointInTimeFilter) => {
+  const generatedAt = new Date().toISOString()
+  const timeline = await getTimelineKnownAt(current, asOf.knownAt)
+  const room = await presentRoomAsOf(timeline, asOf)
+  if (isRefusal(room)) {
+    return room
+  }
+  // Include owner changes after the requested time. Otherwise, a past owner would be shown as "still owner".
+  const trail = await readOwnerPage(timeline, {})
+  if (isRefusal(trail)) {
+    return trail
+  }
+  const { life: latestLife } = (await readRoomAsOf(timeline, { knownAt: asOf.knownAt })).state
+  return {
+    room,
+    trail,
+    ownership: await readOwnerAt(timeline, asOf.at ?? generatedAt),
+    ends: await mapInSlices(await readLifeEnds(timeline), (end) => toEndRow(timeline, end, latestLife)),
+    lastRecordedAt: timeline.segments.map(({ lastFactRecordedAt }) => lastFactRecordedAt).reduce(maxTimestamp),
+    generatedAt,
+  }
+}
+
+const toEndRow = ({ operations }: RoomTimeline, { life, end, lastFact }: LifeEnd, latestLife: Life | undefined) => {
+  const { id: eventId, type, data, metadata } = lastFact
+  if (type !== 'RoomDestroyed') {
+    return { life, end, destroyed: undefined }
+  }
+  // If the destruction was discovered by polling the vendor, its cause may have arrived later in a callback.
+  const cause = data.cause ?? (latestLife?.life === life ? latestLife.destroyCause : null)
+  return { life, end, destroyed: { ...metadata, ...operations.getAttribution(metadata.operationId), eventId, cause } }
 }

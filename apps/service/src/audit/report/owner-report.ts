@@ -1,10 +1,11 @@
-import { hash } from 'node:crypto'
+import { createHash, hash } from 'node:crypto'
+import { mapInSlices } from '#async'
 import type { OwnersPage } from '#ledger'
 import type { PointInTimeFilter } from '#room'
 import { toCanonicalJson } from '#audit'
 import type { PresentedRoom } from '../../common/room.presenter.js'
 import { html, Html } from '../../common/html.js'
-import { createTimeFormatter } from '../time-formatter.js'
+import { createTimeFormatter, type TimeFormatter } from '../time-formatter.js'
 import { renderRoomDestroyedRow, renderOwnerRow, type RoomDestroyedRow, type OwnerRow } from './report-rows.js'
 import { buildStylesheet } from './report-style.js'
 
@@ -30,11 +31,24 @@ export interface ReportPage {
 }
 
 /** The verification code depends only on the recorded events, so the same report always has the same code. */
-const computeVerificationCode = ({ room: { roomId, status, info }, owners, ends, gaps }: OwnerReport): string =>
-  hash('sha256', toCanonicalJson({ roomId, status, name: info.roomName, owners, ends, gaps }))
+const computeVerificationCode = async ({ room: { roomId, status, info }, owners, ends, gaps }: OwnerReport): Promise<string> => {
+  // This hashes the canonical JSON of all these fields, with sorted keys. The lists can be long, so they are hashed one item at a time.
+  const digest = createHash('sha256')
+  const addList = async (prefix: string, items: readonly object[]): Promise<void> => {
+    digest.update(`${prefix}[`)
+    await mapInSlices(items, (item, index) => digest.update(`${index === 0 ? '' : ','}${toCanonicalJson(item)}`))
+    digest.update(']')
+  }
+  await addList('{"ends":', ends)
+  await addList(',"gaps":', gaps)
+  await addList(`${info.roomName === undefined ? '' : `,"name":${toCanonicalJson(info.roomName)}`},"owners":`, owners)
+  digest.update(`,"roomId":${toCanonicalJson(roomId)},"status":${toCanonicalJson(status)}}`)
+  return digest
+    .digest('hex')
     .slice(0, 16)
     .toUpperCase()
     .replace(/(?<=.)(?=(.{4})+$)/g, '-')
+}
 
 const glossary = {
   callback: 'The vendor, which hosts the room, reported the change.',
@@ -48,7 +62,7 @@ const glossary = {
 }
 
 /** Renders a room's owner trail as a printable page. The page has no scripts and loads no other resources. */
-export const renderOwnerReport = (report: OwnerReport): ReportPage => {
+export const renderOwnerReport = async (report: OwnerReport): Promise<ReportPage> => {
   const {
     room,
     sentence,
@@ -66,7 +80,7 @@ export const renderOwnerReport = (report: OwnerReport): ReportPage => {
   } = report
   const { roomId, info, status, owner, uncertain = [] } = room
   const formatTimes = createTimeFormatter(zone)
-  const code = computeVerificationCode(report)
+  const code = await computeVerificationCode(report)
   const style = buildStylesheet(code)
   /** @param value Null if the value is not known. */
   const describeField = (field: string, value: unknown): string => {
@@ -77,7 +91,7 @@ export const renderOwnerReport = (report: OwnerReport): ReportPage => {
     return value === '' ? 'none' : String(value ?? 'unknown')
   }
   const reproduceQuery = new URLSearchParams({ roomId, ...(at !== undefined && { at }), knownAt: lastRecordedAt })
-  const lives = [...Map.groupBy([...owners, ...ends], ({ life }) => life)].toSorted(([a], [b]) => a - b)
+  const tableBodies = await renderTableBodies([...owners, ...ends], formatTimes)
   const page = html`<!DOCTYPE html>
 <html lang="en">
 <head>
@@ -105,12 +119,7 @@ ${renderVerdict(owners.length, gaps.length)}
 ${notes.length > 0 && html`<ul>${notes.map((note) => html`<li><bdi>${formatTimes(note)}</bdi></li>`)}</ul>`}
 <table>
 <thead><tr><th scope="col">Owner</th><th scope="col">When</th><th scope="col">Changed by, and why</th><th scope="col">Recorded</th></tr></thead>
-${lives.map(
-  ([life, rows]) => html`<tbody>
-${lives.length > 1 && html`<tr><th colspan="4" scope="rowgroup">Life ${life}</th></tr>`}
-${rows.map((row) => ('end' in row ? renderRoomDestroyedRow(row, formatTimes) : renderOwnerRow(row, formatTimes)))}</tbody>
-`,
-)}</table>
+${tableBodies}</table>
 <section><h2>Glossary</h2>${renderDefinitions(glossary)}</section>
 <section>
 <h2>How to verify this report</h2>
@@ -130,6 +139,22 @@ ${rows.map((row) => ('end' in row ? renderRoomDestroyedRow(row, formatTimes) : r
   // Allows the report's own stylesheet and nothing else.
   const contentSecurityPolicy = `default-src 'none'; style-src 'sha256-${hash('sha256', style, 'base64')}'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'`
   return { page: page.text, contentSecurityPolicy }
+}
+
+/** Renders one table body for each life. */
+const renderTableBodies = async (rows: readonly (OwnerRow | RoomDestroyedRow)[], formatTimes: TimeFormatter): Promise<readonly Html[]> => {
+  const renderedRows = await mapInSlices(rows, (row) => ({
+    life: row.life,
+    markup: 'end' in row ? renderRoomDestroyedRow(row, formatTimes) : renderOwnerRow(row, formatTimes),
+  }))
+  const lives = [...Map.groupBy(renderedRows, ({ life }) => life)].toSorted(([a], [b]) => a - b)
+  return mapInSlices(
+    lives,
+    ([life, lifeRows]) => html`<tbody>
+${lives.length > 1 && html`<tr><th colspan="4" scope="rowgroup">Life ${life}</th></tr>`}
+${lifeRows.map(({ markup }) => markup)}</tbody>
+`,
+  )
 }
 
 const renderDefinitions = (terms: Readonly<Record<string, string>>): Html =>

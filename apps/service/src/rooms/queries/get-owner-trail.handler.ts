@@ -1,12 +1,10 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { SerializedJson } from '#formats'
-import type { RoomIndex } from '#index'
-import { isRefusal, openRoomReader, readOwnerPage, type OwnersPage, type PageCache, type Refusal, type RoomLedger } from '#ledger'
-import type { OwnerTrailEntry } from '#room'
+import { readOwnerPage, type OwnersPage, type PageCache, type Refusal, type RoomLedger } from '#ledger'
 import type { Projections } from '#store/projections'
 import { ReadConsistencyService } from '../../infrastructure/read-consistency.service.js'
-import { PROJECTIONS, ROOM_INDEX, ROOM_LEDGER } from '../../infrastructure/tokens.js'
+import { PROJECTIONS, ROOM_LEDGER } from '../../infrastructure/tokens.js'
 import type { PointInTimePageDto } from '../dto/page-as-of.dto.js'
 import { PAGE_CACHE } from '../tokens.js'
 
@@ -25,7 +23,6 @@ export class GetOwnerTrailHandler implements IQueryHandler<GetOwnerTrailQuery> {
   constructor(
     @Inject(PROJECTIONS) private readonly projections: Projections,
     @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
-    @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
     @Inject(PAGE_CACHE) private readonly pageCache: PageCache,
     private readonly readConsistency: ReadConsistencyService,
   ) {}
@@ -39,9 +36,9 @@ export class GetOwnerTrailHandler implements IQueryHandler<GetOwnerTrailQuery> {
     return this.pageCache.getOrLoad(['owners', roomId, options], revision, () => this.readPage(roomId, options))
   }
 
-  private async readPage(roomId: string, options: PointInTimePageDto): Promise<OwnersPage | Refusal> {
-    const sources = { projections: this.projections, ledger: this.ledger, roomIndex: this.roomIndex }
-    const room = await openRoomReader<OwnerTrailEntry>(sources, { emitted: 'ownerTrail', roomId }, options)
-    return isRefusal(room) ? room : readOwnerPage(room, roomId, options)
+  private readPage(roomId: string, options: PointInTimePageDto): Promise<OwnersPage | Refusal> {
+    return this.ledger.queryTimeline(roomId, async (timeline) =>
+      timeline.room.life ? readOwnerPage(timeline, options, this.projections) : this.ledger.unknownRoomRefusal(roomId),
+    )
   }
 }

@@ -1,13 +1,11 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { SerializedJson } from '#formats'
-import type { RoomIndex } from '#index'
-import { isRefusal, openRoomReader, readHistoryPage, type PageCache, type Refusal, type RoomLedger } from '#ledger'
-import type { HistoryProjectionEntry } from '#room'
+import { readHistoryPage, type PageCache, type Refusal, type RoomLedger } from '#ledger'
 import type { Projections } from '#store/projections'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
 import { ReadConsistencyService } from '../../infrastructure/read-consistency.service.js'
-import { PROJECTIONS, ROOM_INDEX, ROOM_LEDGER } from '../../infrastructure/tokens.js'
+import { PROJECTIONS, ROOM_LEDGER } from '../../infrastructure/tokens.js'
 import type { GetRoomHistoryDto } from '../dto/get-room-history.dto.js'
 import { PAGE_CACHE } from '../tokens.js'
 
@@ -28,7 +26,6 @@ export class GetRoomHistoryHandler implements IQueryHandler<GetRoomHistoryQuery>
   constructor(
     @Inject(PROJECTIONS) private readonly projections: Projections,
     @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
-    @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
     @Inject(PAGE_CACHE) private readonly pageCache: PageCache,
     private readonly readConsistency: ReadConsistencyService,
   ) {}
@@ -42,15 +39,13 @@ export class GetRoomHistoryHandler implements IQueryHandler<GetRoomHistoryQuery>
     return this.pageCache.getOrLoad(['history', roomId, options], revision, () => this.readPage(roomId, options))
   }
 
-  private async readPage(roomId: string, options: GetRoomHistoryDto): Promise<HistoryPage | Refusal> {
-    const sources = { projections: this.projections, ledger: this.ledger, roomIndex: this.roomIndex }
-    const room = await openRoomReader<HistoryProjectionEntry>(sources, { emitted: 'roomHistory', roomId }, options)
-    if (isRefusal(room)) {
-      return room
-    }
+  private readPage(roomId: string, options: GetRoomHistoryDto): Promise<HistoryPage | Refusal> {
     const { limit = defaultPageSize, order = 'asc', include, ...filter } = options
     // An explicit `types` filter may ask for operation events, so include them even without `include=operations`.
     const includeOperations = include === 'operations' || filter.types !== undefined
-    return readHistoryPage(room, roomId, { limit, order, includeOperations, ...filter })
+    const query = { limit, order, includeOperations, ...filter }
+    return this.ledger.queryTimeline(roomId, async (timeline) =>
+      timeline.room.life ? readHistoryPage(timeline, query, this.projections) : this.ledger.unknownRoomRefusal(roomId),
+    )
   }
 }

@@ -4,7 +4,7 @@ import type { Refusal, RoomLedger } from '#ledger'
 import { ReadConsistencyService } from '../../infrastructure/read-consistency.service.js'
 import { ROOM_LEDGER } from '../../infrastructure/tokens.js'
 import type { GetRoomDto } from '../dto/get-room.dto.js'
-import { presentRoom, roomAsOf, type PresentedRoom } from '../../common/room.presenter.js'
+import { presentRoom, presentRoomAsOf, type PresentedRoom } from '../../common/room.presenter.js'
 
 export class GetRoomQuery extends Query<PresentedRoom | Refusal> {
   constructor(
@@ -31,7 +31,8 @@ export class GetRoomHandler implements IQueryHandler<GetRoomQuery> {
     if (options.at === undefined && options.knownAt === undefined) {
       return presentRoom(roomId, await this.ledger.loadCurrent(roomId)) ?? this.ledger.unknownRoomRefusal(roomId)
     }
-    const state = await this.ledger.load(roomId)
-    return state.life ? roomAsOf(roomId, state, options) : this.ledger.unknownRoomRefusal(roomId)
+    return this.ledger.queryTimeline(roomId, async (timeline) =>
+      timeline.room.life ? presentRoomAsOf(timeline, options) : this.ledger.unknownRoomRefusal(roomId),
+    )
   }
 }

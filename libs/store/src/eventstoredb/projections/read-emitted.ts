@@ -51,41 +51,45 @@ export async function* readEmitted(
 }
 
 /**
- * Reads the entries that were emitted for the given source events. Entries are sorted by source revision, so a binary search finds the
- * first one.
+ * Reads the entries that were emitted for the source events from the first to the last of `events`.
+ *
+ * Entries are sorted by source revision, and each source event has at most one. An entry is therefore at most as far from another entry as
+ * their source events are from each other. That narrows the search, and finds the first entry at once if every source event has one.
  */
 export const readEmittedFor = async (
   read: Projections['readEmitted'],
   stream: string,
-  events: readonly RecordedEvent[],
+  events: readonly Pick<RecordedEvent, 'revision'>[],
 ): Promise<readonly Json[]> => {
   const firstSourceRevision = events[0]?.revision ?? 0
   const lastSourceRevision = events.at(-1)?.revision ?? -1
   const [lastEntry] = await Array.fromAsync(read(stream, { direction: 'backwards', limit: 1 }))
-  const hasEntries = lastEntry !== undefined && getSourceRevision(lastEntry) >= firstSourceRevision
-  if (!hasEntries) {
+  if (!lastEntry || getSourceRevision(lastEntry) < firstSourceRevision || events.length === 0) {
     return []
   }
-  let low = 0
+  const getLowerBound = (laterEntry: EmittedEvent): number => laterEntry.revision - (getSourceRevision(laterEntry) - firstSourceRevision)
+  const maxEntries = lastSourceRevision - firstSourceRevision + 1
+  let low = Math.max(0, getLowerBound(lastEntry))
   let high = lastEntry.revision
-  while (low < high) {
-    const middle = (low + high) >> 1
-    // The returned entry may have a higher revision than `middle`, because entries from before the last projection reset are skipped.
-    const [entry] = await Array.fromAsync(read(stream, { from: middle, limit: 1 }))
-    if (entry && getSourceRevision(entry) < firstSourceRevision) {
+  for (let probe = low; high - low > maxEntries; probe = (low + high) >> 1) {
+    // The returned entry may have a higher revision than `probe`, because entries from before the last projection reset are skipped.
+    const [entry] = await Array.fromAsync(read(stream, { from: probe, limit: 1 }))
+    if (!entry) {
+      return []
+    }
+    const distance = firstSourceRevision - getSourceRevision(entry)
+    if (distance > 0) {
       low = entry.revision + 1
+      high = Math.min(high, entry.revision + distance)
     } else {
-      high = middle
+      low = Math.max(low, getLowerBound(entry))
+      high = probe
     }
   }
-  const entries: Json[] = []
-  for await (const entry of read(stream, { from: low, limit: events.length })) {
-    if (getSourceRevision(entry) > lastSourceRevision) {
-      break
-    }
-    entries.push(entry.data)
-  }
+  const entries = await Array.fromAsync(read(stream, { from: low, limit: Math.max(0, high - low) + maxEntries }))
   return entries
+    .filter((entry) => getSourceRevision(entry) >= firstSourceRevision && getSourceRevision(entry) <= lastSourceRevision)
+    .map(({ data }) => data)
 }
 
 const getSourceRevision = ({ data }: EmittedEvent): number => (data as { readonly revision: number }).revision

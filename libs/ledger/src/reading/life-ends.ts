@@ -1,0 +1,23 @@
+import { yieldIfBusy } from '#async'
+import { groupByRoomLife, placeFacts, type RecordedFact, type RoomLifeSpan } from '#room'
+import type { RoomTimeline } from './timeline/room-timeline.js'
+
+/** How one life of a room ended. */
+export interface LifeEnd {
+  readonly life: number
+  readonly end: NonNullable<RoomLifeSpan<RecordedFact>['end']>
+  /** The last fact that took effect. It is a `RoomDestroyed` event, unless the life was superseded. */
+  readonly lastFact: RecordedFact
+}
+
+/** Returns the end of each life that has ended, in chronological order. */
+export const readLifeEnds = async ({ roomId, segments, reader }: RoomTimeline): Promise<readonly LifeEnd[]> => {
+  const ends: LifeEnd[] = []
+  for (const segment of segments.filter(({ types }) => types.includes('RoomDestroyed') || types.includes('RoomCreated'))) {
+    const { facts } = await reader.readSegment(roomId, segment)
+    await yieldIfBusy()
+    const lives = groupByRoomLife([...segment.snapshot.earlierFacts, ...placeFacts(segment.snapshot, facts)])
+    ends.push(...lives.flatMap(({ life, end, placed }) => (end ? [{ life, end, lastFact: placed.at(-1)!.fact }] : [])))
+  }
+  return ends
+}

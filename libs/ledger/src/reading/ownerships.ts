@@ -1,0 +1,98 @@
+import { yieldIfBusy } from '#async'
+import {
+  buildSegmentOwnerships,
+  completeOwnerships,
+  findOwnerInTrail,
+  findSegmentAt,
+  limitTrailToTime,
+  placeFacts,
+  toOwnerTrailEntry,
+  type OwnerLookupResult,
+  type OwnerTrailEntry,
+  type OwnerTrailItem,
+  type RecordedFact,
+} from '#room'
+import type { RoomTimeline } from './timeline/room-timeline.js'
+
+/** Returns the owner trail entry of each fact. */
+export type TrailEntrySource = (facts: readonly RecordedFact[]) => Promise<readonly OwnerTrailEntry[]>
+
+/** Builds the entries without the projection, so that an audit does not depend on it. */
+const convertFacts: TrailEntrySource = async (facts) => facts.map(toOwnerTrailEntry)
+
+export interface OwnerTrailOptions {
+  readonly at?: string | undefined
+  /** The index of the segment to start with. Default: 0. */
+  readonly firstSegment?: number
+  readonly readEntries?: TrailEntrySource
+}
+
+/** Yields the items of a room's owner trail in chronological order, one segment at a time. It skips segments without an owner change. */
+export async function* readOwnerships(
+  timeline: RoomTimeline,
+  { at, firstSegment = 0, readEntries }: OwnerTrailOptions = {},
+): AsyncGenerator<readonly OwnerTrailItem[]> {
+  const { segments } = timeline
+  const lastSegment = at === undefined ? segments.length - 1 : findNextWithOwnerships(timeline, findSegmentAt(segments, at))
+  for (let index = firstSegment; index <= lastSegment; index += 1) {
+    if (segments[index]!.hasOwnerships) {
+      yield limitTrailToTime(await readSegmentOwnerships(timeline, index, at, readEntries), at)
+    }
+  }
+}
+
+/** Returns consecutive items of the owner trail, which include every ownership that may have been in effect at `at`. */
+export const readOwnershipsAround = async (timeline: RoomTimeline, at: string): Promise<readonly OwnerTrailItem[]> => {
+  const { segments } = timeline
+  const index = findSegmentAt(segments, at)
+  const previous = segments.findLastIndex((segment, earlier) => earlier < index && segment.hasOwnerships)
+  const items: (readonly OwnerTrailItem[])[] = []
+  for (const nearby of new Set([previous, index, findNextWithOwnerships(timeline, index)])) {
+    if (segments[nearby]?.hasOwnerships) {
+      items.push(await readSegmentOwnerships(timeline, nearby, undefined))
+    }
+  }
+  return items.flat()
+}
+
+/** Determines who owned a room at `at`. */
+export const readOwnerAt = async (timeline: RoomTimeline, at: string): Promise<OwnerLookupResult> => {
+  const { roomId, segments, reader } = timeline
+  const segment = segments[findSegmentAt(segments, at)]!
+  const items = await readOwnershipsAround(timeline, at)
+  const { facts } = await reader.readSegment(roomId, segment)
+  return findOwnerInTrail(items, [...segment.snapshot.earlierFacts, ...placeFacts(segment.snapshot, facts)], at)
+}
+
+/**
+ * Returns the next segment in which an ownership begins, or `index` if there is none. If the start of that ownership is known only within
+ * bounds, it may have begun before its segment.
+ */
+const findNextWithOwnerships = ({ segments }: RoomTimeline, index: number): number => {
+  const next = segments.findIndex((segment, later) => later > index && segment.hasOwnerships)
+  return Math.max(index, next)
+}
+
+const readSegmentOwnerships = async (
+  { roomId, segments, reader }: RoomTimeline,
+  index: number,
+  at: string | undefined,
+  readEntries = convertFacts,
+): Promise<readonly OwnerTrailItem[]> => {
+  await yieldIfBusy()
+  const segment = segments[index]!
+  // `at` affects the items only if some of the segment's facts may have occurred after it.
+  const nextStart = segments[index + 1]?.snapshot.start
+  const isCacheable = at === undefined || (nextStart !== undefined && nextStart <= at)
+  let ownerships = isCacheable ? reader.ownerships.get(segment) : undefined
+  if (!ownerships) {
+    const { facts } = await reader.readSegment(roomId, segment)
+    const entries = await readEntries(facts)
+    await yieldIfBusy()
+    ownerships = buildSegmentOwnerships(segment.snapshot, entries, at)
+    if (isCacheable) {
+      reader.ownerships.set(segment, ownerships)
+    }
+  }
+  return completeOwnerships(segments, index, ownerships, at)
+}

@@ -1,0 +1,42 @@
+import { matchesOccurredAtFilter, type PointInTimeFilter, type RoomState } from '#room'
+import type { OperationIndex } from './operation-index.js'
+import { filterSegments, type SegmentSource } from './segment-builder.js'
+
+/** A room's timeline at one revision of its stream. Queries read it one segment at a time. */
+export interface RoomTimeline extends SegmentSource {
+  /** The room's current state, possibly without its older history. */
+  readonly room: RoomState
+  /** The revision of the last event in the timeline. */
+  readonly revision: number
+  /** Shared with newer versions of the timeline, so it may refer to later revisions. */
+  readonly operations: OperationIndex
+}
+
+/** Removes the events that were recorded after `knownAt` from the segments. */
+export const getTimelineKnownAt = async (timeline: RoomTimeline, knownAt: string | undefined): Promise<RoomTimeline> => {
+  if (knownAt === undefined) {
+    return timeline
+  }
+  const segments = await filterSegments(timeline, {
+    includes: ({ metadata }) => metadata.recordedAt <= knownAt,
+    includesAll: ({ lastRecordedAt }) => lastRecordedAt <= knownAt,
+    includesAny: ({ firstRecordedAt }) => firstRecordedAt <= knownAt,
+  })
+  return { ...timeline, segments }
+}
+
+/** Removes the events after a revision from the segments. */
+export const getTimelineAtRevision = async (timeline: RoomTimeline, lastRevision: number): Promise<RoomTimeline> => {
+  const segments = await filterSegments(timeline, {
+    includes: ({ revision }) => revision <= lastRevision,
+    includesAll: ({ revisions }) => (revisions.at(-1) ?? -1) <= lastRevision,
+    includesAny: ({ revisions }) => (revisions[0] ?? Infinity) <= lastRevision,
+  })
+  return { ...timeline, segments }
+}
+
+/** True if a fact of the timeline had occurred by `at`. */
+export const hasFactsAt = ({ segments }: RoomTimeline, { at }: Pick<PointInTimeFilter, 'at'>): boolean => {
+  const { firstFactAt } = segments[0]!
+  return firstFactAt !== undefined && matchesOccurredAtFilter(firstFactAt, { at })
+}

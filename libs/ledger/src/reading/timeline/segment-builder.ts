@@ -1,0 +1,142 @@
+import { yieldIfBusy } from '#async'
+import {
+  createSegment,
+  findSegmentAt,
+  placeFacts,
+  splitIntoSegments,
+  type RoomEvent,
+  type SegmentSnapshot,
+  type TimelineSegment,
+} from '#room'
+import { toSegmentEvents, type SegmentReader } from './segment-reader.js'
+
+/** Folds a run of events into timeline segments. Add the events in event-time order. Within one call, their order does not matter. */
+export class SegmentBuilder {
+  readonly #minFacts: number
+  readonly #segments: TimelineSegment[]
+  #snapshot: SegmentSnapshot
+  #events: readonly RoomEvent[] = []
+  /** A long run of facts may have no safe boundary. Waiting until it has doubled keeps the total work linear. */
+  #nextSplitAt = 0
+
+  /** @param snapshot follows `earlierSegments`, which stay unchanged */
+  constructor(earlierSegments: readonly TimelineSegment[], snapshot: SegmentSnapshot, minFacts: number) {
+    this.#segments = [...earlierSegments]
+    this.#snapshot = snapshot
+    this.#minFacts = minFacts
+  }
+
+  /** Events must not have occurred before this time. */
+  get start(): string {
+    return this.#snapshot.start
+  }
+
+  async add(events: readonly RoomEvent[]): Promise<void> {
+    this.#events = this.#events.concat(events)
+    if (this.#events.length >= this.#nextSplitAt) {
+      await this.#split()
+    }
+  }
+
+  /** Returns all segments, and the events of the last one. */
+  async finish() {
+    await this.#split()
+    const lastEvents = toSegmentEvents(this.#events)
+    const last = createSegment(this.#snapshot, placeFacts(this.#snapshot, lastEvents.facts), lastEvents.calls)
+    return { segments: [...this.#segments, last], lastEvents }
+  }
+
+  async #split(): Promise<void> {
+    if (this.#events.length <= this.#minFacts) {
+      return
+    }
+    await yieldIfBusy()
+    const { segments, tail } = splitIntoSegments({ snapshot: this.#snapshot, ...toSegmentEvents(this.#events) }, this.#minFacts)
+    this.#segments.push(...segments)
+    this.#snapshot = tail.snapshot
+    this.#events = [...tail.facts, ...tail.calls]
+    this.#nextSplitAt = 2 * this.#events.length
+  }
+}
+
+/** The segments of one room, and what is needed to rebuild them. */
+export interface SegmentSource {
+  readonly roomId: string
+  readonly segments: readonly TimelineSegment[]
+  readonly reader: SegmentReader
+  /** A segment ends at the first safe point after this many facts. */
+  readonly minFacts: number
+}
+
+/** The number of late events to fold at a time. */
+const lateEventsPerStep = 100
+
+/**
+ * Adds newly recorded events to a room's segments. An event that belongs to the last segment is folded right away. A late event
+ * invalidates the snapshots after it, so those segments are folded again, once for all late events.
+ */
+export const addEventsToSegments = async (
+  source: SegmentSource,
+  batches: AsyncIterable<readonly RoomEvent[]>,
+): Promise<readonly TimelineSegment[]> => {
+  const { roomId, segments, reader, minFacts } = source
+  const last = segments.at(-1)!
+  const builder = new SegmentBuilder(segments.slice(0, -1), last.snapshot, minFacts)
+  const { facts, calls } = await reader.readSegment(roomId, last)
+  await builder.add([...facts, ...calls])
+
+  const lateEvents: RoomEvent[] = []
+  for await (const batch of batches) {
+    const { start } = builder
+    lateEvents.push(...batch.filter(({ metadata }) => metadata.occurredAt < start))
+    await builder.add(batch.filter(({ metadata }) => metadata.occurredAt >= start))
+  }
+  const extended = await builder.finish()
+  reader.replaceCachedEvents(last, extended.segments.at(-1)!, extended.lastEvents)
+  return lateEvents.length === 0 ? extended.segments : insertLateEvents({ ...source, segments: extended.segments }, lateEvents)
+}
+
+const insertLateEvents = async (
+  { roomId, segments, reader, minFacts }: SegmentSource,
+  lateEvents: readonly RoomEvent[],
+): Promise<readonly TimelineSegment[]> => {
+  const lateEventsByIndex = Map.groupBy(lateEvents, ({ metadata }) => findSegmentAt(segments, metadata.occurredAt))
+  const first = segments.findIndex((_, index) => lateEventsByIndex.has(index))
+  const builder = new SegmentBuilder(segments.slice(0, first), segments[first]!.snapshot, minFacts)
+  for (let index = first; index < segments.length; index += 1) {
+    const { facts, calls } = await reader.readSegment(roomId, segments[index]!)
+    // An import may add thousands of events to one segment.
+    const events = [...facts, ...calls, ...(lateEventsByIndex.get(index) ?? [])].toSorted(compareByEventTime)
+    for (let offset = 0; offset < events.length; offset += lateEventsPerStep) {
+      await builder.add(events.slice(offset, offset + lateEventsPerStep))
+    }
+  }
+  return (await builder.finish()).segments
+}
+
+const compareByEventTime = ({ metadata: a }: RoomEvent, { metadata: b }: RoomEvent): number =>
+  a.occurredAt < b.occurredAt ? -1 : Number(a.occurredAt > b.occurredAt)
+
+/** Selects the events that had been recorded at some point. */
+export interface RecordingFilter {
+  readonly includes: (event: RoomEvent) => boolean
+  readonly includesAll: (segment: TimelineSegment) => boolean
+  readonly includesAny: (segment: TimelineSegment) => boolean
+}
+
+/** Returns the segments that a room had when only some of its events had been recorded. Usually, only one segment is folded again. */
+export const filterSegments = async (
+  { roomId, segments, reader, minFacts }: SegmentSource,
+  filter: RecordingFilter,
+): Promise<readonly TimelineSegment[]> => {
+  const first = segments.findIndex((segment) => !filter.includesAll(segment))
+  if (first < 0) {
+    return segments
+  }
+  const builder = new SegmentBuilder(segments.slice(0, first), segments[first]!.snapshot, minFacts)
+  for (const segment of segments.slice(first).filter(filter.includesAny)) {
+    const { facts, calls } = await reader.readSegment(roomId, segment)
+    await builder.add([...facts, ...calls].filter(filter.includes))
+  }
+  return (await builder.finish()).segments
+}

@@ -1,0 +1,120 @@
+import { LRUCache } from 'lru-cache'
+import { yieldIfBusy } from '#async'
+import { isRoomNotFound } from '#live-engine'
+import {
+  isFact,
+  isRequestOrOutcome,
+  readRoomEvents,
+  sortAndDeduplicate,
+  toInMemoryFact,
+  toRoomStreamName,
+  type OwnerTrailItem,
+  type RoomEvent,
+  type SegmentEvents,
+  type TimelineSegment,
+} from '#room'
+import { StoreUnavailableError, type EventLog } from '#store'
+
+/** Each read parses at most this many events, which takes about a millisecond. */
+const eventsPerRead = 100
+/** Skipping up to this many events is cheaper than starting another read. */
+const maxSkippedEvents = 50
+
+/** The cache limits, in items of about half a kilobyte. */
+const maxCachedEvents = 8_000
+const maxCachedOwnerships = 20_000
+
+/** Thrown when the stream no longer has an event that a segment refers to, because the stream was rewritten, truncated, or deleted. */
+export class OutdatedSegmentError extends StoreUnavailableError {
+  override readonly name = 'OutdatedSegmentError'
+}
+
+/** Reads the events of timeline segments from the store, and caches the most recently used ones. */
+export class SegmentReader {
+  readonly #store: Pick<EventLog, 'readStream'>
+  readonly #events = new LRUCache<TimelineSegment, SegmentEvents>({
+    maxSize: maxCachedEvents,
+    sizeCalculation: ({ facts, calls }) => 1 + facts.length + calls.length,
+  })
+
+  /** The ownership periods of recently used segments. An owner trail would otherwise read a whole segment for each of its items. */
+  readonly ownerships = new LRUCache<TimelineSegment, readonly OwnerTrailItem[]>({
+    maxSize: maxCachedOwnerships,
+    sizeCalculation: (items) => 1 + items.length,
+  })
+
+  constructor(store: Pick<EventLog, 'readStream'>) {
+    this.#store = store
+  }
+
+  /** @throws OutdatedSegmentError */
+  async readSegment(roomId: string, segment: TimelineSegment): Promise<SegmentEvents> {
+    const cached = this.#events.get(segment)
+    if (cached) {
+      return cached
+    }
+    const events = toSegmentEvents(await this.readRevisions(roomId, segment.revisions))
+    this.#events.set(segment, events)
+    return events
+  }
+
+  /** Caches the events of a new segment, in place of those of the segment that it replaces. */
+  replaceCachedEvents(previous: TimelineSegment, segment: TimelineSegment, events: SegmentEvents): void {
+    this.#events.delete(previous)
+    this.#events.set(segment, events)
+  }
+
+  /**
+   * @param revisions in ascending order
+   * @throws OutdatedSegmentError
+   */
+  async readRevisions(roomId: string, revisions: readonly number[]): Promise<readonly RoomEvent[]> {
+    const wantedRevisions = new Set(revisions)
+    const events: RoomEvent[] = []
+    for (const run of splitIntoRuns(revisions, (revision) => revision)) {
+      for await (const batch of this.readRange(roomId, run[0]!, run.at(-1)!)) {
+        events.push(...batch.filter(({ revision }) => wantedRevisions.has(revision)))
+      }
+    }
+    if (events.length < wantedRevisions.size) {
+      throw new OutdatedSegmentError('The events of a room changed while they were being read.')
+    }
+    return events
+  }
+
+  /** Yields the facts, requests, and outcomes from revision `first` to revision `last`, in small batches. */
+  async *readRange(roomId: string, first: number, last: number): AsyncGenerator<readonly RoomEvent[]> {
+    for (let from = first; from <= last;) {
+      await yieldIfBusy()
+      const limit = Math.min(eventsPerRead, last - from + 1)
+      const stored = await Array.fromAsync(this.#store.readStream(toRoomStreamName(roomId), { from, limit }))
+      if (stored.length === 0) {
+        return
+      }
+      from = stored.at(-1)!.revision + 1
+      yield readRoomEvents(stored, isRoomNotFound)
+        .filter((event) => event.revision <= last && (isFact(event) || isRequestOrOutcome(event)))
+        .map((event) => (isFact(event) ? toInMemoryFact(event) : event))
+    }
+  }
+}
+
+/** Separates facts from requests and outcomes, and removes duplicate facts. */
+export const toSegmentEvents = (events: readonly RoomEvent[]): SegmentEvents => ({
+  facts: sortAndDeduplicate(events.filter(isFact)),
+  calls: events.filter(isRequestOrOutcome),
+})
+
+/** Splits items, given in revision order, into runs that are close enough together to read at once. */
+export const splitIntoRuns = <Item>(items: readonly Item[], getRevision: (item: Item) => number): readonly (readonly Item[])[] => {
+  const runs: Item[][] = []
+  for (const item of items) {
+    const run = runs.at(-1)
+    if (run && getRevision(item) - getRevision(run.at(-1)!) <= maxSkippedEvents + 1) {
+      run.push(item)
+    } else {
+      runs.push([item])
+    }
+  }
+  return runs
+}

@@ -1,0 +1,137 @@
+import { isDeepStrictEqual } from 'node:util'
+import { LRUCache } from 'lru-cache'
+import { KeyedMutex, yieldIfBusy } from '#async'
+import { createFirstSnapshot, createSegment, initialLifecycle, type RoomEvent, type RoomState, type TimelineSegment } from '#room'
+import type { EventStore, VersionedState } from '#store'
+import { OperationIndex } from './operation-index.js'
+import type { RoomTimeline } from './room-timeline.js'
+import { addEventsToSegments } from './segment-builder.js'
+import { OutdatedSegmentError, SegmentReader } from './segment-reader.js'
+
+export interface TimelineCacheOptions {
+  readonly store: EventStore
+  /** Loads the room's current state, which includes every acknowledged append. */
+  readonly loadRoom: (roomId: string) => Promise<VersionedState<RoomState>>
+  /** When this function's return value changes, the cache is cleared. */
+  readonly cacheEpoch?: (() => unknown) | undefined
+  /** Called after a timeline was built from the first event of its stream. */
+  readonly onBuilt?: (timeline: RoomTimeline) => Promise<void>
+  /** A segment ends at the first safe point after this many facts. Default: 50. */
+  readonly factsPerSegment?: number | undefined
+}
+
+/** Limits the approximate size of all cached timelines, in bytes. It is enough for about half a million facts. */
+const maxCachedBytes = 32 * 1024 * 1024
+const bytesPerOperation = 400
+
+/** A query is repeated if events are rewritten while it runs. */
+const maxAttempts = 3
+
+/** Builds a room's timeline when a query first needs it, and extends it with the events that were recorded since. Callbacks never use it. */
+export class TimelineCache {
+  readonly #options: TimelineCacheOptions
+  readonly #timelines = new LRUCache<string, RoomTimeline>({ maxSize: maxCachedBytes, sizeCalculation: estimateTimelineBytes })
+  /** Concurrent queries for one room wait for the same update. */
+  readonly #updateMutex = new KeyedMutex()
+  /** Replaced whenever the cache is cleared, so that a query in flight cannot put erased data back. */
+  #reader: SegmentReader
+  #epoch: readonly unknown[] = []
+
+  constructor(options: TimelineCacheOptions) {
+    this.#options = options
+    this.#reader = new SegmentReader(options.store)
+  }
+
+  /** Runs a query on a room's current timeline. The query may run more than once. */
+  async query<Result>(roomId: string, run: (timeline: RoomTimeline) => Promise<Result>): Promise<Result> {
+    for (let attempt = 1; ; attempt += 1) {
+      const isLastAttempt = attempt === maxAttempts
+      try {
+        const timeline = await this.#updateMutex.runExclusive(roomId, () => this.#update(roomId))
+        await yieldIfBusy()
+        const result = await run(timeline)
+        if (timeline.reader === this.#getReader() || isLastAttempt) {
+          return result
+        }
+      } catch (error) {
+        this.#timelines.delete(roomId)
+        if (!(error instanceof OutdatedSegmentError) || isLastAttempt) {
+          throw error
+        }
+      }
+    }
+  }
+
+  /** Drops everything that is cached. Call this after events are rewritten. */
+  clear(): void {
+    this.#timelines.clear()
+    this.#reader = new SegmentReader(this.#options.store)
+  }
+
+  /** Clears the cache if events were rewritten, and returns the current reader. */
+  #getReader(): SegmentReader {
+    const epoch = [this.#options.cacheEpoch?.(), this.#options.store.rewriteVersion?.()]
+    if (!isDeepStrictEqual(epoch, this.#epoch)) {
+      this.#epoch = epoch
+      this.clear()
+    }
+    return this.#reader
+  }
+
+  async #update(roomId: string): Promise<RoomTimeline> {
+    const reader = this.#getReader()
+    const { state: room, revision } = await this.#options.loadRoom(roomId)
+    const cached = this.#timelines.get(roomId)
+    // A stream loses events if it is truncated or deleted in the store, or if an older backup is restored.
+    const isReusable = cached !== undefined && cached.revision <= revision && cached.room.firstRevision === room.firstRevision
+    const previous = isReusable ? cached : this.#createEmptyTimeline(roomId, room, reader)
+    if (previous.revision === revision) {
+      return previous
+    }
+
+    const batches = indexOperations(reader.readRange(roomId, previous.revision + 1, revision), previous.operations)
+    const timeline = { ...previous, room, revision, segments: await addEventsToSegments(previous, batches) }
+    if (timeline.reader === this.#getReader()) {
+      this.#timelines.set(roomId, timeline)
+      if (!isReusable) {
+        await this.#options.onBuilt?.(timeline)
+      }
+    }
+    return timeline
+  }
+
+  #createEmptyTimeline(roomId: string, room: RoomState, reader: SegmentReader): RoomTimeline {
+    const segments = [createSegment(createFirstSnapshot(room.emptied ?? initialLifecycle), [], [])]
+    const minFacts = this.#options.factsPerSegment ?? 50
+    return { roomId, room, revision: -1, segments, operations: new OperationIndex(), reader, minFacts }
+  }
+}
+
+async function* indexOperations(
+  batches: AsyncIterable<readonly RoomEvent[]>,
+  operations: OperationIndex,
+): AsyncGenerator<readonly RoomEvent[]> {
+  for await (const batch of batches) {
+    for (const event of batch) {
+      operations.add(event)
+    }
+    yield batch
+  }
+}
+
+/** The number of segments from which the size of a timeline is estimated. */
+const sampleSize = 4
+
+/** A very long timeline counts as a quarter of the cache, because each query would have to rebuild it if it were not cached. */
+const estimateTimelineBytes = ({ segments, operations, room }: RoomTimeline): number => {
+  const step = Math.ceil(segments.length / sampleSize)
+  const sample = segments.filter((_, index) => index % step === step - 1)
+  const averageBytes = sample.reduce((sum, segment) => sum + estimateSegmentBytes(segment), 0) / sample.length
+  const bytes = averageBytes * segments.length + operations.size * bytesPerOperation + room.facts.length * 500
+  return Math.ceil(Math.min(bytes, maxCachedBytes / 4))
+}
+
+const estimateSegmentBytes = ({ snapshot, revisions, uncertainPeriods, ownerCaveats }: TimelineSegment): number => {
+  const jsonBytes = JSON.stringify([snapshot.life, uncertainPeriods, ownerCaveats]).length
+  return 1_000 + jsonBytes + 500 * snapshot.earlierFacts.length + 80 * snapshot.values.size + 8 * revisions.length
+}

@@ -1,0 +1,25 @@
+import { foldRoom, type RoomEvent } from '#room'
+import type { EventStore, ReadStreamOptions } from '#store'
+import { createEmbeddedProjections, projectionDefinitions } from '#store/projections'
+import { TimelineCache } from '../../src/reading/timeline/timeline-cache.js'
+
+export const roomId = 'r'
+
+/** Creates a timeline cache over a room stream that the test can change, and counts the events that are read from the stream. */
+export const createTimelineFixture = (factsPerSegment?: number) => {
+  const stream = { events: [] as readonly RoomEvent[], rewriteVersion: 0, readCount: 0 }
+  const store = {
+    rewriteVersion: () => stream.rewriteVersion,
+    async *readStream(name: string, { from = 0, limit = Infinity }: ReadStreamOptions = {}) {
+      for (const event of stream.events.filter(({ revision }) => revision >= from).slice(0, limit)) {
+        stream.readCount += 1
+        yield { ...event, stream: name, position: BigInt(event.revision) }
+      }
+    },
+  } as unknown as EventStore
+  const loadRoom = async () => ({ state: foldRoom(stream.events), revision: stream.events.at(-1)?.revision ?? -1, position: 0n })
+  return { stream, timelines: new TimelineCache({ store, loadRoom, factsPerSegment }) }
+}
+
+/** `readEmittedFor` projects the events that it is given, so it needs no store. */
+export const projections = createEmbeddedProjections({} as EventStore, projectionDefinitions)

@@ -1,0 +1,139 @@
+/**
+ * Answers queries from the events of one segment and the summaries of the others. Each function returns the same result as a fold of the
+ * whole room. `index` is the position of the segment in `segments`.
+ */
+import { applyUncertainty, groupByRoomLife, matchesOccurredAtFilter, type RoomStateAsOf } from '../as-of.js'
+import type { RecordedFact } from '../events.js'
+import { readHistory, type HistoryEntry, type HistoryProjectionEntry } from '../history.js'
+import { buildTrailItems, type OwnerTrailEntry, type OwnerTrailItem } from '../owner-trail.js'
+import { initialRoomState } from '../room-state.js'
+import { evolveLife, findLastRecordedFact } from '../room.js'
+import { buildRoomTimeline, withPlausibleTime } from '../timeline.js'
+import { beganBeforeSegment, placeFacts, toPlacedTrailEntry, type SegmentSnapshot, type TimelineSegment } from './segment.js'
+
+type Segments = readonly TimelineSegment[]
+
+/** Uses binary search to find the index of the segment that contains a time. */
+export const findSegmentAt = (segments: Segments, time: string): number => {
+  let low = 0
+  let high = segments.length - 1
+  while (low < high) {
+    const middle = (low + high + 1) >> 1
+    if (segments[middle]!.snapshot.start <= time) {
+      low = middle
+    } else {
+      high = middle - 1
+    }
+  }
+  return low
+}
+
+/**
+ * Returns the later segments that may show that a fact of this segment arrived late. They continue its last life, and they have a fact
+ * that was recorded before one of its events. Usually, there are none.
+ */
+const findOverlappingSegments = (segments: Segments, index: number): Segments => {
+  const highestRevision = segments[index]!.revisions.at(-1) ?? -1
+  const life = segments[index + 1]?.snapshot.lifecycle.life
+  const overlapping: TimelineSegment[] = []
+  for (let next = index + 1; next < segments.length && segments[next]!.snapshot.lifecycle.life === life; next += 1) {
+    if (segments[next]!.lowestRevisions.ofAnyFact < highestRevision) {
+      overlapping.push(segments[next]!)
+    }
+  }
+  return overlapping
+}
+
+/** Builds the history entries of a segment from its projection entries. */
+export const readSegmentHistory = (
+  segments: Segments,
+  index: number,
+  entries: readonly HistoryProjectionEntry[],
+  at: string | undefined,
+): readonly HistoryEntry[] => {
+  let ofAnyFact = Infinity
+  const byField = new Map<string, number>()
+  for (const { lowestRevisions } of findOverlappingSegments(segments, index)) {
+    ofAnyFact = Math.min(ofAnyFact, lowestRevisions.ofAnyFact)
+    for (const [field, revision] of lowestRevisions.byField) {
+      byField.set(field, Math.min(byField.get(field) ?? Infinity, revision))
+    }
+  }
+  const { lifecycle, values } = segments[index]!.snapshot
+  return readHistory(entries, { at }, { lifecycle, values, laterFacts: { ofAnyFact, byField } })
+}
+
+/**
+ * Builds the ownership periods that begin in a segment, ignoring later segments. Pass the result to `completeOwnerships`.
+ * @param at changes that occurred after this time do not make an item late
+ */
+export const buildSegmentOwnerships = (
+  snapshot: SegmentSnapshot,
+  entries: readonly OwnerTrailEntry[],
+  at: string | undefined,
+): readonly OwnerTrailItem[] => {
+  const placed = buildRoomTimeline(entries.map(withPlausibleTime), (entry) => entry, snapshot.lifecycle)
+  const lives = groupByRoomLife([...snapshot.earlierFacts.map(toPlacedTrailEntry), ...placed])
+  return buildTrailItems(lives, at).filter((item) => !beganBeforeSegment(snapshot, item))
+}
+
+/** Adds what later segments reveal about a segment's ownership periods: when the last period ended, and which changes arrived late. */
+export const completeOwnerships = (
+  segments: Segments,
+  index: number,
+  ownerships: readonly OwnerTrailItem[],
+  at: string | undefined,
+): readonly OwnerTrailItem[] => {
+  const continuedLife = segments[index + 1]?.snapshot.lifecycle.life
+  const lowestLaterRevision = findOverlappingSegments(segments, index)
+    .flatMap(({ firstRecordedOwnerChanges }) => firstRecordedOwnerChanges)
+    .filter((change) => matchesOccurredAtFilter(change.at, { at }))
+    .reduce((lowest, { revision }) => Math.min(lowest, revision), Infinity)
+  return ownerships.map((item) => {
+    if (item.life !== continuedLife) {
+      return item
+    }
+    const late = item.late || (item.link !== 'inferred' && lowestLaterRevision < item.revision)
+    return { ...item, ...(item === ownerships.at(-1) && findOwnershipEnd(segments, index)), late }
+  })
+}
+
+const findOwnershipEnd = (segments: Segments, index: number): TimelineSegment['previousOwnerEnd'] => {
+  for (let next = index + 1; next < segments.length; next += 1) {
+    const { previousOwnerEnd } = segments[next]!
+    if (previousOwnerEnd) {
+      return previousOwnerEnd
+    }
+  }
+  return undefined
+}
+
+/**
+ * Reconstructs the room from the facts of the segment that contains `at`, or of the last segment if `at` is undefined. The state has no
+ * operations, and its `facts` are only those of this segment.
+ */
+export const getRoomStateInSegment = (
+  segments: Segments,
+  index: number,
+  facts: readonly RecordedFact[],
+  at: string | undefined,
+): RoomStateAsOf => {
+  const { snapshot } = segments[index]!
+  const placed = placeFacts(snapshot, facts)
+  const occurred = placed.filter((entry) => matchesOccurredAtFilter(entry.at, { at }))
+  const occurredFacts = occurred.map(({ fact }) => fact)
+  const state = {
+    ...initialRoomState,
+    facts: occurredFacts,
+    life: occurred.reduce(evolveLife, snapshot.life),
+    ...findLastRecordedFact(occurredFacts, snapshot.lastRecordedFact),
+  }
+  if (at === undefined) {
+    return { state, uncertain: [] }
+  }
+  const periods = segments
+    .slice(index)
+    .filter(({ uncertainPeriods }) => uncertainPeriods.length > 0)
+    .flatMap(({ uncertainPeriods }) => uncertainPeriods)
+  return applyUncertainty(state, groupByRoomLife([...snapshot.earlierFacts, ...placed]), periods, at)
+}

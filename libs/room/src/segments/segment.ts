@@ -1,0 +1,195 @@
+/**
+ * A room's timeline is divided into short segments by event time, so that a query reads only the facts that it shows. A segment does not
+ * contain its facts. It has their revisions, a snapshot of everything before it, and what its facts reveal about earlier segments.
+ * See docs/adr/024-timeline-segments.md.
+ */
+import { findUncertainPeriods, getOwnerSpans, groupByRoomLife, type TimeInterval, type UncertainPeriod } from '../as-of.js'
+import type { RecordedFact, RoomEvent } from '../events.js'
+import { getReportedValues, type HistoryValue, type LowestRevisions } from '../history.js'
+import { buildTrailItems, findOwnerCaveats, toOwnerTrailEntry, type OwnerCaveat, type OwnerTrailItem } from '../owner-trail.js'
+import type { Life, RoomState } from '../room-state.js'
+import { evolveLife, findLastRecordedFact } from '../room.js'
+import {
+  buildRoomTimeline,
+  getReportedInfo,
+  maxTimestamp,
+  summarizeFact,
+  type LifecycleState,
+  type RoomTimelineEntry,
+} from '../timeline.js'
+
+export type PlacedFact = RoomTimelineEntry<RecordedFact>
+
+/** Everything that a segment needs to know about the facts before it. */
+export interface SegmentSnapshot {
+  /** The segment contains the events from this time until the start of the next segment. It is `''` for the first segment. */
+  readonly start: string
+  readonly lifecycle: LifecycleState
+  /** The life that continues into the segment. It is undefined for the first segment. */
+  readonly life: Life | undefined
+  /** The few earlier facts of that life that later facts are compared with, such as the last report of the owner. */
+  readonly earlierFacts: readonly PlacedFact[]
+  /** The value of each field of that life, as the history shows it. */
+  readonly values: ReadonlyMap<string, HistoryValue>
+  readonly lastRecordedFact: Pick<RoomState, 'factRevision' | 'heardAt'>
+}
+
+/** The events of one segment. */
+export interface SegmentEvents {
+  readonly facts: readonly RecordedFact[]
+  /** The requests and their outcomes. */
+  readonly calls: readonly RoomEvent[]
+}
+
+export interface TimelineSegment {
+  readonly snapshot: SegmentSnapshot
+  /** The stream revisions of the segment's events, in ascending order. */
+  readonly revisions: readonly number[]
+  /** The distinct types of the segment's events. */
+  readonly types: readonly string[]
+  /** The earliest and latest recording times of the segment's events. */
+  readonly firstRecordedAt: string
+  readonly lastRecordedAt: string
+  /** The latest recording time of the segment's facts, or `''` if it has none. */
+  readonly lastFactRecordedAt: string
+  /** When the first fact occurred, or undefined if the segment has no facts. */
+  readonly firstFactAt: string | undefined
+  /** Whether an ownership period begins in the segment. */
+  readonly hasOwnerships: boolean
+  /** The uncertain periods that the segment's facts revealed. They may begin in an earlier segment. */
+  readonly uncertainPeriods: readonly UncertainPeriod[]
+  readonly ownerCaveats: readonly OwnerCaveat[]
+  /** How the ownership that continues into the segment ends. It is undefined if the ownership does not end here. */
+  readonly previousOwnerEnd: Pick<TimeInterval, 'until' | 'untilWithin'> | undefined
+  /** Describes the facts of the life that continues into the segment. They show which facts of earlier segments arrived late. */
+  readonly lowestRevisions: LowestRevisions
+  /** The owner changes of that life that have a lower revision than all its earlier owner changes in this segment. */
+  readonly firstRecordedOwnerChanges: readonly { readonly at: string; readonly revision: number }[]
+}
+
+/** @param lifecycle the room's lifecycle before its first event */
+export const createFirstSnapshot = (lifecycle: LifecycleState): SegmentSnapshot => ({
+  start: '',
+  lifecycle,
+  life: undefined,
+  earlierFacts: [],
+  values: new Map(),
+  lastRecordedFact: findLastRecordedFact([]),
+})
+
+/** Sorts the facts that follow a snapshot, and assigns each one to a life. */
+export const placeFacts = ({ lifecycle }: SegmentSnapshot, facts: readonly RecordedFact[]): readonly PlacedFact[] =>
+  buildRoomTimeline(facts, summarizeFact, lifecycle)
+
+export const toPlacedTrailEntry = (placed: PlacedFact) => ({ ...placed, fact: toOwnerTrailEntry(placed.fact) })
+
+/** True if the ownership period began with one of the snapshot's facts, and therefore belongs to an earlier segment. */
+export const beganBeforeSegment = ({ earlierFacts }: SegmentSnapshot, { revision }: OwnerTrailItem): boolean =>
+  earlierFacts.some(({ fact }) => fact.revision === revision)
+
+/** Summarizes the events that follow a snapshot. */
+export const createSegment = (snapshot: SegmentSnapshot, placed: readonly PlacedFact[], calls: readonly RoomEvent[]): TimelineSegment => {
+  const { start, earlierFacts, life } = snapshot
+  const events = [...placed.map(({ fact }) => fact), ...calls]
+  const recordingTimes = events.map(({ metadata }) => metadata.recordedAt).toSorted()
+  const timeline = [...earlierFacts, ...placed]
+  const trail = buildTrailItems(groupByRoomLife(timeline.map(toPlacedTrailEntry)))
+  const ownerships = trail.filter((item) => !beganBeforeSegment(snapshot, item))
+  const { until = null, untilWithin } = trail.findLast((item) => beganBeforeSegment(snapshot, item)) ?? {}
+  const continuedLife = placed.filter((entry) => entry.life === life?.life)
+  return {
+    snapshot,
+    revisions: events.map(({ revision }) => revision).toSorted((a, b) => a - b),
+    types: [...new Set(events.map(({ type }) => type))],
+    firstRecordedAt: recordingTimes[0] ?? '',
+    lastRecordedAt: recordingTimes.at(-1) ?? '',
+    lastFactRecordedAt: placed.map(({ fact }) => fact.metadata.recordedAt).reduce(maxTimestamp, ''),
+    firstFactAt: placed[0]?.at,
+    hasOwnerships: ownerships.length > 0,
+    // The snapshot omits most earlier facts, so only the periods that end in this segment are real.
+    uncertainPeriods: findUncertainPeriods(groupByRoomLife(timeline)).filter(({ by }) => by >= start),
+    ownerCaveats: findOwnerCaveats(trail).filter(({ bounds }) => bounds.by >= start),
+    previousOwnerEnd: until === null && !untilWithin ? undefined : { until, untilWithin },
+    lowestRevisions: findLowestRevisions(continuedLife),
+    firstRecordedOwnerChanges: findFirstRecordedOwnerChanges(continuedLife, ownerships),
+  }
+}
+
+const findLowestRevisions = (placed: readonly PlacedFact[]): LowestRevisions => {
+  let ofAnyFact = Infinity
+  const byField = new Map<string, number>()
+  for (const { fact, afterDestroy } of placed) {
+    ofAnyFact = Math.min(ofAnyFact, fact.revision)
+    for (const [field] of afterDestroy ? [] : getReportedValues(fact)) {
+      byField.set(field, Math.min(byField.get(field) ?? Infinity, fact.revision))
+    }
+  }
+  return { ofAnyFact, byField }
+}
+
+const findFirstRecordedOwnerChanges = (
+  placed: readonly PlacedFact[],
+  ownerships: readonly OwnerTrailItem[],
+): TimelineSegment['firstRecordedOwnerChanges'] => {
+  const ownershipRevisions = new Set(ownerships.map(({ revision }) => revision))
+  const changes: { readonly at: string; readonly revision: number }[] = []
+  for (const { fact, at, afterDestroy } of placed) {
+    const isOwnerChange = (fact.type === 'OwnerChanged' && !afterDestroy) || ownershipRevisions.has(fact.revision)
+    if (isOwnerChange && fact.revision < (changes.at(-1)?.revision ?? Infinity)) {
+      changes.push({ at, revision: fact.revision })
+    }
+  }
+  return changes
+}
+
+/**
+ * Creates the snapshot for the next segment.
+ * @param placed the facts of the segment that ends. The room must be open after them.
+ */
+export const createNextSnapshot = (previous: SegmentSnapshot, placed: readonly PlacedFact[], start: string): SegmentSnapshot => {
+  const life = placed.reduce(evolveLife, previous.life)!
+  const lifeFacts = placed.filter((entry) => entry.life === life.life)
+  const isSameLife = life.life === previous.life?.life
+  const values = new Map(isSameLife ? previous.values : [])
+  for (const [field, value] of lifeFacts.flatMap(({ fact }) => getReportedValues(fact))) {
+    // A deleted metadata key is shown like a key that was never set, so it does not have to stay in every later snapshot.
+    if (value === null) {
+      values.delete(field)
+    } else {
+      values.set(field, value)
+    }
+  }
+  return {
+    start,
+    lifecycle: { life: life.life, isOpen: true, owner: life.owner ?? undefined },
+    life,
+    earlierFacts: selectEarlierFacts(isSameLife ? [...previous.earlierFacts, ...lifeFacts] : lifeFacts),
+    values,
+    lastRecordedFact: findLastRecordedFact(
+      placed.map(({ fact }) => fact),
+      previous.lastRecordedFact,
+    ),
+  }
+}
+
+/**
+ * Selects the facts of an open life that later facts depend on: its first and last fact, the start of the current ownership, and the last
+ * report of the owner and of each attribute.
+ */
+const selectEarlierFacts = (lifeFacts: readonly PlacedFact[]): readonly PlacedFact[] => {
+  const life = groupByRoomLife(lifeFacts)[0]!
+  const lastReportByAttribute = new Map<string, PlacedFact>()
+  for (const placed of life.placed) {
+    for (const attribute of Object.keys(getReportedInfo(placed.fact))) {
+      lastReportByAttribute.set(attribute, placed)
+    }
+  }
+  const selected = new Set([
+    life.placed[0],
+    life.placed.at(-1),
+    getOwnerSpans(life).at(-1)?.reportedBy,
+    life.placed.findLast(({ summary }) => summary.to !== undefined),
+    ...lastReportByAttribute.values(),
+  ])
+  return life.placed.filter((placed) => selected.has(placed))
+}
