@@ -213,76 +213,6 @@ async function* splitLines(chunks) {
 		ended: false
 	};
 }
-var roomStreamPrefix = `room-`;
-var toRoomStreamName = (roomId) => `${roomStreamPrefix}${roomId}`;
-// libs/audit/src/export/filter.ts
-var hasExportFilter = (filter) => Object.values(filter).some((value) => value !== void 0);
-/** Returns true if `roomId` is the only filter. In that case, the export must contain the room's revisions without gaps. */
-var isRoomOnlyFilter = ({ roomId, ...others }) => roomId !== void 0 && !hasExportFilter(others);
-/** Tests an event against the filter. An event without `occurredAt` never matches a filter that has a time range. */
-var matchesExportFilter = ({ roomId, account, from, to, types }, { stream, type, data, metadata }) => {
-	if (roomId !== void 0 && stream !== toRoomStreamName(roomId)) return false;
-	if (types && !types.includes(type)) return false;
-	const occurredAt = metadata["occurredAt"];
-	if (from !== void 0 && !(typeof occurredAt === "string" && occurredAt >= from)) return false;
-	if (to !== void 0 && !(typeof occurredAt === "string" && occurredAt < to)) return false;
-	if (account === void 0) return true;
-	const paths = [
-		"owner",
-		"from",
-		"to",
-		"lastInfo.owner",
-		"parameters.owner",
-		"parameters.newOwner"
-	];
-	const admins = getFieldAtPath(data, "admins");
-	return [
-		...paths.map((path) => getFieldAtPath(data, path)),
-		getFieldAtPath(metadata, "actor.id"),
-		...Array.isArray(admins) ? admins : []
-	].includes(account);
-};
-/** Reads a nested field by a dotted path, such as `actor.id`. Returns undefined if the field does not exist. */
-var getFieldAtPath = (value, path) => path.split(".").reduce((inner, name) => inner?.[name], value);
-/**
-* Parses the record that documents an erasure (see docs/reference/audit-format.md). Returns undefined for any other event. In the result,
-* `remains` has one base64 SHA-256 hash per erased event, computed from the content that was left after the erasure.
-*/
-var parseErasureRecord = ({ data, metadata }) => {
-	const [erasureId, remains] = [getFieldAtPath(data, "erasureId"), getFieldAtPath(metadata, "remains")];
-	return typeof erasureId === "string" && Array.isArray(remains) ? {
-		erasureId,
-		remains
-	} : void 0;
-};
-/**
-* Selects the events for an export. Pass each event to `select` in recording order. If an erased event is selected, the records of that
-* erasure are selected too, regardless of the type, time, and account filters. They prove that the change was an erasure and not
-* tampering.
-*/
-var createExportSelector = (filter) => {
-	/** For each erasure that affected a selected event, tracks whether the erasure's own record is also selected. */
-	const hasRecordByErasureId = /* @__PURE__ */ new Map();
-	const isRequiredErasureRecord = (event) => {
-		const record = parseErasureRecord(event);
-		return record !== void 0 && hasRecordByErasureId.has(record.erasureId) && matchesExportFilter({ roomId: filter.roomId }, event);
-	};
-	return {
-		select: (event) => {
-			const isRecord = isRequiredErasureRecord(event);
-			if (!isRecord && !matchesExportFilter(filter, event)) return false;
-			if (isRecord) hasRecordByErasureId.set(getFieldAtPath(event.data, "erasureId"), true);
-			const erasure = getFieldAtPath(event.metadata, "erasure.id");
-			if (typeof erasure === "string" && !hasRecordByErasureId.has(erasure)) hasRecordByErasureId.set(erasure, false);
-			return true;
-		},
-		/** Returns true if the event is an erasure record that is needed to verify an erased event in the export. */
-		isRequiredErasureRecord,
-		hasErasedEvents: () => hasRecordByErasureId.size > 0,
-		/** Returns true if the export contains events affected by this erasure, but no record of the erasure. */
-		lacksRecordOf: (erasureId) => hasRecordByErasureId.get(erasureId) === false
-	};
-};
 // libs/audit/src/base64.ts
 /**
 * Decodes only canonical base64 (RFC 4648 §4): padded, without line breaks, and with no stray trailing bits. A lenient decoder maps
@@ -849,6 +779,37 @@ var computeRootFromProof = (index, size, leafHash, proof) => {
 	};
 	return computeSubtreeRoot(index, size, proof.length);
 };
+/**
+* Returns true if the proof shows that the earlier tree is a prefix of the later tree (RFC 6962 §2.1.2). An empty tree is a prefix of any
+* tree.
+*/
+var verifyConsistencyProof = ({ from, to, fromRoot, toRoot, proof }) => {
+	if (!isNonNegativeInteger(from) || !isNonNegativeInteger(to) || from > to || [
+		fromRoot,
+		toRoot,
+		...proof
+	].some(({ length }) => length !== 32)) return false;
+	if (from === 0) return proof.length === 0 && areBytesEqual(fromRoot, emptyRoot) && (to > 0 || areBytesEqual(toRoot, emptyRoot));
+	/**
+	* Computes a subtree's root hash in both the earlier and the later tree. `isLeftmost` is true if the subtree starts at the first leaf of
+	* the whole tree.
+	*/
+	const computeSubtreeRoots = (from, to, depth, isLeftmost) => {
+		if (from === to) {
+			const shared = isLeftmost ? fromRoot : proof[0];
+			return shared && depth === (isLeftmost ? 0 : 1) ? [shared, shared] : void 0;
+		}
+		const sibling = proof[depth - 1];
+		const left = getSplitPoint(to);
+		const isLeft = from <= left;
+		const roots = isLeft ? computeSubtreeRoots(from, left, depth - 1, isLeftmost) : computeSubtreeRoots(from - left, to - left, depth - 1, false);
+		if (!sibling || !roots) return;
+		const [earlier, later] = roots;
+		return isLeft ? [earlier, hashNode(later, sibling)] : [hashNode(sibling, earlier), hashNode(sibling, later)];
+	};
+	const roots = computeSubtreeRoots(from, to, proof.length, true);
+	return roots !== void 0 && areBytesEqual(roots[0], fromRoot) && areBytesEqual(roots[1], toRoot);
+};
 // libs/audit/src/notes/verifier.ts
 /** The C2SP signature type identifier for Ed25519. */
 var ed25519 = Uint8Array.of(1);
@@ -963,6 +924,8 @@ var parseCheckpoint = (body) => {
 		root
 	} : void 0;
 };
+/** Parses the checkpoint in a signed note without checking the signature. */
+var parseUnverifiedCheckpoint = (note) => parseCheckpoint(note.slice(0, note.lastIndexOf("\n\n") + 1));
 /**
 * Verifies a signed note and parses its checkpoint. `no-checkpoint` means that the signature is valid but the body is not a checkpoint.
 */
@@ -1029,6 +992,103 @@ var collectTrustedKeys = (first, statements) => {
 		});
 	}
 	return [...keys.values()];
+};
+// libs/audit/src/restores/restore-record.ts
+var restoresStream = "restores";
+/** Returns undefined for any other event, including one that another program wrote to the same stream. */
+var parseRestoreRecord = (event) => {
+	const { id, stream, revision, type, metadata } = event;
+	if (stream !== "restores" || type !== "RestoreAcknowledged") return;
+	const data = event.data;
+	if (!([
+		data.number,
+		data.intactSize,
+		data.logSize
+	].every(Number.isSafeInteger) && typeof data.logRoot === "string" && typeof data.requestedBy?.id === "string" && Array.isArray(data.lostRoots) && isMissingEventList(data.missingEvents))) return;
+	return {
+		...data,
+		eventId: id,
+		revision,
+		recordedAt: String(metadata["recordedAt"]),
+		isErased: "erasure" in metadata
+	};
+};
+var isMissingEventList = (value) => Array.isArray(value) && value.every((range) => typeof range?.stream === "string" && Number.isSafeInteger(range.from) && (range.to === null || Number.isSafeInteger(range.to)));
+/** Returns true if the record lists every event of the range as missing. */
+var listsMissingRange = ({ missingEvents }, { stream, from, to }) => missingEvents.some((listed) => listed.stream === stream && listed.from <= from && (listed.to ?? Infinity) >= (to ?? Infinity));
+var roomStreamPrefix = `room-`;
+var toRoomStreamName = (roomId) => `${roomStreamPrefix}${roomId}`;
+// libs/audit/src/export/filter.ts
+var hasExportFilter = (filter) => Object.values(filter).some((value) => value !== void 0);
+/** Returns true if `roomId` is the only filter. In that case, the export must contain the room's revisions without gaps. */
+var isRoomOnlyFilter = ({ roomId, ...others }) => roomId !== void 0 && !hasExportFilter(others);
+/** Tests an event against the filter. An event without `occurredAt` never matches a filter that has a time range. */
+var matchesExportFilter = ({ roomId, account, from, to, types }, { stream, type, data, metadata }) => {
+	if (roomId !== void 0 && stream !== toRoomStreamName(roomId)) return false;
+	if (types && !types.includes(type)) return false;
+	const occurredAt = metadata["occurredAt"];
+	if (from !== void 0 && !(typeof occurredAt === "string" && occurredAt >= from)) return false;
+	if (to !== void 0 && !(typeof occurredAt === "string" && occurredAt < to)) return false;
+	if (account === void 0) return true;
+	const paths = [
+		"owner",
+		"from",
+		"to",
+		"lastInfo.owner",
+		"parameters.owner",
+		"parameters.newOwner"
+	];
+	const admins = getFieldAtPath(data, "admins");
+	return [
+		...paths.map((path) => getFieldAtPath(data, path)),
+		getFieldAtPath(metadata, "actor.id"),
+		...Array.isArray(admins) ? admins : []
+	].includes(account);
+};
+/** Reads a nested field by a dotted path, such as `actor.id`. Returns undefined if the field does not exist. */
+var getFieldAtPath = (value, path) => path.split(".").reduce((inner, name) => inner?.[name], value);
+/**
+* Parses the record that documents an erasure (see docs/reference/audit-format.md). Returns undefined for any other event. In the result,
+* `remains` has one base64 SHA-256 hash per erased event, computed from the content that was left after the erasure.
+*/
+var parseErasureRecord = ({ data, metadata }) => {
+	const [erasureId, remains] = [getFieldAtPath(data, "erasureId"), getFieldAtPath(metadata, "remains")];
+	return typeof erasureId === "string" && Array.isArray(remains) ? {
+		erasureId,
+		remains
+	} : void 0;
+};
+/**
+* Selects the events for an export. Pass each event to `select` in recording order. If an erased event is selected, the records of that
+* erasure are selected too, regardless of the type, time, and account filters. They prove that the change was an erasure and not
+* tampering. Restore records are always selected.
+*/
+var createExportSelector = (filter) => {
+	/** For each erasure that affected a selected event, tracks whether the erasure's own record is also selected. */
+	const hasRecordByErasureId = /* @__PURE__ */ new Map();
+	const erasuresOfRestores = /* @__PURE__ */ new Set();
+	const isRequiredErasureRecord = (event) => {
+		const record = parseErasureRecord(event);
+		if (!record || !hasRecordByErasureId.has(record.erasureId)) return false;
+		return event.stream === "erasures" && erasuresOfRestores.has(record.erasureId) || matchesExportFilter({ roomId: filter.roomId }, event);
+	};
+	return {
+		select: (event) => {
+			const isRecord = isRequiredErasureRecord(event);
+			const isRestore = event.stream === restoresStream;
+			if (!isRecord && !isRestore && !matchesExportFilter(filter, event)) return false;
+			if (isRecord) hasRecordByErasureId.set(getFieldAtPath(event.data, "erasureId"), true);
+			const erasure = getFieldAtPath(event.metadata, "erasure.id");
+			if (isRestore) erasuresOfRestores.add(erasure);
+			if (typeof erasure === "string" && !hasRecordByErasureId.has(erasure)) hasRecordByErasureId.set(erasure, false);
+			return true;
+		},
+		/** Returns true if the event is an erasure record that is needed to verify an erased event in the export. */
+		isRequiredErasureRecord,
+		hasErasedEvents: () => hasRecordByErasureId.size > 0,
+		/** Returns true if the export contains events affected by this erasure, but no record of the erasure. */
+		lacksRecordOf: (erasureId) => hasRecordByErasureId.get(erasureId) === false
+	};
 };
 // libs/audit/src/export/format.ts
 /** The format versions that the verifier supports. Exports use version 2 if the ledger has had an erasure, and version 1 otherwise. */
@@ -1188,7 +1248,8 @@ var isCount = (value) => Number.isSafeInteger(value) && value >= 0;
 var isBoolean = (value) => typeof value === "boolean";
 var optional = (check) => (value) => value === void 0 || check(value);
 var optionalString = optional(isString);
-var optionalStrings = optional((value) => Array.isArray(value) && value.every(isString));
+var isStrings = (value) => Array.isArray(value) && value.every(isString);
+var optionalStrings = optional(isStrings);
 var filterFields = {
 	roomId: optionalString,
 	account: optionalString,
@@ -1212,7 +1273,12 @@ var headFields = {
 	size: optional(isCount),
 	origin: optionalString,
 	sealed: optional(isBoolean),
-	notes: optionalStrings
+	notes: optionalStrings,
+	consistentWith: optional((value) => isObject(value) && findInvalidField(value, {
+		size: isCount,
+		proof: isStrings
+	}) === void 0),
+	missingEvents: optional(isMissingEventList)
 };
 var rowFields = {
 	leaf: isString,
@@ -1260,7 +1326,7 @@ var parseRotationStatements = (response) => {
 * @returns The parsed checkpoint and any problem found. An untrusted checkpoint is returned too, so that other checks can run.
 */
 var verifyTrustedCheckpoint = (note, trust, what) => {
-	const checkpoint = parseCheckpoint(note.slice(0, note.lastIndexOf("\n\n") + 1));
+	const checkpoint = parseUnverifiedCheckpoint(note);
 	const withFlaw = (kind, code, values) => ({
 		checkpoint,
 		flaw: {
@@ -1377,6 +1443,9 @@ var englishMessages = {
 	"checkpoint-in-line": "The checkpoint on line {line}",
 	"older-checkpoint": "The older checkpoint",
 	"seal-in-line": "The seal on line {line}",
+	restore: "The ledger was restored (restore {number}, acknowledged by {by} on {date}, with the reason \"{reason}\")",
+	"revision-range": "revisions {from} to {to} of {stream}",
+	"whole-stream": "all events of {stream}",
 	"content-altered": "{where} was altered: its content does not match its hash.",
 	"spelling-altered": "{where} was altered: its formatting differs from the ledger's.",
 	emptied: "{where} was altered: its content was removed without a recorded erasure.",
@@ -1416,6 +1485,10 @@ var englishMessages = {
 	"older-of-another": "The older checkpoint belongs to another ledger: {origin}.",
 	"events-lost": "The older checkpoint covers {older} events, but the ledger had only {size} when this export was made: events were lost.",
 	"events-rewritten": "The first {older} events do not match the older checkpoint.",
+	"not-compared": "The verifier did not compare the checkpoints: this filtered export has no consistency proof for the older checkpoint. Export again with consistentWith={older}.",
+	"lost-in-restore": "{problem} Cause: the older checkpoint is from the part of the log that was lost in a restore. {restore}.",
+	"maybe-lost-in-restore": "{problem} The older checkpoint may be from a part of the log that was lost in a restore. {restore}.",
+	"loss-unacknowledged": "Events are missing from the ledger, and no administrator has acknowledged the loss: {range}.",
 	verified: "Verified: {events} events. This is the complete ledger {origin}, which had {size} events at the time of the export.",
 	"verified-filtered": "Verified: {events} events from the ledger {origin}, which had {size} events at the time of the export.",
 	root: "Root hash: {root}",
@@ -1429,7 +1502,12 @@ var englishMessages = {
 	erased: "{count} events were erased on {date}.",
 	"erased-before": "{count} events were erased before {date}.",
 	continues: "The export is consistent with the older checkpoint, which covers {older} events.",
-	"continuation-open": "A filtered export cannot prove that the ledger is consistent with the older checkpoint. Request a consistency proof to check this.",
+	restored: "{restore}.",
+	"restored-without": "{restore}. The ledger no longer extends its signed checkpoint of {size} events.",
+	"lost-permanently": "Warning: {range} are permanently missing. Restore {number} records the loss.",
+	"more-lost-permanently": "Warning: {count} more ranges of events are permanently missing. Restore {number} records the loss.",
+	"room-with-gaps": "Warning: the export lacks revisions of this room, because the store removed them.",
+	"loss-elsewhere": "Warning: the ledger has lost events of other streams and has stopped signing. This export ends at the last checkpoint before that.",
 	"one-wrong": "NOT VERIFIED: 1 problem was found.",
 	"not-verified": "NOT VERIFIED: {count} problems were found.",
 	more: "… and {count} more.",
@@ -1489,6 +1567,82 @@ var createFindingCollector = () => {
 		list: () => findings.toSorted((a, b) => (a.line ?? Infinity) - (b.line ?? Infinity) || 0)
 	};
 };
+// libs/audit/src/export/verify/restores.ts
+/** At most this many ranges of missing events are named in the notes. */
+var maxNamedRanges = 20;
+/** Returns true if the restore records that these events are missing. */
+var isAcknowledgedGap = (gap, restore) => {
+	return restore.omittedRanges > 0 || restore.isErased && restore.skippedRevisions > 0 || listsMissingRange(restore, gap);
+};
+var describeRange = ({ stream, from, to }) => to === null ? {
+	code: "whole-stream",
+	values: { stream }
+} : {
+	code: "revision-range",
+	values: {
+		stream,
+		from,
+		to
+	}
+};
+var describeRestore = ({ number, requestedBy, recordedAt, reason = "(erased)" }) => ({
+	code: "restore",
+	values: {
+		number,
+		by: requestedBy.id,
+		date: recordedAt,
+		reason
+	}
+});
+/**
+* Adds the restore that explains why the log does not extend an older checkpoint. Returns the problem unchanged if no restore can have
+* affected a checkpoint of that size.
+*/
+var addRestoreAsCause = (problem, olderSize, restores) => {
+	const candidates = restores.filter(({ intactSize }) => intactSize < olderSize);
+	const cause = candidates.find(({ checkpoint }) => olderSize <= (checkpoint?.size ?? Infinity));
+	const restore = cause ?? candidates.at(-1);
+	if (!restore) return problem;
+	return {
+		code: cause ? "lost-in-restore" : "maybe-lost-in-restore",
+		values: {
+			problem,
+			restore: describeRestore(restore)
+		}
+	};
+};
+/**
+* Reports every restore, and the events that are permanently missing.
+* @param roomStream The stream of the exported room, if there is one. Its missing events are named first.
+*/
+var buildRestoreNotes = (restores, roomStream) => restores.flatMap((restore, index) => {
+	const { number, checkpoint, missingEvents, omittedRanges } = restore;
+	const previous = restores[index - 1];
+	const newRanges = missingEvents.filter((range) => !previous || !listsMissingRange(previous, range)).toSorted((a, b) => Number(b.stream === roomStream) - Number(a.stream === roomStream));
+	const notes = [{
+		code: checkpoint ? "restored-without" : "restored",
+		values: {
+			restore: describeRestore(restore),
+			size: checkpoint?.size ?? 0
+		}
+	}];
+	for (const range of newRanges.slice(0, maxNamedRanges)) notes.push({
+		code: "lost-permanently",
+		values: {
+			range: describeRange(range),
+			number
+		}
+	});
+	const unnamedCount = Math.max(0, newRanges.length - maxNamedRanges) + omittedRanges;
+	if (unnamedCount > 0) notes.push({
+		code: "more-lost-permanently",
+		values: {
+			count: unnamedCount,
+			number
+		}
+	});
+	return notes;
+});
 // libs/audit/src/export/verify/erasures.ts
 /**
 * Matches each erased event to the record of its erasure. That record comes later in the log, and contains a hash of the event's redacted
@@ -1598,6 +1752,11 @@ var scanExport = async (lines, findings, olderSize) => {
 	let checkRow = createRowCheck(head);
 	let lastLine = 0;
 	let isExport = false;
+	const restores = [];
+	/** Skipped revisions are reported at the end, because a later restore record may account for them. */
+	let gaps = [];
+	let hasAcknowledgedGaps = false;
+	let lastRoomRevision;
 	for await (const { bytes } of lines) {
 		if (end) {
 			findings.addLine("trailing", lastLine + 1, "lines-after-the-last");
@@ -1620,16 +1779,30 @@ var scanExport = async (lines, findings, olderSize) => {
 			const { row } = line;
 			const flaw = checkRow(row);
 			if (line.flaw !== void 0) findings.addLine("altered", lastLine, line.flaw, {}, row.content.id);
+			else if (flaw?.gap) gaps.push({
+				line: lastLine,
+				eventId: row.content.id,
+				flaw
+			});
 			else if (flaw) findings.addLine(flaw.kind, lastLine, flaw.code, flaw.values, row.content.id);
 			if (head?.filtered) proofs.add(lastLine, row, head.size);
 			if (row.erasure !== void 0) erasures.addErased(lastLine, sha256(line.content));
 			erasures.addRecord(row.content);
+			const restore = parseRestoreRecord(row.content);
+			if (restore) {
+				restores.push(restore);
+				const remainingGaps = gaps.filter((gap) => !isAcknowledgedGap(gap.flaw.gap, restore));
+				hasAcknowledgedGaps ||= remainingGaps.length < gaps.length;
+				gaps = remainingGaps;
+			}
+			if (row.content.stream === getRoomStream(head)) lastRoomRevision = row.content.revision;
 		} else findings.addLine("altered", lastLine, "no-event", { why: line.is === "head" ? { code: "is-first-line" } : line.why });
 		const leafHash = line.is === "row" ? hashLeaf(line.row.leaf) : placeholderLeafHash;
 		hints.add(leafHash);
 		tree.append(leafHash);
 		if (tree.size() === olderSize) olderRoot = tree.root();
 	}
+	for (const { line, eventId, flaw } of gaps) findings.addLine(flaw.kind, line, flaw.code, flaw.values, eventId);
 	return {
 		/** Undefined if the first line is missing or is not a valid header. */
 		head,
@@ -1644,9 +1817,16 @@ var scanExport = async (lines, findings, olderSize) => {
 		root: tree.root(),
 		olderRoot,
 		proofs,
-		erasures
+		erasures,
+		restores,
+		/** True if a stream in the export skips revisions, and a restore record accounts for that. */
+		hasAcknowledgedGaps,
+		/** The revision of the last event of the room that the export is filtered by. */
+		lastRoomRevision
 	};
 };
+/** Returns the stream of the room that the export is filtered by, if there is one. */
+var getRoomStream = (head) => head?.filter.roomId === void 0 ? void 0 : toRoomStreamName(head.filter.roomId);
 var checkHeader = (line, findings) => {
 	if (line.is === "row") findings.addLine("removed", 1, "first-line-removed");
 	if (line.is === "unreadable") findings.addLine("altered", 1, "no-first-line", { why: line.why });
@@ -1690,13 +1870,19 @@ var createProofTracker = () => {
 */
 var createRowCheck = (head) => {
 	const selector = createExportSelector(head?.filter ?? {});
-	const hasWholeStreams = !head?.filtered || isRoomOnlyFilter(head.filter);
+	const wholeStreams = head && isRoomOnlyFilter(head.filter) ? [getRoomStream(head), restoresStream] : [restoresStream];
 	const nextRevisions = /* @__PURE__ */ new Map();
 	let lastIndex = -1;
 	return ({ content, index, proof }) => {
 		const { stream, revision } = content;
-		const expected = hasWholeStreams ? nextRevisions.get(stream) ?? 0 : revision;
-		if (hasWholeStreams) nextRevisions.set(stream, revision + 1);
+		const isWholeStream = !head?.filtered || wholeStreams.includes(stream);
+		const expected = isWholeStream ? nextRevisions.get(stream) ?? 0 : revision;
+		if (isWholeStream) nextRevisions.set(stream, revision + 1);
+		const gap = revision > expected ? {
+			stream,
+			from: expected,
+			to: revision - 1
+		} : void 0;
 		const flaw = revision === expected ? void 0 : {
 			kind: "revision",
 			code: "other-revision",
@@ -1704,7 +1890,8 @@ var createRowCheck = (head) => {
 				revision,
 				stream,
 				expected
-			}
+			},
+			gap
 		};
 		if (!head) return flaw;
 		if (index !== void 0 !== head.filtered || proof !== void 0 !== head.filtered) return {
@@ -1738,6 +1925,10 @@ var verifyExport = async (lines, { trust, old, allowUnsealed = false }) => {
 	const older = olderResult?.flaw ? void 0 : olderResult?.checkpoint;
 	const scan = await scanExport(lines, findings, older?.size);
 	const checkpoint = checkExportFooter(findings, scan, trust, allowUnsealed);
+	for (const range of scan.head?.missingEvents ?? []) findings.add("missing", {
+		code: "loss-unacknowledged",
+		values: { range: describeRange(range) }
+	});
 	if (checkpoint && older) checkContinuation(findings, scan, checkpoint, older);
 	return {
 		ok: findings.count() === 0,
@@ -1753,46 +1944,74 @@ var verifyExport = async (lines, { trust, old, allowUnsealed = false }) => {
 		notes: [...buildNotes(scan, older), ...scan.erasures.notes()]
 	};
 };
-var checkContinuation = (findings, { head, olderRoot }, current, older) => {
-	const { origin, size, root } = older;
+var checkContinuation = (findings, scan, current, older) => {
+	const { origin, size } = older;
 	if (current.origin !== origin) return findings.add("origin", {
 		code: "older-of-another",
 		values: { origin }
 	});
-	if (current.size < size) return findings.add("inconsistent", {
-		code: "events-lost",
-		values: {
-			older: size,
-			size: current.size
-		}
-	});
-	const rootAtOlderSize = current.size === size ? current.root : head?.filtered ? root : olderRoot;
-	if (!rootAtOlderSize || !areBytesEqual(rootAtOlderSize, root)) findings.add("inconsistent", {
+	if (current.size < size) {
+		const problem = {
+			code: "events-lost",
+			values: {
+				older: size,
+				size: current.size
+			}
+		};
+		return findings.add("inconsistent", addRestoreAsCause(problem, size, scan.restores));
+	}
+	const isConsistent = extendsCheckpoint(scan, current, older);
+	if (isConsistent === void 0) {
+		const problem = {
+			code: "not-compared",
+			values: { older: size }
+		};
+		const lostIn = scan.restores.filter(({ checkpoint }) => checkpoint?.root === toBase64(older.root));
+		findings.add("not-compared", addRestoreAsCause(problem, size, lostIn));
+	} else if (!isConsistent) findings.add("inconsistent", addRestoreAsCause({
 		code: "events-rewritten",
 		values: { older: size }
+	}, size, scan.restores));
+};
+/** Returns undefined if the export is filtered and has no consistency proof for the older checkpoint. */
+var extendsCheckpoint = ({ head, olderRoot }, current, older) => {
+	if (current.size === older.size) return areBytesEqual(current.root, older.root);
+	if (!head?.filtered) return olderRoot !== void 0 && areBytesEqual(olderRoot, older.root);
+	if (head.consistentWith?.size !== older.size) return;
+	const proof = head.consistentWith.proof.map((hash) => decodeStrictBase64(hash) ?? asBytes(/* @__PURE__ */ new Uint8Array()));
+	return verifyConsistencyProof({
+		from: older.size,
+		to: current.size,
+		fromRoot: older.root,
+		toRoot: current.root,
+		proof
 	});
 };
 /** Builds the notes that explain what a successful verification does and does not prove. */
-var buildNotes = ({ head, end, events }, older) => {
-	const isSealed = end?.seal !== void 0;
-	const notes = isSealed ? [] : [{ code: head?.filtered ? "unsealed-filtered" : "unsealed" }];
-	if (!head?.filtered) return older ? [...notes, {
+var buildNotes = (scan, older) => {
+	const { head, end } = scan;
+	const notes = end?.seal === void 0 ? [{ code: head?.filtered ? "unsealed-filtered" : "unsealed" }] : [];
+	if (head?.filtered) notes.push(...buildFilterNotes(scan, head));
+	if (older) notes.push({
 		code: "continues",
 		values: { older: older.size }
-	}] : notes;
-	notes.push({ code: "filtered" });
-	if (isRoomOnlyFilter(head.filter) && events > 0) notes.push({
-		code: "whole-room",
-		values: { last: events - 1 }
 	});
-	if (isSealed) {
+	if (head?.missingEvents) notes.push({ code: "loss-elsewhere" });
+	return [...notes, ...buildRestoreNotes(scan.restores, getRoomStream(head))];
+};
+var buildFilterNotes = ({ end, hasAcknowledgedGaps, lastRoomRevision }, head) => {
+	const notes = [{ code: "filtered" }];
+	if (isRoomOnlyFilter(head.filter) && lastRoomRevision !== void 0) notes.push(hasAcknowledgedGaps ? { code: "room-with-gaps" } : {
+		code: "whole-room",
+		values: { last: lastRoomRevision }
+	});
+	if (end?.seal !== void 0) {
 		notes.push({ code: "sealed" });
 		for (const note of head.notes ?? []) notes.push({
 			code: "of-this-room",
 			values: { note }
 		});
 	}
-	if (older) notes.push({ code: "continuation-open" });
 	return notes;
 };
 /** Converts a verification result to messages. The first message says whether verification succeeded. */

@@ -35,7 +35,7 @@ export interface World {
   /** Sends a signed callback, as the vendor would. */
   callback(body: object | string, options?: CallbackOptions): request.Test
   /** Restarts the service on the same store and files. `change` runs while the service is stopped. */
-  restart(env?: Record<string, string>, change?: () => void): Promise<void>
+  restart(env?: Record<string, string>, change?: () => unknown): Promise<void>
   close(): Promise<void>
 }
 
@@ -103,7 +103,7 @@ export const createWorld = async (
     },
     restart: async (again, change) => {
       await service.stop()
-      change?.()
+      await change?.()
       await start(again)
     },
     close: async () => {

@@ -90,6 +90,22 @@ export const createProgram = (): Command => {
     .action(lazy(async () => (await import('./erase.js')).eraseAccounts))
 
   program
+    .command('backup')
+    .description(
+      'Write a verified copy of the ledger and its signing key, also while the service runs. See docs/how-to/back-up-and-restore.md',
+    )
+    .argument('<directory>', 'a new directory for the backup')
+    .action(lazy(async () => (await import('./backup/backup.js')).backUpLedger))
+
+  program
+    .command('restore')
+    .description('Put a backup in place while the service is stopped. Existing data is moved aside. See docs/how-to/back-up-and-restore.md')
+    .argument('<directory>', 'a directory that "backup" wrote')
+    .option('--reason <text>', 'record the restore in the audit log with this reason, so that signing continues (stored permanently)')
+    .option('--move-to <directory>', 'a new directory for the existing data (default: next to DATA_DIR)')
+    .action(lazy(async () => (await import('./backup/restore.js')).restoreLedger))
+
+  program
     .command('rotate-key')
     .description('Replace the key that signs checkpoints. The old key signs the new one. See docs/how-to/rotate-the-audit-key.md')
     .option('--key <file>', 'the key file (default: AUDIT_SIGNING_KEY_FILE)')
@@ -130,6 +146,7 @@ export const createProgram = (): Command => {
     .option('--from <time>', 'only events that happened at or after this time (RFC 3339)')
     .option('--to <time>', 'only events that happened before this time (RFC 3339)')
     .option('--types <names>', 'only these event types, separated by commas')
+    .option('--consistent-with <checkpoint>', 'add a proof that the log grew from an older checkpoint: its file, or its size (ndjson only)')
     .option('--max-size <size>', 'stop if the export exceeds this size, such as 500M or 2G')
     .exitOverride(({ exitCode }) => process.exit(exitCode && invalidInputExitCode))
     .action(lazy(async () => (await import('./export/export.js')).exportEvents, invalidInputExitCode))

@@ -1,5 +1,6 @@
 import { statSync } from 'node:fs'
-import { createClock } from '#store'
+import { createClock, type EventLog } from '#store'
+import { openSqliteEventLog } from '#store/sqlite'
 import { createRoomLedger } from '#ledger'
 import { describeEventStore, type EventStoreSettings, type Settings } from '#platform/settings'
 import { openLedger } from '#ledger/open'
@@ -42,4 +43,10 @@ export const checkStoreExists = (store: EventStoreSettings): string | undefined 
     return `${describeEventStore(store)}: there is no such file. The service creates it when it first starts`
   }
   return stats.isFile() && stats.size === 0 ? `${describeEventStore(store)}: the file is empty and contains no store` : undefined
+}
+
+/** Opens a SQLite ledger without locking or changing it, and closes it when `read` is done. */
+export const readLedgerFile = async <Result>(path: string, read: (log: EventLog) => Promise<Result>): Promise<Result> => {
+  const log = openSqliteEventLog(path)
+  return read(log).finally(log.close)
 }

@@ -146,6 +146,7 @@ export const operationDetails: { readonly [operationId: string]: OperationDetail
   listAccesses: { textExamples: { 'text/csv': 'at,by,byKind\r\n2026-03-26T17:29:16.000Z,dashboard,apiKey\r\n' } },
   getRecordedEvent: { problems: ['not-found', 'not-caught-up'] },
   getLatestCheckpoint: { problems: merkleTreeProblems, textExamples: { 'text/plain': exampleCheckpoint } },
+  acknowledgeRestore: { problems: ['nothing-to-acknowledge', ...merkleTreeProblems] },
   proveInclusion: { problems: ['not-found', ...merkleTreeProblems] },
   proveConsistency: { problems: merkleTreeProblems },
   getPublicKey: {

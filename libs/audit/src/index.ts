@@ -1,15 +1,25 @@
 // Makes the ledger tamper-evident: a Merkle tree over the events, signed checkpoints, key rotation, and verifiable exports.
-// Start reading at `leaf.ts` and `log/audit-log.ts`, then `checkpoints/checkpoint-signer.ts`. `export/` writes and verifies exports.
+// Start reading at `leaf.ts` and `log/audit-log.ts`, then `checkpoints/checkpoint-signer.ts`. `export/` writes and verifies exports,
+// and `restores/` detects and records the loss of events.
 export { createCheckpointSigner, type CheckpointSigner } from './checkpoints/checkpoint-signer.js'
-export { CheckpointRefusedError, type SigningRefusalReason } from './checkpoints/continuity.js'
+export {
+  acknowledgmentRemedy,
+  CheckpointRefusedError,
+  isLostInRestore,
+  toSigningRefusal,
+  type SigningRefusal,
+  type SignedTreeHead,
+  type SigningRefusalReason,
+} from './checkpoints/continuity.js'
 export {
   checkpointStreamName,
   openCheckpointStream,
+  readLastCheckpoint,
   type CheckpointStream,
   type SignedCheckpoint,
 } from './checkpoints/checkpoint-stream.js'
 export { createKeyFile, readKeyFile, rotateKeyFile, getRotationFilePath } from './keys/key-file.js'
-export { registerSigningKey, readRegisteredSigningKeys } from './keys/key-stream.js'
+export { canAdoptSigningKey, registerSigningKey, readRegisteredSigningKeys } from './keys/key-stream.js'
 export { isAuditedStream, type ErasureMarker } from './leaf.js'
 export { openAuditLogWriter, openAuditLogReader, type AuditLog } from './log/audit-log.js'
 export { findEventById } from './log/find-event.js'
@@ -20,4 +30,8 @@ export { verifyRotation } from './notes/rotation.js'
 export { signRotationStatement, signNote, type NoteSigner } from './notes/sign.js'
 export { createNoteVerifier } from './notes/verifier.js'
 export { openCheckpointSink, type CheckpointSink } from './checkpoints/sink.js'
+export { parseSinkNote, readSinkState, type SinkState } from './checkpoints/sink-publisher.js'
+export { inspectAuditLog } from './restores/inspect-log.js'
+export { appendRestore, maxRestoreReasonBytes, readRestores } from './restores/restore-stream.js'
+export { describeMissingRanges } from './restores/scan-log.js'
 export * from './verify/index.js'

@@ -1,3 +1,4 @@
+import { restoresStream } from '#audit/verify'
 import { roomStreamPrefix } from '#room'
 
 /** The prefix of the streams that store unrecognized callbacks in full. Each callback command has its own stream. */
@@ -23,6 +24,7 @@ export const merkleTreeStreams = [
   allowlistedCallbackStreamPrefix,
   accessLogStream,
   erasuresStream,
+  restoresStream,
   expiredRoomStreamPrefix,
 ] as const
 

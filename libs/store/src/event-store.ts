@@ -113,6 +113,12 @@ export interface EventLog {
   /** Returns true if the last read of the stream found it permanently deleted. Absent if the store never deletes streams. */
   isDeleted?(stream: string): boolean
 
+  /**
+   * Returns a value that changes whenever the server may have removed deleted or truncated events from the log (a scavenge), or undefined
+   * if it never has. Absent if the store never removes events.
+   */
+  readonly lastScavenge?: () => Promise<string | undefined>
+
   close(): Promise<void>
 }
 

@@ -24,6 +24,7 @@ const callbacks = /^\/callbacks\/live(\/:pathSecret)?$/
 const needs: readonly (readonly [scope: string, methods: RegExp, url: RegExp])[] = [
   ['admin', /./, /^\/v1\/(callbacks|drift|erasures|forwards|keys|quarantine|projections|status|vendor)\b|\/reconcile$/],
   ['rooms:command', /POST|PUT|PATCH|DELETE/, /^\/v1\/rooms\b/],
+  ['admin', /POST/i, /^\/v1\/audit\/restores$/],
   ['audit:read', /./, /^\/v1\/audit\b/],
   ['events:read', /./, /^\/v1\/(events|consumers)\b/],
   ['events:read', /PUT/, /^\/v1\/webhooks\b/],

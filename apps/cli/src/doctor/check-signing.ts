@@ -1,29 +1,43 @@
 import { createPublicKey } from 'node:crypto'
 import {
   verifyCheckpoint,
-  openCheckpointStream,
+  acknowledgmentRemedy,
+  CheckpointRefusedError,
+  inspectAuditLog,
+  isLostInRestore,
+  parseSinkNote,
+  readLastCheckpoint,
+  readRestores,
+  toSigningRefusal,
+  type SignedTreeHead,
   openCheckpointSink,
   readRegisteredSigningKeys,
   readKeyFile,
   createNoteVerifier,
   type NoteVerifier,
 } from '#audit'
-import type { EventStore } from '#store'
+import { merkleTreeStreams } from '#ledger'
+import type { EventLog } from '#store'
 import { checkDirectoryWritable, type Settings } from '#platform/settings'
 import { createErrorFinding, createOkFinding, type DoctorFinding } from './finding.js'
 
 type SigningSettings = Pick<Settings, 'audit' | 'ledgerOrigin'>
 
-/** Checks that the signing key belongs to this ledger and matches the checkpoints in external storage. Does not write anything. */
-export const checkSigning = async (settings: SigningSettings, store: EventStore): Promise<readonly DoctorFinding[]> => {
-  const keys = (await readRegisteredSigningKeys(store)).map(({ verifier }) => verifier)
-  const currentKey = keys.at(-1)
-  const lastCheckpoint = await openCheckpointStream(store).last()
-  const { checkpointSink } = settings.audit
-  return [
-    ...(currentKey ? [checkCurrentKey(settings, currentKey)] : []),
-    ...(checkpointSink === undefined ? [] : [await checkSink(checkpointSink, settings.ledgerOrigin, keys, lastCheckpoint?.size)]),
-  ]
+/** Checks that the signing key belongs to this ledger, and that the log matches its checkpoints. Does not write anything. */
+export const checkSigning = async (settings: SigningSettings, store: EventLog): Promise<readonly DoctorFinding[]> => {
+  const currentKey = (await readRegisteredSigningKeys(store)).at(-1)?.verifier
+  return [...(currentKey ? [checkCurrentKey(settings, currentKey)] : []), ...(await checkCheckpoints(settings, store))]
+}
+
+/** Compares the log with the checkpoints in the store and in the sink. It reads every event, and is safe while the service runs. */
+export const checkCheckpoints = async ({ audit, ledgerOrigin }: SigningSettings, store: EventLog): Promise<readonly DoctorFinding[]> => {
+  const sink = audit.checkpointSink === undefined ? undefined : await checkSink(audit.checkpointSink, ledgerOrigin, store)
+  const findings = sink ? [sink.finding] : []
+  const { problem, head } = await inspectAuditLog(store, merkleTreeStreams, { 'the sink': sink?.checkpoint })
+  if (problem !== undefined) {
+    return [...findings, createErrorFinding('audit log', `${problem}. The service does not sign checkpoints. ${acknowledgmentRemedy}`)]
+  }
+  return head.size === 0 ? findings : [...findings, createOkFinding('audit log', `its ${head.size} events match the signed checkpoints`)]
 }
 
 const checkCurrentKey = ({ audit: { signingKeyFile: file }, ledgerOrigin }: SigningSettings, currentKey: NoteVerifier): DoctorFinding => {
@@ -47,39 +61,44 @@ const checkCurrentKey = ({ audit: { signingKeyFile: file }, ledgerOrigin }: Sign
   )
 }
 
-/** @param signedSize the number of events covered by the latest checkpoint in the event store */
+/** @returns the finding, and the sink's latest checkpoint if the log still has to be compared with it */
 const checkSink = async (
   location: string,
   origin: string,
-  keys: readonly NoteVerifier[],
-  signedSize: number | undefined,
-): Promise<DoctorFinding> => {
-  const failure = (message: string): DoctorFinding => createErrorFinding('sink', `AUDIT_CHECKPOINT_SINK: ${message}`)
+  store: EventLog,
+): Promise<{ readonly finding: DoctorFinding; readonly checkpoint?: SignedTreeHead }> => {
+  const failure = (message: string) => ({ finding: createErrorFinding('sink', `AUDIT_CHECKPOINT_SINK: ${message}`) })
   const directoryProblem = /^https:/i.test(location) ? undefined : checkDirectoryWritable(location)
   if (directoryProblem !== undefined) {
     return failure(directoryProblem)
   }
   const sink = openCheckpointSink(location)
   try {
-    const note = await sink.latest(signedSize !== undefined)
+    const note = await sink.latest((await readLastCheckpoint(store)) !== undefined)
     if (note === undefined) {
-      return createOkFinding('sink', `${sink.name} has no checkpoint yet`)
+      return { finding: createOkFinding('sink', `${sink.name} has no checkpoint yet`) }
     }
-    const opened = verifyCheckpoint(note, keys)
-    if (!opened.ok || opened.checkpoint.origin !== origin) {
-      return failure(`${sink.name} has a checkpoint from another ledger: use a separate AUDIT_CHECKPOINT_SINK for each ledger`)
+    const checkpoint = parseSinkNote(sink, note, origin)
+    const description = `${sink.name} has a checkpoint that covers ${checkpoint.size} events`
+    if (isLostInRestore(checkpoint, (await readRestores(store)).at(-1))) {
+      return { finding: createOkFinding('sink', `${description}, and the restore that lost it has been acknowledged`) }
     }
-    const { size } = opened.checkpoint
-    if (size <= (signedSize ?? -1)) {
-      return createOkFinding(
-        'sink',
-        `${sink.name} has a checkpoint that covers ${size} events, and the latest checkpoint in the store covers ${signedSize}`,
+    const keys = (await readRegisteredSigningKeys(store)).map(({ verifier }) => verifier)
+    if (!verifyCheckpoint(note, keys).ok) {
+      return failure(
+        `${sink.name} has a checkpoint from another ledger, or one that was signed with a key that this backup does not know. Use a separate AUDIT_CHECKPOINT_SINK for each ledger. ${acknowledgmentRemedy}`,
       )
     }
-    return failure(
-      `${sink.name} has a checkpoint that covers ${size} events, more than any checkpoint in the store. The store appears to be a restored backup. The service will not sign checkpoints until the missing events are restored`,
-    )
+    // Read the store's checkpoint after the sink's, because a running service writes to the store first.
+    const signedSize = (await readLastCheckpoint(store))?.size
+    if (checkpoint.size > (signedSize ?? -1)) {
+      return failure(
+        `${description}, more than any checkpoint in the store. The store appears to be a restored backup, so the service does not sign checkpoints. ${acknowledgmentRemedy}`,
+      )
+    }
+    return { finding: createOkFinding('sink', `${description}, and the latest checkpoint in the store covers ${signedSize}`), checkpoint }
   } catch (error) {
-    return failure((error as Error).message)
+    const remedy = error instanceof CheckpointRefusedError ? `. ${toSigningRefusal(error).remedy}` : ''
+    return failure(`${(error as Error).message}${remedy}`)
   }
 }

@@ -5,7 +5,8 @@ import { readLedgerIdentity } from '#ledger'
 import { getLocalUrl, findVendorAppMismatch, checkFileAccess, checkDirectoryWritable, type Settings } from '#platform/settings'
 import type { Projections, ProjectionStatus } from '#store/projections'
 import { detectMisplacedLedger, openStore } from '#ledger/open'
-import { checkSigning } from './check-signing.js'
+import { readLedgerFile } from '../stores.js'
+import { checkCheckpoints, checkSigning } from './check-signing.js'
 import { createErrorFinding, createOkFinding, createSkippedFinding, type DoctorFinding } from './finding.js'
 
 type StoreCheckSettings = Pick<Settings, 'dataDir' | 'eventStore' | 'host' | 'port' | 'audit' | 'ledgerOrigin' | 'live' | 'sandbox'>
@@ -50,7 +51,7 @@ export const checkEventStore = async (settings: StoreCheckSettings): Promise<rea
   } catch (error) {
     const reason = error instanceof UnusableStoreFileError ? error.reason : undefined
     if (reason === 'inUse') {
-      return [await checkLockHolder(path!, settings)]
+      return [await checkLockHolder(path!, settings), ...(await readLedgerFile(path!, (log) => checkCheckpoints(settings, log)))]
     }
     const remedy = reason && remedies[reason]
     return [

@@ -1,10 +1,11 @@
 import { existsSync } from 'node:fs'
 import { rename, rm, type FileHandle } from 'node:fs/promises'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { ExportFilter } from '#audit/export'
+import { normalizeNote, type ExportFilter } from '#audit/export'
+import { parseUnverifiedCheckpoint } from '#audit/verify'
 import { createProgressReporter, type ProgressCallback } from '../progress.js'
 import { print, UserError, withResumeHint, getErrorCode } from '../run-command.js'
-import { createServiceClient, type OptionValue, type ServiceClient } from '../service-client.js'
+import { createServiceClient, readFileOption, type OptionValue, type ServiceClient } from '../service-client.js'
 import { createPartialFile, openPartialFile, readPartialFile, type PartialExport } from './part-file.js'
 
 interface ExportOptions {
@@ -21,6 +22,7 @@ interface ExportOptions {
   readonly to?: string
   readonly types?: string
   readonly maxSize?: string
+  readonly consistentWith?: string
 }
 
 /** Runs `room-ledger export`, and resolves when the file is complete. */
@@ -31,6 +33,9 @@ export const exportEvents = async (options: ExportOptions): Promise<void> => {
   }
   if (bom && format !== 'csv') {
     throw new UserError('--bom requires --format csv')
+  }
+  if (options.consistentWith !== undefined && format === 'csv') {
+    throw new UserError('--consistent-with requires --format ndjson')
   }
   const runWithProgress = createProgressReporter(process.stderr, 'lines')
   // Write to a temporary name, so that an incomplete export is never mistaken for a complete one.
@@ -68,6 +73,18 @@ const parseTimeOption = (option: string, text: string): string => {
   return new Date(time).toISOString()
 }
 
+/** Returns the size of the older checkpoint. The option is either that size or the checkpoint's file. */
+const parseCheckpointOption = (value: string): number => {
+  if (/^\d{1,15}$/.test(value)) {
+    return Number(value)
+  }
+  const checkpoint = parseUnverifiedCheckpoint(normalizeNote(readFileOption(['--consistent-with', value])))
+  if (!checkpoint) {
+    throw new UserError(`--consistent-with: ${value} is not a signed checkpoint`)
+  }
+  return checkpoint.size
+}
+
 const unitFactors: Readonly<Record<string, number>> = { '': 1, k: 1e3, M: 1e6, G: 1e9, T: 1e12 }
 
 const parseSize = (size: string): number => {
@@ -98,12 +115,14 @@ const fetchExport = async (options: ExportOptions, partPath: string, advance: Pr
   const service = createServiceClient(['--url', url], getKeyOption(options), 'audit:read')
   const maxBytes = maxSize === undefined ? Infinity : parseSize(maxSize)
   const filter = buildFilter(options)
+  const consistentWith = options.consistentWith === undefined ? undefined : parseCheckpointOption(options.consistentWith)
 
   /** Downloads the rest of the export and appends it to the file. Returns the number of lines received. */
   const downloadRest = async (file?: FileHandle, partial?: PartialExport): Promise<number> => {
     const query = new URLSearchParams({
       format,
       ...(bom && { bom: 'true' }),
+      ...(consistentWith !== undefined && { consistentWith: `${consistentWith}` }),
       ...(partial && { size: `${partial.size}`, after: partial.after! }),
     })
     for (const [name, value] of Object.entries(filter)) {
@@ -140,7 +159,7 @@ const fetchExport = async (options: ExportOptions, partPath: string, advance: Pr
   for (let attempt = 1; attempt <= maxAttempts; attempt += 1) {
     // A CSV export always starts over, because its rows do not record a position to resume from.
     await using file = format === 'ndjson' ? await openPartialFile(partPath) : undefined
-    const partial = file && (await readPartialFile(file, partPath, filter))
+    const partial = file && (await readPartialFile(file, partPath, filter, consistentWith))
     if (partial && partial.after === undefined) {
       return partial.events
     }

@@ -64,10 +64,16 @@ export interface PartialExport {
 /**
  * Reads the partial file of an NDJSON export, and truncates an incomplete last line.
  * @param filter the filter that the file's header line must contain
+ * @param consistentWith the size of the checkpoint that a filtered export must have a proof for
  * @returns the progress so far, or undefined if the file has too little content to resume from
  * @throws UserError if the file belongs to a different export
  */
-export const readPartialFile = async (file: FileHandle, path: string, filter: object): Promise<PartialExport | undefined> => {
+export const readPartialFile = async (
+  file: FileHandle,
+  path: string,
+  filter: object,
+  consistentWith?: number,
+): Promise<PartialExport | undefined> => {
   let header: Partial<ExportHeader> | undefined
   let lastLine: Buffer | undefined
   let [lines, bytes] = [0, 0]
@@ -89,7 +95,8 @@ export const readPartialFile = async (file: FileHandle, path: string, filter: ob
   const { checkpoint, content } = parseLine<ExportFooter & ExportRow>(lastLine) ?? {}
   const after = checkpoint === undefined ? content?.id : undefined
   const hasValidLastLine = after !== undefined || checkpoint !== undefined
-  if (typeof header?.size !== 'number' || !isDeepStrictEqual(header.filter, filter) || !hasValidLastLine) {
+  const hasSameProof = !header?.filtered || header.consistentWith?.size === consistentWith
+  if (typeof header?.size !== 'number' || !isDeepStrictEqual(header.filter, filter) || !hasSameProof || !hasValidLastLine) {
     throw new UserError(`${path} belongs to a different export: remove it, or use the same filters as before`)
   }
   await file.truncate(bytes)

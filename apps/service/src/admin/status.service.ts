@@ -146,6 +146,9 @@ export class StatusService {
     return {
       last: last ? { size: last.size, signedAt: last.createdAt, ageSeconds: secondsSince(last.createdAt) } : null,
       refused: refused?.reason ?? null,
+      remedy: refused?.remedy ?? null,
+      canAcknowledge: refused?.canAcknowledge ?? false,
+      missingEvents: refused?.missingEvents.slice(0, maxListedMissingEvents) ?? [],
     }
   }
 
@@ -154,6 +157,8 @@ export class StatusService {
     return { set: this.settings.audit.checkpointSink !== undefined, reachedAt: sinkReachedAt ?? null, failure: sinkFailure ?? null }
   }
 }
+
+const maxListedMissingEvents = 100
 
 const isHealthy = async (healthCheck: HealthCheck): Promise<boolean> => {
   const result = await withTimeout(healthCheckTimeoutMs, () => healthCheck.check()).catch(() => undefined)

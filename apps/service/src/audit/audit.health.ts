@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common'
-import type { AuditLog, CheckpointSigner } from '#audit'
+import type { AuditLog, CheckpointSigner, SigningRefusal, SigningRefusalReason } from '#audit'
 import type { HealthCheck } from '#platform'
 import { AUDIT_LOG } from '../infrastructure/tokens.js'
 import { CHECKPOINT_SIGNER } from './tokens.js'
@@ -21,14 +21,29 @@ export class AuditHealthCheck implements HealthCheck {
     const { last, refused, sinkFailure } = this.signer.status()
     return {
       ok: refused === undefined && sinkFailure === undefined,
-      // Detailed reasons are only logged, because they contain file and host names and this endpoint is public.
+      // Detailed reasons appear only in the log and in `GET /v1/status`, because they name files, hosts, and rooms, and this endpoint is public.
       detail: {
         size,
         caughtUp,
         checkpoint: last ? { size: last.size, createdAt: last.createdAt } : null,
         signing: refused?.kind ?? 'ok',
         sink: sinkFailure === undefined ? 'ok' : 'failing',
+        ...(refused && { problem: describeProblem(refused), remedy: refused.remedy }),
       },
     }
   }
+}
+
+const problems: Readonly<Record<SigningRefusalReason, string>> = {
+  inconsistent: 'the log does not extend an earlier checkpoint. The store is a restored backup, or has been altered',
+  'sink-away': 'the latest checkpoint cannot be read from the sink',
+  'key-replaced': 'the signing key has been replaced',
+  behind: 'the Merkle tree is behind the log',
+}
+
+const describeProblem = ({ kind, missingEvents }: SigningRefusal): string => {
+  const streamCount = new Set(missingEvents.map(({ stream }) => stream)).size
+  const streams = streamCount === 1 ? '1 stream' : `${streamCount} streams`
+  const cause = streamCount === 0 ? problems[kind] : `events of ${streams} are missing from the store. GET /v1/status names them`
+  return `Checkpoint signing is suspended: ${cause}`
 }

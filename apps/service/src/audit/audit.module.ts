@@ -8,6 +8,7 @@ import { AuditMetrics } from './audit.metrics.js'
 import { auditProviders } from './audit.providers.js'
 import { CheckpointsController } from './checkpoints.controller.js'
 import { CheckpointsService } from './checkpoints.service.js'
+import { AcknowledgeRestoreHandler } from './commands/acknowledge-restore.handler.js'
 import { ReviewAnomaliesHandler } from './commands/review-anomalies.handler.js'
 import { EventLookupService } from './event-lookup.service.js'
 import { ExportController } from './export.controller.js'
@@ -26,9 +27,11 @@ import { ListAccessLogHandler } from './queries/list-accesses.handler.js'
 import { ListAnomaliesHandler } from './queries/list-anomalies.handler.js'
 import { ListCheckpointsHandler } from './queries/list-checkpoints.handler.js'
 import { ListPublicKeysHandler } from './queries/list-public-keys.handler.js'
+import { ListRestoresHandler } from './queries/list-restores.handler.js'
 import { ProveConsistencyHandler } from './queries/prove-consistency.handler.js'
 import { ProveInclusionHandler } from './queries/prove-inclusion.handler.js'
 import { RecordedEventsController } from './recorded-events.controller.js'
+import { RestoresController } from './restores.controller.js'
 import { CHECKPOINT_SIGNER } from './tokens.js'
 import { VerifierController } from './verifier.controller.js'
 
@@ -38,6 +41,7 @@ import { VerifierController } from './verifier.controller.js'
   controllers: [
     CheckpointsController,
     ProofsController,
+    RestoresController,
     ExportController,
     RecordedEventsController,
     OwnerController,
@@ -55,6 +59,7 @@ import { VerifierController } from './verifier.controller.js'
     CheckpointsService,
     EventLookupService,
 
+    AcknowledgeRestoreHandler,
     ReviewAnomaliesHandler,
 
     CountOpenAnomaliesHandler,
@@ -68,6 +73,7 @@ import { VerifierController } from './verifier.controller.js'
     ListAnomaliesHandler,
     ListCheckpointsHandler,
     ListPublicKeysHandler,
+    ListRestoresHandler,
     ProveConsistencyHandler,
     ProveInclusionHandler,
   ],

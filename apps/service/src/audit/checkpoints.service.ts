@@ -1,5 +1,13 @@
 import { Inject, Injectable } from '@nestjs/common'
-import { type AuditLog, type CheckpointSigner, CheckpointRefusedError, type CheckpointStream, type SignedCheckpoint } from '#audit'
+import {
+  type AuditLog,
+  type CheckpointSigner,
+  CheckpointRefusedError,
+  type CheckpointStream,
+  type MissingEventRange,
+  type SignedCheckpoint,
+  toSigningRefusal,
+} from '#audit'
 import { isRefusal } from '#ledger'
 import type { ApiErrorResult } from '../common/errors/refusals.js'
 import { AUDIT_LOG } from '../infrastructure/tokens.js'
@@ -7,6 +15,19 @@ import { CHECKPOINT_SIGNER, CHECKPOINT_STREAM } from './tokens.js'
 
 /** How long to wait for the Merkle tree to reach the size of a checkpoint. */
 const catchUpTimeoutMs = 10_000
+
+/** Converts the signer's refusal to an error result, and rethrows any other error. */
+export const toSigningError = (error: unknown): ApiErrorResult => {
+  if (!(error instanceof CheckpointRefusedError)) {
+    throw error
+  }
+  const { kind, reason, remedy } = toSigningRefusal(error)
+  return { refused: 'no-checkpoint', kind, reason, remedy }
+}
+
+/** Returns true if no checkpoint can be signed because the log conflicts with an earlier checkpoint. */
+export const isLedgerInconsistent = (result: ApiErrorResult): boolean =>
+  result.refused === 'no-checkpoint' && result.kind === 'inconsistent'
 
 /** Finds or signs the checkpoint that a proof, export, or report is based on. */
 @Injectable()
@@ -22,20 +43,42 @@ export class CheckpointsService {
     try {
       return await this.signer.checkpointNow()
     } catch (error) {
-      if (error instanceof CheckpointRefusedError) {
-        return { refused: 'no-checkpoint', kind: error.kind, reason: error.message }
-      }
-      throw error
+      return toSigningError(error)
     }
   }
 
   /** Returns the latest checkpoint, signing one if none exists. Returns an error result if the log contradicts an earlier checkpoint. */
   async findLatest(): Promise<SignedCheckpoint | ApiErrorResult> {
     const { refused } = this.signer.status()
+    // Try again after a refusal, because another instance may have acknowledged the loss.
     if (refused?.kind === 'inconsistent') {
-      return { refused: 'no-checkpoint', ...refused }
+      return this.signNow()
     }
     return (await this.checkpointStream.last()) ?? this.signNow()
+  }
+
+  /**
+   * Returns the last signed checkpoint if the store has removed events, but the Merkle tree still has their leaves. The tree can then still
+   * prove the remaining events.
+   */
+  async findLastBeforeLoss(): Promise<SignedCheckpoint | undefined> {
+    const { last } = this.signer.status()
+    if (!last || !this.listMissingEvents()) {
+      return undefined
+    }
+    const checkpoint = await this.findBySize(last.size)
+    return isRefusal(checkpoint) ? undefined : checkpoint
+  }
+
+  /** Returns the events that the store has removed, or undefined if there are none or the loss was acknowledged. */
+  listMissingEvents(): readonly MissingEventRange[] | undefined {
+    const missingEvents = this.signer.status().refused?.missingEvents
+    return missingEvents?.length ? missingEvents : undefined
+  }
+
+  /** Makes the signer search the log for missing events before it signs again. */
+  suspectLoss(): void {
+    this.signer.suspectLoss()
   }
 
   /** Returns the size of a checkpoint that includes the leaf. Signs a new checkpoint if the latest one does not include it. */

@@ -5,13 +5,24 @@ import { KeyedMutex, PeriodicTask } from '#async'
 import { type EventStore } from '#store'
 import { readRegisteredSigningKeys } from '../keys/key-stream.js'
 import type { AuditLog } from '../log/audit-log.js'
-import { formatCheckpoint } from '../notes/checkpoint.js'
+import { formatCheckpoint, verifyCheckpoint } from '../notes/checkpoint.js'
 import { signNote } from '../notes/sign.js'
 import type { NoteVerifier } from '../notes/verifier.js'
+import type { RestoreRecord } from '../restores/restore-record.js'
+import { appendRestore, readRestores, type RestoreAcknowledgment } from '../restores/restore-stream.js'
 import type { CheckpointSink } from './sink.js'
-import { CheckpointRefusedError, createLogConsistencyCheck, type SigningRefusalReason } from './continuity.js'
+import {
+  CheckpointRefusedError,
+  isLostInRestore,
+  selectBindingHeads,
+  toSigningRefusal,
+  UnacknowledgedLossError,
+  type SignedTreeHead,
+  type SigningRefusal,
+} from './continuity.js'
+import { ContinuityGuard } from './continuity-guard.js'
 import { openCheckpointStream, type SignedCheckpoint } from './checkpoint-stream.js'
-import { createCheckpointPublisher } from './sink-publisher.js'
+import { createCheckpointPublisher, readSinkState } from './sink-publisher.js'
 
 export interface CheckpointSignerOptions {
   readonly auditLog: AuditLog
@@ -30,6 +41,8 @@ const minIntervalMs = 50
 /** How long to wait for the final checkpoint. It must fit within the service's ten-second shutdown timeout. */
 const shutdownTimeoutMs = 3_000
 const maxAttempts = 10
+/** How often to check whether the server has scavenged, or another instance has acknowledged a loss. */
+const watchIntervalMs = 5_000
 
 type SigningMode = 'if-due' | 'now'
 
@@ -41,8 +54,10 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
   const { auditLog, store, privateKey, verifier, intervalMs, now, logger } = options
   const { name: origin } = verifier
   const checkpoints = openCheckpointStream(store)
-  const sink = options.sink && createCheckpointPublisher(options.sink, checkpoints, origin, logger)
-  const assertContinuity = createLogConsistencyCheck(auditLog, logger)
+  const createPublisher = (restore?: RestoreRecord) =>
+    options.sink && createCheckpointPublisher(options.sink, checkpoints, origin, restore, logger)
+  let publisher = createPublisher()
+  let guard = new ContinuityGuard(store, auditLog, undefined, logger)
   let last: SignedCheckpoint | undefined
   /**
    * The largest checkpoint that this process has seen. It reveals whether the store was replaced with an older copy while the process was
@@ -50,9 +65,24 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
    */
   let largest: SignedCheckpoint | undefined
   let sinkReachedAt: string | undefined
-  let refused: { readonly kind: SigningRefusalReason; readonly reason: string } | undefined
+  let refused: SigningRefusal | undefined
 
   const dueInMs = (): number => (last ? Date.parse(last.createdAt) + intervalMs - Date.parse(now()) : 0)
+
+  /** Forgets what this process knew about the log if a restore has been acknowledged since, by any instance. */
+  const loadLatestRestore = async (): Promise<RestoreRecord | undefined> => {
+    const restore = (await readRestores(store)).at(-1)
+    if (restore?.number === guard.restore?.number) {
+      return restore
+    }
+    // An older record means that the store was replaced again. Only the largest checkpoint may reveal that, so keep it.
+    if ((restore?.number ?? 0) > (guard.restore?.number ?? 0)) {
+      largest = undefined
+    }
+    publisher = createPublisher(restore)
+    guard = new ContinuityGuard(store, auditLog, restore, logger)
+    return restore
+  }
 
   /** Returns false if another instance saved a checkpoint first. */
   const trySign = async (mode: SigningMode): Promise<boolean> => {
@@ -65,17 +95,20 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
     }
     // Read the last checkpoint before updating the tree. Otherwise, a checkpoint signed in between could be ahead of the tree.
     last = await checkpoints.last()
-    if (last && last.size >= (largest?.size ?? 0)) {
+    const restore = await loadLatestRestore()
+    if (last && last.size >= (largest?.size ?? 0) && !isLostInRestore(last, restore)) {
       largest = last
     }
-    await assertContinuity({ 'the store': last, 'this instance': largest, 'the sink': await sink?.readLatest(keys, last) })
+    const earlierCheckpoints = { 'the store': last, 'this instance': largest, 'the sink': await publisher?.readLatest(keys, last) }
+    await guard.assertContinuity(selectBindingHeads(earlierCheckpoints, restore))
     const { size } = auditLog.status()
-    if (last?.size === size || (mode === 'if-due' && (dueInMs() > 0 || size === 0))) {
+    const coversRestore = last?.restore === restore?.number
+    if (coversRestore && (last?.size === size || (mode === 'if-due' && (dueInMs() > 0 || size === 0)))) {
       return true
     }
     const root = auditLog.root(size)
     const note = signNote(formatCheckpoint({ origin, size, root }), { name: origin, privateKey })
-    const next = { size, root, note, createdAt: now(), revision: (last?.revision ?? -1) + 1 }
+    const next = { size, root, note, createdAt: now(), revision: (last?.revision ?? -1) + 1, restore: restore?.number }
     if (!(await checkpoints.add(next, verifier.keyId))) {
       return false
     }
@@ -86,7 +119,7 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
   const setRefusal = (next: typeof refused): void => {
     if (next && next.reason !== refused?.reason) {
       const level = next.kind === 'behind' ? 'warn' : 'error'
-      logger[level]({ kind: next.kind }, `Checkpoint signing is suspended: ${next.reason}`)
+      logger[level]({ kind: next.kind }, `Checkpoint signing is suspended: ${next.reason}. ${next.remedy}`)
     }
     if (!next && refused) {
       logger.info('Checkpoint signing has resumed')
@@ -103,20 +136,74 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
           }
         }
         if (last) {
-          await sink?.publish(last)
+          await publisher?.publish(last)
         }
-        if (sink && sink.failure() === undefined) {
+        if (publisher && publisher.failure() === undefined) {
           sinkReachedAt = now()
         }
         setRefusal(undefined)
         return last
       } catch (error) {
         if (error instanceof CheckpointRefusedError) {
-          setRefusal({ kind: error.kind, reason: error.message })
+          setRefusal(toSigningRefusal(error))
         }
         throw error
       }
     })
+
+  /** Returns the size of the newest checkpoint in the store that the log still extends, or 0 if there is none. */
+  const findIntactSize = async (): Promise<number> => {
+    const isIntact = ({ size, root }: SignedTreeHead): boolean => size <= auditLog.status().size && auditLog.root(size).equals(root)
+    const checkpoint = last && isIntact(last) ? last : await checkpoints.findLast(isIntact)
+    return checkpoint?.size ?? 0
+  }
+  const recordRestore = async (acknowledgment: RestoreAcknowledgment): Promise<RestoreRecord | undefined> => {
+    // A concurrent request may have acknowledged the loss while this request waited for the mutex.
+    if (!refused?.canAcknowledge) {
+      return undefined
+    }
+    const previous = guard.restore
+    const sinkState =
+      options.sink && (await readSinkState(options.sink, origin, { mustExist: last !== undefined, knownRestore: previous?.number ?? 0 }))
+    const heads = selectBindingHeads({ 'the store': last, 'this instance': largest, 'the sink': sinkState?.checkpoint }, previous)
+    const { missing, mismatches } = await guard.measureLoss(heads)
+    const lostCheckpoints = mismatches.flatMap(({ checkpoint }) => checkpoint ?? [])
+    const keys = (await readRegisteredSigningKeys(store)).map((key) => key.verifier)
+    // A checkpoint by an unknown key blocks signing even if the log extends it.
+    if (sinkState && !verifyCheckpoint(sinkState.checkpoint.note, keys).ok) {
+      lostCheckpoints.push(sinkState.checkpoint)
+    }
+    const { size } = auditLog.status()
+    const log = {
+      head: { size, root: auditLog.root(size) },
+      intactSize: await findIntactSize(),
+      lostCheckpoints,
+      missing,
+      previous,
+      lastNumberElsewhere: sinkState?.lastRestoreNumber ?? 0,
+    }
+    return appendRestore(store, log, acknowledgment)
+  }
+  const ignoreRefusal = (error: unknown): void => {
+    // `sign` has already logged `CheckpointRefusedError` errors.
+    if (!(error instanceof CheckpointRefusedError)) {
+      logger.warn({ err: error }, 'Could not sign a checkpoint')
+    }
+  }
+  const acknowledgeRestore = async (acknowledgment: RestoreAcknowledgment): Promise<RestoreRecord | undefined> => {
+    try {
+      await sign('if-due')
+      return undefined
+    } catch (error) {
+      if (!(error instanceof UnacknowledgedLossError)) {
+        throw error
+      }
+    }
+    const restore = await mutex.runExclusive('sign', () => recordRestore(acknowledgment))
+    // The restore is on record even if signing fails now. The next interval tries again.
+    await sign('now').catch(ignoreRefusal)
+    return restore
+  }
 
   const periodicSigning = new PeriodicTask({
     runOnStart: true,
@@ -125,15 +212,20 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
       return waitMs > 0 ? Math.min(intervalMs, Math.max(minIntervalMs, waitMs)) : intervalMs
     },
     run: () => sign('if-due'),
-    onError: (error) => {
-      // `sign` has already logged `CheckpointRefusedError` errors.
-      if (!(error instanceof CheckpointRefusedError)) {
-        logger.warn({ err: error }, 'Could not sign a checkpoint')
+    onError: ignoreRefusal,
+  })
+  const storeWatcher = new PeriodicTask({
+    intervalMs: () => watchIntervalMs,
+    run: async () => {
+      if (refused?.canAcknowledge || (await guard.lossDetector.isOutdated())) {
+        await sign('if-due')
       }
     },
+    // Periodic signing reports the same failures.
+    onError: () => undefined,
   })
   const stopAndSignFinalCheckpoint = async (): Promise<void> => {
-    await periodicSigning.stop()
+    await Promise.all([periodicSigning.stop(), storeWatcher.stop()])
     if (refused?.kind === 'inconsistent' || refused?.kind === 'key-replaced') {
       return
     }
@@ -146,6 +238,9 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
     start: (): void => {
       isStarted = true
       periodicSigning.start()
+      if (store.lastScavenge) {
+        storeWatcher.start()
+      }
     },
     /** Stops, and waits up to three seconds for a final checkpoint that covers the remaining events. */
     stop: async (): Promise<void> => {
@@ -161,12 +256,21 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
      * - `sinkFailure`: why checkpoints are not reaching external storage (the sink).
      * - `sinkReachedAt`: when the sink was last up to date.
      */
-    status: () => ({ last, refused, sinkFailure: sink?.failure(), sinkReachedAt }),
+    status: () => ({ last, refused, sinkFailure: publisher?.failure(), sinkReachedAt }),
     /**
      * Returns a checkpoint that covers every event now in the log. It reuses the last checkpoint if no event has been added since.
      * @throws CheckpointRefusedError
      * @throws StoreUnavailableError
      */
     checkpointNow: async (): Promise<SignedCheckpoint> => (await sign('now'))!,
+    /**
+     * Records that the log has lost events, and resumes signing.
+     * @returns Undefined if there is nothing to acknowledge.
+     * @throws CheckpointRefusedError if something else prevents signing, such as an unreachable sink.
+     * @throws StoreUnavailableError
+     */
+    acknowledgeRestore,
+    /** Makes the next signing attempt search the log for missing events. Call it when a read of the log disagrees with the tree. */
+    suspectLoss: (): void => guard.lossDetector.invalidate(),
   }
 }

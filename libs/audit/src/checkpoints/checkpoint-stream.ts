@@ -1,4 +1,4 @@
-import { bisectStream, type EventStore, type RecordedEvent } from '#store'
+import { bisectStream, type EventLog, type EventStore, type RecordedEvent } from '#store'
 import { appendAuditRecord } from '../audit-records.js'
 
 export const checkpointStreamName = 'auditCheckpoints'
@@ -13,9 +13,20 @@ export interface SignedCheckpoint {
   readonly createdAt: string
   /** The checkpoint's revision in the checkpoint stream. */
   readonly revision: number
+  /** The number of the latest restore that was acknowledged before this checkpoint. Absent if there was none. */
+  readonly restore?: number | undefined
 }
 
-/** Reads and appends the checkpoints in the event store. Each checkpoint covers more events than the previous checkpoint. */
+/** @throws StoreUnavailableError */
+export const readLastCheckpoint = async (store: Pick<EventLog, 'readStream'>): Promise<SignedCheckpoint | undefined> => {
+  const [event] = await Array.fromAsync(store.readStream(checkpointStreamName, { direction: 'backwards', limit: 1 }))
+  return event && toCheckpoint(event)
+}
+
+/**
+ * Reads and appends the checkpoints in the event store. Each checkpoint covers more events than the previous checkpoint, unless a restore
+ * was acknowledged between the two.
+ */
 export type CheckpointStream = ReturnType<typeof openCheckpointStream>
 
 /** Every method can throw `StoreUnavailableError`. */
@@ -24,13 +35,24 @@ export const openCheckpointStream = (store: EventStore) => {
     const events = store.readStream(checkpointStreamName, { direction: 'backwards', limit, ...(from !== undefined && { from }) })
     return (await Array.fromAsync(events)).map(toCheckpoint)
   }
+  /** Runs a binary search for the last checkpoint that passes the test. The test must pass for older checkpoints before newer ones. */
+  const findLast = async (test: (checkpoint: SignedCheckpoint) => boolean): Promise<SignedCheckpoint | undefined> => {
+    const firstFailing = await bisectStream(store, checkpointStreamName, (event) => test(toCheckpoint(event)))
+    return firstFailing === 0 ? undefined : (await page(1, firstFailing - 1))[0]
+  }
   /** Returns the newest checkpoint that covers at most `size` events. */
   const atMost = async (size: number): Promise<SignedCheckpoint | undefined> => {
-    const firstLarger = await bisectStream(store, checkpointStreamName, (event) => toCheckpoint(event).size <= size)
-    return firstLarger === 0 ? undefined : (await page(1, firstLarger - 1))[0]
+    let candidate = await readLastCheckpoint(store)
+    // Sizes are sorted only between two restores, so search each such period in turn, starting with the newest.
+    while (candidate && candidate.size > size) {
+      const period = candidate.restore ?? 0
+      candidate = await findLast(({ restore = 0, size: other }) => restore < period || (restore === period && other <= size))
+    }
+    return candidate
   }
   return {
-    last: async (): Promise<SignedCheckpoint | undefined> => (await page(1))[0],
+    last: () => readLastCheckpoint(store),
+    findLast,
     /** Returns up to `limit` checkpoints, newest first, starting at revision `from`. */
     page,
     atMost,
@@ -43,8 +65,8 @@ export const openCheckpointStream = (store: EventStore) => {
       return event?.position ?? -1n
     },
     /** Returns false if another checkpoint already has this revision. */
-    add: ({ size, root, note, createdAt, revision }: SignedCheckpoint, keyId: string): Promise<boolean> => {
-      const data = { size, root: root.toString('base64'), note, keyId }
+    add: ({ size, root, note, createdAt, revision, restore }: SignedCheckpoint, keyId: string): Promise<boolean> => {
+      const data = { size, root: root.toString('base64'), note, keyId, ...(restore !== undefined && { restore }) }
       return appendAuditRecord(store, checkpointStreamName, revision, {
         type: 'CheckpointSigned',
         data,
@@ -61,4 +83,5 @@ const toCheckpoint = ({ data, metadata, revision }: RecordedEvent): SignedCheckp
   note: String(data['note']),
   createdAt: String(metadata['recordedAt']),
   revision,
+  ...(typeof data['restore'] === 'number' && { restore: data['restore'] }),
 })

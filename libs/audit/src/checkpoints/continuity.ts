@@ -1,10 +1,12 @@
-import type { Logger } from 'pino'
 import type { AuditLog } from '../log/audit-log.js'
 import type { Checkpoint } from '../notes/checkpoint.js'
+import type { MissingEventRange, RestoreRecord } from '../restores/restore-record.js'
+import { describeMissingRanges } from '../restores/scan-log.js'
 
 /**
  * The reasons for refusing to sign a checkpoint:
- * - `inconsistent`: the log conflicts with an earlier checkpoint, because the store was restored from a backup or altered.
+ * - `inconsistent`: the log conflicts with an earlier checkpoint, because the store was restored from a backup, was altered, or has
+ *   removed events.
  * - `sink-away`: the latest checkpoint could not be read from external storage (the sink).
  * - `key-replaced`: the ledger switched to another signing key while this process was running.
  * - `behind`: the Merkle tree did not catch up with the log in time.
@@ -22,53 +24,113 @@ export class CheckpointRefusedError extends Error {
   }
 }
 
-export type TreeHead = Pick<Checkpoint, 'size' | 'root'>
+/** The log has lost or changed events. Signing resumes when an administrator acknowledges this. */
+export class UnacknowledgedLossError extends CheckpointRefusedError {
+  /** @param missingEvents The events that the store removed. It is empty after an ordinary restore. */
+  constructor(
+    message: string,
+    readonly missingEvents: readonly MissingEventRange[],
+  ) {
+    super('inconsistent', message)
+  }
+}
 
-/** Earlier checkpoints, keyed by a description of their location, such as "the sink". The keys appear in error messages. */
-type TreeHeadsBySource = Readonly<Record<string, TreeHead | undefined>>
+export const acknowledgmentRemedy =
+  'If the loss is expected, an administrator must acknowledge it with POST /v1/audit/restores {"reason": "…"}. See docs/how-to/back-up-and-restore.md'
+
+const otherRemedies: Readonly<Record<SigningRefusalReason, string>> = {
+  inconsistent: 'Give each ledger its own AUDIT_CHECKPOINT_SINK, and check who else writes to it',
+  'sink-away': 'Make AUDIT_CHECKPOINT_SINK readable again. Signing then resumes by itself',
+  'key-replaced': 'Restart this instance with the new signing key',
+  behind: 'Wait until the Merkle tree has caught up. Signing then resumes by itself',
+}
+
+export interface SigningRefusal {
+  readonly kind: SigningRefusalReason
+  /** What is wrong. It may contain paths, host names, and room IDs. */
+  readonly reason: string
+  /** What to do about it, as a sentence without the final period. It is safe to show to anyone. */
+  readonly remedy: string
+  /** True if acknowledging a restore makes signing resume. */
+  readonly canAcknowledge: boolean
+  /** The events that the store has removed since the last acknowledgment. */
+  readonly missingEvents: readonly MissingEventRange[]
+}
+
+export const toSigningRefusal = (error: CheckpointRefusedError): SigningRefusal => {
+  const { kind, message: reason } = error
+  return error instanceof UnacknowledgedLossError
+    ? { kind, reason, remedy: acknowledgmentRemedy, canAcknowledge: true, missingEvents: error.missingEvents }
+    : { kind, reason, remedy: otherRemedies[kind], canAcknowledge: false, missingEvents: [] }
+}
+
+export type TreeHead = Pick<Checkpoint, 'size' | 'root'>
+export type SignedTreeHead = TreeHead & { readonly note: string }
+
+/** Earlier states of the log, keyed by a description of their location, such as "the sink". The keys appear in error messages. */
+export type TreeHeadsBySource = Readonly<Record<string, TreeHead | SignedTreeHead>>
+
+/** Returns true if the restore accounts for the log not extending this checkpoint. */
+export const isLostInRestore = ({ root }: TreeHead, restore: RestoreRecord | undefined): boolean =>
+  restore?.lostRoots.includes(root.toString('hex')) ?? false
+
+/** Returns what the log must extend: the checkpoints that no restore has lost, and the log that the latest restore acknowledged. */
+export const selectBindingHeads = (
+  checkpoints: Readonly<Record<string, SignedTreeHead | undefined>>,
+  restore: RestoreRecord | undefined,
+): TreeHeadsBySource => {
+  const heads: Record<string, TreeHead> = {}
+  for (const [source, checkpoint] of Object.entries(checkpoints)) {
+    if (checkpoint && !isLostInRestore(checkpoint, restore)) {
+      heads[source] = checkpoint
+    }
+  }
+  if (restore) {
+    heads[`the record of restore ${restore.number}`] = { size: restore.logSize, root: Buffer.from(restore.logRoot, 'hex') }
+  }
+  return heads
+}
+
+export interface Mismatch {
+  readonly description: string
+  /** The signed checkpoint that the log does not extend. Undefined if the log conflicts with a restore record instead. */
+  readonly checkpoint: SignedTreeHead | undefined
+}
+
+/** Checks that every event under each earlier head is still present and in its original position. */
+export const findMismatches = (heads: TreeHeadsBySource, treeSize: number, getRoot: (size: number) => Buffer): readonly Mismatch[] =>
+  Object.entries(heads).flatMap(([source, head]) => {
+    const { size, root } = head
+    const checkpoint = 'note' in head ? head : undefined
+    if (treeSize < size) {
+      return { checkpoint, description: `${source} has a checkpoint of ${size} events, but the log has only ${treeSize}` }
+    }
+    const actualRoot = getRoot(size)
+    if (actualRoot.equals(root)) {
+      return []
+    }
+    const roots = `with the root ${root.toString('base64')}, but the log's root is ${actualRoot.toString('base64')}`
+    return { checkpoint, description: `${source} has a checkpoint of ${size} events ${roots}` }
+  })
+
+/** Explains why the log cannot be signed, and names the missing events if they are known. */
+export const describeInconsistency = (mismatch: string | undefined, missingRanges: readonly MissingEventRange[]): string => {
+  if (mismatch !== undefined && missingRanges.length === 0) {
+    return `${mismatch}; the store is either a restored backup or has been altered`
+  }
+  const names = missingRanges.length === 0 ? '' : ` (${describeMissingRanges(missingRanges)})`
+  const loss = `events are missing from the store${names}, which happens when a stream is deleted or truncated and then scavenged`
+  return mismatch === undefined ? loss : `${mismatch}; ${loss}`
+}
 
 const catchUpTimeoutMs = 10_000
 
-/**
- * Creates a function that checks the log against earlier checkpoints. Every signed event must still be present and in its original
- * position. On a mismatch, the function rebuilds the Merkle tree once, in case only the tree's file is corrupt. It throws
- * `CheckpointRefusedError` if the mismatch remains, and can also throw `StoreUnavailableError`.
- */
-export const createLogConsistencyCheck = (auditLog: AuditLog, logger: Logger) => {
-  let hasRebuilt = false
-
-  const findMismatch = async (heads: TreeHeadsBySource): Promise<string | undefined> => {
-    const isCaughtUp = await auditLog.catchUp(catchUpTimeoutMs)
-    const { size: treeSize } = auditLog.status()
-    if (!isCaughtUp) {
-      throw new CheckpointRefusedError('behind', `the Merkle tree has not caught up with the log yet (it has ${treeSize} events)`)
-    }
-    for (const [source, head] of Object.entries(heads)) {
-      if (!head) {
-        continue
-      }
-      const { size, root } = head
-      if (treeSize < size) {
-        return `${source} has a checkpoint of ${size} events, but the log has only ${treeSize}`
-      }
-      const actualRoot = auditLog.root(size)
-      if (!actualRoot.equals(root)) {
-        return `${source} has a checkpoint of ${size} events with the root ${root.toString('base64')}, but the log's root is ${actualRoot.toString('base64')}`
-      }
-    }
-    return undefined
-  }
-  return async (heads: TreeHeadsBySource): Promise<void> => {
-    let mismatch = await findMismatch(heads)
-    if (mismatch !== undefined && !hasRebuilt) {
-      logger.warn(`The Merkle tree does not match a checkpoint and will be rebuilt from the event log: ${mismatch}`)
-      hasRebuilt = true
-      await auditLog.rebuild()
-      mismatch = await findMismatch(heads)
-    }
-    if (mismatch !== undefined) {
-      throw new CheckpointRefusedError('inconsistent', `${mismatch}; the store is either a restored backup or has been altered`)
-    }
-    hasRebuilt = false
+/** @throws CheckpointRefusedError if the Merkle tree does not reach the end of the log in time. */
+export const catchUpOrRefuse = async (auditLog: AuditLog): Promise<void> => {
+  if (!(await auditLog.catchUp(catchUpTimeoutMs))) {
+    throw new CheckpointRefusedError(
+      'behind',
+      `the Merkle tree has not caught up with the log yet (it has ${auditLog.status().size} events)`,
+    )
   }
 }

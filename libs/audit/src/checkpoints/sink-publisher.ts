@@ -1,18 +1,68 @@
 import type { Logger } from 'pino'
 import { errorMessageOf } from '#index/derived'
-import { verifyCheckpoint } from '../notes/checkpoint.js'
+import { parseUnverifiedCheckpoint, verifyCheckpoint } from '../notes/checkpoint.js'
 import type { NoteVerifier } from '../notes/verifier.js'
+import type { RestoreRecord } from '../restores/restore-record.js'
 import type { CheckpointSink } from './sink.js'
-import { CheckpointRefusedError, type TreeHead } from './continuity.js'
+import { CheckpointRefusedError, isLostInRestore, UnacknowledgedLossError, type SignedTreeHead } from './continuity.js'
 import type { CheckpointStream, SignedCheckpoint } from './checkpoint-stream.js'
 
 /** The maximum number of missed checkpoints to upload after an outage. Older checkpoints are skipped. */
 const maxBackfill = 500
 
-/** Publishes checkpoints to external storage (the sink), and tracks the newest checkpoint known to be stored there. */
-export const createCheckpointPublisher = (sink: CheckpointSink, checkpoints: CheckpointStream, origin: string, logger: Logger) => {
+/**
+ * Parses the content of the sink's `latest.txt`. It does not check the signature, because a backup may be older than the key that signed it.
+ * @throws CheckpointRefusedError if the note is not a checkpoint of this log. Acknowledging a restore does not fix that.
+ */
+export const parseSinkNote = (sink: CheckpointSink, note: string, origin: string): SignedTreeHead => {
+  const checkpoint = parseUnverifiedCheckpoint(note)
+  if (checkpoint?.origin !== origin) {
+    const content = checkpoint ? `a checkpoint from another ledger, ${checkpoint.origin}` : 'a latest.txt that is not a checkpoint'
+    throw new CheckpointRefusedError('inconsistent', `the sink ${sink.name} contains ${content}`)
+  }
+  return { size: checkpoint.size, root: checkpoint.root, note }
+}
+
+/** What a restore record needs to know about the sink. */
+export interface SinkState {
+  readonly checkpoint: SignedTreeHead
+  readonly lastRestoreNumber: number
+}
+
+/**
+ * Returns undefined if the sink has no checkpoint yet. See `CheckpointSink` for the options.
+ * @throws CheckpointRefusedError if the sink cannot be read or belongs to another ledger.
+ */
+export const readSinkState = async (
+  sink: CheckpointSink,
+  origin: string,
+  { mustExist, knownRestore }: { readonly mustExist: boolean; readonly knownRestore: number },
+): Promise<SinkState | undefined> => {
+  try {
+    const note = await sink.latest(mustExist)
+    if (note === undefined) {
+      return undefined
+    }
+    const checkpoint = parseSinkNote(sink, note, origin)
+    return { checkpoint, lastRestoreNumber: await sink.lastRestoreNumber(checkpoint, knownRestore) }
+  } catch (error) {
+    throw error instanceof CheckpointRefusedError ? error : new CheckpointRefusedError('sink-away', errorMessageOf(error))
+  }
+}
+
+/**
+ * Publishes checkpoints to external storage (the sink), and tracks the newest checkpoint known to be stored there.
+ * @param restore The latest acknowledged restore. Create a new publisher when it changes.
+ */
+export const createCheckpointPublisher = (
+  sink: CheckpointSink,
+  checkpoints: CheckpointStream,
+  origin: string,
+  restore: RestoreRecord | undefined,
+  logger: Logger,
+) => {
   let hasResponded = false
-  let latest: TreeHead | undefined
+  let latest: SignedTreeHead | undefined
   let failure: string | undefined
 
   const recordFailure = (error: unknown): void => {
@@ -22,16 +72,21 @@ export const createCheckpointPublisher = (sink: CheckpointSink, checkpoints: Che
     }
     failure = message
   }
-  const verifySinkNote = (note: string, verifiers: readonly NoteVerifier[]): TreeHead => {
+  /** Returns undefined for a checkpoint that was lost in the restore, because the next checkpoint replaces it. */
+  const verifySinkNote = (note: string, verifiers: readonly NoteVerifier[]): SignedTreeHead | undefined => {
+    const checkpoint = parseSinkNote(sink, note, origin)
+    if (isLostInRestore(checkpoint, restore)) {
+      return undefined
+    }
     const result = verifyCheckpoint(note, verifiers)
-    const refusal = (reason: string) => new CheckpointRefusedError('inconsistent', `the sink ${sink.name} ${reason}`)
     if (!result.ok) {
-      throw refusal(`does not contain a checkpoint signed by one of this ledger's keys (${result.problem})`)
+      const problem = `the sink ${sink.name} does not contain a checkpoint signed by one of this ledger's keys (${result.problem})`
+      throw new UnacknowledgedLossError(
+        `${problem}; either another ledger uses the sink, or the store is a backup from before a key rotation`,
+        [],
+      )
     }
-    if (result.checkpoint.origin !== origin) {
-      throw refusal(`contains a checkpoint from another log, ${result.checkpoint.origin}`)
-    }
-    return result.checkpoint
+    return checkpoint
   }
   const readUnpublished = async (last: SignedCheckpoint): Promise<readonly SignedCheckpoint[]> => {
     const publishedSize = latest?.size
@@ -42,7 +97,7 @@ export const createCheckpointPublisher = (sink: CheckpointSink, checkpoints: Che
       return []
     }
     const newestFirst = await checkpoints.page(maxBackfill, last.revision)
-    return newestFirst.filter(({ size }) => size > publishedSize).toReversed()
+    return newestFirst.filter((checkpoint) => checkpoint.size > publishedSize && checkpoint.restore === last.restore).toReversed()
   }
   return {
     failure: () => failure,
@@ -52,7 +107,7 @@ export const createCheckpointPublisher = (sink: CheckpointSink, checkpoints: Che
      * @param last The store's last checkpoint. If there is one, the sink has been used before and must exist.
      * @throws CheckpointRefusedError
      */
-    readLatest: async (verifiers: readonly NoteVerifier[], last: SignedCheckpoint | undefined): Promise<TreeHead | undefined> => {
+    readLatest: async (verifiers: readonly NoteVerifier[], last: SignedCheckpoint | undefined): Promise<SignedTreeHead | undefined> => {
       try {
         const note = await sink.latest(last !== undefined)
         latest = note === undefined ? undefined : verifySinkNote(note, verifiers)
@@ -72,7 +127,7 @@ export const createCheckpointPublisher = (sink: CheckpointSink, checkpoints: Che
     publish: async (last: SignedCheckpoint): Promise<void> => {
       try {
         for (const checkpoint of await readUnpublished(last)) {
-          await sink.put(checkpoint.size, checkpoint.note)
+          await sink.put(checkpoint.size, checkpoint.note, checkpoint.restore)
           latest = checkpoint
         }
         failure = undefined

@@ -1,4 +1,4 @@
-import { mkdir, open, readFile, stat } from 'node:fs/promises'
+import { mkdir, open, readdir, readFile, stat } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { replaceFileAtomically } from '../replace-file.js'
 
@@ -12,16 +12,29 @@ export interface CheckpointSink {
    * @throws Error if the sink cannot be read.
    */
   latest(mustExist: boolean): Promise<string | undefined>
-  /** @throws Error if the write fails or cannot be confirmed. */
-  put(size: number, note: string): Promise<void>
+  /**
+   * @param restore The number of the latest acknowledged restore. It is part of the file name, so that a checkpoint of the same size from
+   * before the restore is not overwritten.
+   * @throws Error if the write fails or cannot be confirmed.
+   */
+  put(size: number, note: string, restore?: number): Promise<void>
+  /**
+   * Returns the highest restore number in the sink's file names, or 0 if there is none.
+   * @param latest The sink's latest checkpoint.
+   * @param knownRestore The highest restore number in the log.
+   * @throws Error if the sink cannot be read.
+   */
+  lastRestoreNumber(latest: { readonly size: number; readonly note: string }, knownRestore: number): Promise<number>
 }
 
 /** @param location A directory path or an https:// URL. */
 export const openCheckpointSink = (location: string): CheckpointSink =>
   /^https:\/\//i.test(location) ? createHttpsSink(location) : createDirectorySink(location)
 
+const getFileName = (size: number, restore = 0): string => (restore === 0 ? `checkpoint-${size}.txt` : `checkpoint-${size}.${restore}.txt`)
+
 /** Returns the file names for a checkpoint, in the order in which they are written. */
-const getFileNames = (size: number) => [`checkpoint-${size}.txt`, 'latest.txt']
+const getFileNames = (size: number, restore: number | undefined) => [getFileName(size, restore), 'latest.txt']
 
 /** Writes `checkpoint-{size}.txt` and `latest.txt` to a directory, which may be on another disk or machine. */
 const createDirectorySink = (path: string): CheckpointSink => {
@@ -47,10 +60,16 @@ const createDirectorySink = (path: string): CheckpointSink => {
         throw toAccessError('read', error)
       })
     },
-    put: async (size, note) => {
+    lastRestoreNumber: async () => {
+      const names = await readdir(directory).catch((error: unknown) => {
+        throw toAccessError('read', error)
+      })
+      return names.reduce((highest, name) => Math.max(highest, Number(/^checkpoint-\d+\.(\d+)\.txt$/.exec(name)?.[1] ?? 0)), 0)
+    },
+    put: async (size, note, restore) => {
       try {
         await mkdir(directory, { recursive: true, mode: 0o700 })
-        for (const name of getFileNames(size)) {
+        for (const name of getFileNames(size, restore)) {
           await replaceFileAtomically(join(directory, name), note)
         }
         if (process.platform === 'win32') {
@@ -68,6 +87,9 @@ const createDirectorySink = (path: string): CheckpointSink => {
 
 const timeoutMs = 10_000
 
+/** How many restore records a backup may lack before the search for the sink's restore number gives up. */
+const maxLostRestores = 50
+
 /** The response size limit. A valid signed checkpoint is only a few hundred bytes long. */
 const maxNoteBytes = 64 * 1024
 
@@ -81,8 +103,8 @@ const createHttpsSink = (sinkUrl: string): CheckpointSink => {
   const name = `https://${host}`
   const credentials = Buffer.from(`${decodeURIComponent(username)}:${decodeURIComponent(password)}`).toString('base64')
   const headers = { 'Content-Type': 'text/plain; charset=utf-8', ...(username && { Authorization: `Basic ${credentials}` }) }
-  /** Returns undefined if a GET request receives a 404 response. */
-  const request = async (method: 'GET' | 'PUT', file: string, body?: string): Promise<Response | undefined> => {
+  /** Returns undefined if a GET request receives one of the `absentStatuses`. */
+  const request = async (method: 'GET' | 'PUT', file: string, body?: string, absentStatuses = [404]): Promise<Response | undefined> => {
     const url = `${name}${pathname.replace(/\/+$/, '')}/${file}${search}`
     // Do not follow redirects. Only the operator decides where checkpoints go.
     const init = { method, headers, body: body ?? null, redirect: 'manual', signal: AbortSignal.timeout(timeoutMs) } as const
@@ -93,7 +115,7 @@ const createHttpsSink = (sinkUrl: string): CheckpointSink => {
       return response
     }
     await response.body?.cancel()
-    if (response.status === 404 && method === 'GET') {
+    if (absentStatuses.includes(response.status) && method === 'GET') {
       return undefined
     }
     throw new Error(`${name} responded with ${response.status} to ${method} ${file}`)
@@ -104,8 +126,18 @@ const createHttpsSink = (sinkUrl: string): CheckpointSink => {
       const response = await request('GET', 'latest.txt')
       return response && readNote(response, name)
     },
-    put: async (size, note) => {
-      for (const file of getFileNames(size)) {
+    // A server cannot list its files, so look for the name under which the latest checkpoint was stored.
+    lastRestoreNumber: async ({ size, note }, knownRestore) => {
+      for (let restore = knownRestore; restore <= knownRestore + maxLostRestores; restore += 1) {
+        const response = await request('GET', getFileName(size, restore), undefined, [401, 403, 404, 405])
+        if (response && (await readNote(response, name)) === note) {
+          return restore
+        }
+      }
+      return 0
+    },
+    put: async (size, note, restore) => {
+      for (const file of getFileNames(size, restore)) {
         const response = await request('PUT', file, note)
         await response?.body?.cancel()
       }

@@ -1,3 +1,4 @@
+import { restoresStream } from '#audit/verify'
 import { toRoomStreamName } from '#room'
 import type { RecordedEvent } from '#store/event'
 
@@ -74,25 +75,35 @@ export const parseErasureRecord = ({ data, metadata }: Pick<EventContent, 'data'
 /**
  * Selects the events for an export. Pass each event to `select` in recording order. If an erased event is selected, the records of that
  * erasure are selected too, regardless of the type, time, and account filters. They prove that the change was an erasure and not
- * tampering.
+ * tampering. Restore records are always selected.
  */
 export const createExportSelector = (filter: ExportFilter) => {
   /** For each erasure that affected a selected event, tracks whether the erasure's own record is also selected. */
   const hasRecordByErasureId = new Map<unknown, boolean>()
+  const erasuresOfRestores = new Set<unknown>()
   const isRequiredErasureRecord = (event: EventContent): boolean => {
     const record = parseErasureRecord(event)
-    return record !== undefined && hasRecordByErasureId.has(record.erasureId) && matchesExportFilter({ roomId: filter.roomId }, event)
+    if (!record || !hasRecordByErasureId.has(record.erasureId)) {
+      return false
+    }
+    // An erased restore record belongs to no room, so the record of its erasure is in the `erasures` stream.
+    const isForRestore = event.stream === 'erasures' && erasuresOfRestores.has(record.erasureId)
+    return isForRestore || matchesExportFilter({ roomId: filter.roomId }, event)
   }
   return {
     select: (event: EventContent): boolean => {
       const isRecord = isRequiredErasureRecord(event)
-      if (!isRecord && !matchesExportFilter(filter, event)) {
+      const isRestore = event.stream === restoresStream
+      if (!isRecord && !isRestore && !matchesExportFilter(filter, event)) {
         return false
       }
       if (isRecord) {
         hasRecordByErasureId.set(getFieldAtPath(event.data, 'erasureId'), true)
       }
       const erasure = getFieldAtPath(event.metadata, 'erasure.id')
+      if (isRestore) {
+        erasuresOfRestores.add(erasure)
+      }
       if (typeof erasure === 'string' && !hasRecordByErasureId.has(erasure)) {
         hasRecordByErasureId.set(erasure, false)
       }

@@ -1,5 +1,5 @@
 import { sha256, toBase64, areBytesEqual } from '#audit/crypto'
-import type { Checkpoint, MerkleLeaf } from '#audit/verify'
+import type { Checkpoint, MerkleLeaf, MissingEventRange } from '#audit/verify'
 import type { RecordedEvent } from '#store/event'
 import type { ExportFilter } from './filter.js'
 
@@ -23,6 +23,16 @@ export interface ExportHeader {
   readonly sealed?: boolean
   /** Describes any periods in which the vendor did not report changes to the room. Only single-room exports have notes. */
   readonly notes?: readonly string[]
+  /**
+   * The consistency proof, as base64 hashes, from the tree of `size` leaves to the export's checkpoint. Only filtered exports have it, and
+   * only on request.
+   */
+  readonly consistentWith?: { readonly size: number; readonly proof: readonly string[] }
+  /**
+   * Present while the ledger has lost events and nobody has acknowledged the loss. It lists the missing events that could have been in this
+   * export.
+   */
+  readonly missingEvents?: readonly MissingEventRange[]
 }
 
 /** A line of an export that contains one event. */

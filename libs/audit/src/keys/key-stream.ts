@@ -1,4 +1,4 @@
-import type { EventStore } from '#store'
+import type { EventLog, EventStore } from '#store'
 import { parseNoteVerifier, type NoteVerifier } from '../notes/verifier.js'
 import { appendAuditRecord } from '../audit-records.js'
 import { collectTrustedKeys, type TrustedKey } from '../notes/rotation.js'
@@ -17,7 +17,7 @@ interface AdoptedKey {
  * Returns the ledger's keys, oldest first. The last key is the current signing key.
  * @throws StoreUnavailableError
  */
-export const readRegisteredSigningKeys = async (store: EventStore): Promise<readonly AdoptedKey[]> => {
+export const readRegisteredSigningKeys = async (store: EventLog): Promise<readonly AdoptedKey[]> => {
   const keys: AdoptedKey[] = []
   for await (const { data, metadata } of store.readStream(keyStream)) {
     const parsed = parseNoteVerifier(String(data['vkey']))
@@ -68,6 +68,10 @@ export const registerSigningKey = async ({ store, verifier, statements, now }: A
   }
   throw new Error(`Could not register the signing key: all ${maxAttempts} attempts conflicted with other writes to the ${keyStream} stream`)
 }
+
+/** Returns true if `registerSigningKey` would accept the key for a ledger that is signed with `current`. */
+export const canAdoptSigningKey = (current: NoteVerifier, key: NoteVerifier, statements: string): boolean =>
+  findNextKeyInChain(current, key, statements) !== undefined
 
 /** Matches the start of each statement in a rotation file. */
 const statementStart = /^(?=room-ledger key rotation v1$)/m

@@ -31,6 +31,10 @@ export const parseCheckpoint = (body: string): Checkpoint | undefined => {
   return origin !== undefined && root?.length === hashSize && Number.isSafeInteger(size) ? { origin, size, root } : undefined
 }
 
+/** Parses the checkpoint in a signed note without checking the signature. */
+export const parseUnverifiedCheckpoint = (note: string): Checkpoint | undefined =>
+  parseCheckpoint(note.slice(0, note.lastIndexOf('\n\n') + 1))
+
 /**
  * Verifies a signed note and parses its checkpoint. `no-checkpoint` means that the signature is valid but the body is not a checkpoint.
  */

@@ -4,7 +4,18 @@ export { toCanonicalJson } from '../canonical-json.js'
 export { toMerkleLeaf, type MerkleLeaf } from '../leaf.js'
 export { createIncrementalTree, hashLeaf, hashSize } from '../merkle/tree.js'
 export { computeRootFromProof, verifyConsistencyProof } from '../merkle/proofs.js'
-export { verifyCheckpoint, parseCheckpoint, type Checkpoint } from '../notes/checkpoint.js'
+export { verifyCheckpoint, parseCheckpoint, parseUnverifiedCheckpoint, type Checkpoint } from '../notes/checkpoint.js'
 export { verifyNote } from '../notes/note.js'
 export { collectTrustedKeys } from '../notes/rotation.js'
 export { parseNoteVerifier, type NoteVerifier } from '../notes/verifier.js'
+export {
+  isMissingEventList,
+  listsMissingRange,
+  parseRestoreRecord,
+  restoreEventType,
+  restoresStream,
+  type LostCheckpoint,
+  type MissingEventRange,
+  type RestoreRecord,
+  type RestoreRequester,
+} from '../restores/restore-record.js'

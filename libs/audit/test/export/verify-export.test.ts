@@ -219,9 +219,9 @@ describe('export verification', () => {
   })
 
   it('notes that a filtered export cannot be proven complete', async () => {
-    const { notes } = await ledger.verify(room, { old: ledger.checkpoint(4) })
+    const { notes } = await ledger.verify(room)
     expect(notes.map((note) => formatVerifierMessage(note)).join('\n')).toMatch(
-      /no proof that all matching events are included[^]*from 0 to 9 without gaps[^]*sealed[^]*cannot prove/,
+      /no proof that all matching events are included[^]*from 0 to 9 without gaps[^]*sealed/,
     )
     const some = await ledger.verify(await ledger.export({ roomId: 'r1', types: ['OwnerChanged'] }))
     expect(some.notes.map(({ code }) => code)).toEqual(['filtered', 'sealed'])

@@ -57,6 +57,8 @@ export const routes = {
   getLatestCheckpoint: { method: 'get', path: '/v1/audit/checkpoints/latest' },
   proveInclusion: { method: 'get', path: '/v1/audit/proofs/inclusion' },
   proveConsistency: { method: 'get', path: '/v1/audit/proofs/consistency' },
+  listRestores: { method: 'get', path: '/v1/audit/restores' },
+  acknowledgeRestore: { method: 'post', path: '/v1/audit/restores', body: { except: [] } },
   exportEvents: { method: 'get', path: '/v1/audit/export', isStream: true },
   getRecordedEvent: { method: 'get', path: '/v1/audit/events/{eventId}' },
   findOwner: { method: 'get', path: '/v1/audit/owner' },
@@ -113,6 +115,7 @@ export type ProblemType =
   | '/problems/not-caught-up'
   | '/problems/not-found'
   | '/problems/not-ready'
+  | '/problems/nothing-to-acknowledge'
   | '/problems/overloaded'
   | '/problems/payload-too-large'
   | '/problems/precondition-failed'

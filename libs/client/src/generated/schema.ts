@@ -924,6 +924,27 @@ export interface paths {
     patch?: never
     trace?: never
   }
+  '/v1/audit/restores': {
+    parameters: {
+      query?: never
+      header?: never
+      path?: never
+      cookie?: never
+    }
+    /** List acknowledged restores, newest first */
+    get: operations['listRestores']
+    put?: never
+    /**
+     * Acknowledge that events were lost, and resume signing
+     * @description The service stops signing checkpoints if the log no longer extends an earlier checkpoint, for example after a backup was restored or EventStoreDB scavenged deleted events. This request records the loss permanently, and every later export includes the record. The response is 409 if there is nothing to acknowledge.
+     */
+    post: operations['acknowledgeRestore']
+    delete?: never
+    options?: never
+    head?: never
+    patch?: never
+    trace?: never
+  }
   '/v1/audit/export': {
     parameters: {
       query?: never
@@ -1532,6 +1553,10 @@ export interface components {
         | 'SubjectErased'
       )[]
     }
+    RestoreBody: {
+      /** @description Why events were lost. It is stored permanently and appears in every export. At most 1024 bytes. */
+      reason: string
+    }
     ReviewsBody: {
       /** @description What the reviewer found. At most 500 characters. */
       note: string
@@ -1594,6 +1619,14 @@ export interface components {
       /** @description A stable identifier, such as `timeout`, `connection`, `http-502`, `throttled`, or `configuration`. */
       cause: string
       errorCode?: number
+    }
+    /** @description Consecutive events of one stream that are no longer in the log. */
+    MissingEventRange: {
+      stream: string
+      /** @description The revision of the first missing event. */
+      from: number
+      /** @description The revision of the last missing event, or null if the whole stream is gone and its length is unknown. */
+      to: number | null
     }
     RetentionStatus: {
       days: number
@@ -1680,6 +1713,9 @@ export interface components {
           ageSeconds: number
         } | null
         refused: string | null
+        remedy: string | null
+        canAcknowledge: boolean
+        missingEvents: components['schemas']['MissingEventRange'][]
       }
       /** @description The external location that checkpoints are copied to. `reachedAt` is when that copy was last up to date. */
       sink: {
@@ -2165,6 +2201,38 @@ export interface components {
       }
       /** @description The callback that reported the event, or null if there was none. It also appears in `content.metadata`. */
       callback: null | components['schemas']['CallbackEvidence']
+    }
+    /** @description The credential or person who acknowledged a restore. */
+    RestoreRequester: {
+      kind: string
+      id: string
+      onBehalfOf?: string
+    }
+    /** @description A signed checkpoint that the log no longer extends. */
+    LostCheckpoint: {
+      size: number
+      /** @description The root hash in base64. */
+      root: string
+      /** @description The checkpoint in the C2SP signed note format. */
+      note: string
+    }
+    /** @description The record of an acknowledged loss of events. */
+    Restore: {
+      /** @description Counts the restores from 1. After restore N, the files in the sink are named `checkpoint-SIZE.N.txt`. */
+      number: number
+      /** @description The ID of the `RestoreAcknowledged` event in the audit log. */
+      eventId: string
+      /** Format: date-time */
+      acknowledgedAt: string
+      acknowledgedBy: components['schemas']['RestoreRequester']
+      /** @description Null if an erasure removed it. */
+      reason: string | null
+      /** @description The largest signed checkpoint that the log no longer extends, or null if none is known. */
+      checkpoint: null | components['schemas']['LostCheckpoint']
+      /** @description Checkpoints up to this size were not affected. */
+      intactSize: number
+      /** @description The events that EventStoreDB had removed in a scavenge. At most 2,000 ranges are listed. */
+      missingEvents: components['schemas']['MissingEventRange'][]
     }
     /** @description Who is signed in to the console. */
     SessionState: {
@@ -3750,6 +3818,15 @@ export interface components {
     }
     /** @description Log does not match a checkpoint */
     'ledger-inconsistent': {
+      headers: {
+        [name: string]: unknown
+      }
+      content: {
+        'application/problem+json': components['schemas']['Problem']
+      }
+    }
+    /** @description No restore to acknowledge; Log does not match a checkpoint */
+    'nothing-to-acknowledge.ledger-inconsistent': {
       headers: {
         [name: string]: unknown
       }
@@ -7693,6 +7770,138 @@ export interface operations {
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
+  listRestores: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody?: never
+    responses: {
+      /** @description Success */
+      200: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "items": [
+           *         {
+           *           "number": 1,
+           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *           "acknowledgedAt": "2026-03-26T17:29:16.000Z",
+           *           "acknowledgedBy": {
+           *             "kind": "change-owner",
+           *             "id": "dashboard"
+           *           },
+           *           "reason": "Handed over for the evening",
+           *           "checkpoint": {
+           *             "size": 5,
+           *             "root": "PZ2K8c1mH0f0sJ9yY3oQ1S8cKqkqk0m0m0xk5m8m2hQ=",
+           *             "note": "room-ledger.local/1400000001\n5\nPZ2K8c1mH0f0sJ9yY3oQ1S8cKqkqk0m0m0xk5m8m2hQ=\n\n— room-ledger.local/1400000001 7pR0…\n"
+           *           },
+           *           "intactSize": 1,
+           *           "missingEvents": [
+           *             {
+           *               "stream": "stream",
+           *               "from": 4,
+           *               "to": 5
+           *             }
+           *           ]
+           *         }
+           *       ]
+           *     }
+           */
+          'application/json': {
+            items: components['schemas']['Restore'][]
+          }
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
+  acknowledgeRestore: {
+    parameters: {
+      query?: never
+      header?: {
+        /**
+         * @description The person on whose behalf the request is made. The credential must be allowed to act for others. At most 128 bytes of UTF-8, with non-ASCII characters percent-encoded.
+         * @example nadia@example.org
+         */
+        'On-Behalf-Of'?: string
+      }
+      path?: never
+      cookie?: never
+    }
+    requestBody: {
+      content: {
+        /**
+         * @example {
+         *       "reason": "Handed over for the evening"
+         *     }
+         */
+        'application/json': components['schemas']['RestoreBody']
+      }
+    }
+    responses: {
+      /** @description Created */
+      201: {
+        headers: {
+          [name: string]: unknown
+        }
+        content: {
+          /**
+           * @example {
+           *       "number": 1,
+           *       "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
+           *       "acknowledgedAt": "2026-03-26T17:29:16.000Z",
+           *       "acknowledgedBy": {
+           *         "kind": "change-owner",
+           *         "id": "dashboard"
+           *       },
+           *       "reason": "Handed over for the evening",
+           *       "checkpoint": {
+           *         "size": 5,
+           *         "root": "PZ2K8c1mH0f0sJ9yY3oQ1S8cKqkqk0m0m0xk5m8m2hQ=",
+           *         "note": "room-ledger.local/1400000001\n5\nPZ2K8c1mH0f0sJ9yY3oQ1S8cKqkqk0m0m0xk5m8m2hQ=\n\n— room-ledger.local/1400000001 7pR0…\n"
+           *       },
+           *       "intactSize": 1,
+           *       "missingEvents": [
+           *         {
+           *           "stream": "stream",
+           *           "from": 4,
+           *           "to": 5
+           *         }
+           *       ]
+           *     }
+           */
+          'application/json': components['schemas']['Restore']
+        }
+      }
+      400: components['responses']['invalid-request']
+      401: components['responses']['unauthorized']
+      403: components['responses']['forbidden']
+      409: components['responses']['nothing-to-acknowledge.ledger-inconsistent']
+      413: components['responses']['payload-too-large']
+      415: components['responses']['unsupported-media-type']
+      429: components['responses']['too-many-requests']
+      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.not-ready.overloaded']
+      default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
+    }
+  }
   exportEvents: {
     parameters: {
       query?: {
@@ -7708,12 +7917,14 @@ export interface operations {
         from?: string
         /** @description Export only events that occurred before this time. Unix milliseconds are also accepted. */
         to?: string
-        /** @description The event types to export. Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased, CallbackQuarantined, CallbackReplayed, CallbackKept, AuditAccessed, AnomalyReviewed, ErasureRequested, ErasureCompleted, Emptied, LivesEmptied. */
+        /** @description The event types to export. Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased, CallbackQuarantined, CallbackReplayed, CallbackKept, AuditAccessed, AnomalyReviewed, ErasureRequested, ErasureCompleted, Emptied, LivesEmptied, RestoreAcknowledged. */
         types?: string
         /** @description Whether to start the file with a byte order mark. CSV only. */
         bom?: boolean
         /** @description The tree size of the checkpoint to base the export on. By default, a new checkpoint is signed. */
         size?: number
+        /** @description The size of a checkpoint that you already hold. A filtered export then includes a proof that the log grew from it. NDJSON only. */
+        consistentWith?: number
         /** @description Resume an interrupted export after the event with this ID. NDJSON only, and requires `size`. */
         after?: string
       }
@@ -8654,7 +8865,16 @@ export interface operations {
            *           "signedAt": "2026-03-26T17:29:16.000Z",
            *           "ageSeconds": 1
            *         },
-           *         "refused": "refused"
+           *         "refused": "refused",
+           *         "remedy": "remedy",
+           *         "canAcknowledge": true,
+           *         "missingEvents": [
+           *           {
+           *             "stream": "stream",
+           *             "from": 4,
+           *             "to": 5
+           *           }
+           *         ]
            *       },
            *       "sink": {
            *         "set": true,

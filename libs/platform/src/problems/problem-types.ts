@@ -83,7 +83,12 @@ export const problemTypes = {
   'ledger-inconsistent': define(
     409,
     'Log does not match a checkpoint',
-    'The log is inconsistent with an earlier signed checkpoint, because a backup was restored or events were altered. No checkpoints are signed until an operator resolves this.',
+    'The log is inconsistent with an earlier signed checkpoint, because a backup was restored, or events were altered or removed. No checkpoints are signed until an administrator acknowledges the loss with `POST /v1/audit/restores`.',
+  ),
+  'nothing-to-acknowledge': define(
+    409,
+    'No restore to acknowledge',
+    'The log extends every known checkpoint, or the loss was already acknowledged. See `GET /v1/audit/restores`.',
   ),
   'precondition-failed': define(412, 'Room has changed', "`If-Match` does not match the room's current revision."),
   'payload-too-large': define(413, 'Request body too large', 'Request bodies are limited to 256 KiB.'),

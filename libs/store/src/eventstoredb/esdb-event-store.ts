@@ -3,6 +3,7 @@ import { createRetryingAppender } from './append.js'
 import type { EsdbConnection } from './connection.js'
 import type { EsdbReader } from './read.js'
 import { createStoreClosedError } from './retry.js'
+import { readLastScavenge } from './scavenges.js'
 import { createLogFollower } from './log-follower.js'
 
 /** Limits pending appends, because each one may wait for up to `retryForMs`. Further appends are rejected immediately. */
@@ -74,6 +75,7 @@ export const createEsdbEventStore = ({ connection, reader, retryForMs, head }: E
     head: () => reader.head(),
     last: (prefixes) => reader.last(prefixes),
     isDeleted: (stream) => reader.isDeleted(stream),
+    lastScavenge: () => readLastScavenge(connection, retryForMs),
     assertWritable: async () => {
       if (closing.aborted) {
         throw createStoreClosedError()

@@ -1,5 +1,7 @@
 /** The SQLite adapter for the event store. Start reading at `sqlite-event-store.ts`. */
+export { syncDirectory } from './create-file.js'
 export { UnusableStoreFileError, type StoreFileErrorReason } from './errors.js'
 export { isSqliteEventStore } from './inspect-file.js'
 export { openSqliteEventLog } from './open-log.js'
 export { openSqliteEventStore, type SqliteEventStoreOptions } from './sqlite-event-store.js'
+export { createVerifiedCopy } from './verified-copy.js'

@@ -3,7 +3,7 @@ import { OptionalEnum } from '../../common/dto/optional-field.js'
 import { OptionalString, OptionalTime, QueryBoolean, QueryEnumList, QueryInteger } from '../../common/dto/query-fields.js'
 import { OptionalRoomId } from '../../common/dto/room-id-field.js'
 
-/** The event types in the Merkle tree: room events, quarantined or allowlisted callbacks, access logs, anomaly reviews, and erasures. */
+/** The event types in the Merkle tree: room events, quarantined or allowlisted callbacks, access logs, anomaly reviews, erasures, and restores. */
 const auditedTypes = [
   ...roomEventTypes,
   'CallbackQuarantined',
@@ -15,6 +15,7 @@ const auditedTypes = [
   'ErasureCompleted',
   'Emptied',
   'LivesEmptied',
+  'RestoreAcknowledged',
 ]
 
 export class ExportEventsDto {
@@ -51,6 +52,13 @@ export class ExportEventsDto {
     'The tree size of the checkpoint to base the export on. By default, a new checkpoint is signed.',
   )
   size?: number
+
+  @QueryInteger(
+    0,
+    Number.MAX_SAFE_INTEGER,
+    'The size of a checkpoint that you already hold. A filtered export then includes a proof that the log grew from it. NDJSON only.',
+  )
+  consistentWith?: number
 
   @OptionalString(200, 'Resume an interrupted export after the event with this ID. NDJSON only, and requires `size`.')
   after?: string

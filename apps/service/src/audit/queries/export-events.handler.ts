@@ -1,14 +1,14 @@
 import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
-import type { AuditLog } from '#audit'
-import { ResumePointNotFoundError, writeCsv, writeNdjson } from '#audit/export'
+import { type AuditLog, readRestores, type RestoreRecord } from '#audit'
+import { LedgerAlteredError, ResumePointNotFoundError, writeCsv, writeNdjson } from '#audit/export'
 import { erasuresStream, getTimelineAtRevision, isRefusal, planErasure, type RoomLedger } from '#ledger'
 import { toRoomStreamName, type OwnershipGapNote } from '#room'
 import type { EventStore } from '#store'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import type { SigningKey } from '../../infrastructure/signing-key.js'
 import { AUDIT_LOG, EVENT_STORE, ROOM_LEDGER, SIGNING_KEY } from '../../infrastructure/tokens.js'
-import { CheckpointsService } from '../checkpoints.service.js'
+import { CheckpointsService, isLedgerInconsistent } from '../checkpoints.service.js'
 import type { ExportEventsDto } from '../dto/export-events.dto.js'
 import { checkRoomId, checkTimeRange, invalidFieldError } from '../validation.js'
 
@@ -38,16 +38,18 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
   ) {}
 
   async execute({ options }: ExportEventsQuery): Promise<EventExportStream | ApiErrorResult> {
-    const { format = 'ndjson', size: requestedSize, bom, after, roomId, account, subject, from, to, types } = options
+    const { format = 'ndjson', size: requestedSize, bom, after, consistentWith, roomId, account, subject, from, to, types } = options
     const refusal = checkOptions(options)
     if (refusal) {
       return refusal
     }
-    if (roomId !== undefined && !(await this.hasEvents(roomId))) {
+    const restores = await readRestores(this.store)
+    if (roomId !== undefined && !(await this.isKnownRoom(roomId, restores))) {
       return { refused: 'unknown-room', roomId }
     }
 
-    const checkpoint = requestedSize === undefined ? await this.checkpoints.signNow() : await this.checkpoints.findBySize(requestedSize)
+    const checkpoint =
+      requestedSize === undefined ? await this.findCurrentCheckpoint(format) : await this.checkpoints.findBySize(requestedSize)
     if (isRefusal(checkpoint)) {
       return checkpoint
     }
@@ -57,27 +59,68 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
     if (format === 'ndjson' && requestedSize !== undefined && (await this.hasErasureAfter(size))) {
       return invalidFieldError('size', 'is from before the last erasure. Omit it to export at a new checkpoint')
     }
+    if (requestedSize !== undefined && restores.some(({ eventId }) => !this.isInTree(eventId, size))) {
+      return invalidFieldError('size', 'is from before the last restore. Omit it to export at a new checkpoint')
+    }
     if (after !== undefined && !this.isInTree(after, size)) {
       return afterNotInExport
     }
+    // A checkpoint that was lost in a restore can be larger than the log. The verifier then explains the difference.
+    if (consistentWith !== undefined && consistentWith > Math.max(size, ...restores.map((restore) => restore.checkpoint?.size ?? 0))) {
+      return { refused: 'out-of-range', field: 'consistentWith', message: `must be at most ${size}, the size of the export's checkpoint` }
+    }
 
     const origin = this.signingKey.verifier.name
-    const request = {
+    const source = { store: this.store, log: this.auditLog }
+    const selection = {
       subjectEventIds: subject === undefined ? undefined : (await planErasure(this.store, { account: subject })).eventIds,
       filter: { roomId, account, subject, from, to, types: types && [...new Set(types)].toSorted() },
-      checkpoint: { size, note, origin },
-      signer: { name: origin, privateKey: this.signingKey.privateKey },
       notes: roomId === undefined ? [] : await this.readOwnerNotes(roomId, size),
-      after,
+      missingEvents: this.checkpoints.listMissingEvents(),
     }
-    const source = { store: this.store, log: this.auditLog }
-    const lines = await prefetchFirstLine(format === 'csv' ? writeCsv(source, request, bom) : writeNdjson(source, request))
+    const signer = { name: origin, privateKey: this.signingKey.privateKey }
+    const allLines =
+      format === 'csv' || note === undefined
+        ? writeCsv(source, { ...selection, checkpoint }, bom)
+        : writeNdjson(source, { ...selection, checkpoint: { size, note, origin }, signer, after, consistentWith })
+    const lines = await prefetchFirstLine(this.reportLoss(allLines))
     return isRefusal(lines) ? lines : { size, lines }
   }
 
-  private async hasEvents(roomId: string): Promise<boolean> {
-    const events = await Array.fromAsync(this.store.readStream(toRoomStreamName(roomId), { limit: 1 }))
-    return events.length > 0
+  /**
+   * Signs a checkpoint. If the log has lost events, a CSV export needs no checkpoint and gets only the size of the tree. An NDJSON export
+   * then uses the last checkpoint before the loss, if the tree still matches it.
+   */
+  private async findCurrentCheckpoint(format: 'ndjson' | 'csv'): Promise<{ size: number; note?: string } | ApiErrorResult> {
+    const result = await this.checkpoints.signNow()
+    if (!isRefusal(result) || !isLedgerInconsistent(result)) {
+      return result
+    }
+    if (format === 'csv') {
+      return { size: this.auditLog.status().size }
+    }
+    const lastCheckpoint = await this.checkpoints.findLastBeforeLoss()
+    return lastCheckpoint && !(await this.hasErasureAfter(lastCheckpoint.size)) ? lastCheckpoint : result
+  }
+
+  /** Tells the signer if the log turns out not to match the Merkle tree, so that the next request names the missing events. */
+  private async *reportLoss(lines: AsyncGenerator<string>): AsyncGenerator<string> {
+    try {
+      yield* lines
+    } catch (error) {
+      if (error instanceof LedgerAlteredError) {
+        this.checkpoints.suspectLoss()
+      }
+      throw error
+    }
+  }
+
+  /** A room whose events the store has removed is still known, so that its export can say what is missing. */
+  private async isKnownRoom(roomId: string, restores: readonly RestoreRecord[]): Promise<boolean> {
+    const roomStream = toRoomStreamName(roomId)
+    const events = await Array.fromAsync(this.store.readStream(roomStream, { limit: 1 }))
+    const missingEvents = [...(this.checkpoints.listMissingEvents() ?? []), ...restores.flatMap((restore) => restore.missingEvents)]
+    return events.length > 0 || missingEvents.some(({ stream }) => stream === roomStream)
   }
 
   private async hasErasureAfter(treeSize: number): Promise<boolean> {
@@ -110,7 +153,7 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
   }
 }
 
-const checkOptions = ({ format, bom, size, after, roomId, from, to }: ExportEventsDto): ApiErrorResult | undefined => {
+const checkOptions = ({ format, bom, size, after, consistentWith, roomId, from, to }: ExportEventsDto): ApiErrorResult | undefined => {
   const invalidRoomId = roomId === undefined ? undefined : checkRoomId(roomId)
   if (invalidRoomId) {
     return invalidRoomId
@@ -120,6 +163,9 @@ const checkOptions = ({ format, bom, size, after, roomId, from, to }: ExportEven
   }
   if (after !== undefined && format === 'csv') {
     return invalidFieldError('after', 'can be used only with format=ndjson')
+  }
+  if (consistentWith !== undefined && format === 'csv') {
+    return invalidFieldError('consistentWith', 'can be used only with format=ndjson')
   }
   if (after !== undefined && size === undefined) {
     return invalidFieldError('after', 'requires size, which must be the size of the export to resume')

@@ -1,7 +1,7 @@
 import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
 import { mapInSlices } from '#async'
-import type { AuditLog } from '#audit'
+import { type AuditLog, readRestores } from '#audit'
 import {
   getTimelineKnownAt,
   isRefusal,
@@ -15,10 +15,11 @@ import {
 } from '#ledger'
 import type { Requester } from '#platform'
 import { maxTimestamp, type Life, type PointInTimeFilter } from '#room'
+import type { EventStore } from '#store'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
-import { AUDIT_LOG, ROOM_LEDGER } from '../../infrastructure/tokens.js'
+import { AUDIT_LOG, EVENT_STORE, ROOM_LEDGER } from '../../infrastructure/tokens.js'
 import { presentRoomAsOf } from '../../common/room.presenter.js'
-import { CheckpointsService } from '../checkpoints.service.js'
+import { CheckpointsService, isLedgerInconsistent } from '../checkpoints.service.js'
 import type { OwnerLookupDto } from '../dto/owner-lookup.dto.js'
 import { describeOwner } from '../owner-sentence.js'
 import { renderOwnerReport, type ReportPage } from '../report/owner-report.js'
@@ -39,6 +40,7 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
   constructor(
     @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
     @Inject(AUDIT_LOG) private readonly auditLog: AuditLog,
+    @Inject(EVENT_STORE) private readonly store: EventStore,
     private readonly checkpoints: CheckpointsService,
   ) {}
 
@@ -54,7 +56,7 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
     }
     // Sign after loading the room, so that the checkpoint covers every event in the report.
     const checkpoint = await this.checkpoints.signNow()
-    if (isRefusal(checkpoint)) {
+    if (isRefusal(checkpoint) && !isLedgerInconsistent(checkpoint)) {
       return checkpoint
     }
 
@@ -68,7 +70,8 @@ export class GetOwnerReportHandler implements IQueryHandler<GetOwnerReportQuery>
       ends: await mapInSlices(ends, (row) => ({ ...row, destroyed: row.destroyed && this.withLogIndex(row.destroyed) })),
       lastRecordedAt,
       zone,
-      checkpoint: checkpoint.note,
+      checkpoint: isRefusal(checkpoint) ? undefined : checkpoint.note,
+      restores: await readRestores(this.store),
       generatedAt,
       generatedFor: requester.onBehalfOf === undefined ? requester.id : `${requester.id} for ${requester.onBehalfOf}`,
     })

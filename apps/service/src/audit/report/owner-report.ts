@@ -2,7 +2,7 @@ import { createHash, hash } from 'node:crypto'
 import { mapInSlices } from '#async'
 import type { OwnersPage } from '#ledger'
 import type { PointInTimeFilter } from '#room'
-import { toCanonicalJson } from '#audit'
+import { type RestoreRecord, toCanonicalJson } from '#audit'
 import type { PresentedRoom } from '../../common/room.presenter.js'
 import { html, Html } from '../../common/html.js'
 import { createTimeFormatter, type TimeFormatter } from '../time-formatter.js'
@@ -19,8 +19,9 @@ interface OwnerReport extends Pick<OwnersPage, 'gaps' | 'notes'>, PointInTimeFil
   readonly lastRecordedAt: string
   /** The time zone in which times are shown. */
   readonly zone: string
-  /** The checkpoint in the C2SP signed note format. */
-  readonly checkpoint: string
+  /** The checkpoint in the C2SP signed note format, or undefined if signing is suspended. */
+  readonly checkpoint: string | undefined
+  readonly restores: readonly RestoreRecord[]
   readonly generatedAt: string
   readonly generatedFor: string
 }
@@ -103,6 +104,7 @@ export const renderOwnerReport = async (report: OwnerReport): Promise<ReportPage
 <body>
 <main>
 <header><p>Room Ledger: owner audit trail</p><h1>Owners of room <bdi>${String(info.roomName || roomId)}</bdi></h1></header>
+${checkpoint === undefined && uncoveredWarning}
 <p class="answer"><bdi>${sentence}</bdi></p>
 ${renderDefinitions({
   'Room ID': roomId,
@@ -116,6 +118,7 @@ ${renderDefinitions({
   'Generated for': generatedFor,
 })}
 ${renderVerdict(owners.length, gaps.length)}
+${report.restores.map((restore) => renderRestore(restore, formatTimes))}
 ${notes.length > 0 && html`<ul>${notes.map((note) => html`<li><bdi>${formatTimes(note)}</bdi></li>`)}</ul>`}
 <table>
 <thead><tr><th scope="col">Owner</th><th scope="col">When</th><th scope="col">Changed by, and why</th><th scope="col">Recorded</th></tr></thead>
@@ -125,12 +128,7 @@ ${tableBodies}</table>
 <h2>How to verify this report</h2>
 <p>Verification code <strong>${code}</strong>. Anyone with audit access can reproduce this report, with the same code, at
 <code>/v1/audit/report?${reproduceQuery.toString().replaceAll('%3A', ':')}</code>.</p>
-<p>To verify it without the service, download the export <code>/v1/audit/export?roomId=${encodeURIComponent(roomId)}</code>, the verifier
-<code>/verify.mjs</code>, and the ledger's public key. Then run <code>node verify.mjs EXPORT --key KEY</code>. The report is covered by this signed checkpoint:</p>
-<pre>${checkpoint
-    .trim()
-    .split('\n')
-    .map((line) => html`${line}<br>`)}</pre>
+${checkpoint !== undefined && renderCheckpoint(roomId, checkpoint)}
 </section>
 </main>
 </body>
@@ -169,3 +167,18 @@ const renderVerdict = (ownerCount: number, gapCount: number): Html => {
   }
   return html`<p class="verdict broken">The owner trail has ${gapCount} ${gapCount === 1 ? 'gap' : 'gaps'}, where at least one owner change was not reported.</p>`
 }
+
+const renderCheckpoint = (
+  roomId: string,
+  checkpoint: string,
+): Html => html`<p>To verify it without the service, download the export <code>/v1/audit/export?roomId=${encodeURIComponent(roomId)}</code>, the verifier
+<code>/verify.mjs</code>, and the ledger's public key. Then run <code>node verify.mjs EXPORT --key KEY</code>. The report is covered by this signed checkpoint:</p>
+<pre>${checkpoint
+  .trim()
+  .split('\n')
+  .map((line) => html`${line}<br>`)}</pre>`
+
+const uncoveredWarning = html`<p class="verdict broken">This report is not covered by a checkpoint. The ledger has lost or changed events, for example because a backup was restored, and signing is suspended until an administrator acknowledges this.</p>`
+
+const renderRestore = ({ number, recordedAt, requestedBy, reason }: RestoreRecord, formatTimes: (text: string) => string): Html =>
+  html`<p>The ledger may lack events, because it was restored. Restore ${number} was acknowledged by <bdi>${requestedBy.id}</bdi> at ${formatTimes(recordedAt)}. Reason: <bdi>${reason ?? 'erased'}</bdi></p>`

@@ -22,7 +22,8 @@ interface ServiceRefusals {
   'bad-address': { readonly message: string }
   'ack-backwards': object
   'ack-beyond-delivery': object
-  'no-checkpoint': { readonly kind: SigningRefusalReason; readonly reason: string }
+  'no-checkpoint': { readonly kind: SigningRefusalReason; readonly reason: string; readonly remedy: string }
+  'nothing-to-acknowledge': object
   'tree-behind': object
   'tree-altered': { readonly size: number }
   'not-under-tree': { readonly eventId: string }
@@ -169,13 +170,17 @@ const problems: {
   'ack-backwards': () => ({ type: 'ack-backwards', detail: 'cursor is before the last event that the consumer acknowledged.' }),
   'ack-beyond-delivery': () => ({ type: 'ack-beyond-delivery', detail: 'cursor is after the last event that the consumer received.' }),
 
-  'no-checkpoint': ({ kind, reason }) => {
-    const detail = `Cannot sign a checkpoint: ${reason}.`
+  'no-checkpoint': ({ kind, reason, remedy }) => {
+    const detail = `Cannot sign a checkpoint: ${reason}. ${remedy}.`
     if (kind === 'inconsistent') {
       return { type: 'ledger-inconsistent', detail }
     }
     return { type: kind === 'behind' ? 'not-caught-up' : 'not-ready', detail, retryAfter: 5 }
   },
+  'nothing-to-acknowledge': () => ({
+    type: 'nothing-to-acknowledge',
+    detail: 'The log extends every known checkpoint, so there is no loss to acknowledge.',
+  }),
   'tree-behind': () => ({
     type: 'not-caught-up',
     detail: 'The Merkle tree has not caught up with the log yet. Retry shortly.',

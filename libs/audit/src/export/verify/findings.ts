@@ -21,11 +21,14 @@ export type ExportFindingKind =
   | 'not-an-export'
   /**
    * Problems with the ledger. `key`: a signature does not match the provided key. `inconsistent`: the log conflicts with the older
-   * checkpoint.
+   * checkpoint. `not-compared`: the export lacks the proof for the older checkpoint. `missing`: the ledger has lost events, and nobody has
+   * acknowledged the loss.
    */
   | 'key'
   | 'origin'
   | 'inconsistent'
+  | 'not-compared'
+  | 'missing'
 
 export interface ExportFinding {
   readonly kind: ExportFindingKind

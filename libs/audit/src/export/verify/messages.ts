@@ -10,6 +10,11 @@ export const englishMessages = {
   'older-checkpoint': 'The older checkpoint',
   'seal-in-line': 'The seal on line {line}',
 
+  // Phrases that are substituted for the `{restore}` and `{range}` placeholders.
+  restore: 'The ledger was restored (restore {number}, acknowledged by {by} on {date}, with the reason "{reason}")',
+  'revision-range': 'revisions {from} to {to} of {stream}',
+  'whole-stream': 'all events of {stream}',
+
   // Problems with a single line.
   'content-altered': '{where} was altered: its content does not match its hash.',
   'spelling-altered': "{where} was altered: its formatting differs from the ledger's.",
@@ -54,6 +59,11 @@ export const englishMessages = {
   'older-of-another': 'The older checkpoint belongs to another ledger: {origin}.',
   'events-lost': 'The older checkpoint covers {older} events, but the ledger had only {size} when this export was made: events were lost.',
   'events-rewritten': 'The first {older} events do not match the older checkpoint.',
+  'not-compared':
+    'The verifier did not compare the checkpoints: this filtered export has no consistency proof for the older checkpoint. Export again with consistentWith={older}.',
+  'lost-in-restore': '{problem} Cause: the older checkpoint is from the part of the log that was lost in a restore. {restore}.',
+  'maybe-lost-in-restore': '{problem} The older checkpoint may be from a part of the log that was lost in a restore. {restore}.',
+  'loss-unacknowledged': 'Events are missing from the ledger, and no administrator has acknowledged the loss: {range}.',
 
   // Messages for a successful verification, including notes on what it proves.
   verified: 'Verified: {events} events. This is the complete ledger {origin}, which had {size} events at the time of the export.',
@@ -70,8 +80,13 @@ export const englishMessages = {
   erased: '{count} events were erased on {date}.',
   'erased-before': '{count} events were erased before {date}.',
   continues: 'The export is consistent with the older checkpoint, which covers {older} events.',
-  'continuation-open':
-    'A filtered export cannot prove that the ledger is consistent with the older checkpoint. Request a consistency proof to check this.',
+  restored: '{restore}.',
+  'restored-without': '{restore}. The ledger no longer extends its signed checkpoint of {size} events.',
+  'lost-permanently': 'Warning: {range} are permanently missing. Restore {number} records the loss.',
+  'more-lost-permanently': 'Warning: {count} more ranges of events are permanently missing. Restore {number} records the loss.',
+  'room-with-gaps': 'Warning: the export lacks revisions of this room, because the store removed them.',
+  'loss-elsewhere':
+    'Warning: the ledger has lost events of other streams and has stopped signing. This export ends at the last checkpoint before that.',
 
   // Summary lines for a failed verification, and reasons why verification could not run.
   'one-wrong': 'NOT VERIFIED: 1 problem was found.',

@@ -1,5 +1,5 @@
 import { decodeUtf8 } from '#audit/crypto'
-import { toCanonicalJson, toMerkleLeaf, type MerkleLeaf } from '#audit/verify'
+import { isMissingEventList, toCanonicalJson, toMerkleLeaf, type MerkleLeaf } from '#audit/verify'
 import { tryParseJson } from '#formats'
 import type { ExportFilter } from '../filter.js'
 import { formatExportRow, type ExportFooter, type ExportHeader, type ExportRow } from '../format.js'
@@ -85,7 +85,8 @@ const isCount: Check = (value) => Number.isSafeInteger(value) && (value as numbe
 const isBoolean: Check = (value) => typeof value === 'boolean'
 const optional = (check: Check) => (value: unknown) => value === undefined || check(value)
 const optionalString = optional(isString)
-const optionalStrings = optional((value) => Array.isArray(value) && value.every(isString))
+const isStrings: Check = (value) => Array.isArray(value) && value.every(isString)
+const optionalStrings = optional(isStrings)
 
 const filterFields: Checks<ExportFilter> = {
   roomId: optionalString,
@@ -111,6 +112,8 @@ const headFields: Checks<ExportHeader> = {
   origin: optionalString,
   sealed: optional(isBoolean),
   notes: optionalStrings,
+  consistentWith: optional((value) => isObject(value) && findInvalidField(value, { size: isCount, proof: isStrings }) === undefined),
+  missingEvents: optional(isMissingEventList),
 }
 const rowFields: Checks<ExportRow> = {
   leaf: isString,

@@ -1,11 +1,23 @@
 import { createSha256Hasher, areBytesEqual, sha256, asBytes, type Bytes } from '#audit/crypto'
-import { createIncrementalTree, decodeStrictBase64, hashLeaf, hashSize, computeRootFromProof } from '#audit/verify'
+import {
+  createIncrementalTree,
+  decodeStrictBase64,
+  hashLeaf,
+  hashSize,
+  computeRootFromProof,
+  parseRestoreRecord,
+  restoresStream,
+  type MissingEventRange,
+  type RestoreRecord,
+} from '#audit/verify'
+import { toRoomStreamName } from '#room'
 import { hasExportFilter, isRoomOnlyFilter, createExportSelector } from '../filter.js'
 import { supportedExportVersions, createLeafHashPrefixList, type ExportFooter, type ExportHeader, type ExportRow } from '../format.js'
 import { createErasureTracker } from './erasures.js'
 import type { FindingCollector, ExportFindingKind } from './findings.js'
 import type { RawLine } from './lines.js'
 import { looksLikeExportLine, parseExportLine, type ParsedExportLine } from './parse-line.js'
+import { isAcknowledgedGap } from './restores.js'
 import type { VerifierMessageCode, VerifierMessage } from './messages.js'
 
 /** A summary of the whole file, for the checks that cannot be done line by line. */
@@ -27,6 +39,11 @@ export const scanExport = async (lines: AsyncIterable<RawLine>, findings: Findin
   let checkRow = createRowCheck(head)
   let lastLine = 0
   let isExport = false
+  const restores: RestoreRecord[] = []
+  /** Skipped revisions are reported at the end, because a later restore record may account for them. */
+  let gaps: { readonly line: number; readonly eventId: string; readonly flaw: Flaw }[] = []
+  let hasAcknowledgedGaps = false
+  let lastRoomRevision: number | undefined
   for await (const { bytes } of lines) {
     if (end) {
       findings.addLine('trailing', lastLine + 1, 'lines-after-the-last')
@@ -52,6 +69,8 @@ export const scanExport = async (lines: AsyncIterable<RawLine>, findings: Findin
       const flaw = checkRow(row)
       if (line.flaw !== undefined) {
         findings.addLine('altered', lastLine, line.flaw, {}, row.content.id)
+      } else if (flaw?.gap) {
+        gaps.push({ line: lastLine, eventId: row.content.id, flaw })
       } else if (flaw) {
         findings.addLine(flaw.kind, lastLine, flaw.code, flaw.values, row.content.id)
       }
@@ -62,6 +81,16 @@ export const scanExport = async (lines: AsyncIterable<RawLine>, findings: Findin
         erasures.addErased(lastLine, sha256(line.content))
       }
       erasures.addRecord(row.content)
+      const restore = parseRestoreRecord(row.content)
+      if (restore) {
+        restores.push(restore)
+        const remainingGaps = gaps.filter((gap) => !isAcknowledgedGap(gap.flaw.gap!, restore))
+        hasAcknowledgedGaps ||= remainingGaps.length < gaps.length
+        gaps = remainingGaps
+      }
+      if (row.content.stream === getRoomStream(head)) {
+        lastRoomRevision = row.content.revision
+      }
     } else {
       findings.addLine('altered', lastLine, 'no-event', { why: line.is === 'head' ? { code: 'is-first-line' } : line.why })
     }
@@ -71,6 +100,9 @@ export const scanExport = async (lines: AsyncIterable<RawLine>, findings: Findin
     if (tree.size() === olderSize) {
       olderRoot = tree.root()
     }
+  }
+  for (const { line, eventId, flaw } of gaps) {
+    findings.addLine(flaw.kind, line, flaw.code, flaw.values, eventId)
   }
   return {
     /** Undefined if the first line is missing or is not a valid header. */
@@ -87,8 +119,17 @@ export const scanExport = async (lines: AsyncIterable<RawLine>, findings: Findin
     olderRoot,
     proofs,
     erasures,
+    restores,
+    /** True if a stream in the export skips revisions, and a restore record accounts for that. */
+    hasAcknowledgedGaps,
+    /** The revision of the last event of the room that the export is filtered by. */
+    lastRoomRevision,
   }
 }
+
+/** Returns the stream of the room that the export is filtered by, if there is one. */
+export const getRoomStream = (head: ExportHeader | undefined): string | undefined =>
+  head?.filter.roomId === undefined ? undefined : toRoomStreamName(head.filter.roomId)
 
 const checkHeader = (line: Exclude<ParsedExportLine, { is: 'end' }>, findings: FindingCollector): ExportHeader | undefined => {
   if (line.is === 'row') {
@@ -141,6 +182,8 @@ interface Flaw {
   readonly kind: ExportFindingKind
   readonly code: VerifierMessageCode
   readonly values?: VerifierMessage['values']
+  /** The revisions that the line skips, if that is the problem. */
+  readonly gap?: MissingEventRange | undefined
 }
 
 /**
@@ -149,17 +192,19 @@ interface Flaw {
  */
 const createRowCheck = (head: ExportHeader | undefined): ((row: ExportRow) => Flaw | undefined) => {
   const selector = createExportSelector(head?.filter ?? {})
-  const hasWholeStreams = !head?.filtered || isRoomOnlyFilter(head.filter)
+  const wholeStreams = head && isRoomOnlyFilter(head.filter) ? [getRoomStream(head), restoresStream] : [restoresStream]
   const nextRevisions = new Map<string, number>()
   let lastIndex = -1
   return ({ content, index, proof }) => {
     const { stream, revision } = content
-    const expected = hasWholeStreams ? (nextRevisions.get(stream) ?? 0) : revision
-    if (hasWholeStreams) {
+    const isWholeStream = !head?.filtered || wholeStreams.includes(stream)
+    const expected = isWholeStream ? (nextRevisions.get(stream) ?? 0) : revision
+    if (isWholeStream) {
       nextRevisions.set(stream, revision + 1)
     }
-    const flaw =
-      revision === expected ? undefined : ({ kind: 'revision', code: 'other-revision', values: { revision, stream, expected } } as const)
+    const gap = revision > expected ? { stream, from: expected, to: revision - 1 } : undefined
+    const flaw: Flaw | undefined =
+      revision === expected ? undefined : { kind: 'revision', code: 'other-revision', values: { revision, stream, expected }, gap }
     if (!head) {
       return flaw
     }

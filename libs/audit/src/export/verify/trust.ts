@@ -1,5 +1,5 @@
 import { tryParseJson } from '#formats'
-import { collectTrustedKeys, verifyCheckpoint, parseCheckpoint, parseNoteVerifier, type NoteVerifier } from '#audit/verify'
+import { collectTrustedKeys, verifyCheckpoint, parseUnverifiedCheckpoint, parseNoteVerifier, type NoteVerifier } from '#audit/verify'
 
 import { isObject } from './parse-line.js'
 import type { VerifierMessageCode, VerifierMessage } from './messages.js'
@@ -42,7 +42,7 @@ export const parseRotationStatements = (response: string): readonly string[] | u
  * @returns The parsed checkpoint and any problem found. An untrusted checkpoint is returned too, so that other checks can run.
  */
 export const verifyTrustedCheckpoint = (note: string, trust: TrustedKeyLookup, what: VerifierMessage) => {
-  const checkpoint = parseCheckpoint(note.slice(0, note.lastIndexOf('\n\n') + 1))
+  const checkpoint = parseUnverifiedCheckpoint(note)
   const withFlaw = (kind: 'key' | 'origin', code: VerifierMessageCode, values?: VerifierMessage['values']) => ({
     checkpoint,
     flaw: { kind, sentence: { code, values: { ...values, what } } },

@@ -1,10 +1,12 @@
-import { areBytesEqual, toBase64 } from '#audit/crypto'
-import type { Checkpoint } from '#audit/verify'
+import { areBytesEqual, asBytes, toBase64 } from '#audit/crypto'
+import { decodeStrictBase64, verifyConsistencyProof, type Checkpoint } from '#audit/verify'
 import { isRoomOnlyFilter } from '../filter.js'
+import type { ExportHeader } from '../format.js'
 import { checkExportFooter } from './check-footer.js'
 import { createFindingCollector, type FindingCollector } from './findings.js'
 import type { RawLine } from './lines.js'
-import { scanExport, type ScannedExport } from './scan-export.js'
+import { addRestoreAsCause, buildRestoreNotes, describeRange } from './restores.js'
+import { getRoomStream, scanExport, type ScannedExport } from './scan-export.js'
 import { verifyTrustedCheckpoint, type TrustedKeyLookup } from './trust.js'
 import type { VerifierMessage } from './messages.js'
 
@@ -17,7 +19,7 @@ export interface VerifyExportOptions {
 }
 
 /** Normalizes the line endings of a signed note. Editors and clipboards often convert them, or drop the final newline. */
-const normalizeNote = (note: string): string => `${note.replace(/\r{0,9}\n|\r/g, '\n').trim()}\n`
+export const normalizeNote = (note: string): string => `${note.replace(/\r{0,9}\n|\r/g, '\n').trim()}\n`
 
 export type ExportVerdict = Awaited<ReturnType<typeof verifyExport>>
 
@@ -36,6 +38,9 @@ export const verifyExport = async (lines: AsyncIterable<RawLine>, { trust, old, 
 
   const scan = await scanExport(lines, findings, older?.size)
   const checkpoint = checkExportFooter(findings, scan, trust, allowUnsealed)
+  for (const range of scan.head?.missingEvents ?? []) {
+    findings.add('missing', { code: 'loss-unacknowledged', values: { range: describeRange(range) } })
+  }
   if (checkpoint && older) {
     checkContinuation(findings, scan, checkpoint, older)
   }
@@ -54,45 +59,66 @@ export const verifyExport = async (lines: AsyncIterable<RawLine>, { trust, old, 
   }
 }
 
-const checkContinuation = (
-  findings: FindingCollector,
-  { head, olderRoot }: ScannedExport,
-  current: Checkpoint,
-  older: Checkpoint,
-): void => {
-  const { origin, size, root } = older
+const checkContinuation = (findings: FindingCollector, scan: ScannedExport, current: Checkpoint, older: Checkpoint): void => {
+  const { origin, size } = older
   if (current.origin !== origin) {
     return findings.add('origin', { code: 'older-of-another', values: { origin } })
   }
   if (current.size < size) {
-    return findings.add('inconsistent', { code: 'events-lost', values: { older: size, size: current.size } })
+    const problem = { code: 'events-lost', values: { older: size, size: current.size } } as const
+    return findings.add('inconsistent', addRestoreAsCause(problem, size, scan.restores))
   }
-  // A filtered export lacks the events needed to recompute the older checkpoint's root hash, so that comparison is skipped.
-  const rootAtOlderSize = current.size === size ? current.root : head?.filtered ? root : olderRoot
-  if (!rootAtOlderSize || !areBytesEqual(rootAtOlderSize, root)) {
-    findings.add('inconsistent', { code: 'events-rewritten', values: { older: size } })
+  const isConsistent = extendsCheckpoint(scan, current, older)
+  if (isConsistent === undefined) {
+    const problem = { code: 'not-compared', values: { older: size } } as const
+    const lostIn = scan.restores.filter(({ checkpoint }) => checkpoint?.root === toBase64(older.root))
+    findings.add('not-compared', addRestoreAsCause(problem, size, lostIn))
+  } else if (!isConsistent) {
+    findings.add('inconsistent', addRestoreAsCause({ code: 'events-rewritten', values: { older: size } }, size, scan.restores))
   }
 }
 
-/** Builds the notes that explain what a successful verification does and does not prove. */
-const buildNotes = ({ head, end, events }: ScannedExport, older: Checkpoint | undefined): VerifierMessage[] => {
-  const isSealed = end?.seal !== undefined
-  const notes: VerifierMessage[] = isSealed ? [] : [{ code: head?.filtered ? 'unsealed-filtered' : 'unsealed' }]
+/** Returns undefined if the export is filtered and has no consistency proof for the older checkpoint. */
+const extendsCheckpoint = ({ head, olderRoot }: ScannedExport, current: Checkpoint, older: Checkpoint): boolean | undefined => {
+  if (current.size === older.size) {
+    return areBytesEqual(current.root, older.root)
+  }
   if (!head?.filtered) {
-    return older ? [...notes, { code: 'continues', values: { older: older.size } }] : notes
+    return olderRoot !== undefined && areBytesEqual(olderRoot, older.root)
   }
-  notes.push({ code: 'filtered' })
-  if (isRoomOnlyFilter(head.filter) && events > 0) {
-    notes.push({ code: 'whole-room', values: { last: events - 1 } })
+  if (head.consistentWith?.size !== older.size) {
+    return undefined
   }
-  if (isSealed) {
+  const proof = head.consistentWith.proof.map((hash) => decodeStrictBase64(hash) ?? asBytes(new Uint8Array()))
+  return verifyConsistencyProof({ from: older.size, to: current.size, fromRoot: older.root, toRoot: current.root, proof })
+}
+
+/** Builds the notes that explain what a successful verification does and does not prove. */
+const buildNotes = (scan: ScannedExport, older: Checkpoint | undefined): VerifierMessage[] => {
+  const { head, end } = scan
+  const notes: VerifierMessage[] = end?.seal === undefined ? [{ code: head?.filtered ? 'unsealed-filtered' : 'unsealed' }] : []
+  if (head?.filtered) {
+    notes.push(...buildFilterNotes(scan, head))
+  }
+  if (older) {
+    notes.push({ code: 'continues', values: { older: older.size } })
+  }
+  if (head?.missingEvents) {
+    notes.push({ code: 'loss-elsewhere' })
+  }
+  return [...notes, ...buildRestoreNotes(scan.restores, getRoomStream(head))]
+}
+
+const buildFilterNotes = ({ end, hasAcknowledgedGaps, lastRoomRevision }: ScannedExport, head: ExportHeader): VerifierMessage[] => {
+  const notes: VerifierMessage[] = [{ code: 'filtered' }]
+  if (isRoomOnlyFilter(head.filter) && lastRoomRevision !== undefined) {
+    notes.push(hasAcknowledgedGaps ? { code: 'room-with-gaps' } : { code: 'whole-room', values: { last: lastRoomRevision } })
+  }
+  if (end?.seal !== undefined) {
     notes.push({ code: 'sealed' })
     for (const note of head.notes ?? []) {
       notes.push({ code: 'of-this-room', values: { note } })
     }
-  }
-  if (older) {
-    notes.push({ code: 'continuation-open' })
   }
   return notes
 }

@@ -1,7 +1,8 @@
+import { describeMissingRanges, parseRestoreRecord, type RestoreRecord } from '#audit'
 import { formatCsvRow } from '#formats'
 import { parseRoomStreamName, roomStreamPrefix } from '#room'
 import { getFieldAtPath } from '../filter.js'
-import { readEventsForExport, type ExportRequest, type ExportSource } from './select-leaves.js'
+import { readEventsForExport, type EventSelection, type ExportSource } from './select-leaves.js'
 
 /**
  * Maps each CSV column to a list of event field paths. The first path that exists supplies the value. See docs/reference/export-format.md
@@ -34,21 +35,42 @@ const columns: Readonly<Record<string, readonly string[]>> = {
 export const csvColumns: readonly string[] = Object.keys(columns)
 
 /**
- * Writes an export as CSV, one line at a time. Unlike NDJSON, a CSV export cannot be verified.
+ * Writes an export as CSV, one line at a time. Unlike NDJSON, a CSV export cannot be verified, so it also works without a
+ * signed checkpoint. Every row then says so.
  * @param bom Adds a byte order mark, for programs that otherwise do not recognize UTF-8.
  */
-export async function* writeCsv(source: ExportSource, request: ExportRequest, bom = false): AsyncGenerator<string> {
+export async function* writeCsv(source: ExportSource, request: EventSelection, bom = false): AsyncGenerator<string> {
   yield `${bom ? '\uFEFF' : ''}${formatCsvRow(csvColumns)}`
   const notes = Map.groupBy(request.notes ?? [], ({ eventId }) => eventId)
+  const missingEvents = request.missingEvents?.length ? ` Events are missing: ${describeMissingRanges(request.missingEvents)}.` : ''
+  const uncoveredNotice = `This export is not covered by a checkpoint, because signing is suspended.${missingEvents}`
+  let rowCount = 0
   for await (const { index, event, leaf, leafHash } of readEventsForExport(source, request, false)) {
     const texts = notes.get(event.id)?.map(({ text }) => text) ?? []
     if (leaf.erasure !== undefined) {
       texts.push(`Personal data was removed by erasure ${leaf.erasure}.`)
+    }
+    const restore = parseRestoreRecord(event)
+    if (restore) {
+      texts.push(describeRestore(restore))
+    }
+    if (request.checkpoint.note === undefined) {
+      texts.push(uncoveredNotice)
     }
     const roomId = event.stream.startsWith(roomStreamPrefix) ? parseRoomStreamName(event.stream) : undefined
     const fields = { index, event, leafHash: leafHash.toString('base64'), note: texts.join(' ') || undefined, roomId }
     yield formatCsvRow(
       Object.values(columns).map((paths) => paths.map((path) => getFieldAtPath(fields, path)).find((value) => value !== undefined)),
     )
+    rowCount += 1
   }
+  if (rowCount === 0 && request.checkpoint.note === undefined) {
+    yield formatCsvRow(csvColumns.map((column) => (column === 'note' ? uncoveredNotice : undefined)))
+  }
+}
+
+const describeRestore = ({ number, checkpoint, missingEvents }: RestoreRecord): string => {
+  const lostCheckpoint = checkpoint ? ` The log no longer extends its signed checkpoint of ${checkpoint.size} events.` : ''
+  const lostEvents = missingEvents.length > 0 ? ` Events are permanently missing: ${describeMissingRanges(missingEvents)}.` : ''
+  return `Restore ${number} was acknowledged.${lostCheckpoint}${lostEvents}`
 }

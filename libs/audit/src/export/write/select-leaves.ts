@@ -1,12 +1,12 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import type { EventStore, RecordedEvent } from '#store'
 import { toRoomStreamName } from '#room'
-import { hashLeaf, isAuditedStream, toMerkleLeaf, type AuditLog, type NoteSigner } from '#audit'
-import { getFieldAtPath, hasExportFilter, matchesExportFilter, createExportSelector, type ExportFilter } from '../filter.js'
+import { hashLeaf, isAuditedStream, restoresStream, toMerkleLeaf, type AuditLog, type MissingEventRange, type NoteSigner } from '#audit'
+import { getFieldAtPath, matchesExportFilter, createExportSelector, type ExportFilter } from '../filter.js'
 
 export interface ExportSource {
   readonly store: Pick<EventStore, 'readAll' | 'readStream'>
-  readonly log: Pick<AuditLog, 'streams' | 'indexOf' | 'leafHash' | 'inclusion'>
+  readonly log: Pick<AuditLog, 'streams' | 'indexOf' | 'leafHash' | 'inclusion' | 'consistency'>
 }
 
 export interface ExportRequest {
@@ -24,6 +24,15 @@ export interface ExportRequest {
   readonly notes?: readonly { readonly eventId: string; readonly text: string }[] | undefined
   /** Resumes an export after the event with this ID. The header and all earlier events are omitted. */
   readonly after?: string | undefined
+  /** The size of an older checkpoint. A filtered NDJSON export then includes a consistency proof for it. */
+  readonly consistentWith?: number | undefined
+  /** Set while a loss is unacknowledged. It lists the events that the store has removed, whose leaves may still be in the Merkle tree. */
+  readonly missingEvents?: readonly MissingEventRange[] | undefined
+}
+
+/** The part of a request that selects events. While signing is suspended, there is only a tree size and no signed `note`. */
+export interface EventSelection extends Pick<ExportRequest, 'filter' | 'subjectEventIds' | 'notes' | 'missingEvents'> {
+  readonly checkpoint: { readonly size: number; readonly note?: string }
 }
 
 /** The store's events do not match the Merkle tree. Either the store was altered, or the tree was built from another log. */
@@ -46,6 +55,34 @@ export class ErasedAfterCheckpointError extends Error {
 const eventsPerYield = 100
 
 /**
+ * Returns a function that reads a room's events and the restore records, in recording order. Returns undefined if the export needs a scan
+ * of the whole log instead: either the room's stream hides events that are still in the log, or a restore record needs its erasure record.
+ */
+const openRoomReader = async (store: ExportSource['store'], stream: string) => {
+  const [firstEvent] = await Array.fromAsync(store.readStream(stream, { limit: 1 }))
+  const restores = await Array.fromAsync(store.readStream(restoresStream))
+  if (firstEvent?.revision !== 0 || restores.some(({ metadata }) => 'erasure' in metadata)) {
+    return undefined
+  }
+  let nextRevision = 0
+  /** @param last The last event that the caller consumed in an earlier read. */
+  return async function* (last?: RecordedEvent): AsyncGenerator<RecordedEvent> {
+    const isUnread = ({ position }: RecordedEvent): boolean => !last || position > last.position
+    const pendingRestores = restores.filter(isUnread)
+    for await (const event of store.readStream(stream, { from: nextRevision })) {
+      nextRevision = event.revision
+      while (pendingRestores.length > 0 && pendingRestores[0]!.position < event.position) {
+        yield pendingRestores.shift()!
+      }
+      if (isUnread(event)) {
+        yield event
+      }
+    }
+    yield* pendingRestores
+  }
+}
+
+/**
  * Yields an export's events in recording order, each with its leaf. Every leaf is checked against the Merkle tree.
  * @param includeErasureRecords Also yields the erasure records that are needed to verify erased events.
  * @throws LedgerAlteredError
@@ -53,29 +90,27 @@ const eventsPerYield = 100
  */
 export async function* readEventsForExport(
   { store, log }: ExportSource,
-  { filter, subjectEventIds, checkpoint: { size } }: ExportRequest,
+  { filter, subjectEventIds, checkpoint: { size }, missingEvents }: EventSelection,
   includeErasureRecords: boolean,
 ) {
-  const stream = filter.roomId === undefined ? undefined : toRoomStreamName(filter.roomId)
-  const readAfter = (last?: RecordedEvent) =>
-    stream === undefined
-      ? store.readAll({ after: last?.position, prefixes: log.streams })
-      : store.readStream(stream, { from: last && last.revision + 1 })
+  const room = filter.roomId === undefined ? undefined : await openRoomReader(store, toRoomStreamName(filter.roomId))
+  const readAfter = (last?: RecordedEvent) => room?.(last) ?? store.readAll({ after: last?.position, prefixes: log.streams })
   const selector = createExportSelector(filter)
   const isSelected = (event: RecordedEvent): boolean => {
-    const matchesSubject = filter.subject === undefined || subjectEventIds?.has(event.id) === true
+    const isRestore = event.stream === restoresStream
+    const matchesSubject = isRestore || filter.subject === undefined || subjectEventIds?.has(event.id) === true
     if (!includeErasureRecords) {
-      return matchesSubject && matchesExportFilter(filter, event)
+      return isRestore || (matchesSubject && matchesExportFilter(filter, event))
     }
     return (matchesSubject || selector.isRequiredErasureRecord(event)) && selector.select(event)
   }
   let scanned = 0
   let last: RecordedEvent | undefined
   for await (const event of readAfter()) {
-    if (stream === undefined && !isAuditedStream(log.streams, event.stream)) {
+    if (!room && !isAuditedStream(log.streams, event.stream)) {
       continue
     }
-    const index = stream === undefined ? scanned : log.indexOf(event.id)
+    const index = room || missingEvents ? log.indexOf(event.id) : scanned
     // An erasure changes event IDs. While it is in progress, the Merkle tree does not contain the new IDs yet.
     if (index === undefined && getFieldAtPath(event.metadata, 'erasure') !== undefined) {
       throw new ErasedAfterCheckpointError()
@@ -112,7 +147,7 @@ export async function* readEventsForExport(
       }
     }
   }
-  if (!hasExportFilter(filter) && scanned !== size) {
+  if (!room && !missingEvents && scanned !== size) {
     throw new LedgerAlteredError(`The log has ${scanned} events, but the Merkle tree has ${size}`)
   }
 }

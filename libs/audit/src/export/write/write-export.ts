@@ -1,5 +1,6 @@
 import { createSha256Hasher, toBase64 } from '#audit/crypto'
-import { toCanonicalJson, signNote } from '#audit'
+import { toCanonicalJson, signNote, type MissingEventRange } from '#audit'
+import { toRoomStreamName } from '#room'
 import { hasExportFilter, type ExportFilter } from '../filter.js'
 import { formatExportRow, formatSealBody, createLeafHashPrefixList, type ExportFooter, type ExportHeader } from '../format.js'
 import { readEventsForExport, type ExportRequest, type ExportSource } from './select-leaves.js'
@@ -17,7 +18,7 @@ export class ResumePointNotFoundError extends Error {
  * @throws ResumePointNotFoundError if `after` is not in the export.
  */
 export async function* writeNdjson(source: ExportSource, request: ExportRequest): AsyncGenerator<string> {
-  const { filter, checkpoint, signer, notes = [], after } = request
+  const { filter, checkpoint, signer, notes = [], after, consistentWith, missingEvents } = request
   const { size, origin } = checkpoint
   const hasher = createSha256Hasher()
   const hints = createLeafHashPrefixList()
@@ -36,6 +37,8 @@ export async function* writeNdjson(source: ExportSource, request: ExportRequest)
     origin,
     ...(signer && { sealed: true }),
     ...(notes.length > 0 && { notes: notes.map(({ text }) => text) }),
+    ...(consistentWith !== undefined && hasExportFilter(filter) && { consistentWith: proveConsistency(source, consistentWith, size) }),
+    ...(missingEvents && { missingEvents: selectMissingEvents(missingEvents, filter) }),
   }
   const headerLine = hashAndTerminate(JSON.stringify(head))
   let isPastResumePoint = after === undefined
@@ -66,3 +69,13 @@ export async function* writeNdjson(source: ExportSource, request: ExportRequest)
   }
   yield `${JSON.stringify(end)}\n`
 }
+
+/** No proof exists for a checkpoint that is larger than the log, such as one that was lost in a restore. The verifier reports that case. */
+const proveConsistency = ({ log }: ExportSource, olderSize: number, size: number): ExportHeader['consistentWith'] => ({
+  size: olderSize,
+  proof: olderSize > size ? [] : log.consistency(olderSize, size).map((node) => node.toString('base64')),
+})
+
+/** The content of a missing event is unknown, so only the room filter can rule it out. */
+const selectMissingEvents = (ranges: readonly MissingEventRange[], { roomId }: ExportFilter): readonly MissingEventRange[] =>
+  ranges.filter(({ stream }) => roomId === undefined || stream === toRoomStreamName(roomId))

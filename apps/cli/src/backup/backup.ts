@@ -1,0 +1,61 @@
+import { existsSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { inspectAuditLog, readRegisteredSigningKeys } from '#audit'
+import { merkleTreeStreams } from '#ledger'
+import { createVerifiedCopy, syncDirectory } from '#store/sqlite'
+import { formatCount, print, printError, UserError } from '../run-command.js'
+import { loadServeSettings } from '../settings.js'
+import { checkStoreExists, readLedgerFile } from '../stores.js'
+import { createPrivateDirectory, getBackupFiles, giveToOwner, requireSqlitePath } from './backup-directory.js'
+import { checkSigningKey, copySigningKey } from './signing-key.js'
+
+/**
+ * Runs `room-ledger backup`. It only reads the ledger, so the service can keep running.
+ * @throws UserError
+ */
+export const backUpLedger = async (directoryArgument: string): Promise<void> => {
+  const settings = loadServeSettings()
+  const ledgerFile = requireSqlitePath(settings, 'backup')
+  const storeProblem = checkStoreExists(settings.eventStore)
+  if (storeProblem) {
+    throw new UserError(storeProblem)
+  }
+  const directory = resolve(directoryArgument)
+  const isNewDirectory = !existsSync(directory)
+  createPrivateDirectory(directory)
+  try {
+    const eventCount = await writeBackup(ledgerFile, settings.audit.signingKeyFile, directory)
+    giveToOwner(directory, statSync(ledgerFile))
+    print(`Backed up and verified ${formatCount(eventCount, 'event')} and the signing key in ${directory}\n`)
+    print('The backup contains personal data and the private key. Copy it to a safe place on another machine.\n')
+  } catch (error) {
+    const leftovers = isNewDirectory ? [directory] : readdirSync(directory).map((name) => join(directory, name))
+    for (const path of leftovers) {
+      rmSync(path, { recursive: true, force: true })
+    }
+    throw new UserError(`No backup was written. ${(error as Error).message}`, { cause: error })
+  }
+}
+
+/** @returns the number of events in the backup */
+const writeBackup = async (ledgerFile: string, keyFile: string, directory: string): Promise<number> => {
+  const backup = getBackupFiles(directory)
+  // The copy gets its final name last, so that an interrupted backup cannot be mistaken for a complete one.
+  const partialCopy = `${backup.ledger}.part`
+  const eventCount = await createVerifiedCopy(ledgerFile, partialCopy)
+  await readLedgerFile(partialCopy, async (log) => {
+    const keyProblem = checkSigningKey(keyFile, (await readRegisteredSigningKeys(log)).at(-1)?.verifier)
+    if (keyProblem !== undefined) {
+      throw new UserError(`AUDIT_SIGNING_KEY_FILE: ${keyFile} ${keyProblem}`)
+    }
+    // A ledger that conflicts with its checkpoints is still worth a backup, if only as evidence.
+    const { problem } = await inspectAuditLog(log, merkleTreeStreams)
+    if (problem !== undefined) {
+      printError(`Warning: ${problem}.`)
+    }
+  })
+  copySigningKey(keyFile, backup.key)
+  renameSync(partialCopy, backup.ledger)
+  syncDirectory(directory)
+  return eventCount
+}

@@ -1,0 +1,112 @@
+import { closeSync, cpSync, existsSync, fsyncSync, openSync, readdirSync, realpathSync, renameSync, rmSync, statSync } from 'node:fs'
+import { basename, dirname, join, resolve, sep } from 'node:path'
+import { checkDirectoryWritable, type Settings } from '#platform/settings'
+import { syncDirectory } from '#store/sqlite'
+import { getErrorCode, UserError } from '../run-command.js'
+import { assertUnusedDirectory, createPrivateDirectory, getBackupFiles, giveToOwner } from './backup-directory.js'
+import { copySigningKey } from './signing-key.js'
+
+/** The ledger's files, as suffixes of its path. The lock file stays, because the restore holds that lock. */
+const ledgerSuffixes = ['', '-wal', '-shm', '-journal', '-head', '-seal', '-new']
+/** The read models, in their directory and in the places where earlier releases stored them. */
+const derivedNames = /^derived$|^(directory|audit|projections)\.db/
+
+/** Lists the existing data that a restore replaces. Other files in `DATA_DIR`, such as API keys, are not part of it. */
+const listExistingData = (dataDir: string, ledgerFile: string) => ({
+  suffixes: ledgerSuffixes.filter((suffix) => existsSync(ledgerFile + suffix)),
+  derived: readdirSync(dataDir).filter((name) => derivedNames.test(name) && !name.startsWith(basename(ledgerFile))),
+})
+
+/**
+ * Chooses the directory for the replaced data. It must be outside `DATA_DIR`, because erasures do not reach it.
+ * @param requested the value of `--move-to`
+ * @throws UserError
+ */
+export const chooseDestination = (dataDir: string, backupDirectory: string, requested: string | undefined): string => {
+  const dataPath = realpathSync(dataDir)
+  // If `DATA_DIR` is a volume, its parent may be a container's own file system, which is deleted with the container.
+  const isVolume = statSync(dataPath).dev !== statSync(dirname(dataPath)).dev
+  const parent = isVolume || checkDirectoryWritable(dirname(dataPath)) !== undefined ? dirname(backupDirectory) : dirname(dataPath)
+  const timestamp = new Date().toISOString().replaceAll(/[-:.]/g, '')
+  const destination = resolve(requested ?? join(parent, `${basename(dataPath)}-before-restore-${timestamp}`))
+  if ([dataPath, resolve(dataDir)].some((path) => (destination + sep).startsWith(path + sep))) {
+    throw new UserError(`The existing data cannot be moved to ${destination}. Use --move-to to name a new directory outside DATA_DIR.`)
+  }
+  assertUnusedDirectory(destination)
+  const problem = checkDirectoryWritable(destination)
+  if (problem !== undefined) {
+    throw new UserError(`The existing data cannot be moved: ${problem}. Use --move-to to name another directory.`)
+  }
+  return destination
+}
+
+/**
+ * Moves the ledger and its read models to a new directory, and adds a copy of the signing key. That directory can itself be restored.
+ * @param getDestination is called only if there is something to move
+ * @param isKeyReplaced true if the restore overwrites the key file, which must then be saved even if there is no ledger
+ * @returns the directory, or undefined if there was nothing to move
+ */
+export const moveDataAside = (
+  { dataDir, audit }: Pick<Settings, 'dataDir' | 'audit'>,
+  ledgerFile: string,
+  getDestination: () => string,
+  isKeyReplaced: boolean,
+): string | undefined => {
+  const { suffixes, derived } = listExistingData(dataDir, ledgerFile)
+  if (suffixes.length + derived.length === 0 && !(isKeyReplaced && existsSync(audit.signingKeyFile))) {
+    return undefined
+  }
+  const destination = getDestination()
+  const files = getBackupFiles(destination)
+  const owner = statSync(existsSync(ledgerFile) ? ledgerFile : dataDir)
+  createPrivateDirectory(destination)
+  copySigningKey(audit.signingKeyFile, files.key)
+  moveAll([
+    ...suffixes.map((suffix) => ({ from: ledgerFile + suffix, to: files.ledger + suffix })),
+    ...derived.map((name) => ({ from: join(dataDir, name), to: join(destination, name) })),
+  ])
+  syncDirectory(destination)
+  giveToOwner(destination, owner)
+  return destination
+}
+
+/** Moves files and directories. Across file systems, nothing is deleted until everything has been copied. After a failure, nothing has moved. */
+const moveAll = (moves: readonly { readonly from: string; readonly to: string }[]): void => {
+  const renamed: (typeof moves)[number][] = []
+  try {
+    for (const move of moves) {
+      if (renameOrCopy(move.from, move.to) === 'renamed') {
+        renamed.push(move)
+      }
+    }
+  } catch (error) {
+    for (const { from, to } of renamed) {
+      renameSync(to, from)
+    }
+    throw new UserError(`The existing data could not be moved (${getErrorCode(error)}). Use --move-to to name another directory.`, {
+      cause: error,
+    })
+  }
+  for (const { from } of moves) {
+    rmSync(from, { recursive: true, force: true })
+  }
+}
+
+const renameOrCopy = (from: string, to: string): 'renamed' | 'copied' => {
+  try {
+    renameSync(from, to)
+    return 'renamed'
+  } catch (error) {
+    if (getErrorCode(error) !== 'EXDEV') {
+      throw error
+    }
+  }
+  cpSync(from, to, { recursive: true, preserveTimestamps: true })
+  if (statSync(to).isFile()) {
+    const descriptor = openSync(to, 'r+')
+    fsyncSync(descriptor)
+    closeSync(descriptor)
+  }
+  syncDirectory(dirname(to))
+  return 'copied'
+}

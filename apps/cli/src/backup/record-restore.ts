@@ -1,0 +1,55 @@
+import {
+  appendRestore,
+  inspectAuditLog,
+  openCheckpointSink,
+  parseUnverifiedCheckpoint,
+  readRestores,
+  readSinkState,
+  type RestoreRecord,
+  type SinkState,
+} from '#audit'
+import { createActionMetadata, merkleTreeStreams } from '#ledger'
+import type { Settings } from '#platform/settings'
+import { openSqliteEventStore } from '#store/sqlite'
+import { printError } from '../run-command.js'
+import type { ReplacedLedger } from './replaced-ledger.js'
+
+/** Appends the record of this restore to a copy of the backup that is not in use yet. The service signs it when it starts. */
+export const recordRestore = async (
+  settings: Settings,
+  ledgerFile: string,
+  replaced: ReplacedLedger | undefined,
+  reason: string,
+): Promise<RestoreRecord> => {
+  const store = await openSqliteEventStore({ path: ledgerFile })
+  try {
+    const sink = await readSink(settings, (await readRestores(store)).at(-1)?.number ?? 0)
+    const replacedCheckpoint = replaced?.lastCheckpoint
+    const isSameLedger = replacedCheckpoint && parseUnverifiedCheckpoint(replacedCheckpoint.note)?.origin === settings.ledgerOrigin
+    const checkpoints = { 'the sink': sink?.checkpoint, 'the replaced ledger': isSameLedger ? replacedCheckpoint : undefined }
+    const log = await inspectAuditLog(store, merkleTreeStreams, checkpoints)
+
+    const requestedBy = { kind: 'apiKey', id: 'room-ledger restore' }
+    const metadata = { ...createActionMetadata(requestedBy.id, () => new Date().toISOString()), sdkAppId: settings.live.sdkAppId }
+    const lastNumberElsewhere = Math.max(sink?.lastRestoreNumber ?? 0, replaced?.lastRestoreNumber ?? 0)
+    // No other process has this copy open, so the append cannot conflict.
+    return (await appendRestore(store, { ...log, lastNumberElsewhere }, { reason, requestedBy, metadata }))!
+  } finally {
+    await store.close()
+  }
+}
+
+/** An unreadable sink must not prevent a restore. The service reports any checkpoint in it that the record does not account for. */
+const readSink = async ({ audit: { checkpointSink }, ledgerOrigin }: Settings, knownRestore: number): Promise<SinkState | undefined> => {
+  if (checkpointSink === undefined) {
+    return undefined
+  }
+  try {
+    return await readSinkState(openCheckpointSink(checkpointSink), ledgerOrigin, { mustExist: true, knownRestore })
+  } catch (error) {
+    printError(
+      `Warning: AUDIT_CHECKPOINT_SINK: ${(error as Error).message}. You may have to acknowledge the restore again after the service starts.`,
+    )
+    return undefined
+  }
+}

@@ -1,0 +1,45 @@
+import { readLastCheckpoint, readRestores, type SignedCheckpoint } from '#audit'
+import { erasuresStream } from '#ledger'
+import type { EventLog, RecordedEvent } from '#store'
+import { isSqliteEventStore } from '#store/sqlite'
+import { formatCount, toSingleLine } from '../run-command.js'
+import { readLedgerFile } from '../stores.js'
+
+/** What a restore needs to know about the ledger that it replaces. */
+export interface ReplacedLedger {
+  readonly lastCheckpoint: SignedCheckpoint | undefined
+  readonly lastRestoreNumber: number
+  readonly erasures: readonly RecordedEvent[]
+}
+
+/** Returns one event for each erasure of an account. */
+export const readErasures = async (log: EventLog): Promise<readonly RecordedEvent[]> =>
+  (await Array.fromAsync(log.readStream(erasuresStream))).filter(({ type }) => type === 'ErasureRequested')
+
+/** Returns undefined if the ledger is missing or too damaged to read, which is often the reason for the restore. */
+export const readReplacedLedger = async (path: string): Promise<ReplacedLedger | undefined> => {
+  if (!isSqliteEventStore(path)) {
+    return undefined
+  }
+  return readLedgerFile(path, async (log) => ({
+    lastCheckpoint: await readLastCheckpoint(log),
+    lastRestoreNumber: (await readRestores(log)).at(-1)?.number ?? 0,
+    erasures: await readErasures(log),
+  })).catch(() => undefined)
+}
+
+/** Lists the erasures that the restore has undone. The ledger does not record the accounts, so the operator has to look them up. */
+export const describeLostErasures = (replaced: ReplacedLedger | undefined, erasuresInBackup: readonly RecordedEvent[]): string => {
+  if (!replaced) {
+    return 'There is no readable ledger to compare the backup with. Use your own records to repeat any erasure made after the backup.'
+  }
+  const idsInBackup = new Set(erasuresInBackup.map(({ data }) => data['erasureId']))
+  const lost = replaced.erasures.filter(({ data }) => !idsInBackup.has(data['erasureId']))
+  if (lost.length === 0) {
+    return 'The backup contains every erasure of the replaced ledger.'
+  }
+  const lines = lost.map(({ data, metadata }) =>
+    toSingleLine([data['erasureId'], data['requestedAt'] ?? metadata['recordedAt'], data['reason'] ?? ''].map(String).join(' ')),
+  )
+  return `The backup lacks ${formatCount(lost.length, 'erasure')}. Erase those accounts again with room-ledger erase:\n  ${lines.join('\n  ')}`
+}

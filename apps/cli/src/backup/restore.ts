@@ -1,0 +1,149 @@
+import { existsSync, mkdirSync, realpathSync, renameSync, rmSync, statSync } from 'node:fs'
+import { basename, dirname, join, resolve } from 'node:path'
+import { maxRestoreReasonBytes, readRegisteredSigningKeys, type NoteVerifier, type RestoreRecord } from '#audit'
+import { readLedgerIdentity } from '#ledger'
+import { checkDirectoryWritable, findVendorAppMismatch, type Settings } from '#platform/settings'
+import type { EventLog } from '#store'
+import { createVerifiedCopy, syncDirectory } from '#store/sqlite'
+import { isSqliteBusyError, lockSqliteFile } from '#store/sqlite-file'
+import { formatCount, print, UserError } from '../run-command.js'
+import { loadServeSettings } from '../settings.js'
+import { readLedgerFile } from '../stores.js'
+import { getBackupFiles, giveToOwner, requireSqlitePath } from './backup-directory.js'
+import { chooseDestination, moveDataAside } from './move-aside.js'
+import { recordRestore } from './record-restore.js'
+import { describeLostErasures, readErasures, readReplacedLedger } from './replaced-ledger.js'
+import { checkSigningKey, copySigningKey } from './signing-key.js'
+
+interface RestoreOptions {
+  readonly reason?: string
+  readonly moveTo?: string
+}
+
+/**
+ * Runs `room-ledger restore`. It prepares and checks a copy of the backup first, so the existing data moves only if the restore can succeed.
+ * @throws UserError
+ */
+export const restoreLedger = async (directoryArgument: string, { reason, moveTo }: RestoreOptions): Promise<void> => {
+  const settings = loadServeSettings()
+  const configuredPath = requireSqlitePath(settings, 'restore')
+  assertValidReason(reason)
+  const directory = resolve(directoryArgument)
+  const backup = getBackupFiles(directory)
+  if (!existsSync(backup.ledger)) {
+    throw new UserError(`${directory} is not a backup: it has no ${basename(backup.ledger)}.`)
+  }
+  const ledgerFile = prepareLedgerLocation(settings.dataDir, configuredPath, backup.ledger)
+  if (realpathSync(backup.ledger) === ledgerFile) {
+    throw new UserError(`${directory} contains the ledger itself. Name a directory that room-ledger backup wrote.`)
+  }
+
+  using _lock = lockLedger(ledgerFile)
+  const stagedFile = `${ledgerFile}-restoring`
+  using _cleanup = { [Symbol.dispose]: () => removeStagedFiles(stagedFile) }
+  removeStagedFiles(stagedFile)
+  const eventCount = await createVerifiedCopy(backup.ledger, stagedFile).catch((error: Error) => {
+    throw new UserError(`Nothing was restored, because ${backup.ledger} could not be copied and verified: ${error.message}`, {
+      cause: error,
+    })
+  })
+  const ledgerKey = await readLedgerFile(stagedFile, (log) => checkIdentity(log, settings))
+  const isKeyReplaced = needsKeyFromBackup(settings.audit.signingKeyFile, backup.key, ledgerKey)
+  const replaced = await readReplacedLedger(ledgerFile)
+  const lostErasures = describeLostErasures(replaced, await readLedgerFile(stagedFile, readErasures))
+  const restore = reason === undefined ? undefined : await recordRestore(settings, stagedFile, replaced, reason)
+
+  const movedTo = moveDataAside(settings, ledgerFile, () => chooseDestination(settings.dataDir, directory, moveTo), isKeyReplaced)
+  if (movedTo !== undefined) {
+    print(`Moved the existing data to ${movedTo}\nErasures do not reach that directory. Delete it when you no longer need it.\n`)
+  }
+  renameSync(stagedFile, ledgerFile)
+  syncDirectory(dirname(ledgerFile))
+  if (isKeyReplaced) {
+    mkdirSync(dirname(settings.audit.signingKeyFile), { recursive: true, mode: 0o700 })
+    copySigningKey(backup.key, settings.audit.signingKeyFile)
+  }
+  print(`Restored ${formatCount(eventCount, 'event')} to ${ledgerFile}\n${lostErasures}\n${describeNextStep(settings, restore)}\n`)
+}
+
+const assertValidReason = (reason: string | undefined): void => {
+  if (reason !== undefined && (reason.trim() === '' || /\p{Cc}/u.test(reason) || Buffer.byteLength(reason) > maxRestoreReasonBytes)) {
+    throw new UserError(`--reason must be one line of text, with at most ${maxRestoreReasonBytes} bytes.`)
+  }
+}
+
+/** Creates the directories that were lost, and returns the ledger's real path, which is the one that the service locks. */
+const prepareLedgerLocation = (dataDir: string, ledgerPath: string, backupLedger: string): string => {
+  for (const directory of [dataDir, dirname(ledgerPath)]) {
+    const problem = checkDirectoryWritable(directory)
+    if (problem !== undefined) {
+      throw new UserError(`Nothing was restored: ${problem}`)
+    }
+    if (!existsSync(directory)) {
+      mkdirSync(resolve(directory, '..'), { recursive: true })
+      mkdirSync(directory, { mode: 0o700 })
+      // Only the backup still shows which user runs the service.
+      giveToOwner(directory, statSync(backupLedger))
+    }
+  }
+  return existsSync(ledgerPath) ? realpathSync(ledgerPath) : join(realpathSync(dirname(ledgerPath)), basename(ledgerPath))
+}
+
+const lockLedger = (ledgerFile: string): Disposable => {
+  try {
+    return lockSqliteFile(ledgerFile)
+  } catch (error) {
+    throw isSqliteBusyError(error)
+      ? new UserError(`${ledgerFile} is in use by another process. Stop the service first.`, { cause: error })
+      : error
+  }
+}
+
+const removeStagedFiles = (stagedFile: string): void => {
+  for (const suffix of ['', '-wal', '-shm', '-journal', '-head', '-seal', '-lock']) {
+    rmSync(stagedFile + suffix, { force: true })
+  }
+}
+
+/**
+ * Checks that the service would start on the backup with the current settings.
+ * @returns the key that signs the backup's checkpoints
+ */
+const checkIdentity = async (log: EventLog, settings: Settings): Promise<NoteVerifier | undefined> => {
+  const identity = await readLedgerIdentity(log)
+  const mismatch = identity && findVendorAppMismatch(identity, settings)
+  if (mismatch) {
+    throw new UserError(`Nothing was restored, because the backup does not match the settings: ${mismatch.variable} ${mismatch.message}`)
+  }
+  const key = (await readRegisteredSigningKeys(log)).at(-1)?.verifier
+  if (key && key.name !== settings.ledgerOrigin) {
+    throw new UserError(`Nothing was restored: LEDGER_ORIGIN is ${settings.ledgerOrigin}, but the backup's checkpoints use ${key.name}.`)
+  }
+  return key
+}
+
+/** The current key file stays if it can sign the backup. That way, a restore does not bring back a key that has been rotated out. */
+const needsKeyFromBackup = (keyFile: string, backupKeyFile: string, ledgerKey: NoteVerifier | undefined): boolean => {
+  if (checkSigningKey(keyFile, ledgerKey) === undefined) {
+    return false
+  }
+  const keyProblem = checkSigningKey(backupKeyFile, ledgerKey)
+  if (keyProblem !== undefined) {
+    throw new UserError(`Nothing was restored: ${backupKeyFile} ${keyProblem}.`)
+  }
+  const accessProblem = checkDirectoryWritable(dirname(keyFile))
+  if (accessProblem !== undefined) {
+    throw new UserError(`Nothing was restored: ${accessProblem}. Put ${backupKeyFile} at AUDIT_SIGNING_KEY_FILE first.`)
+  }
+  return true
+}
+
+const describeNextStep = ({ audit }: Settings, restore: RestoreRecord | undefined): string => {
+  if (restore) {
+    const loss = restore.checkpoint ? ` The log no longer extends the signed checkpoint of ${restore.checkpoint.size} events.` : ''
+    return `Recorded restore ${restore.number} in the audit log.${loss} You can start the service.`
+  }
+  return audit.checkpointSink === undefined
+    ? 'The restore is not recorded in the audit log. To record it, run this command again with --reason before you start the service.'
+    : 'Start the service. If the sink has a later checkpoint, signing stops until you acknowledge the restore with POST /v1/audit/restores.'
+}

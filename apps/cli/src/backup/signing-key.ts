@@ -1,0 +1,38 @@
+import { createPublicKey } from 'node:crypto'
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { canAdoptSigningKey, createNoteVerifier, getRotationFilePath, readKeyFile, type NoteVerifier } from '#audit'
+import { decodeText } from '#formats'
+
+/**
+ * Checks that the service would accept a key file for a ledger: either the key signs the ledger, or its rotation file links it to that key.
+ * @param ledgerKey undefined if the ledger has never been signed
+ * @returns the problem, to print after the file name, or undefined if there is none
+ */
+export const checkSigningKey = (file: string, ledgerKey: NoteVerifier | undefined): string | undefined => {
+  const keyFile = readKeyFile(file)
+  if (!keyFile.ok) {
+    return keyFile.why
+  }
+  if (!ledgerKey) {
+    return undefined
+  }
+  const verifier = createNoteVerifier(ledgerKey.name, createPublicKey(keyFile.privateKey))
+  const rotationFile = getRotationFilePath(file)
+  const statements = existsSync(rotationFile) ? decodeText(readFileSync(rotationFile)) : ''
+  return canAdoptSigningKey(ledgerKey, verifier, statements)
+    ? undefined
+    : `contains key ${verifier.keyId}, but the ledger is signed with key ${ledgerKey.keyId}`
+}
+
+/** Copies a key file and its rotation file, if they exist, to files that only their owner can read. Existing files are replaced. */
+export const copySigningKey = (from: string, to: string): void => {
+  for (const [source, target] of [
+    [from, to],
+    [getRotationFilePath(from), getRotationFilePath(to)],
+  ] as const) {
+    rmSync(target, { force: true })
+    if (existsSync(source)) {
+      writeFileSync(target, readFileSync(source), { mode: 0o600, flag: 'wx', flush: true })
+    }
+  }
+}

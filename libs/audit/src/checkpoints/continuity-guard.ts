@@ -1,0 +1,73 @@
+import type { Logger } from 'pino'
+import type { EventStore } from '#store'
+import type { AuditLog } from '../log/audit-log.js'
+import { LossDetector } from '../restores/loss-detector.js'
+import type { RestoreRecord } from '../restores/restore-record.js'
+import { hasUnacknowledgedGaps, listUnacknowledgedRanges, type MissingEvents } from '../restores/scan-log.js'
+import {
+  catchUpOrRefuse,
+  describeInconsistency,
+  findMismatches,
+  UnacknowledgedLossError,
+  type Mismatch,
+  type TreeHeadsBySource,
+} from './continuity.js'
+
+/** Checks that the log still contains everything that was signed before. Every method can throw `StoreUnavailableError`. */
+export class ContinuityGuard {
+  readonly lossDetector: LossDetector
+  private hasRebuiltTree = false
+
+  /** @param restore The latest acknowledged restore. Create a new guard when it changes. */
+  constructor(
+    store: EventStore,
+    private readonly auditLog: AuditLog,
+    readonly restore: RestoreRecord | undefined,
+    private readonly logger: Logger,
+  ) {
+    this.lossDetector = new LossDetector(store, auditLog)
+  }
+
+  /**
+   * On a mismatch, this rebuilds the Merkle tree once, in case only the tree's file is corrupt or outdated.
+   * @throws UnacknowledgedLossError if the log conflicts with one of the heads, or the store has removed events.
+   * @throws CheckpointRefusedError if the tree is behind the log.
+   */
+  async assertContinuity(heads: TreeHeadsBySource): Promise<void> {
+    let mismatch = (await this.findMismatches(heads))[0]
+    if (mismatch && !this.hasRebuiltTree) {
+      this.logger.warn(`The Merkle tree does not match a checkpoint and will be rebuilt from the event log: ${mismatch.description}`)
+      await this.rebuildTree()
+      mismatch = (await this.findMismatches(heads))[0]
+    }
+    const loss = await this.lossDetector.check()
+    if (mismatch || loss.hasOrphanedLeaves || hasUnacknowledgedGaps(loss, this.restore)) {
+      const missingRanges = listUnacknowledgedRanges(loss, this.restore)
+      throw new UnacknowledgedLossError(describeInconsistency(mismatch?.description, missingRanges), missingRanges)
+    }
+    this.hasRebuiltTree = false
+  }
+
+  /**
+   * Makes the Merkle tree match the events that the store still has, and returns what was lost.
+   * @throws CheckpointRefusedError if the tree is behind the log.
+   */
+  async measureLoss(heads: TreeHeadsBySource): Promise<{ readonly missing: MissingEvents; readonly mismatches: readonly Mismatch[] }> {
+    this.lossDetector.invalidate()
+    const missing = await this.lossDetector.check()
+    if (missing.hasOrphanedLeaves) {
+      await this.rebuildTree()
+    }
+    return { missing, mismatches: await this.findMismatches(heads) }
+  }
+
+  private async findMismatches(heads: TreeHeadsBySource): Promise<readonly Mismatch[]> {
+    await catchUpOrRefuse(this.auditLog)
+    return findMismatches(heads, this.auditLog.status().size, this.auditLog.root)
+  }
+
+  private async rebuildTree(): Promise<void> {
+    this.hasRebuiltTree = true
+    await this.auditLog.rebuild()
+  }
+}

@@ -1,0 +1,58 @@
+import { listsMissingRange, type MissingEventRange, type RestoreRecord } from '#audit/verify'
+import type { VerifierMessage } from './messages.js'
+
+/** At most this many ranges of missing events are named in the notes. */
+const maxNamedRanges = 20
+
+/** Returns true if the restore records that these events are missing. */
+export const isAcknowledgedGap = (gap: MissingEventRange, restore: RestoreRecord): boolean => {
+  // The record's list cannot be relied on if it was cut off, or if an erasure has changed the names in it.
+  const hasIncompleteList = restore.omittedRanges > 0 || (restore.isErased && restore.skippedRevisions > 0)
+  return hasIncompleteList || listsMissingRange(restore, gap)
+}
+
+export const describeRange = ({ stream, from, to }: MissingEventRange): VerifierMessage =>
+  to === null ? { code: 'whole-stream', values: { stream } } : { code: 'revision-range', values: { stream, from, to } }
+
+const describeRestore = ({ number, requestedBy, recordedAt, reason = '(erased)' }: RestoreRecord): VerifierMessage => ({
+  code: 'restore',
+  values: { number, by: requestedBy.id, date: recordedAt, reason },
+})
+
+/**
+ * Adds the restore that explains why the log does not extend an older checkpoint. Returns the problem unchanged if no restore can have
+ * affected a checkpoint of that size.
+ */
+export const addRestoreAsCause = (problem: VerifierMessage, olderSize: number, restores: readonly RestoreRecord[]): VerifierMessage => {
+  const candidates = restores.filter(({ intactSize }) => intactSize < olderSize)
+  const cause = candidates.find(({ checkpoint }) => olderSize <= (checkpoint?.size ?? Infinity))
+  const restore = cause ?? candidates.at(-1)
+  if (!restore) {
+    return problem
+  }
+  return { code: cause ? 'lost-in-restore' : 'maybe-lost-in-restore', values: { problem, restore: describeRestore(restore) } }
+}
+
+/**
+ * Reports every restore, and the events that are permanently missing.
+ * @param roomStream The stream of the exported room, if there is one. Its missing events are named first.
+ */
+export const buildRestoreNotes = (restores: readonly RestoreRecord[], roomStream: string | undefined): VerifierMessage[] =>
+  restores.flatMap((restore, index) => {
+    const { number, checkpoint, missingEvents, omittedRanges } = restore
+    const previous = restores[index - 1]
+    const newRanges = missingEvents
+      .filter((range) => !previous || !listsMissingRange(previous, range))
+      .toSorted((a, b) => Number(b.stream === roomStream) - Number(a.stream === roomStream))
+    const notes: VerifierMessage[] = [
+      { code: checkpoint ? 'restored-without' : 'restored', values: { restore: describeRestore(restore), size: checkpoint?.size ?? 0 } },
+    ]
+    for (const range of newRanges.slice(0, maxNamedRanges)) {
+      notes.push({ code: 'lost-permanently', values: { range: describeRange(range), number } })
+    }
+    const unnamedCount = Math.max(0, newRanges.length - maxNamedRanges) + omittedRanges
+    if (unnamedCount > 0) {
+      notes.push({ code: 'more-lost-permanently', values: { count: unnamedCount, number } })
+    }
+    return notes
+  })

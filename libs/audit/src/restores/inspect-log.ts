@@ -1,0 +1,50 @@
+import type { EventLog } from '#store'
+import { readLastCheckpoint } from '../checkpoints/checkpoint-stream.js'
+import { describeInconsistency, findMismatches, selectBindingHeads, type SignedTreeHead } from '../checkpoints/continuity.js'
+import { toMerkleLeaf } from '../leaf.js'
+import { createIncrementalTree, hashLeaf } from '../merkle/tree.js'
+import { readRestores, type RestoredLog } from './restore-stream.js'
+import { hasUnacknowledgedGaps, listUnacknowledgedRanges, scanAuditedStreams } from './scan-log.js'
+
+export interface LogInspection extends Omit<RestoredLog, 'lastNumberElsewhere'> {
+  /** Why the service cannot sign checkpoints until a restore is acknowledged, or undefined if it can. */
+  readonly problem: string | undefined
+}
+
+/**
+ * Compares the log with its checkpoints, as the signer does, but without the service or its stored Merkle tree. It reads every event.
+ * @param otherCheckpoints Checkpoints from outside the store, keyed by a description of their location, such as "the sink".
+ * @throws StoreUnavailableError
+ */
+export const inspectAuditLog = async (
+  store: EventLog,
+  streams: readonly string[],
+  otherCheckpoints: Readonly<Record<string, SignedTreeHead | undefined>> = {},
+): Promise<LogInspection> => {
+  const lastCheckpoint = await readLastCheckpoint(store)
+  const previous = (await readRestores(store)).at(-1)
+  const heads = selectBindingHeads({ 'the store': lastCheckpoint, ...otherCheckpoints }, previous)
+
+  const sizes = new Set(Object.values(heads).map(({ size }) => size))
+  const tree = createIncrementalTree()
+  const roots = new Map([[0, tree.root()]])
+  const missing = await scanAuditedStreams(store, streams, (event) => {
+    tree.append(hashLeaf(toMerkleLeaf(event).leaf))
+    if (sizes.has(tree.size())) {
+      roots.set(tree.size(), tree.root())
+    }
+  })
+
+  const mismatches = findMismatches(heads, tree.size(), (size) => roots.get(size)!)
+  const isLastCheckpointIntact = lastCheckpoint && roots.get(lastCheckpoint.size)?.equals(lastCheckpoint.root)
+  const hasProblem = mismatches.length > 0 || hasUnacknowledgedGaps(missing, previous)
+  const missingRanges = listUnacknowledgedRanges(missing, previous)
+  return {
+    head: { size: tree.size(), root: tree.root() },
+    intactSize: isLastCheckpointIntact ? lastCheckpoint.size : 0,
+    lostCheckpoints: mismatches.flatMap(({ checkpoint }) => checkpoint ?? []),
+    missing,
+    previous,
+    problem: hasProblem ? describeInconsistency(mismatches[0]?.description, missingRanges) : undefined,
+  }
+}

@@ -1,0 +1,80 @@
+import { randomUUID } from 'node:crypto'
+import type { EventLog, EventStore, JsonObject } from '#store'
+import type { SignedTreeHead, TreeHead } from '../checkpoints/continuity.js'
+import {
+  parseRestoreRecord,
+  restoreEventType,
+  restoresStream,
+  type RestoreData,
+  type RestoreRecord,
+  type RestoreRequester,
+} from './restore-record.js'
+import type { MissingEvents } from './scan-log.js'
+
+export const maxRestoreReasonBytes = 1024
+
+/** Keeps a record well below EventStoreDB's limit of 1 MiB per append. */
+const maxListedRanges = 2_000
+
+/**
+ * Returns the acknowledged restores, oldest first.
+ * @throws StoreUnavailableError
+ */
+export const readRestores = async (store: Pick<EventLog, 'readStream'>): Promise<readonly RestoreRecord[]> =>
+  (await Array.fromAsync(store.readStream(restoresStream))).flatMap((event) => parseRestoreRecord(event) ?? [])
+
+/** Who acknowledges a restore, and why. */
+export interface RestoreAcknowledgment {
+  readonly reason: string
+  readonly requestedBy: RestoreRequester
+  /** The metadata of the new event, including its salt. */
+  readonly metadata: JsonObject
+}
+
+/** The state of the log that is being acknowledged. */
+export interface RestoredLog {
+  readonly head: TreeHead
+  readonly intactSize: number
+  readonly lostCheckpoints: readonly SignedTreeHead[]
+  readonly missing: MissingEvents
+  /** The latest restore record in the log. */
+  readonly previous: RestoreRecord | undefined
+  /** The highest restore number outside the log, such as in the sink's file names. The backup may be older than that restore. */
+  readonly lastNumberElsewhere: number
+}
+
+/**
+ * Appends a restore record to the audit log.
+ * @returns Undefined if another instance has acknowledged a restore in the meantime.
+ * @throws StoreUnavailableError
+ */
+export const appendRestore = async (
+  store: EventStore,
+  { head, intactSize, lostCheckpoints, missing, previous, lastNumberElsewhere }: RestoredLog,
+  { reason, requestedBy, metadata }: RestoreAcknowledgment,
+): Promise<RestoreRecord | undefined> => {
+  const largest = lostCheckpoints.toSorted((a, b) => b.size - a.size)[0]
+  const lostRoots = lostCheckpoints.map(({ root }) => root.toString('hex'))
+  const data: RestoreData = {
+    number: Math.max(previous?.number ?? 0, lastNumberElsewhere) + 1,
+    reason,
+    requestedBy,
+    checkpoint: largest ? { size: largest.size, root: largest.root.toString('base64'), note: largest.note } : null,
+    // Only the latest record is consulted, and the sink may still hold a checkpoint that an earlier restore lost.
+    lostRoots: [...new Set([...(previous?.lostRoots ?? []), ...lostRoots])],
+    intactSize,
+    logSize: head.size,
+    logRoot: head.root.toString('hex'),
+    missingEvents: missing.ranges.slice(0, maxListedRanges),
+    omittedRanges: Math.max(0, missing.ranges.length - maxListedRanges),
+    skippedRevisions: missing.skippedRevisions,
+  }
+  const [lastEvent] = await Array.fromAsync(store.readStream(restoresStream, { direction: 'backwards', limit: 1 }))
+  const isOutdated = (await readRestores(store)).at(-1)?.number !== previous?.number
+  if (isOutdated) {
+    return undefined
+  }
+  const event = { id: randomUUID(), type: restoreEventType, data, metadata }
+  const result = await store.append(restoresStream, [event], lastEvent?.revision ?? 'noStream')
+  return result.ok ? parseRestoreRecord({ ...event, stream: restoresStream, revision: result.revision }) : undefined
+}

@@ -1,0 +1,69 @@
+import type { EventLog, RecordedEvent } from '#store'
+import { isAuditedStream } from '../leaf.js'
+import { listsMissingRange, type MissingEventRange, type RestoreRecord } from './restore-record.js'
+
+/** The events that the store has removed from the audited streams, as a scavenge does after a deletion. */
+export interface MissingEvents {
+  readonly ranges: readonly MissingEventRange[]
+  /** The number of revisions that the remaining streams skip. It excludes streams that are gone entirely. */
+  readonly skippedRevisions: number
+}
+
+export const noMissingEvents: MissingEvents = { ranges: [], skippedRevisions: 0 }
+
+/**
+ * Reads all events of the audited streams, and finds the missing ones from the revisions that each stream skips.
+ * @param onEvent Receives each event, in recording order.
+ * @throws StoreUnavailableError
+ */
+export const scanAuditedStreams = async (
+  store: Pick<EventLog, 'follow'>,
+  streams: readonly string[],
+  onEvent: (event: RecordedEvent) => void,
+): Promise<MissingEvents> => {
+  const nextRevisions = new Map<string, number>()
+  const ranges: MissingEventRange[] = []
+  const deletedStreams = new Set<string>()
+  let skippedRevisions = 0
+  // Unlike `readAll`, a subscription also reports permanently deleted streams, which leave no event behind.
+  for await (const { events, deleted = [], caughtUp } of store.follow({ prefixes: streams })) {
+    for (const event of events.filter(({ stream }) => isAuditedStream(streams, stream))) {
+      const { stream, revision } = event
+      const expected = nextRevisions.get(stream) ?? 0
+      if (revision > expected) {
+        ranges.push({ stream, from: expected, to: revision - 1 })
+        skippedRevisions += revision - expected
+      }
+      nextRevisions.set(stream, revision + 1)
+      onEvent(event)
+    }
+    for (const stream of deleted) {
+      deletedStreams.add(stream)
+    }
+    if (caughtUp) {
+      break
+    }
+  }
+  const vanishedStreams = [...deletedStreams].filter((stream) => isAuditedStream(streams, stream) && !nextRevisions.has(stream))
+  return { ranges: [...ranges, ...vanishedStreams.map((stream) => ({ stream, from: 0, to: null }))], skippedRevisions }
+}
+
+/** Returns true if the streams skip more revisions than the latest restore record accounts for. */
+export const hasUnacknowledgedGaps = ({ skippedRevisions }: MissingEvents, restore: RestoreRecord | undefined): boolean =>
+  skippedRevisions > (restore?.skippedRevisions ?? 0)
+
+export const listUnacknowledgedRanges = ({ ranges }: MissingEvents, restore: RestoreRecord | undefined): readonly MissingEventRange[] =>
+  ranges.filter((range) => !restore || !listsMissingRange(restore, range))
+
+const maxNamedRanges = 10
+
+/** Names missing events for an error message, such as "revisions 0 to 3 of room-a, all events of room-b". */
+export const describeMissingRanges = (ranges: readonly MissingEventRange[]): string => {
+  const names = ranges.slice(0, maxNamedRanges).map(({ stream, from, to }) => {
+    if (to === null) {
+      return `all events of ${stream}`
+    }
+    return from === to ? `revision ${from} of ${stream}` : `revisions ${from} to ${to} of ${stream}`
+  })
+  return ranges.length > maxNamedRanges ? `${names.join(', ')}, and ${ranges.length - maxNamedRanges} more ranges` : names.join(', ')
+}

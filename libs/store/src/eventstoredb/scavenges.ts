@@ -1,0 +1,26 @@
+import { BACKWARDS, END, type ResolvedEvent } from '@eventstore/db-client'
+import { classifyClientError } from './client-errors.js'
+import type { EsdbConnection } from './connection.js'
+import { iterateStreamingCall } from './iterate-call.js'
+import { withRetry } from './retry.js'
+
+const idleTimeoutMs = 5_000
+const hourMs = 3_600_000
+
+/**
+ * Implements `EventLog.lastScavenge`. Every node appends to `$scavenges` when a scavenge starts and when it ends. If the user may not read
+ * that stream, this assumes that the server scavenges once an hour.
+ */
+export const readLastScavenge = (connection: EsdbConnection, retryForMs: number): Promise<string | undefined> =>
+  withRetry(connection, retryForMs, async () => {
+    const startCall = () => connection.client.readStream('$scavenges', { direction: BACKWARDS, fromRevision: END, maxCount: 1 })
+    try {
+      const [last] = await Array.fromAsync(iterateStreamingCall<ResolvedEvent>(startCall, connection.closing, idleTimeoutMs))
+      return (last?.link ?? last?.event)?.id
+    } catch (error) {
+      if (classifyClientError(error) === 'denied') {
+        return `hour ${Math.floor(Date.now() / hourMs)}`
+      }
+      throw error
+    }
+  })

@@ -1,0 +1,34 @@
+import { DatabaseSync } from 'node:sqlite'
+import { createCompactedCopy } from './copy-file.js'
+import { readLastPositionFile } from './detect-loss.js'
+import { createDamagedFileError } from './errors.js'
+import { readStoreFormat } from './inspect-file.js'
+import { checkIntegrity } from './integrity.js'
+import { storeFormatVersion } from './schema.js'
+
+/**
+ * Copies a snapshot of a store into a single file, and checks every event in the copy. Another process may write to the store in the
+ * meantime.
+ *
+ * @returns the number of events in the copy
+ * @throws UnusableStoreFileError if the source is not an intact store. The incomplete copy is left for the caller to delete.
+ */
+export const createVerifiedCopy = async (from: string, to: string): Promise<number> => {
+  const format = readStoreFormat(from)
+  if (format === 'absent') {
+    throw createDamagedFileError(from, 'it is missing or empty')
+  }
+  // Read the acknowledged position first, so that the snapshot must include it.
+  const head = readLastPositionFile(from)
+  await createCompactedCopy(from, to, new AbortController().signal)
+  const corruption = checkIntegrity({ path: to, lacksChecksums: format < storeFormatVersion })
+  if (corruption !== undefined) {
+    throw createDamagedFileError(from, corruption)
+  }
+  using db = new DatabaseSync(to, { readOnly: true })
+  const count = Number(db.prepare('SELECT coalesce(max(position), 0) AS count FROM events').get()?.['count'])
+  if (typeof head === 'object' && count < head.position) {
+    throw createDamagedFileError(from, `it ends at position ${count}, but events up to ${head.position} were acknowledged`)
+  }
+  return count
+}

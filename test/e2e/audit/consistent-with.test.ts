@@ -1,0 +1,58 @@
+import { readFile, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { auditStepsIn } from '../../support/audit-steps.js'
+import { stepsIn } from '../../support/steps.js'
+import { createWorld, type World } from '../../support/world.js'
+
+describe('a filtered export that is verified against an older checkpoint', () => {
+  let world: World
+  let audit: ReturnType<typeof auditStepsIn>
+  let older: { note: string; size: number }
+  beforeAll(async () => {
+    world = await createWorld()
+    audit = auditStepsIn(world)
+    await stepsIn(world).create('consistent').set('Prefer', 'wait=10').expect(200)
+    older = await audit.signCheckpoint()
+    await stepsIn(world).giveTo('consistent', 'ben').set('Prefer', 'wait=10').expect(200)
+  })
+  afterAll(() => world.close())
+
+  it('passes with a proof for that checkpoint', async () => {
+    expect(await audit.verify(`roomId=consistent&consistentWith=${older.size}`, older)).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining(`consistent with the older checkpoint, which covers ${older.size} events`),
+    })
+  })
+
+  it('fails without a proof, and with a proof for another size', async () => {
+    const notCompared = { code: 1, stdout: expect.stringMatching(new RegExp(`did not compare.*consistentWith=${older.size}`)) }
+    expect(await audit.verify('roomId=consistent', older)).toMatchObject(notCompared)
+    expect(await audit.verify(`roomId=consistent&consistentWith=${older.size - 1}`, older)).toMatchObject(notCompared)
+  })
+
+  it('fails if the proof was altered', async () => {
+    await audit.verify(`roomId=consistent&consistentWith=${older.size}`, older)
+    const file = join(world.folder, 'export.ndjson')
+    await writeFile(file, (await readFile(file, 'utf8')).replace(/"proof":\["[^"]+"/, `"proof":["${Buffer.alloc(32).toString('base64')}"`))
+
+    const { code, stdout } = await audit.run(['verify', file, '--key', 'public.pem', '--checkpoint', 'older.txt'])
+
+    expect({ code, stdout }).toEqual({ code: 1, stdout: expect.stringContaining('do not match the older checkpoint') })
+  })
+
+  it.each(['size', 'file'])('gets its proof from room-ledger export --consistent-with, given as a %s', async (form) => {
+    await audit.verify('roomId=consistent', older)
+    const option = form === 'size' ? String(older.size) : 'older.txt'
+    const exportArguments = ['--url', world.url, '--key-env', 'KEY', '--room', 'consistent', '--consistent-with', option, '--out', form]
+    expect(await audit.run(['export', ...exportArguments], { KEY: world.secret })).toMatchObject({ code: 0 })
+
+    expect(await audit.run(['verify', form, '--key', 'public.pem', '--checkpoint', 'older.txt'])).toMatchObject({ code: 0 })
+  })
+
+  it.each(['consistentWith=999999999', 'consistentWith=-1', 'consistentWith=1&format=csv'])('rejects %s', async (query) => {
+    const { body } = await world.api('get', `/v1/audit/export?roomId=consistent&${query}`).expect(400)
+
+    expect(body.errors).toHaveProperty('consistentWith')
+  })
+})
