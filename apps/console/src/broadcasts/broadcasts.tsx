@@ -56,7 +56,7 @@ export const BroadcastsPage = () => {
 }
 
 const zeroStatistics = { broadcasts: 0, seconds: 0, viewers: 0, giftsSent: 0, giftCoins: 0, giftSenders: 0, likes: 0 } as const
-const emptyTotals = { ...zeroStatistics, withoutStatistics: 0, uncertain: 0 } as const
+const emptyTotals = { ...zeroStatistics, withoutStatistics: 0, uncertain: 0, withIdleTime: 0, onAirSeconds: 0, withoutOnAir: 0 } as const
 
 /** Shows the broadcast time per day as a chart and as an equivalent table. */
 const DailyTotals = ({ dates, selection }: { readonly dates: readonly string[]; readonly selection: BroadcastFilter }) => {
