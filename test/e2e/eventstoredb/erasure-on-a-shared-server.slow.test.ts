@@ -1,5 +1,5 @@
 import { randomBytes, randomUUID } from 'node:crypto'
-import { ANY, EventStoreDBClient, jsonEvent, type JSONType } from '@eventstore/db-client'
+import { ANY, binaryEvent, EventStoreDBClient, jsonEvent, type JSONType } from '@eventstore/db-client'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { verifyExportOf } from '../../support/verify-export-of.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
@@ -77,6 +77,23 @@ describe('erasing an account on an EventStoreDB server that others use too', () 
       expect(feed.filter(({ type }) => type === 'room-ledger.SubjectErased')).toMatchObject([notice, notice])
       expect(await verifyExportOf(world)).toMatchObject({ ok: true, findings: [] })
     })
+  })
+
+  it("finishes although other programs have written malformed events to the ledger's streams", async () => {
+    const account = createAccountId()
+    const roomId = `show-${randomUUID()}`
+    await recordLife(roomId, account)
+    const streams = [`room-${roomId}`, `room-${randomUUID()}`, 'callbackKept-Malformed', 'erasing', 'erasures', 'rewrittenEvents']
+    for (const stream of streams) {
+      await appendAsAdmin(stream, 'OwnerChanged', { to: account, account: 7, events: 'none' })
+      await appendAsAdmin(stream, 'RoomCreated', [account], { schema: 1, occurredAt: 5, callback: account })
+      await appendAsAdmin(stream, 'RoomAdminsChanged', { admins: null }, { schema: 0, erasure: account })
+      await admin.appendToStream(stream, binaryEvent({ type: 'RoomDestroyed', data: Buffer.from([0xff, 0x00]) }))
+    }
+
+    const { erasureId } = (await erase(account).expect(202)).body
+    await eventually(async () => (await world.api('get', `/v1/erasures/${erasureId}`).expect(200)).body.status === 'done')
+    expect(toText(await world.store.events('room-'))).not.toContain(account)
   })
 
   it('finishes an erasure that an earlier release recorded in clear text and left unfinished', async () => {

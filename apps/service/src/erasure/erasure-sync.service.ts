@@ -5,7 +5,7 @@ import type { AuditLog } from '#audit'
 import type { RoomIndex } from '#index'
 import type { Projector } from '#index/derived'
 import { LOGGER, type Logger } from '#platform'
-import { markErrorAsSensitive, type EventStore } from '#store'
+import { markErrorAsSensitive, StoreUnavailableError, type EventStore } from '#store'
 import { CacheRegistry } from '../infrastructure/cache-registry.js'
 import { AUDIT_LOG, EVENT_STORE, ROOM_INDEX } from '../infrastructure/tokens.js'
 
@@ -16,6 +16,8 @@ const pollValidForMs = 2_000
 const pollTimeoutMs = 1_000
 /** How long a request waits for the read models to remove erased data. */
 const catchUpTimeoutMs = 5_000
+/** An erasure fails, and is retried, if the read models make no progress for this long. */
+const stallTimeoutMs = 30_000
 /** An erasure is considered complete when no events have been rewritten for this long. */
 const quietPeriodMs = 10_000
 
@@ -29,7 +31,7 @@ type ReadModel = Pick<Projector, 'rewrite' | 'rebuild' | 'compact'>
  */
 @Injectable()
 export class ErasureSync {
-  private readonly readModels: readonly (ReadModel & Pick<Projector, 'waitFor'>)[]
+  private readonly readModels: readonly (ReadModel & Pick<Projector, 'waitFor' | 'status'>)[]
   /** True if the read models were empty at startup, in which case they cannot contain previously erased data. */
   private readonly startedEmpty: boolean
   private readonly pollTask: PeriodicTask
@@ -150,13 +152,29 @@ export class ErasureSync {
   private async waitForAllInstances(): Promise<void> {
     await delay(pollValidForMs + pollTimeoutMs)
     await this.poll()
-    await this.caughtUp
+    await this.waitForReadModels()
+  }
+
+  /**
+   * A rebuild may take any amount of time, but a read model that cannot process an event would never catch up.
+   * @throws StoreUnavailableError if the read models stop making progress
+   */
+  private async waitForReadModels(): Promise<void> {
+    const getProgress = (): string => this.readModels.map((readModel) => readModel.status().position).filter((position) => position < this.lastRewrite).join()
+    const caughtUp = this.caughtUp.then(() => true)
+    let progress = getProgress()
+    while (!(await Promise.race([caughtUp, delay(stallTimeoutMs, false, { ref: false })]))) {
+      if (getProgress() === progress) {
+        throw new StoreUnavailableError('The read models have stopped following the log. See /health/ready for the cause')
+      }
+      progress = getProgress()
+    }
   }
 
   /** Removes the erased events from the read models' files. */
   private async compact(): Promise<void> {
     await this.poll()
-    await this.caughtUp
+    await this.waitForReadModels()
     const compactedUpTo = this.lastRewrite
     await Promise.all(this.readModels.map((readModel) => readModel.compact()))
     // Clear `uncompactedSince` only after compaction succeeds, so that the next poll retries after a failure.

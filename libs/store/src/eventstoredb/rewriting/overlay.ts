@@ -126,8 +126,11 @@ export const createRewriteOverlay = () => {
       return { streams: [...new Set(relevant.flatMap(({ streams }) => streams))], ids: relevant.flatMap(({ ids }) => ids) }
     },
 
-    /** Adds a stored chunk to the overlay. A rewrite takes effect with its last chunk. */
+    /** Adds a stored chunk to the overlay. A rewrite takes effect with its last chunk. Other programs' events are ignored. */
     addChunk: ({ data, position }: RecordedEvent): void => {
+      if (typeof data['rewritingId'] !== 'string' || !Array.isArray(data['events'])) {
+        return
+      }
       const { rewritingId, events, streams, moved = [] } = data as unknown as RewriteChunk
       const allEvents = [...(incompleteRewrites.get(rewritingId) ?? []), ...events]
       incompleteRewrites.set(rewritingId, allEvents)
