@@ -1,5 +1,5 @@
 import { restoresStream } from '#audit/verify'
-import { roomStreamPrefix } from '#room'
+import { onAirStreamPrefix, roomStreamPrefix } from '#room'
 
 /** The prefix of the streams that store unrecognized callbacks in full. Each callback command has its own stream. */
 export const quarantinePrefix = 'callbackQuarantine-'
@@ -20,6 +20,7 @@ export const callbackStreams = [roomStreamPrefix, quarantinePrefix, allowlistedC
 /** The streams that the Merkle tree covers. A name that ends in `-` is a prefix. */
 export const merkleTreeStreams = [
   roomStreamPrefix,
+  onAirStreamPrefix,
   quarantinePrefix,
   allowlistedCallbackStreamPrefix,
   accessLogStream,

@@ -1,17 +1,11 @@
 /** Retention can empty the oldest lives of a room ID that is still in use. The emptied events stay in the stream, without their content. */
-import type { RoomState } from './room-state.js'
+import type { EmptiedLives, RoomState } from './room-state.js'
 import { initialLifecycle, type LifecycleState } from './timeline.js'
 
 /** The type that an event gets when retention removes its content. */
 export const emptiedEventType = 'Emptied'
 /** The type of the event that records, in a room's stream, which of its events retention has emptied. It does not appear in the feed. */
 export const livesEmptiedEventType = 'LivesEmptied'
-
-/** The lifecycle of a room after its last emptied life. The remaining lives continue its numbering. */
-export interface EmptiedLives extends LifecycleState {
-  readonly isOpen: false
-  readonly endedAt: string
-}
 
 /** The `data` of an emptied event in a room's stream. */
 export type EmptiedEventData = {

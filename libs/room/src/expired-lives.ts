@@ -10,6 +10,8 @@ import { buildRoomTimeline, maxTimestamp, summarizeFact, withPlausibleTime } fro
 export interface ExpiredLives extends EmptiedEventData {
   /** The number of lives that expired since retention last emptied this room. */
   readonly count: number
+  /** When the first remaining life began. */
+  readonly nextLifeStart: string
   /** The IDs of the facts, requests, outcomes, and reviews to empty. */
   readonly eventIds: ReadonlySet<string>
 }
@@ -60,5 +62,5 @@ export const findExpiredLives = (events: readonly RoomEvent[], cutoff: string): 
       eventIds.add(event.id)
     }
   }
-  return { lives: lastExpired.life, until, count, eventIds }
+  return { lives: lastExpired.life, until, count, nextLifeStart, eventIds }
 }

@@ -1,4 +1,3 @@
-import type { EmptiedLives } from './emptied-lives.js'
 import type { RecordedFact, RoomEvent, RoomInfo, Statistics } from './events.js'
 import type { Operation } from './operations.js'
 import type { RecordedReview } from './reviews.js'
@@ -83,6 +82,12 @@ export interface RoomSnapshot {
   /** When the last event that affects the room's broadcasts was recorded, among the events that the snapshot covers. */
   readonly toldAt: string
   readonly actors: RoomActors
+}
+
+/** The lifecycle of a room after its last emptied life. The remaining lives continue its numbering. */
+export interface EmptiedLives extends LifecycleState {
+  readonly isOpen: false
+  readonly endedAt: string
 }
 
 /** Thrown when a result depends on events that compaction removed. The caller should load the room's full history and try again. */

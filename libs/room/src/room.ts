@@ -1,5 +1,5 @@
 /** Folds the events of a room's stream into its state. */
-import { evolveEmptiedLives, getInitialLifecycle, type EmptiedLives } from './emptied-lives.js'
+import { evolveEmptiedLives, getInitialLifecycle } from './emptied-lives.js'
 import { isFact, type RecordedFact, type RoomEvent, type Statistics } from './events.js'
 import { provesRoomWasRecreated } from './lost-lives.js'
 import {
@@ -12,7 +12,14 @@ import {
   type Operation,
 } from './operations.js'
 import { extractReviews } from './reviews.js'
-import { FullHistoryRequiredError, initialRoomState, type Life, type RoomSnapshot, type RoomState } from './room-state.js'
+import {
+  FullHistoryRequiredError,
+  initialRoomState,
+  type EmptiedLives,
+  type Life,
+  type RoomSnapshot,
+  type RoomState,
+} from './room-state.js'
 import {
   compareFacts,
   getChangeLowerBound,

@@ -338,6 +338,29 @@ describe('retention', () => {
     expect(fixture.forgotten.isRebuilt).toBe(true)
   })
 
+  it('empties the on-air events of expired rooms and lives, and keeps those of the current life', async () => {
+    const fixture = await openFixture()
+    const { store, account, unique, recordLife } = fixture
+    const takeSeat = async (roomId: string, seatAccount: string, occurredAt: string): Promise<void> => {
+      const event = createNonRoomEvent('SeatsChanged', { roomId, seats: [{ index: 0, account: seatAccount }] }, now())
+      await store.append(`onAir-${roomId}`, [{ ...event, metadata: { ...event.metadata, occurredAt } }], 'any')
+    }
+    await fillRoomInUse(fixture)
+    await recordLife(`gone_${account}`, account)
+    await takeSeat(`gone_${account}`, account, '2020-01-01T00:00:04.500Z')
+    await takeSeat(`host${unique}`, account, '2020-01-01T00:00:01.500Z')
+    await takeSeat(`host${unique}`, 'ben', '2020-01-01T00:00:03.500Z')
+
+    const retention = startRetention(store, fixture, [`gone_${account}`], 'all')
+    await expect.poll(() => fixture.forgotten.isCompacted, soon).toBe(true)
+
+    const events = await fixture.events()
+    expect(textOf(events)).not.toContain(account)
+    expectRecorded(events, 7)
+    expect(events.filter(({ type }) => type === 'SeatsChanged')).toMatchObject([{ data: { seats: [{ account: 'ben' }] } }])
+    expect(retention.status()?.rooms).toBe(1)
+  })
+
   it('skips rooms that cannot be purged and continues, even if they fill a whole batch', async () => {
     const fixture = await openFixture()
     const { unique, recordLife, recordFact } = fixture

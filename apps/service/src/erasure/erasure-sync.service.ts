@@ -31,7 +31,7 @@ type ReadModel = Pick<Projector, 'rewrite' | 'rebuild' | 'compact'>
  */
 @Injectable()
 export class ErasureSync {
-  private readonly readModels: readonly (ReadModel & Pick<Projector, 'waitFor' | 'status'>)[]
+  private readonly readModels: readonly (RoomIndex | AuditLog)[]
   /** True if the read models were empty at startup, in which case they cannot contain previously erased data. */
   private readonly startedEmpty: boolean
   private readonly pollTask: PeriodicTask
@@ -160,7 +160,11 @@ export class ErasureSync {
    * @throws StoreUnavailableError if the read models stop making progress
    */
   private async waitForReadModels(): Promise<void> {
-    const getProgress = (): string => this.readModels.map((readModel) => readModel.status().position).filter((position) => position < this.lastRewrite).join()
+    const getProgress = (): string =>
+      this.readModels
+        .map((readModel) => readModel.status().position)
+        .filter((position) => position < this.lastRewrite)
+        .join()
     const caughtUp = this.caughtUp.then(() => true)
     let progress = getProgress()
     while (!(await Promise.race([caughtUp, delay(stallTimeoutMs, false, { ref: false })]))) {

@@ -9,7 +9,7 @@ import {
   type JsonObject,
   type RecordedEvent,
 } from '#store'
-import { roomStreamPrefix, toRoomStreamName } from '#room'
+import { onAirStreamPrefix, parseOnAirStreamName, roomStreamPrefix, toRoomStreamName } from '#room'
 import { toMerkleLeaf } from '#audit'
 import { deriveId, createActionMetadata, type EnvelopeContext } from '../envelope.js'
 import { erasuresStream } from '../streams.js'
@@ -17,6 +17,14 @@ import { readWholeStream } from './own-events.js'
 
 /** The maximum number of redacted events that one `SubjectErased` event covers. */
 const maxEventsPerRecord = 500
+
+/** Returns the stream that records the redaction of a stream's events. A room has its own records, so that its export verifies. */
+export const getRecordStream = (stream: string): string => {
+  if (stream.startsWith(onAirStreamPrefix)) {
+    return toRoomStreamName(parseOnAirStreamName(stream))
+  }
+  return stream.startsWith(roomStreamPrefix) ? stream : erasuresStream
+}
 
 /** Returns the ID of the erasure that redacted the event, or undefined if it was not redacted. */
 export const getErasureId = ({ metadata }: RecordedEvent): unknown => (metadata['erasure'] as JsonObject | undefined)?.['id']
@@ -72,15 +80,14 @@ export const createErasureRecorder = (
     }
   }
 
-  /**
-   * @param stream contains the redacted events. For a room stream, the `SubjectErased` events are appended to the same stream. Otherwise,
-   * they go to `erasures`.
-   */
+  /** @param stream contains the redacted events. The records go to the stream that `getRecordStream` returns. */
   const appendAll = async (stream: string, events: readonly RecordedEvent[], erasureId: string, by: string): Promise<void> => {
     if (events.length === 0) {
       return
     }
-    const cursorOf = stream.startsWith(roomStreamPrefix) ? await loadCursorEncoder?.() : undefined
+    const recordStream = getRecordStream(stream)
+    const isInRoom = recordStream !== erasuresStream
+    const cursorOf = isInRoom ? await loadCursorEncoder?.() : undefined
     const records: EventToAppend[] = []
     for (let from = 0; from < events.length; from += maxEventsPerRecord) {
       const chunk = events.slice(from, from + maxEventsPerRecord)
@@ -88,12 +95,12 @@ export const createErasureRecorder = (
       records.push({
         // The ID is derived from the hashes, so this event is deduplicated only if an earlier one covers the same redacted events.
         id: deriveId('erased', erasureId, hash('sha256', remains.join())),
-        type: stream.startsWith(roomStreamPrefix) ? roomRecordType : 'SubjectErased',
+        type: isInRoom ? roomRecordType : 'SubjectErased',
         data: { erasureId, ...(cursorOf && { cursors: chunk.map(cursorOf) }) },
         metadata: { ...createActionMetadata(by, now), sdkAppId, remains },
       })
     }
-    await (stream.startsWith(roomStreamPrefix) ? appendToRoom(stream, records, erasureId) : append(erasuresStream, records))
+    await (isInRoom ? appendToRoom(recordStream, records, erasureId) : append(erasuresStream, records))
   }
 
   /** Like `appendAll`, but skips the events that an earlier attempt has recorded. */
@@ -101,9 +108,10 @@ export const createErasureRecorder = (
     if (events.length === 0) {
       return
     }
-    const records = await (stream.startsWith(roomStreamPrefix)
-      ? readWholeStream(store, stream)
-      : Array.fromAsync(store.readStream(erasuresStream)))
+    const recordStream = getRecordStream(stream)
+    const records = await (recordStream === erasuresStream
+      ? Array.fromAsync(store.readStream(recordStream))
+      : readWholeStream(store, recordStream))
     const recordedHashes = new Set(records.filter(({ data }) => data['erasureId'] === erasureId).flatMap(getRedactedEventHashes))
     const missing = recordedHashes.size === 0 ? events : events.filter((event) => !recordedHashes.has(hashRedactedEvent(event)))
     await appendAll(stream, missing, erasureId, by)

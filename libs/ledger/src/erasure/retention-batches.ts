@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto'
-import { emptiedEventType, livesEmptiedEventType, roomStreamPrefix } from '#room'
+import { emptiedEventType, livesEmptiedEventType, onAirStreamPrefix } from '#room'
 import { createNonRoomEvent, type EventReplacement, type JsonObject, type RecordedEvent } from '#store'
 import { callbackStreams, erasuresStream, expiredRoomStreamPrefix } from '../streams.js'
 import { erasureJournalStream } from './erasure-journal.js'
-import { createErasureMetadata, createErasureRecorder, getErasureId, getRedactedEventHashes } from './erasure-recorder.js'
+import { createErasureMetadata, createErasureRecorder, getErasureId, getRecordStream, getRedactedEventHashes } from './erasure-recorder.js'
 import type { AccountErasureServiceDeps } from './erasures.js'
 import { rewriteWithRetry } from './rewrite-with-retry.js'
 
@@ -22,6 +22,8 @@ export interface ExpiredEvent {
  */
 type BatchType = 'RoomsEmptied' | 'EventsEmptied'
 
+/** Ends the name of the stream that an emptied room's on-air events move to. */
+export const emptiedOnAirSuffix = '-onAir'
 /** Lists the `EventsEmptied` batches that have finished. Without it, each startup would have to search all streams for their events. */
 const finishedBatchesStream = 'retentionBatches'
 /** Until a batch is this old, another instance may still be about to rewrite its events. */
@@ -97,7 +99,7 @@ export class RetentionBatches {
         await this.#finish(erasureId, [expiredRoomStreamPrefix])
       }
       if (type === 'EventsEmptied' && !finishedIds.has(erasureId)) {
-        const hasEvents = await this.#finish(erasureId, callbackStreams)
+        const hasEvents = await this.#finish(erasureId, [...callbackStreams, onAirStreamPrefix])
         const isAbandoned = Date.parse(stamp.now()) - Date.parse(String(metadata['recordedAt'])) > maxBatchAgeMs
         if (hasEvents || isOwnBatch || isAbandoned) {
           await this.#markFinished(erasureId)
@@ -150,17 +152,17 @@ export class RetentionBatches {
     return true
   }
 
-  /** A room that is still in use gets its own record, so that the room's export verifies. All other events share their records. */
   async #record(
     erasureId: string,
     events: readonly RecordedEvent[],
     append: ReturnType<typeof createErasureRecorder>['appendAll'],
   ): Promise<void> {
-    const eventsByRecordStream = Map.groupBy(events, ({ stream }) => (stream.startsWith(roomStreamPrefix) ? stream : erasuresStream))
+    const eventsByRecordStream = Map.groupBy(events, ({ stream }) => getRecordStream(stream))
     for (const [stream, streamEvents] of eventsByRecordStream) {
       await append(stream, streamEvents, erasureId, 'room-ledger')
     }
-    this.#emptiedRooms += new Set(events.map(({ stream }) => stream).filter((stream) => stream.startsWith(expiredRoomStreamPrefix))).size
+    const isEmptiedRoom = (stream: string): boolean => stream.startsWith(expiredRoomStreamPrefix) && !stream.endsWith(emptiedOnAirSuffix)
+    this.#emptiedRooms += new Set(events.map(({ stream }) => stream).filter(isEmptiedRoom)).size
   }
 
   async #markFinished(erasureId: string): Promise<void> {

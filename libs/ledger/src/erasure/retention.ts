@@ -2,13 +2,13 @@ import { randomUUID } from 'node:crypto'
 import { Backoff, PeriodicTask } from '#async'
 import type { RoomIndex } from '#index'
 import { pauseFor, type RecordedEvent } from '#store'
-import { toRoomStreamName, type EmptiedEventData } from '#room'
+import { parseRoomStreamName, toOnAirStreamName, toRoomStreamName, type EmptiedEventData } from '#room'
 import { isRefusal } from '../refusal.js'
 import { expiredRoomStreamPrefix } from '../streams.js'
 import { defaultErasureRetryPolicy, type AccountErasureServiceDeps } from './erasures.js'
 import { findDataBeyondDefaultScope, findExpiredLivesIn, getRetentionCutoff, isRoomExpired, readExpiredCallbacks } from './expired-data.js'
 import { readWholeStream } from './own-events.js'
-import { RetentionBatches, type ExpiredEvent, type RetentionBatchDeps } from './retention-batches.js'
+import { emptiedOnAirSuffix, RetentionBatches, type ExpiredEvent, type RetentionBatchDeps } from './retention-batches.js'
 import { withRewriteLock } from './rewrite-mutex.js'
 
 interface RetentionDeps extends RetentionBatchDeps, Pick<AccountErasureServiceDeps, 'logger' | 'retryPolicy'> {
@@ -67,6 +67,16 @@ export const createRetentionService = (deps: RetentionDeps) => {
     return expiredIds
   }
 
+  /**
+   * A batch lists these events before the room's own. If a crash interrupts it between the two streams, the next run still finds the room.
+   * An empty stream is not searched for hidden events, because most rooms have no on-air events.
+   */
+  const readOnAirEvents = async (roomId: string): Promise<readonly RecordedEvent[]> => {
+    const stream = toOnAirStreamName(roomId)
+    const [first] = await Array.fromAsync(store.readStream(stream, { limit: 1 }))
+    return first ? readWholeStream(store, stream) : []
+  }
+
   const emptyRooms = async (candidates: readonly string[], before: string): Promise<void> => {
     const roomIds = await filterExpired(candidates, before)
     if (roomIds.length === 0) {
@@ -77,7 +87,11 @@ export const createRetentionService = (deps: RetentionDeps) => {
       for (const roomId of roomIds) {
         // The events move to a stream with a random name, because the room ID may identify a person.
         const stream = `${expiredRoomStreamPrefix}${randomUUID()}`
-        for (const event of await readIfExpired(roomId, before)) {
+        const roomEvents = await readIfExpired(roomId, before)
+        for (const event of roomEvents.length > 0 ? await readOnAirEvents(roomId) : []) {
+          expiredEvents.push({ event, stream: stream + emptiedOnAirSuffix })
+        }
+        for (const event of roomEvents) {
           expiredEvents.push({ event, stream })
         }
       }
@@ -92,6 +106,12 @@ export const createRetentionService = (deps: RetentionDeps) => {
       const expiredLives = findExpiredLivesIn(events, before)
       if (!expiredLives) {
         continue
+      }
+      for (const event of await readOnAirEvents(parseRoomStreamName(stream))) {
+        const { occurredAt } = event.metadata
+        if (typeof occurredAt === 'string' && occurredAt < expiredLives.nextLifeStart && occurredAt < before) {
+          expiredEvents.push({ event })
+        }
       }
       const data: EmptiedEventData = { lives: expiredLives.lives, until: expiredLives.until }
       for (const event of events.filter(({ id }) => expiredLives.eventIds.has(id))) {
