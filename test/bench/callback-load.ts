@@ -17,11 +17,14 @@ export interface Receiver {
 /** A series can run ahead of the clock. If its timestamps were a minute off, every callback would be recorded as an anomaly. */
 const headStartMs = 30_000
 
-/** Sends a callback series to one receiver in segments. Each segment continues the previous one, with timestamps close to the clock. */
-export const createCallbackSender = (bench: Bench, { url, pid }: Receiver, series: CallbackSeries, from = 0) => {
+/**
+ * Sends a callback series to one receiver in segments. Each segment continues the previous one, with timestamps close to the clock.
+ * @param notBefore the earliest timestamp, in Unix milliseconds
+ */
+export const createCallbackSender = (bench: Bench, { url, pid }: Receiver, series: CallbackSeries, from = 0, notBefore = 0) => {
   const generator = bench.generator()
   let sent = from
-  let happenedBy = 0
+  let happenedBy = notBefore
   return async (options: { readonly connections: number; readonly seconds?: number; readonly count?: number }): Promise<CallbackLoad> => {
     const cpu = readCpuTimeMs(pid)
     const first = Math.max(Date.now() - headStartMs, happenedBy)

@@ -48,7 +48,12 @@ export const createLedgers =
     })
 
 /** Fills a store with a callback series by running `room-ledger import`. @returns callbacks per second */
-export const importCallbacks = async (folder: string, series: CallbackSeries, count: number): Promise<number> => {
+export const importCallbacks = async (
+  folder: string,
+  series: CallbackSeries,
+  count: number,
+  env: Readonly<Record<string, string>> = {},
+): Promise<number> => {
   const file = join(folder, 'callbacks.ndjson')
   const lines = createWriteStream(file)
   for (let n = 0; n < count; n += 1) {
@@ -59,7 +64,7 @@ export const importCallbacks = async (folder: string, series: CallbackSeries, co
   lines.end()
   await once(lines, 'finish')
   const begun = performance.now()
-  const program = runProgram(['import', file], settingsFor(folder), folder, checkout)
+  const program = runProgram(['import', file], { ...settingsFor(folder), ...env }, folder, checkout)
   const { code } = await program.ended
   if (code !== 0 || !program.stdout().startsWith(`${count} recorded`)) {
     throw new Error(`the import failed: ${program.output().slice(0, 2000)}`)

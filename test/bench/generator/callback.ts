@@ -4,7 +4,7 @@ export interface Callback {
   readonly [field: string]: unknown
 }
 
-export type RoomAction = 'create' | 'rename' | 'give' | 'destroy'
+export type RoomAction = 'create' | 'rename' | 'give' | 'score' | 'destroy'
 
 export interface CallbackOptions {
   readonly RoomId: string
@@ -30,6 +30,8 @@ export const createCallback = (happening: RoomAction, { RoomId, EventTime, slot,
       const owners = { OriginalOwner_Account: `host-${slot + given - 1}`, CurrentOwner_Account: owner }
       return { CallbackCommand: 'Live.CallbackAfterChangeOwner', ...about, RoomId, ...owners }
     }
+    case 'score':
+      return { CallbackCommand: 'Live.CallbackAfterSetMetadata', ...about, RoomId, Metadata: [{ Key: 'score', Value: String(EventTime) }] }
     case 'destroy':
       return { CallbackCommand: 'Live.CallbackAfterDestroyRoom', ...about, RoomId, EventType: 'DestroyByUser' }
   }

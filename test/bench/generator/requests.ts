@@ -32,11 +32,14 @@ const post = (path: string, header: string, body: object): string => {
 
 let signed = { at: '', sign: '' }
 
-const callbackRequest = (body: { readonly CallbackCommand: string }): string => {
+/** Returns the signed path and query that the vendor posts a callback to. */
+export const getCallbackPath = (body: { readonly CallbackCommand: string }): string => {
   const at = String(Math.floor(Date.now() / 1000))
   if (signed.at !== at) {
     signed = { at, sign: signCallback(token, at) }
   }
   const query = `SdkAppid=${sdkAppId}&CallbackCommand=${body.CallbackCommand}&contenttype=json&ClientIP=127.0.0.1&OptPlatform=Android`
-  return post(`/callbacks/live?${query}&RequestTime=${at}&Sign=${signed.sign}`, 'User-Agent: vendor', body)
+  return `/callbacks/live?${query}&RequestTime=${at}&Sign=${signed.sign}`
 }
+
+const callbackRequest = (body: { readonly CallbackCommand: string }): string => post(getCallbackPath(body), 'User-Agent: vendor', body)

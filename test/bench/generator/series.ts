@@ -42,6 +42,16 @@ const reused = ({ run, rooms, startedAt }: CallbackSeries, n: number): Callback 
   return createCallback(happening, { RoomId: `${run}-${slot}`, EventTime: startedAt + n, slot, given: givenAt(age) })
 }
 
+/** Rooms that keep a score in their metadata and are never destroyed. The owner changes nine times early on, and rarely after that. */
+const scored = ({ run, rooms, startedAt }: CallbackSeries, n: number): Callback => {
+  const slot = n % rooms
+  const age = Math.floor(n / rooms)
+  const countOwnerChanges = (facts: number): number => Math.min(9, Math.floor(facts / 10)) + Math.floor(facts / 2_500)
+  const given = countOwnerChanges(age)
+  const change = given > countOwnerChanges(age - 1) ? 'give' : 'score'
+  return createCallback(age === 0 ? 'create' : change, { RoomId: `${run}-${slot}`, EventTime: startedAt + n, slot, given })
+}
+
 /** Rooms that were created before the ledger existed, so that it sees only their owner changes. */
 const handedOn = ({ run, rooms, startedAt }: CallbackSeries, n: number): Callback => {
   const slot = n % rooms
@@ -76,6 +86,7 @@ const shapes = {
   broadcasts,
   reused,
   endless,
+  scored,
   /** Shuffles each block of 1,000 callbacks. Every index occurs once because 617 and 1,000 are coprime. */
   shuffled: (series: CallbackSeries, n: number) => endless(series, n - (n % 1000) + (((n % 1000) * 617) % 1000)),
   padded: (series: CallbackSeries, n: number) => ({ ...lives(series, n), CustomInfo: padding }),

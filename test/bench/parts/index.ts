@@ -1,6 +1,7 @@
 import type { Bench } from '../bench.js'
 import type { Measurement } from '../measurement.js'
 import { measureBroadcasts } from './broadcasts.js'
+import { measureBusyRoomMemory, measureBusyRooms, measureBusyRoomsOnEventStore } from './busy-room.js'
 import { measureCallbacks } from './callbacks.js'
 import { measureCatchUp } from './catch-up.js'
 import { measureConsole } from './console.js'
@@ -24,7 +25,10 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   callbacks: measureCallbacks,
   shapes: measureWorkloadShapes,
   past: measureLongHistories,
+  'busy-room': measureBusyRooms,
+  'busy-room-memory': measureBusyRoomMemory,
   eventstore: measureEventStore,
+  'busy-room-eventstore': measureBusyRoomsOnEventStore,
   rebuild: measureRebuild,
   start: measureStartup,
   reads: measureReads,
