@@ -9,9 +9,9 @@ export class SerializedJson<Value> {
   /** The JSON as a string, or as UTF-8 bytes if it is long. */
   readonly text: string | Uint8Array
 
-  constructor(value: Value) {
-    const text = JSON.stringify(value)
-    this.text = text.length < minBufferLength ? text : new TextEncoder().encode(text)
+  /** @param json the value's JSON, if the caller has already produced it */
+  constructor(value: Value, json: string | Uint8Array = JSON.stringify(value)) {
+    this.text = typeof json === 'string' && json.length >= minBufferLength ? new TextEncoder().encode(json) : json
   }
 
   parse(): Value {

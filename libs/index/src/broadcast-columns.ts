@@ -43,8 +43,8 @@ const storedColumnNames = columnNames.slice(0, -2)
 const isStringColumn = columnNames.map((name) => ['room', 'cause', 'leader'].includes(name))
 const allocateColumns = (length: number) => Object.fromEntries(columnNames.map((name) => [name, new columnTypes[name](length)])) as Columns
 
-/** The number of changed rows to load at a time. One batch takes a few milliseconds. */
-const loadBatchSize = 2_000
+/** The number of changed rows to load at a time. One batch takes about a millisecond. */
+const loadBatchSize = 200
 
 /**
  * Caches the numeric data of all broadcasts in memory, in one typed array per column. Scanning a million broadcasts takes a few

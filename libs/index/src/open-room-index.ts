@@ -1,4 +1,4 @@
-import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
+import { yieldIfBusy } from '#async'
 import { openProjector, openReadModelReader, type ReadModelFileOptions, type Projector, type ProjectorOptions } from '#index/derived'
 import { toRoomStreamName } from '#room'
 import type { RoomStateBuilderOptions } from './room-state-builder.js'
@@ -79,14 +79,14 @@ export const openIndexReader = (projector: Projector, options: ReadModelFileOpti
     /** Preloads all broadcasts into memory in batches. Otherwise, the first query would load them all at once and block the event loop. */
     loadBroadcasts: async (): Promise<void> => {
       while (read((reader) => reader.loadBroadcasts())) {
-        await yieldToEventLoop()
+        await yieldIfBusy()
       }
     },
     sumBroadcasts: async (...args: Parameters<IndexQueries['sumBroadcasts']>) => {
       const calculation = query('sumBroadcasts')(...args)
       let step = calculation.next()
       while (!step.done) {
-        await yieldToEventLoop()
+        await yieldIfBusy()
         step = calculation.next()
       }
       return step.value

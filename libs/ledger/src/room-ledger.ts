@@ -18,6 +18,7 @@ import {
 } from '#room'
 import { UnchangedRoomCache } from './drift/unchanged-checks.js'
 import { encodeRoomPosition, addEventMetadata, type EnvelopeContext } from './envelope.js'
+import { readEndedOperation } from './reading/room-as-of.js'
 import type { RoomTimeline } from './reading/timeline/room-timeline.js'
 import { TimelineCache } from './reading/timeline/timeline-cache.js'
 import type { Refusal } from './refusal.js'
@@ -63,7 +64,7 @@ export const createRoomLedger = (
   onConfirmed: OperationConfirmedListener = () => undefined,
   options: RoomLedgerOptions = {},
 ) => {
-  const { factsPerSegment, ...aggregateOptions } = options
+  const { factsPerSegment, onSnapshotMismatch, ...aggregateOptions } = options
   const rooms = createRoomAggregates(store, aggregateOptions)
   const timelines = new TimelineCache({
     store,
@@ -72,7 +73,7 @@ export const createRoomLedger = (
     loadRoom: (roomId) => rooms.load(toRoomStreamName(roomId)),
     onBuilt: async (timeline) => {
       if (isCompacted(timeline.room) && !(await matchesCurrentState(timeline))) {
-        options.onSnapshotMismatch?.(timeline.roomId)
+        onSnapshotMismatch?.(timeline.roomId)
       }
     },
   })
@@ -92,7 +93,7 @@ export const createRoomLedger = (
   }
 
   return {
-    /** Returns the room with its full history. The time taken is proportional to the number of events. */
+    /** Returns the room with its full history. The time taken is proportional to the number of events, so queries use `queryTimeline`. */
     load,
 
     /** Returns the room's current state, possibly without its older history. Domain functions throw if they need the omitted history. */
@@ -125,16 +126,14 @@ export const createRoomLedger = (
     /** Returns the revision of the room's last event, or -1 if it has none. */
     revisionOf: async (roomId: string): Promise<number> => (await rooms.load(toRoomStreamName(roomId))).revision,
 
-    /** Finds an operation. The full history is read only if the compacted room does not contain it. */
+    /** Finds an operation. The room's timeline is read only if compaction has removed the operation. */
     findOperation: async (roomId: string, operationId: string): Promise<Operation | undefined> => {
-      const findIn = ({ operations }: RoomState): Operation | undefined =>
-        operations.find((operation) => operation.operationId === operationId)
       const room = await loadCurrent(roomId)
-      const operation = findIn(room)
+      const operation = room.operations.find((candidate) => candidate.operationId === operationId)
       if (operation || !isCompacted(room)) {
         return operation
       }
-      return findIn(await load(roomId))
+      return timelines.query(roomId, (timeline) => readEndedOperation(timeline, operationId))
     },
 
     /**
@@ -197,10 +196,7 @@ const matchesCurrentState = async ({ roomId, room, segments, reader }: RoomTimel
 }
 
 /** Connects the room domain to the generic aggregate store. */
-const createRoomAggregates = (
-  store: EventStore,
-  { loadSnapshot, onSnapshotMismatch, ...storeOptions }: RoomLedgerOptions,
-): AggregateStore<RoomState> =>
+const createRoomAggregates = (store: EventStore, { loadSnapshot, ...storeOptions }: RoomLedgerOptions): AggregateStore<RoomState> =>
   new AggregateStore<RoomState>({
     store,
     initialState: () => initialRoomState,
@@ -212,14 +208,6 @@ const createRoomAggregates = (
       isCompacted,
       needsFullState: (error) => error instanceof FullHistoryRequiredError,
       loadSnapshot: (stream) => loadSnapshot?.(parseRoomStreamName(stream)),
-      compare: (stream, compacted, full) => {
-        // If the stream was truncated after the snapshot was taken, the snapshot reflects events that no longer exist, so a mismatch is
-        // expected.
-        const wasTruncated = compacted.firstRevision !== full.firstRevision
-        if (!wasTruncated && stringify(compacted.life) !== stringify(full.life)) {
-          onSnapshotMismatch?.(parseRoomStreamName(stream))
-        }
-      },
     },
     ...storeOptions,
   })

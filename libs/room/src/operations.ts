@@ -26,6 +26,7 @@ import {
   type ObservedRoom,
   type OperationEvidence,
 } from './evidence.js'
+import { withPlausibleTime } from './timeline.js'
 import { getReportedInfo } from './timeline.js'
 
 export type OperationStatus = 'requested' | 'accepted' | 'confirmed' | 'rejected' | 'unresolved'
@@ -223,7 +224,7 @@ const confirmingFactTypes: Partial<Record<OperationKind, Fact['type']>> = {
 const createOptions: ReadonlySet<string> = new Set(['maxSeatCount', 'isUnlimitedRoomEnabled', 'isCloudRecordEnabled'])
 
 const applyAttributedFact = (operation: Operation, event: RecordedFact, operations: readonly Operation[]): Operation => {
-  const { source, occurredAt, recordedAt, attribution = 'unique' } = event.metadata
+  const { source, occurredAt, recordedAt, attribution = 'unique' } = withPlausibleTime(event.metadata)
   const isCheck = event.type === 'RoomObserved'
   // Earlier releases linked a reconciliation check to the operation even if the check showed that it had failed. Stored data may still
   // contain such events.

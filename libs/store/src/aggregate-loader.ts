@@ -60,11 +60,7 @@ export class AggregateLoader<State> {
     if (!this.#compaction.isCompacted(current.state)) {
       return current
     }
-    const full = await this.#fullReadMutex.runExclusive('all streams', () => this.#readAfter(stream, this.empty))
-    if (full.revision === current.revision) {
-      this.#compaction.compare?.(stream, current.state, full.state)
-    }
-    return full
+    return this.#fullReadMutex.runExclusive('all streams', () => this.#readAfter(stream, this.empty))
   }
 
   /** Applies one or more events to a state. */

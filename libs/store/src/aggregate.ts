@@ -37,11 +37,6 @@ export interface Compaction<State> {
   readonly needsFullState: (error: unknown) => boolean
   /** Returns a persisted compacted state, so that a cache miss reads only the events after it. */
   readonly loadSnapshot?: (stream: string) => VersionedState<State> | undefined
-  /**
-   * Called after a whole stream is loaded, so that an incorrect snapshot can be detected. Receives the compacted state and the full state
-   * at the same revision.
-   */
-  readonly compare?: (stream: string, compacted: State, full: State) => void
 }
 
 export const noCompaction = <State>(): Compaction<State> => ({

@@ -32,9 +32,12 @@ const columns: { readonly [name: string]: (broadcast: Broadcast) => unknown } = 
 }
 
 /** Yields a header line and one line per broadcast. An unknown value is an empty cell. */
-export async function* broadcastsToCsv(pages: Iterable<readonly Broadcast[]>, withByteOrderMark = false): AsyncGenerator<string> {
+export async function* broadcastsToCsv(
+  pages: AsyncIterable<readonly Broadcast[]> | Iterable<readonly Broadcast[]>,
+  withByteOrderMark = false,
+): AsyncGenerator<string> {
   yield `${withByteOrderMark ? '\uFEFF' : ''}${formatCsvRow(Object.keys(columns))}`
-  for (const page of pages) {
+  for await (const page of pages) {
     for (const broadcast of page) {
       yield formatCsvRow(Object.values(columns).map((readCell) => readCell(broadcast)))
     }

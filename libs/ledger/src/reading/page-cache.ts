@@ -1,4 +1,5 @@
 import { LRUCache } from 'lru-cache'
+import { mapInSlices } from '#async'
 import { SerializedJson } from '#formats'
 import { isRefusal, type Refusal } from '../refusal.js'
 
@@ -8,6 +9,24 @@ const maxCharacters = 8 * 1024 * 1024
 interface CachedPage {
   readonly version: number | string
   readonly page: SerializedJson<unknown>
+}
+
+/** The largest page that a client can request with `limit`. Only an owner trail without a limit can be longer. */
+const maxItemsPerSerialization = 500
+
+/** Serializes a page. A very long list is serialized in time slices, so that it does not delay callbacks. */
+const serializePage = async <Page extends object>(page: Page): Promise<SerializedJson<Page>> => {
+  const { items = [], ...otherFields }: { readonly items?: readonly unknown[] } = page
+  if (items.length <= maxItemsPerSerialization) {
+    return new SerializedJson(page)
+  }
+  const emptyPage = JSON.stringify({ items: [], ...otherFields })
+  const itemsStart = '{"items":['.length
+  const chunks = await mapInSlices(items, (item, index) => Buffer.from(`${index === 0 ? '' : ','}${JSON.stringify(item)}`))
+  return new SerializedJson(
+    page,
+    Buffer.concat([Buffer.from(emptyPage.slice(0, itemsStart)), ...chunks, Buffer.from(emptyPage.slice(itemsStart))]),
+  )
 }
 
 /** Caches each page of results until the underlying data changes, because dashboards request the same pages repeatedly. */
@@ -37,7 +56,7 @@ export const createPageCache = () => {
 
     const readAsText = async (): Promise<SerializedJson<Page> | Refusal> => {
       const page = await read()
-      return isRefusal(page) ? (page as Refusal) : new SerializedJson(page as Page)
+      return isRefusal(page) ? (page as Refusal) : serializePage(page as Page)
     }
     const load = async (): Promise<SerializedJson<Page> | Refusal> => {
       const generationAtStart = generation

@@ -1,4 +1,5 @@
 import {
+  buildOperations,
   findSegmentAt,
   foldOperations,
   getOpenOperations,
@@ -69,6 +70,13 @@ const readOperationsAsOf = async (
   )
   const candidateIds = new Set(candidates.map(({ operationId }) => operationId))
   return foldOperations(visibleFacts, calls.filter(isVisible)).filter(({ operationId }) => candidateIds.has(operationId))
+}
+
+/** Rebuilds an operation that has ended from its own events. */
+export const readEndedOperation = async (timeline: RoomTimeline, operationId: string): Promise<Operation | undefined> => {
+  const indexed = timeline.operations.get(operationId)
+  const events = indexed ? await readOperationEvents(timeline, [indexed]) : []
+  return buildOperations(events.toSorted((a, b) => a.revision - b.revision)).find((operation) => operation.operationId === operationId)
 }
 
 /** Reads the events that decide the status of the given operations. */

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import type { SerializedJson } from '#formats'
 import { createPageCache } from '../../src/reading/page-cache.js'
 
 describe('the page cache', () => {
@@ -26,6 +27,12 @@ describe('the page cache', () => {
     const { room, ask: getPage } = open(revision)
     await Promise.all(Array.from({ length: 9 }, () => getPage()))
     expect(room.read).toBe(1)
+  })
+
+  it('serializes a very long list to the same JSON as a short one', async () => {
+    const page = { items: Array.from({ length: 1_200 }, (_, index) => ({ to: `主播-${index}` })), gaps: [], nextCursor: null }
+    const serialized = await createPageCache().getOrLoad([], 1, async () => page)
+    expect(Buffer.from((serialized as SerializedJson<unknown>).text).toString()).toBe(JSON.stringify(page))
   })
 
   it('does not cache an error result', async () => {

@@ -8,6 +8,7 @@ import {
   getRoomStateAsOf,
   groupByRoomLife,
   isFact,
+  isOperationOpen,
   readHistory,
   readOwnerTrail,
   summarizeFact,
@@ -24,7 +25,7 @@ import { longRooms } from '../../../room/test/recorded-rooms.js'
 import { readLifeEnds } from '../../src/reading/life-ends.js'
 import { readOwnerPage } from '../../src/reading/owner-page.js'
 import { readOwnerAt } from '../../src/reading/ownerships.js'
-import { readRoomAsOf } from '../../src/reading/room-as-of.js'
+import { readEndedOperation, readRoomAsOf } from '../../src/reading/room-as-of.js'
 import { readHistoryPage, type HistoryQuery } from '../../src/reading/room-history.js'
 import { getTimelineKnownAt, type RoomTimeline } from '../../src/reading/timeline/room-timeline.js'
 import { isRefusal, type Refusal } from '../../src/refusal.js'
@@ -181,6 +182,9 @@ it('returns the same pages, rooms, and owners as a full fold, while late and dup
           await expectSameOwners(timeline, room, {}, limit)
           await expectSameOwners(timeline, room, asOf, limit)
           await expectSameLifeEnds(timeline, room)
+          for (const operation of room.operations.filter((candidate) => !isOperationOpen(candidate))) {
+            expect(await readEndedOperation(timeline, operation.operationId)).toEqual(operation)
+          }
           await expectSameRoom(timeline, room, asOf)
           for (const at of eventTimes.filter((_, place) => place % 11 === limit % 11)) {
             await expectSameRoom(timeline, room, { at })

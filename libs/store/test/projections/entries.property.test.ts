@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { projectionDefinitions } from '#store/projections'
-import { toOwnerTrailEntry, type RecordedFact } from '#room'
-import { historyFact } from '../../../room/test/fixtures.js'
+import { getReportedValues, toOwnerTrailEntry, type RecordedFact } from '#room'
+import { historyFact, metadataSet } from '../../../room/test/fixtures.js'
 import { arbitraryLedgers } from '../../../room/test/ledgers.js'
 import { createHistoryFact } from './history.js'
 import { createProjectionRunner, type ProjectionInputEvent } from './projection-runner.js'
@@ -48,4 +48,18 @@ describe.each([
     run.feed(createHistoryFact(1, 'OwnerChanged', { from: 'ann', to: 'bob' }, more))
     expect(run.emitted[0]!.data).toMatchObject({ ...more, from: 'ann', actor: { kind: 'account', id: 'ann' } })
   })
+})
+
+it('emits the same history values that the snapshots of a timeline are built from', () => {
+  const manyKeys = Object.fromEntries(Array.from({ length: 200 }, (_, index) => [`key-${index}`, 'x']))
+  const unusualFacts = [metadataSet(manyKeys).at(0), metadataSet({ 'half \ud83d': 'line\u2028 \udc00' }).at(1)]
+  fc.assert(
+    fc.property(arbitraryLedgers, (ledger) => {
+      const facts = [...ledger, ...unusualFacts]
+      const run = createProjectionRunner(textOf('room-history'))
+      run.feed(...facts.map(stored))
+      expect(run.emitted.map(({ data }) => (data as { values: unknown }).values)).toEqual(facts.map(getReportedValues))
+    }),
+    { numRuns: casesOf(100) },
+  )
 })

@@ -1,5 +1,6 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryBus, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
+import { yieldIfBusy } from '#async'
 import type { RoomIndex } from '#index'
 import { isRefusal } from '#ledger'
 import type { Broadcast } from '#room'
@@ -8,7 +9,7 @@ import { ROOM_INDEX } from '../../infrastructure/tokens.js'
 import { broadcastsToCsv } from '../broadcasts-csv.js'
 import { ListBroadcastsQuery, type BroadcastListOptions } from './list-broadcasts.handler.js'
 
-const rowsPerRead = 2_000
+const rowsPerRead = 500
 
 /** Returns the lines of a CSV file with all matching broadcasts, or with the first `limit` of them. */
 export class ExportBroadcastsQuery extends Query<AsyncGenerator<string> | ApiErrorResult> {
@@ -36,10 +37,11 @@ export class ExportBroadcastsHandler implements IQueryHandler<ExportBroadcastsQu
     return broadcastsToCsv(this.readPages(options), withByteOrderMark)
   }
 
-  private *readPages({ limit = Infinity, ...filter }: BroadcastListOptions): Generator<readonly Broadcast[]> {
+  private async *readPages({ limit = Infinity, ...filter }: BroadcastListOptions): AsyncGenerator<readonly Broadcast[]> {
     let remaining = limit
     let { cursor } = filter
     do {
+      await yieldIfBusy()
       const page = this.roomIndex.listBroadcasts({ ...filter, cursor, limit: Math.min(remaining, rowsPerRead) })
       if (isRefusal(page)) {
         return

@@ -44,6 +44,10 @@ export class OperationIndex {
     }
   }
 
+  get(operationId: string): IndexedOperation | undefined {
+    return this.#operations.get(operationId)
+  }
+
   /** Returns an operation's requester and reason, or an empty object if the change was not requested through this service. */
   getAttribution(operationId: string | undefined): RequestAttribution {
     return this.#operations.get(operationId ?? '')?.attribution ?? {}

@@ -1,0 +1,33 @@
+import { expect, it } from 'vitest'
+import { mapInSlices, yieldIfBusy } from '../src/index.js'
+
+const useUpTimeSlice = (): void => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2)
+
+it('runs only one long step in each iteration of the event loop, however many tasks are waiting', async () => {
+  let iteration = 0
+  let timer = setImmediate(function countIteration() {
+    iteration += 1
+    timer = setImmediate(countIteration)
+  })
+  const iterations: number[] = []
+  const runTask = async (): Promise<void> => {
+    for (let step = 0; step < 3; step += 1) {
+      useUpTimeSlice()
+      await yieldIfBusy()
+      iterations.push(iteration)
+    }
+  }
+  await Promise.all([runTask(), runTask(), runTask()])
+  clearImmediate(timer)
+  expect(new Set(iterations).size).toBe(9)
+})
+
+it('maps a long list in order, and lets other work run in between', async () => {
+  const numbers = Array.from({ length: 100 }, (_, index) => index)
+  let hasOtherWorkRun = false
+  setImmediate(() => (hasOtherWorkRun = true))
+  useUpTimeSlice()
+  const results = await mapInSlices(numbers, (number, index) => ({ sum: number + index, hasOtherWorkRun }))
+  expect(results.map(({ sum }) => sum)).toEqual(numbers.map((number) => 2 * number))
+  expect(results.at(-1)).toMatchObject({ hasOtherWorkRun: true })
+})

@@ -1,0 +1,116 @@
+import { describe, expect, it } from 'vitest'
+import type { RoomEvent } from '#room'
+import { at, created, metadataSet, ownerChanged } from '../../../room/test/fixtures.js'
+import { readOwnerPage } from '../../src/reading/owner-page.js'
+import { readOwnerAt } from '../../src/reading/ownerships.js'
+import { readRoomAsOf } from '../../src/reading/room-as-of.js'
+import { readHistoryPage } from '../../src/reading/room-history.js'
+import { getTimelineKnownAt, type RoomTimeline } from '../../src/reading/timeline/room-timeline.js'
+import { createTimelineFixture, projections, roomId } from './timeline-fixture.js'
+
+const score = (revision: number, ms = revision * 10): RoomEvent =>
+  metadataSet({ score: String(revision) }).at(ms, { recordedAt: at(revision * 10) }, { revision })
+
+/** Returns one life with a changing score. Its owner changes once, early on. */
+const createBusyLife = (length: number, secondOwner = 'ben'): readonly RoomEvent[] =>
+  Array.from({ length }, (_, revision) => score(revision))
+    .with(0, created('anna').at(0, {}, { revision: 0 }))
+    .with(5, ownerChanged('anna', secondOwner).at(50, {}, { revision: 5 }))
+
+const history = { limit: 50, includeOperations: false } as const
+const middle = at(10_005)
+const readOwner = (timeline: RoomTimeline) => readOwnerAt(timeline, middle)
+
+describe('the cost of a query after a new fact', () => {
+  const queries: Record<string, (timeline: RoomTimeline) => Promise<unknown>> = {
+    'the newest page of the history': (timeline) => readHistoryPage(timeline, { ...history, order: 'desc' }, projections),
+    'the first page of the history': (timeline) => readHistoryPage(timeline, { ...history, order: 'asc' }, projections),
+    'a history of a rare type': (timeline) =>
+      readHistoryPage(timeline, { ...history, order: 'desc', types: ['OwnerChanged'] }, projections),
+    'the owner trail': (timeline) => readOwnerPage(timeline, {}, projections),
+    'the room at a past time': (timeline) => readRoomAsOf(timeline, { at: middle }),
+    'the owner lookup': async (timeline) => [await readOwner(timeline), await readOwner(await getTimelineKnownAt(timeline, at(15)))],
+  }
+
+  /** Counts the events of the segments that a query uses, whether or not they are cached. */
+  const countUsedEvents = async (timeline: RoomTimeline, query: (timeline: RoomTimeline) => Promise<unknown>): Promise<number> => {
+    let count = 0
+    const readSegment: RoomTimeline['reader']['readSegment'] = (id, segment) => {
+      count += segment.revisions.length
+      return timeline.reader.readSegment(id, segment)
+    }
+    await query({ ...timeline, reader: Object.assign(Object.create(null), { readSegment, ownerships: new Map() }) })
+    return count
+  }
+
+  it.each([
+    ['every fact arrived in order', score(2_000)],
+    ['one fact arrived very late', score(2_000, 25)],
+  ])('does not grow with the length of a life if %s', async (_, earlierFact) => {
+    const { stream, timelines } = createTimelineFixture()
+    stream.events = [...createBusyLife(2_000), earlierFact]
+    await timelines.query(roomId, readOwner)
+    stream.events = [...stream.events, score(2_001)]
+    stream.readCount = 0
+    const timeline = await timelines.query(roomId, async (current) => current)
+    expect(stream.readCount).toBeLessThanOrEqual(100)
+    for (const [name, query] of Object.entries(queries)) {
+      expect(await countUsedEvents(timeline, query), name).toBeLessThanOrEqual(200)
+    }
+  })
+})
+
+describe('the timeline cache', () => {
+  it('lets other work run while it builds the timeline of a long room', async () => {
+    const { stream, timelines } = createTimelineFixture()
+    stream.events = createBusyLife(2_000)
+    const readCounts = new Set<number>()
+    let isBuilt = false
+    const building = timelines.query(roomId, readOwner).finally(() => (isBuilt = true))
+    for (;;) {
+      await new Promise((resolve) => setImmediate(resolve))
+      readCounts.add(stream.readCount)
+      if (isBuilt) {
+        break
+      }
+    }
+    await building
+    expect(readCounts.size).toBeGreaterThan(3)
+  })
+
+  it.each(['the store reports a rewrite', 'the cache is cleared'])('forgets an erased account when %s', async (trigger) => {
+    const { stream, timelines } = createTimelineFixture()
+    stream.events = createBusyLife(200)
+    expect(await timelines.query(roomId, readOwner)).toMatchObject({ owner: 'ben' })
+    stream.events = createBusyLife(200, 'erased')
+    if (trigger === 'the cache is cleared') {
+      timelines.clear()
+    } else {
+      stream.rewriteVersion += 1
+    }
+    expect(await timelines.query(roomId, readOwner)).toMatchObject({ owner: 'erased' })
+  })
+
+  it('repeats a query that was in flight during an erasure', async () => {
+    const { stream, timelines } = createTimelineFixture()
+    stream.events = createBusyLife(200)
+    const result = await timelines.query(roomId, async (timeline) => {
+      const owner = await readOwner(timeline)
+      stream.events = createBusyLife(200, 'erased')
+      stream.rewriteVersion = 1
+      return owner
+    })
+    expect(result).toMatchObject({ owner: 'erased' })
+  })
+
+  it.each([
+    ['an older backup is restored', (events: readonly RoomEvent[]) => events.slice(0, 3), { is: 'owned', owner: 'anna' }],
+    ['the start of the stream is deleted', (events: readonly RoomEvent[]) => events.slice(100), { is: 'unnamed' }],
+  ])('rebuilds a timeline after %s', async (_, change, expected) => {
+    const { stream, timelines } = createTimelineFixture()
+    stream.events = createBusyLife(200)
+    await timelines.query(roomId, readOwner)
+    stream.events = change(stream.events)
+    expect(await timelines.query(roomId, readOwner)).toMatchObject(expected)
+  })
+})
