@@ -2,42 +2,31 @@ import { readFileSync } from 'node:fs'
 import { setInterval } from 'node:timers'
 import { isatty } from 'node:tty'
 
-/** How long after a SIGHUP the exit of npm or its shell is attributed to that signal. */
-const hangupWindowMs = 5000
-
 /**
- * Stops the service when the `npm` or `npx` process that started it is told to stop, or when its terminal is closed. npm forwards SIGTERM
- * and SIGINT only to its shell, which exits without forwarding them (npm/cli#6684). The service would otherwise keep the store locked.
+ * Stops the service when the `npm` or `npx` process that started it exits. npm signals only its shell, which exits without forwarding
+ * the signal (npm/cli#6684). The service would otherwise keep running and keep the store locked.
  *
- * SIGHUP must never stop the service, but npm exits on that signal without forwarding it. So if npm exits and leaves its shell running, the
- * service keeps running too. None of this applies if something else started the service, such as a service manager.
- * @param onDetached called if the service keeps running without npm
+ * This has no effect if something else started the service, such as a service manager or a container runtime. A service that was
+ * detached from its terminal with `nohup` also keeps running.
  */
-export const exitWhenNpmExits = (onDetached: () => void): void => {
+export const exitWhenNpmExits = (): void => {
   const ancestors = findNpmAncestors()
   if (ancestors.length === 0) {
     return
   }
-  // Windows has no signal that npm could forward, so the exit of any ancestor stops the service there.
-  const shells = process.platform === 'win32' ? ancestors : ancestors.slice(0, -1)
-  const hadTerminal = isatty(0)
+  // Check this now, because standard input stops being a TTY once the terminal is closed.
+  const inTerminal = isatty(0)
   let hungUpAt = -Infinity
-  let isDetached = false
   process.on('SIGHUP', () => (hungUpAt = performance.now()))
   // There is no event for a parent's exit, so poll once per second. Each poll costs only a few system calls.
   const pollTimer = setInterval(() => {
     if (ancestors.every(isRunning)) {
       return
     }
-    // Standard input stops being a TTY once the terminal is closed.
-    const isTerminalClosed = hadTerminal && !isatty(0)
-    const isShellStopped = !isDetached && !shells.every(isRunning) && performance.now() - hungUpAt > hangupWindowMs
-    if (isTerminalClosed || isShellStopped) {
-      clearInterval(pollTimer)
+    clearInterval(pollTimer)
+    const wasDetached = !inTerminal && performance.now() - hungUpAt < 5000
+    if (!wasDetached) {
       process.kill(process.pid, 'SIGTERM')
-    } else if (!isDetached) {
-      isDetached = true
-      onDetached()
     }
   }, 1000).unref()
 }

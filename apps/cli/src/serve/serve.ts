@@ -5,7 +5,7 @@ import { readEnv } from '../settings.js'
 import { seedDemo } from './demo.js'
 import { exitWhenNpmExits } from './exit-with-npm.js'
 import { enterSandboxMode, type SettingsValidator } from './sandbox-mode.js'
-import { reportFailure, print, printError } from '../run-command.js'
+import { reportFailure, print } from '../run-command.js'
 
 /**
  * The service's entry point. It runs in this process, so that it handles signals and sets exit codes itself. It is a separate app, so
@@ -55,7 +55,7 @@ export const serve = async (): Promise<void> => {
  * service uses in place of the real vendor.
  */
 const start = async (onServiceStart: () => void): Promise<void> => {
-  exitWhenNpmExits(() => printError(`npm has exited, but the service keeps running. To stop it, run: kill ${process.pid}`))
+  exitWhenNpmExits()
   // The service keeps writing files after this command has returned.
   process.once('exit', snapshotOwnership())
   // If `bin/room-ledger.js` launched this process to switch Node versions, shut down when that launcher exits.
