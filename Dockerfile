@@ -3,15 +3,16 @@ FROM node:24.21.0-bookworm-slim AS manifest
 WORKDIR /app
 COPY package.json package-lock.json .npmrc ./
 
+# The image has its own Node, so no install script is needed.
 FROM manifest AS build
-RUN npm ci
+RUN npm ci --ignore-scripts
 COPY build.ts nest-cli.json tsconfig.json tsconfig.build.json tsconfig.sdk.json ./
 COPY libs libs
 COPY apps apps
-RUN npm run build
+RUN node build.ts
 
 FROM manifest AS dependencies
-RUN npm ci --omit=dev
+RUN npm ci --omit=dev --ignore-scripts
 
 FROM node:24.21.0-bookworm-slim
 ENV NODE_ENV=production HOST=0.0.0.0 PORT=3000 DATA_DIR=/data EVENT_STORE_URL=sqlite:/data/room-ledger.db

@@ -18,7 +18,7 @@ const copyWith = async (files: Readonly<Record<string, string>>): Promise<string
   for (const name of ['package.json', 'tsconfig.json', '.dependency-cruiser.cjs', 'vitest.config.ts', 'docs', 'apps', 'libs', 'test']) {
     await cp(name, join(folder, name), { recursive: true })
   }
-  await symlink(resolve('node_modules'), join(folder, 'node_modules'))
+  await symlink(resolve('node_modules'), join(folder, 'node_modules'), 'junction')
   for (const [name, text] of Object.entries(files)) {
     await mkdir(join(folder, name, '..'), { recursive: true })
     await writeFile(join(folder, name), text)

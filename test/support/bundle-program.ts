@@ -57,6 +57,6 @@ export const bundleProgram = async (root: string, folder: string, place: string)
   }
   // Link the files that are looked up at run time: the documentation and the Swagger UI assets.
   for (const name of ['docs', 'node_modules']) {
-    await symlink(join(root, name), join(folder, name))
+    await symlink(join(root, name), join(folder, name), 'junction')
   }
 }

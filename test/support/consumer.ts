@@ -93,7 +93,7 @@ export const verifyDocumentedConsumer = async (
   { page, file, command, env, handled, keepsCopies = false }: ConsumerOptions,
 ): Promise<void> => {
   const folder = await mkdtemp(join(tmpdir(), 'room-ledger-consumer-'))
-  await symlink(resolve('node_modules'), join(folder, 'node_modules'))
+  await symlink(resolve('node_modules'), join(folder, 'node_modules'), 'junction')
   await writeFile(join(folder, file), await codeOf(page, `${file}:`))
   const started: ForeignProgram[] = []
   const start = (): ForeignProgram => {
