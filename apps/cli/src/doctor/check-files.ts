@@ -1,6 +1,6 @@
 import { existsSync, statSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { openApiKeys, findExposedFiles, checkDataDirectory, type Settings } from '#platform/settings'
+import { openApiKeys, findExposedFiles, isAccessibleToOthers, checkDataDirectory, type Settings } from '#platform/settings'
 import { readKeyFile } from '#audit'
 import { createErrorFinding, createNoteFinding, createOkFinding, createSkippedFinding, type DoctorFinding } from './finding.js'
 
@@ -48,9 +48,9 @@ const keygenCommand = (file: string): string => `openssl genpkey -algorithm ed25
 export const checkAuditKey = ({ audit, eventStore, sandbox }: Pick<Settings, 'audit' | 'eventStore' | 'sandbox'>): DoctorFinding => {
   const file = audit.signingKeyFile
   const failure = (message: string): DoctorFinding => createErrorFinding('audit key', `AUDIT_SIGNING_KEY_FILE: ${message}`)
-  const mode = process.platform === 'win32' ? 0 : (statSync(file, { throwIfNoEntry: false })?.mode ?? 0) & 0o777
-  if (mode & 0o077) {
-    return failure(`${file} is accessible to other users (mode ${mode.toString(8)}): chmod 600 ${file}`)
+  const stats = statSync(file, { throwIfNoEntry: false })
+  if (stats && isAccessibleToOthers(stats)) {
+    return failure(`${file} is accessible to other users (mode ${(stats.mode & 0o777).toString(8)}): chmod 600 ${file}`)
   }
   const keyFile = readKeyFile(file)
   if (keyFile.ok) {

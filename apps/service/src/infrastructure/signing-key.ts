@@ -12,7 +12,7 @@ import {
 } from '#audit'
 import { decodeText } from '#formats'
 import type { EventStore } from '#store'
-import { SettingsError, type Settings } from '#platform/settings'
+import { isAccessibleToOthers, SettingsError, type Settings } from '#platform/settings'
 
 export interface SigningKey {
   readonly privateKey: KeyObject
@@ -34,7 +34,7 @@ export const openSigningKey = async (settings: SigningKeySettings, store: EventS
   }
   const privateKey = keyFile.ok ? keyFile.privateKey : await generateKey(settings, store, logger)
   const verifier = createNoteVerifier(settings.ledgerOrigin, createPublicKey(privateKey))
-  if (process.platform !== 'win32' && (statSync(file).mode & 0o077) !== 0) {
+  if (isAccessibleToOthers(statSync(file))) {
     logger.warn({ file }, `${keySetting}: other users can access the signing key ${file}. Run: chmod 600 ${file}`)
   }
   const adopted = await registerSigningKey({ store, verifier, statements: readStatements(file), now: () => new Date().toISOString() })

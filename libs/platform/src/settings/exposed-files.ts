@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, statSync } from 'node:fs'
+import { existsSync, readdirSync, statSync, type Stats } from 'node:fs'
 import { join, resolve } from 'node:path'
 import type { Settings } from './load-settings.js'
 
@@ -14,6 +14,16 @@ const isSharedDirectory = (directory: string, ownSubdirectories: readonly (strin
 
 const listFiles = (directory: string, namePattern: RegExp): string[] =>
   (existsSync(directory) ? readdirSync(directory) : []).filter((name) => namePattern.test(name)).map((name) => join(directory, name))
+
+/**
+ * Returns whether users other than this process's user and root can access a file. A file that root owns and shares read-only with the
+ * process's own group does not count, because that is how Kubernetes gives a secret to an unprivileged container.
+ */
+export const isAccessibleToOthers = ({ mode, uid, gid }: Pick<Stats, 'mode' | 'uid' | 'gid'>): boolean => {
+  const sharedBits = mode & 0o077
+  const isMountedSecret = sharedBits === 0o040 && uid === 0 && gid !== 0 && gid === process.getegid?.()
+  return process.platform !== 'win32' && sharedBits !== 0 && !isMountedSecret
+}
 
 /**
  * Lists the files that other users can access, among the data directory, the ledger, the keys, and the read-model databases. Each result
@@ -33,7 +43,7 @@ export const findExposedFiles = ({ dataDir, eventStore, audit }: Pick<Settings, 
   return [...new Set(paths.map((path) => resolve(path)))].flatMap((path) => {
     const stats = statSync(path, { throwIfNoEntry: false })
     // A directory with the sticky bit, such as /tmp, is meant to be shared.
-    if (!stats || !(stats.mode & 0o077) || stats.mode & 0o1000) {
+    if (!stats || !isAccessibleToOthers(stats) || stats.mode & 0o1000) {
       return []
     }
     return [{ path, mode: stats.mode & 0o777, wanted: stats.isDirectory() ? 0o700 : 0o600 }]
