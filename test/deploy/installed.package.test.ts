@@ -1,9 +1,10 @@
 import { execFile } from 'node:child_process'
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { existsSync } from 'node:fs'
+import { copyFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { promisify } from 'node:util'
-import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { freePort } from '../support/free-port.js'
 import { codeOf, startForeign, type ForeignProgram } from '../support/how-to.js'
 import { root } from './support/compose-model.js'
@@ -80,7 +81,7 @@ describe(`installed from ${fromGit ? 'a Git URL' : 'a tarball'} into an empty di
     })
   })
 
-  it('exports only room-ledger/live-engine, to both TypeScript and Node', async () => {
+  it('exports only room-ledger/live-engine and room-ledger/client, to both TypeScript and Node', async () => {
     const consumer = join(folder, 'consumer')
     await mkdir(consumer)
     await writeFile(join(consumer, 'package.json'), '{"type":"module"}')
@@ -94,8 +95,9 @@ if (fact?.type === 'OwnerUnchanged') throw new Error()
 createClient({ baseUrl: '', sdkAppId: 1, adminAccount: '', secretKey: '' }).getRoomInfo({ roomId: '' }) satisfies Promise<{ owner?: string }>
 `,
     )
+    await copyFile(join(root, 'test/deploy/support/client-types.ts'), join(consumer, 'client.ts'))
     const tsc = (...how: string[]) =>
-      run(process.env['PATH']!, consumer, join(root, 'node_modules/.bin/tsc'), '--noEmit', '--strict', ...how, 'consumer.ts')
+      run(process.env['PATH']!, consumer, join(root, 'node_modules/.bin/tsc'), '--noEmit', '--strict', ...how, 'consumer.ts', 'client.ts')
     await tsc('--module', 'nodenext')
     await tsc('--module', 'esnext', '--moduleResolution', 'bundler')
 
@@ -105,6 +107,33 @@ createClient({ baseUrl: '', sdkAppId: 1, adminAccount: '', secretKey: '' }).getR
     for (const closed of ['room-ledger', 'room-ledger/dist/libs/room/src/index.js']) {
       await expect(load(closed)).rejects.toThrow('ERR_PACKAGE_PATH_NOT_EXPORTED')
     }
+  })
+
+  it('includes the deployment files, but not the configuration of the documentation site', () => {
+    const isIncluded = (path: string): boolean => existsSync(join(folder, 'node_modules/room-ledger', path))
+    const deploymentFiles = ['systemd/room-ledger.service', 'helm/room-ledger/templates/_helpers.tpl', 'monitoring/alerts.yml']
+
+    expect(deploymentFiles.filter((path) => !isIncluded(`deploy/${path}`))).toEqual([])
+    expect(isIncluded('docs/.vitepress')).toBe(false)
+  })
+
+  it('runs the example in the guide to building a dashboard', async () => {
+    const page = join(root, 'docs/how-to/build-a-dashboard.md')
+    const project = await mkdtemp(join(tmpdir(), 'room-ledger-dashboard-'))
+    onTestFinished(() => rm(project, { recursive: true, force: true }))
+    await copyFile(join(folder, 'room-ledger-0.2.0.tgz'), join(project, 'room-ledger-0.2.0.tgz'))
+    await run(ownPath, project, 'sh', '-ec', await codeOf(page, 'npm init -y'))
+    await writeFile(join(project, 'dashboard.mjs'), await codeOf(page, '// dashboard.mjs'))
+    const service = startForeign('npx', ['room-ledger', 'serve'], { cwd: project, env: { PORT: '0' } })
+    onTestFinished(() => service.kill())
+    const [, url, apiKey] = await vi.waitUntil(() => /Service +(\S+).*API key +(\S+)/s.exec(service.output()), { timeout: 2 * minutes })
+
+    const commands = (await codeOf(page, 'node dashboard.mjs')).replace('http://127.0.0.1:3000', url!).replace('…', apiKey!)
+    const dashboard = startForeign('sh', ['-ec', commands], { cwd: project, env: { PATH: ownPath } })
+    onTestFinished(() => dashboard.kill())
+
+    await expect.poll(() => dashboard.output()).toContain(await codeOf(page, 'The transfer is confirmed'))
+    expect(dashboard.output()).toContain('karaoke-night is owned by carla')
   })
 
   it('runs the examples in the guide to receiving callbacks', async () => {
