@@ -2,8 +2,8 @@ import { accessSync, constants, globSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { expect, it } from 'vitest'
 
-/** Programs that Debian does not package, so `.ci/run` cannot install them everywhere. */
-const notInDebian = ['duckdb']
+/** Programs that Debian does not package. `.ci/run` can install them only where micromamba is available. */
+const notInDebian = ['duckdb', 'helm']
 
 /** Cheaper alternatives to prefer. The headless Chromium shell uses half the CPU time of the full browser. */
 const lighter: Readonly<Record<string, string>> = { chromium: 'chromium-headless-shell' }
@@ -33,10 +33,11 @@ export const needing = (programs: readonly string[], what: string, define: () =>
   if (missing === '') {
     return define()
   }
-  if (!process.env['CI'] || absent.every((program) => notInDebian.includes(program))) {
+  const isInstallable = pathOf('micromamba') !== undefined || absent.some((program) => !notInDebian.includes(program))
+  if (!process.env['CI'] || !isInstallable) {
     return console.log(`NOT RUN: ${what}: there is no ${missing} on this machine.`)
   }
   it(`${what}: has the required programs installed`, () => {
-    expect.fail(`There is no ${missing} on this machine. .ci/run installs it with apt where it may; else install it by hand.`)
+    expect.fail(`There is no ${missing} on this machine. .ci/run installs it when it runs as root. Otherwise, install it yourself.`)
   })
 }

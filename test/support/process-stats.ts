@@ -5,6 +5,10 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
 /** Returns the resident memory of a process, in megabytes. */
 export const residentMb = (pid: number): number => Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024
 
+/** Returns the most resident memory that a process has had at any time, in megabytes. */
+export const peakResidentMb = (pid: number): number =>
+  Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024
+
 /** Returns the CPU time that a process has used, in milliseconds. /proc reports it in ticks of 10 ms. */
 export const readCpuTimeMs = (pid: number): number => {
   const fields = readFileSync(`/proc/${pid}/stat`, 'utf8')

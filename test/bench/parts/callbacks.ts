@@ -1,4 +1,6 @@
 import { join } from 'node:path'
+import { readChartMemoryLimitMb } from '../../deploy/support/chart.js'
+import { peakResidentMb } from '../../support/process-stats.js'
 import type { Bench } from '../bench.js'
 import { createCallbackSender, compareCallbacks } from '../callback-load.js'
 import type { Measurement } from '../measurement.js'
@@ -29,6 +31,13 @@ export const measureCallbacks = async (bench: Bench): Promise<readonly Measureme
       figures.push(...compareCallbacks(what, loads.service, { name: 'Fastify + SQLite file', loads: loads.file }, targets))
     }
     figures.push({ what: `${mix}: resident memory afterward`, unit: 'MB', values: [service.memoryMb()], target: { atMost: 400 } })
+    await service.caughtUp()
+    figures.push({
+      what: `${mix}: peak memory, against the Helm chart's limit`,
+      unit: 'MB',
+      values: [peakResidentMb(service.pid)],
+      target: { atMost: readChartMemoryLimitMb() },
+    })
     await service.stop()
   }
   return figures

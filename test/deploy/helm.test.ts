@@ -1,0 +1,143 @@
+import { execFile, execFileSync } from 'node:child_process'
+import { mkdir, mkdtemp, readFile, rm, symlink } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { parse } from 'yaml'
+import { createLedgerClient } from '#client'
+import { createSandbox } from '../../apps/sandbox/src/index.js'
+import packageJson from '../../package.json' with { type: 'json' }
+import { startDouble } from '../double/index.js'
+import { codeOf, writeNpx } from '../support/how-to.js'
+import { needing } from '../support/needing.js'
+import { built, runProgram, urlOf } from '../support/program.js'
+import { chartDirectory, renderChart } from './support/chart.js'
+import { root } from './support/compose-model.js'
+
+const page = 'docs/how-to/run-on-kubernetes.md'
+const documentedValues = await codeOf(page, '# ledger-values.yaml')
+const [, imageVariables] = /^ENV (.*)$/m.exec(await readFile('Dockerfile', 'utf8'))!
+const imageEnv = Object.fromEntries(imageVariables!.split(' ').map((assignment) => assignment.split('=')))
+const secretKey = crypto.getRandomValues(Buffer.alloc(32)).toString('hex')
+
+const containerOf = (resources) => resources.StatefulSet.spec.template.spec.containers[0]
+const envOf = (container): Record<string, string> => Object.fromEntries(container.env.map(({ name, value }) => [name, value]))
+
+/** Runs the guide's commands that fill the Secret. Returns the directory with its files, and the API key. */
+const createSecretFiles = async (directory: string, eventStoreUrl?: string) => {
+  await writeNpx(directory, built)
+  await symlink(join(root, 'deploy'), join(directory, 'deploy'))
+  const env = { PATH: `${directory}:${process.env['PATH']}`, VENDOR_SECRET_KEY: secretKey, EVENT_STORE_URL: eventStoreUrl }
+  const runBlock = async (text: string) => promisify(execFile)('sh', ['-ec', await codeOf(page, text)], { cwd: directory, env })
+  const { stdout } = await runBlock('mkdir -m 700 secrets')
+  if (eventStoreUrl) {
+    await runBlock('make-audit-key.mjs')
+  }
+  return { secretDirectory: join(directory, 'secrets'), apiKey: stdout }
+}
+
+/** Starts the service as the container would, with a directory in place of each volume. */
+const startPod = async (container, directory: string, secretDirectory: string) => {
+  const env: Record<string, string> = { ...imageEnv, ...envOf(container) }
+  for (const { name, mountPath } of container.volumeMounts.filter((mount) => mount.name !== 'tmp')) {
+    const hostPath = name === 'secrets' ? secretDirectory : join(directory, name)
+    await mkdir(hostPath, { recursive: true })
+    for (const [variable, value] of Object.entries(env)) {
+      env[variable] = value.replace(new RegExp(`^(sqlite:)?${mountPath}/`), `$1${hostPath}/`)
+    }
+  }
+  const program = runProgram(container.args, { ...env, HOST: '127.0.0.1', PORT: '0' }, directory)
+  onTestFinished(async () => {
+    program.kill('SIGKILL')
+    await program.ended
+  })
+  return { program, url: await urlOf(program) }
+}
+
+it("has the package's version", async () => {
+  const chart = parse(await readFile(join(chartDirectory, 'Chart.yaml'), 'utf8'))
+
+  expect(chart).toMatchObject({ version: packageJson.version, appVersion: packageJson.version })
+})
+
+needing(['helm', 'openssl'], 'the Helm chart', () => {
+  it.each(['sqlite', 'eventstoredb'])('passes helm lint with %s', (store) => {
+    const args = ['lint', '--strict', chartDirectory, '--set', `store=${store},ingress.host=ledger.example.org`]
+
+    expect(execFileSync('helm', args, { encoding: 'utf8' })).toContain('0 chart(s) failed')
+  })
+
+  it('runs one replica with a volume for SQLite', () => {
+    const resources = renderChart()
+
+    expect(Object.keys(resources).toSorted()).toEqual(['Service', 'StatefulSet'])
+    expect(resources.StatefulSet.spec).toMatchObject({ replicas: 1, volumeClaimTemplates: [{ metadata: { name: 'data' } }] })
+  })
+
+  it("divides the vendor's rate limit among the replicas for EventStoreDB, unless the values set it", () => {
+    const resources = renderChart('{ store: eventstoredb, replicas: 4 }')
+
+    expect(resources).toMatchObject({ StatefulSet: { spec: { replicas: 4 } }, PodDisruptionBudget: { spec: { maxUnavailable: 1 } } })
+    expect(envOf(containerOf(resources))['LIVE_RATE_LIMIT']).toBe('50')
+    expect(envOf(containerOf(renderChart('env: { LIVE_RATE_LIMIT: 7 }')))['LIVE_RATE_LIMIT']).toBe('7')
+  })
+
+  it('renders numbers, zeros, and booleans as the service reads them', () => {
+    const env = envOf(containerOf(renderChart('env: { LIVE_SDK_APP_ID: 1600012345, RECONCILE_RATE: 0, REQUIRE_REASON: false }')))
+
+    expect(env).toMatchObject({ LIVE_SDK_APP_ID: '1600012345', RECONCILE_RATE: '0', REQUIRE_REASON: 'false' })
+  })
+
+  it('keeps the volume mounted during maintenance, without the service or its probes', () => {
+    const container = containerOf(renderChart('maintenance: true'))
+
+    expect(Object.keys(container).filter((name) => name === 'args' || name.endsWith('Probe'))).toEqual([])
+    expect(container.volumeMounts).toEqual(containerOf(renderChart()).volumeMounts)
+  })
+
+  it.each([
+    ['replicas: 2', 'SQLite supports only one replica'],
+    ['store: postgres', 'store must be sqlite or eventstoredb'],
+    ['env: { LIVE_SECRET_KEY: abc }', 'Remove env.LIVE_SECRET_KEY'],
+    ['env: { DATA_DIR: /tmp }', 'Remove env.DATA_DIR'],
+  ])('rejects the values %j', (values, message) => {
+    expect(() => renderChart(values)).toThrow(message)
+  })
+
+  describe.each(['sqlite', 'eventstoredb'])('with %s', (store) => {
+    it("starts every replica with the guide's values and secret files, passes the probes, and records a room", async () => {
+      const directory = await mkdtemp(join(tmpdir(), 'room-ledger-chart-'))
+      onTestFinished(() => rm(directory, { recursive: true, force: true }))
+      const sandbox = createSandbox({ sdkAppId: 1600012345, secretKey, adminAccounts: ['room-ledger'] })
+      await sandbox.listen(0)
+      onTestFinished(() => sandbox.close())
+      const double = store === 'eventstoredb' ? await startDouble() : undefined
+      onTestFinished(() => double?.close())
+      const { secretDirectory, apiKey } = await createSecretFiles(directory, double?.url)
+      const resources = renderChart(documentedValues, '--set', `store=${store},env.LIVE_BASE_URL=${sandbox.url}`)
+      const container = containerOf(resources)
+
+      const pods = []
+      for (let ordinal = 0; ordinal < resources.StatefulSet.spec.replicas; ordinal++) {
+        pods.push(await startPod(container, join(directory, `pod-${ordinal}`), secretDirectory))
+      }
+      const token = (await readFile(join(secretDirectory, 'LIVE_CALLBACK_TOKEN'), 'utf8')).trim()
+      sandbox.setCallback(`${pods[0].url}/callbacks/live`, token)
+      const action = { roomId: 'live-42', account: 'anna', action: 'create' }
+      await fetch(`${sandbox.url}/_sandbox/act`, { method: 'POST', body: JSON.stringify(action) })
+
+      expect(pods).toHaveLength(store === 'sqlite' ? 1 : 2)
+      for (const { url, program } of pods) {
+        for (const { httpGet } of [container.startupProbe, container.livenessProbe, container.readinessProbe]) {
+          await expect.poll(async () => (await fetch(url + httpGet.path)).status).toBe(200)
+        }
+        const ledger = createLedgerClient({ url, apiKey })
+        await expect.poll(() => ledger.getRoom({ roomId: 'live-42' }), { timeout: 60_000 }).toMatchObject({ owner: 'anna' })
+        await expect(ledger.getMetrics()).rejects.toMatchObject({ status: 403 })
+        program.kill('SIGTERM')
+        expect(await program.ended).toMatchObject({ code: 0 })
+      }
+    })
+  })
+})
