@@ -210,6 +210,15 @@ describe('a room', () => {
     ])
   })
 
+  it('loses the name that an earlier erasure left, when its alias is erased', () => {
+    const events = [
+      event(0, 'RoomCreated', { owner: 'erased:1' }),
+      event(1, 'RoomUpdated', { info: { roomName: 'Siti', customInfo: 'erased:1' } }),
+    ]
+    const changes = eraseIn(events, 'erased:1').map(({ after }) => after.data)
+    expect(changes).toMatchObject([{ owner: 'erased:7' }, { info: { roomName: null, customInfo: 'erased:1' } }])
+  })
+
   it('is renamed if the account has owned it, and loses its name only in a life without another owner', () => {
     const info = { roomName: 'Show', customInfo: 'x' }
     const changes = eraseWithKeep([
