@@ -4,12 +4,13 @@ import type { World } from './world.js'
 /**
  * Downloads an export from the service and verifies it with the service's public key.
  * @param query the export's filter, including the leading `?`
+ * @param old an earlier checkpoint that the export must extend
  */
-export const verifyExportOf = async ({ url, secret, api }: World, query = '') => {
+export const verifyExportOf = async ({ url, secret, api }: World, query = '', old?: string) => {
   const trust = createTrustedKeyLookup((await api('get', '/v1/audit/public-key?format=vkey').expect(200)).text)
   if (!trust.ok) {
     throw new Error('The public key cannot be read.')
   }
   const response = await fetch(`${url}/v1/audit/export${query}`, { headers: { authorization: `Bearer ${secret}` } })
-  return verifyExport(readExportLines(response.body!), trust)
+  return verifyExport(readExportLines(response.body!), { ...trust, old })
 }

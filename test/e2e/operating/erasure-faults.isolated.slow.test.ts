@@ -122,7 +122,8 @@ describe('an erasure interrupted by a store failure', () => {
     const requestHash = hash('sha256', account)
     await append(`idempotency-${operationId}`, 'IdempotencyKeyClaimed', { operationId, sha256: requestHash })
     await recordFact(sharedId, 'RoomUpdateRequested', { operationId, parameters: {}, requestedBy: { ...by, onBehalfOf: account } })
-    await append('auditAccess', 'AuditAccessed', { path: `/v1/accounts/${account}` })
+    await append(`room-${sharedId}`, 'RequestRejected', { operationId, vendor: { errorCode: 100002 } })
+    await append('auditAccess', 'AuditAccessed', { route: '/v1/accounts/{account}', path: `/v1/accounts/${account}` })
     await append(`webhook-${unique}`, 'Progress', { attempts: [{ eventId: createdId }] })
     return { sharedId, traces: [account, createdId, requestHash] }
   }
@@ -199,7 +200,7 @@ describe('an erasure interrupted by a store failure', () => {
     const [running] = await listOwn(erasures, fixture)
     expect(running).toMatchObject({ status: 'running', requestedBy: { onBehalfOf: expect.stringMatching(/^erased:\d+$/) } })
     await recordFact(sharedId, 'OwnerChanged', { from: account, to: 'carla' })
-    await append('auditAccess', 'AuditAccessed', { path: `/v1/accounts/${account}` })
+    await append('auditAccess', 'AuditAccessed', { route: '/v1/accounts/{account}', path: `/v1/accounts/${account}` })
     expect(resumed).not.toHaveBeenCalled()
 
     repair()
@@ -212,7 +213,8 @@ describe('an erasure interrupted by a store failure', () => {
     const fixture = await openFixture()
     const { account, store } = fixture
     await fill(fixture)
-    const { faultyStore, repair } = withWriteFault(store, { write: 3, when: 'before', isLasting: true })
+    // The first three writes begin the erasure, rewrite the access log, and rename the room.
+    const { faultyStore, repair } = withWriteFault(store, { write: 4, when: 'before', isLasting: true })
     const erasures = erasuresOn(faultyStore, fixture)
     await erasures.erase(requestOf(fixture)).catch(ignoreFault)
     await fixture.recordLife(`live_${account}`, 'carla')

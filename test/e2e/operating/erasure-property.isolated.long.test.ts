@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { casesOf } from '../../support/random-cases.js'
-import { verdictOn } from '../../support/verify-export.js'
+import { verifyExportOf } from '../../support/verify-export-of.js'
 import { createWorld, type World } from '../../support/world.js'
 
 const giftCommand = 'Live.CallbackAfterSendGift'
@@ -107,7 +107,7 @@ const checkErasure = async (world: World, account: string, rooms: readonly Room[
   const otherPeopleBefore = await readOtherPeople()
   const subjectQuery = `?subject=${encodeURIComponent(account)}`
   const subjectEvents = await readExport(world, subjectQuery)
-  expect(await verdictOn(world, subjectQuery)).toMatchObject({ ok: true })
+  expect(await verifyExportOf(world, subjectQuery)).toMatchObject({ ok: true })
   const checkpoint = (await world.api('get', '/v1/audit/checkpoints/latest').expect(200)).text
 
   const request = { account, reason: 'Requested' }
@@ -117,7 +117,7 @@ const checkErasure = async (world: World, account: string, rooms: readonly Room[
   expect(erasure).toMatchObject({ rooms: preview.rooms, events: preview.events, mentions: mentionCounts, remaining: preview.remaining })
   expect(mentionCounts).toEqual({ total: mentions.length, kept: keepsMentions ? mentions.length : 0 })
   expect(await readOtherPeople()).toEqual(otherPeopleBefore)
-  expect(await verdictOn(world, '', checkpoint)).toMatchObject({ ok: true, findings: [] })
+  expect(await verifyExportOf(world, '', checkpoint)).toMatchObject({ ok: true, findings: [] })
 
   const events = (await readExport(world)).filter(({ metadata }) => metadata.callback)
   const erasedEvents = events.filter(({ metadata }) => metadata.erasure)

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { startReceiver } from '../../support/receiver.js'
-import { verdictOn } from '../../support/verify-export.js'
+import { verifyExportOf } from '../../support/verify-export-of.js'
 import { adminAccount, createWorld, eventually, type World } from '../../support/world.js'
 
 const hookCommand = 'Live.CallbackBeforeSendGift'
@@ -78,7 +78,7 @@ it('removes the name and the old event IDs from the access log, and does not rec
   const stored = JSON.stringify(await get('/v1/audit/access-log?limit=200'))
   expect(stored).not.toMatch(new RegExp(`quux|${eventId}`))
   expect(stored).toContain('"filter":{"onBehalfOf":"mei"}')
-  expect(await verdictOn(world)).toMatchObject({ ok: true, findings: [] })
+  expect(await verifyExportOf(world)).toMatchObject({ ok: true, findings: [] })
 })
 
 it('serves a room whose new ID is longer than the vendor allows', async () => {
@@ -89,7 +89,7 @@ it('serves a room whose new ID is longer than the vendor allows', async () => {
   const { roomId } = (await get('/v1/rooms')).items.find((room: { roomId: string }) => room.roomId.endsWith(suffix))
   expect(await get(`/v1/rooms/${roomId}`)).toMatchObject({ roomId: expect.stringMatching(/^erased:\d+_x/) })
   expect((await get(`/v1/events?roomId=${roomId}`)).events).toHaveLength(3)
-  expect(await verdictOn(world, `?roomId=${roomId}`)).toMatchObject({ ok: true })
+  expect(await verifyExportOf(world, `?roomId=${roomId}`)).toMatchObject({ ok: true })
 })
 
 it('includes a before-hook that was received but not yet stored', async () => {

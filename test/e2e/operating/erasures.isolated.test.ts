@@ -3,7 +3,7 @@ import { toCanonicalJson, hashLeaf } from '#audit'
 import { verifyInclusion } from '../../../libs/audit/test/support/verify-proofs.js'
 import { eventually } from '../../support/eventually.js'
 import { filesWith, readFilesIn } from '../../support/files-with.js'
-import { verdictOn } from '../../support/verify-export.js'
+import { verifyExportOf } from '../../support/verify-export-of.js'
 import { createWorld, type World } from '../../support/world.js'
 
 /** This account name appears nowhere else in a ledger, not even as part of a word. */
@@ -159,7 +159,7 @@ describe('erasing an account', () => {
       Buffer.from(hex.replace(/^(.{8})(.{4})(.{4})(.{4})(.{12})$/, '$1-$2-$3-$4-$5')),
     ]
     expect(traces.filter((trace) => forms(trace).some((form) => files.some((file) => file.includes(form))))).toEqual([])
-    expect(await verdictOn(world)).toMatchObject({ ok: true, findings: [] })
+    expect(await verifyExportOf(world)).toMatchObject({ ok: true, findings: [] })
 
     const [newest] = (await get('/v1/erasures')).items
     expect(await get(`/v1/erasures/${newest.erasureId}`)).toEqual(newest)
@@ -188,7 +188,7 @@ describe('erasing an account', () => {
     'produces an export (%s) that is consistent with a pre-erasure checkpoint and reports how many events were erased, and when',
     async (query) => {
       expect(await exported(query)).not.toContain(ann)
-      const { findings, notes } = await verdictOn(world, query, old)
+      const { findings, notes } = await verifyExportOf(world, query, old)
       expect(findings).toEqual([])
       expect(notes.at(-1)).toEqual({
         code: 'erased',
@@ -308,7 +308,7 @@ describe('retention', () => {
     expect(ids((await get(`/v1/accounts/${ann}/ownerships`)).items)).toEqual(['running', 'young'])
     const subjects = (await get('/v1/events')).events.map(({ subject }: { subject: string }) => subject)
     expect(new Set(subjects)).toEqual(new Set(['running', 'young']))
-    expect(await verdictOn(world)).toMatchObject({ ok: true, findings: [] })
+    expect(await verifyExportOf(world)).toMatchObject({ ok: true, findings: [] })
 
     await live('old', Date.now())
     expect(await get('/v1/rooms/old')).toMatchObject({ life: 1, owner: ann })
