@@ -8,6 +8,9 @@ export const conditions = ['source', 'node', 'import', 'default']
 
 /** All test files share a real server, so they run one at a time. Otherwise, their services would resolve each other's operations. */
 const real = process.env['TEST_EVENTSTORE_URL'] !== undefined
+if (process.env['npm_lifecycle_event'] === 'test:eventstoredb' && !real) {
+  throw new Error('Set TEST_EVENTSTORE_URL to the URL of a disposable server. Without it, only the test double would be tested.')
+}
 const eventStoreDb = {
   env: { TEST_ENGINE: 'eventstoredb' },
   ...(real && { maxWorkers: 1, sequence: { groupOrder: 1 } }),

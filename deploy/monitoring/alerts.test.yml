@@ -147,3 +147,38 @@ tests:
             exp_annotations:
               summary: a cannot reach the vendor and is rejecting commands
               runbook: docs/how-to/go-to-production.md
+
+  - name: names the stream and position of a stuck read model
+    interval: 1m
+    input_series:
+      - { series: 'room_ledger_read_model_stuck{instance="a", model="tree"}', values: '0x10' }
+      - { series: 'room_ledger_read_model_stuck{instance="a", model="directory", stream="room-1", position="42"}', values: '1x10' }
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: RoomLedgerReadModelStuck
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: a, model: directory, stream: room-1, position: '42' }
+            exp_annotations:
+              summary: The read model directory of a is stuck at position 42 in stream room-1
+              runbook: docs/how-to/run-on-eventstoredb.md
+
+  - name: reports a permanent stream problem for an hour, and any other until it is fixed
+    interval: 1m
+    input_series:
+      - { series: 'room_ledger_stream_problems{job="room-ledger", kind="foreign-events"}', values: '0x70 1x130' }
+      - { series: 'room_ledger_stream_problems{job="room-ledger", kind="access-denied"}', values: '0x100 2x100' }
+    alert_rule_test:
+      - eval_time: 80m
+        alertname: RoomLedgerStreamsChanged
+        exp_alerts:
+          - exp_labels: { severity: warning, job: room-ledger, kind: foreign-events }
+            exp_annotations:
+              summary: 1 room streams were changed outside the ledger (foreign-events). GET /v1/status names them
+              runbook: docs/how-to/run-on-eventstoredb.md
+      - eval_time: 190m
+        alertname: RoomLedgerStreamsChanged
+        exp_alerts:
+          - exp_labels: { severity: warning, job: room-ledger, kind: access-denied }
+            exp_annotations:
+              summary: 2 room streams were changed outside the ledger (access-denied). GET /v1/status names them
+              runbook: docs/how-to/run-on-eventstoredb.md

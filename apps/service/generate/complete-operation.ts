@@ -58,7 +58,9 @@ export const enrichOpenApiOperation = (
   })
   const success = responses ?? { [Object.keys(operation.responses).find((status) => status.startsWith('2'))!]: [] }
   const commonProblems: ProblemType[] = [
-    ...(isPublic ? [] : (['unauthorized', 'forbidden', 'too-many-requests', 'issuer-unavailable', 'store-unavailable'] as const)),
+    ...(isPublic
+      ? []
+      : (['unauthorized', 'forbidden', 'too-many-requests', 'issuer-unavailable', 'store-unavailable', 'room-access-denied'] as const)),
     // The named consumer, webhook, or backend must exist, unless the operation creates it.
     ...(parameters.some((item) => 'in' in item && item.in === 'path' && item.name === 'name') && !responses?.[201]
       ? (['not-found'] as const)

@@ -13,6 +13,7 @@ import { ErasureService } from './erasure/erasure.service.js'
 import { RETENTION } from './erasure/tokens.js'
 import { FEED } from './feed/tokens.js'
 import { ProjectionWatchdog } from './health/projection-watchdog.js'
+import { ReadModelMonitor } from './health/read-model-monitor.js'
 import { PublicUrl } from './infrastructure/public-url.js'
 import type { Resources } from './infrastructure/resources.js'
 import { ShutdownSignal } from './infrastructure/shutdown-signal.js'
@@ -50,6 +51,7 @@ export class LifecycleService {
     private readonly beforeHooks: BeforeHookService,
     private readonly arrivalLog: ReceivedCallbackLog,
     private readonly projectionWatchdog: ProjectionWatchdog,
+    private readonly readModelMonitor: ReadModelMonitor,
     private readonly publicUrl: PublicUrl,
     private readonly shutdownSignal: ShutdownSignal,
   ) {}
@@ -76,6 +78,7 @@ export class LifecycleService {
       this.reconciler.start()
       this.retention.start()
       this.projectionWatchdog.start()
+      this.readModelMonitor.start()
       this.checkpointSigner.start()
       this.deliveries.start()
 
@@ -109,6 +112,7 @@ export class LifecycleService {
     this.shutdownSignal.abort()
     this.erasureSync.stop()
     this.arrivalLog.stop()
+    this.readModelMonitor.stop()
     // Deliveries save their progress when they stop. An unavailable store must not keep the service from exiting.
     const deliveriesStopped = withTimeout(outboundTimeoutMs, () => this.deliveries.stop()).catch(() => undefined)
     this.feed.stop()

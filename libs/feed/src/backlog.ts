@@ -67,7 +67,7 @@ export const createBacklogCounter = (store: EventStore, tail: LogTail) => {
     let oldest: string | undefined
     for await (const event of await readUnfilteredEventsAfter(store, from, reader, limit)) {
       scanned += 1
-      if (!types.includes(event.type)) {
+      if (event.foreign !== undefined || !types.includes(event.type)) {
         continue
       }
       count += 1
@@ -109,9 +109,9 @@ export const createBacklogCounter = (store: EventStore, tail: LogTail) => {
           if (event.position > upTo) {
             break
           }
-          addToTallies(tallies, event)
-          if (matchingTypes.has(event.type)) {
-            count += 1
+          if (event.foreign === undefined) {
+            addToTallies(tallies, event)
+            count += Number(matchingTypes.has(event.type))
           }
           scanned += 1
           remainingBudget -= 1

@@ -4,6 +4,7 @@ import {
   isEncryptedStreamCursor,
   getSaltPrefix,
   loadCursorCipher,
+  readEventAt,
   type EventStore,
   type RecordedEvent,
   type CursorCipher,
@@ -37,7 +38,9 @@ export const nowCursor = 'now'
 /** The maximum expected clock difference between instances. */
 const maxClockSkewMs = 60_000
 
-const getRecordedAtMs = ({ metadata }: RecordedEvent): number => Date.parse(String(metadata['recordedAt']))
+/** A cursor can point to a foreign event that the feed has skipped. Such an event has no reliable time, so its time is 0. */
+const getRecordedAtMs = ({ metadata, foreign }: RecordedEvent): number =>
+  foreign === undefined ? Date.parse(String(metadata['recordedAt'])) : 0
 
 const formatCursor = (event: RecordedEvent): string => {
   const random = Buffer.from(getSaltPrefix(event), 'base64').readUInt32BE()
@@ -152,6 +155,38 @@ export const createCursorResolver = (store: EventStore, timeIndexStream: string 
     return undefined
   }
 
+  const locateTime = async (timeMs: number): Promise<FeedLocation> => {
+    // The cursor must point to the preceding event. Search backward, doubling the distance each time, until that event is found.
+    for (let marker = await findMarkerBefore(timeMs), step = 1; ; marker -= step, step *= 2) {
+      const after = await getMarkerPosition(marker)
+      let last: RecordedEvent | undefined
+      for await (const event of store.readAll({ after, prefixes: [roomStreamPrefix] })) {
+        if (getRecordedAtMs(event) >= timeMs) {
+          break
+        }
+        last = event
+      }
+      if (last) {
+        return toLocation(last)
+      }
+      if (after < 0n) {
+        return feedStart
+      }
+    }
+  }
+
+  const locateEvent = async (cursor: Cursor): Promise<FeedLocation | undefined> => {
+    const { roomId, revision, recordedAt = 0 } = cursor
+    const findSearchStart = async (): Promise<bigint> => getMarkerPosition(await findMarkerBefore(recordedAt))
+    const event = await readEventAt(store, toRoomStreamName(roomId), revision, findSearchStart)
+    if (typeof event === 'object' && matchesEvent(cursor, event)) {
+      return toLocation(event)
+    }
+    const place = await locateErasedEvent(cursor)
+    // The exact position is lost, so resume slightly earlier. Some events are then delivered again, but none is missed.
+    return !place && event === 'scavenged' ? locateTime(recordedAt - maxClockSkewMs) : place
+  }
+
   return {
     /**
      * Returns a function that creates the cursor for any event in this ledger.
@@ -179,8 +214,7 @@ export const createCursorResolver = (store: EventStore, timeIndexStream: string 
       if (await isLegacyCursorOfAnotherLedger(cursor)) {
         return { ok: false, problem: 'another-ledger' }
       }
-      const event = await readEvent(toRoomStreamName(cursor.roomId), cursor.revision)
-      const place = event && matchesEvent(cursor, event) ? await toLocation(event) : await locateErasedEvent(cursor)
+      const place = await locateEvent(cursor)
       return place ? { ok: true, place } : { ok: false, problem: 'not-in-ledger' }
     },
     /**
@@ -188,26 +222,7 @@ export const createCursorResolver = (store: EventStore, timeIndexStream: string 
      * @param time An RFC 3339 timestamp.
      * @throws StoreUnavailableError
      */
-    locateTime: async (time: string): Promise<FeedLocation> => {
-      const timeMs = Date.parse(time)
-      // The cursor must point to the preceding event. Search backward, doubling the distance each time, until that event is found.
-      for (let marker = await findMarkerBefore(timeMs), step = 1; ; marker -= step, step *= 2) {
-        const after = await getMarkerPosition(marker)
-        let last: RecordedEvent | undefined
-        for await (const event of store.readAll({ after, prefixes: [roomStreamPrefix] })) {
-          if (getRecordedAtMs(event) >= timeMs) {
-            break
-          }
-          last = event
-        }
-        if (last) {
-          return toLocation(last)
-        }
-        if (after < 0n) {
-          return feedStart
-        }
-      }
-    },
+    locateTime: (time: string): Promise<FeedLocation> => locateTime(Date.parse(time)),
   }
 }
 export type CursorResolver = ReturnType<typeof createCursorResolver>

@@ -1,5 +1,5 @@
 import { roomEventTypes, toRoomStreamName, roomStreamPrefix } from '#room'
-import { bisectStream, type RecordedEvent, type EventStore } from '#store'
+import { bisectStream, readStreamFromLog, StreamAccessDeniedError, type RecordedEvent, type EventStore } from '#store'
 import { decodeFeedCursor, type FeedLocation } from './cursor.js'
 
 export interface FeedFilter {
@@ -8,11 +8,11 @@ export interface FeedFilter {
   readonly roomId?: string | undefined
 }
 
-/** Returns a predicate for the filter. It rejects unknown event types, which other programs may have written to a room's stream. */
+/** Returns a predicate for the filter. It rejects the events that other programs have written to a room's stream. */
 export const createEventMatcher = ({ types, roomId }: FeedFilter): ((event: RecordedEvent) => boolean) => {
   const matchingTypes = new Set<string>(types ?? roomEventTypes)
   const stream = roomId === undefined ? undefined : toRoomStreamName(roomId)
-  return (event) => matchingTypes.has(event.type) && (stream === undefined || event.stream === stream)
+  return (event) => event.foreign === undefined && matchingTypes.has(event.type) && (stream === undefined || event.stream === stream)
 }
 
 /** Where a read starts. The cursor is optional, but without it, a single-room read needs a binary search to find its first revision. */
@@ -31,10 +31,34 @@ export const readUnfilteredEventsAfter = async (
   if (roomId === undefined) {
     return store.readAll({ after: position, prefixes: [roomStreamPrefix], limit })
   }
-  const stream = toRoomStreamName(roomId)
   const decoded = cursor === undefined ? undefined : decodeFeedCursor(cursor)
-  const from = decoded?.roomId === roomId ? decoded.revision + 1 : await bisectStream(store, stream, (event) => event.position <= position)
-  return store.readStream(stream, { from, limit })
+  return readStreamAfter(store, toRoomStreamName(roomId), position, decoded?.roomId === roomId ? decoded.revision + 1 : undefined, limit)
+}
+
+/**
+ * Reads a stream's events after a log position. If an ACL protects the stream, they are read from the log, as for an unfiltered feed.
+ * @param from The revision of the first event after the position, if it is known.
+ */
+export async function* readStreamAfter(
+  store: EventStore,
+  stream: string,
+  position: bigint,
+  from: number | undefined,
+  limit: number | undefined,
+): AsyncGenerator<RecordedEvent> {
+  let lastPosition = position
+  try {
+    const firstRevision = from ?? (await bisectStream(store, stream, (event) => event.position <= position))
+    for await (const event of store.readStream(stream, { from: firstRevision, limit })) {
+      lastPosition = event.position
+      yield event
+    }
+  } catch (error) {
+    if (!(error instanceof StreamAccessDeniedError)) {
+      throw error
+    }
+    yield* readStreamFromLog(store, stream, lastPosition, limit)
+  }
 }
 
 /** Reads the matching events after a location, in their stored form and in recording order. */

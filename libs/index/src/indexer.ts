@@ -1,13 +1,15 @@
 import type { DatabaseSync } from 'node:sqlite'
-import type { RecordedEvent } from '#store'
+import { StreamAccessDeniedError, type RecordedEvent } from '#store'
 import { createLogCheckpointWriter, readLogCheckpoint, type ReadModelWriter, type ProjectorOptions } from '#index/derived'
-import { onAirStreamPrefix, parseRoomStreamName, roomStreamPrefix } from '#room'
+import { maxTimestamp, onAirStreamPrefix, parseRoomStreamName, roomStreamPrefix } from '#room'
 import { inTransaction } from '#store/sqlite-file'
 import { createRoomStateBuilder, getEventRecordedAt, type VersionedRoomChange, type RoomStateBuilderOptions } from './room-state-builder.js'
 import { createOnAirWriter } from './on-air-writer.js'
 import { createRoomSnapshotStore } from './room-snapshots.js'
 import { newestRecordedAtSql } from './schema.js'
+import { RoomIndexingError } from './room-change.js'
 import { createRowWriter } from './row-writer.js'
+import { createStreamWatcher } from './stream-watcher.js'
 
 /** The approximate number of room events per transaction during the initial build. All of them are in memory at the same time. */
 const factsPerTransaction = 5_000
@@ -33,6 +35,8 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
   )
   /** The log position up to which a new index is built in bulk. It is -1n if the index has already been built. */
   let initialBuildEnd = readLogCheckpoint(db) && -1n
+  /** The log position of the last event that was passed to the indexer. */
+  let indexedUpTo = readLogCheckpoint(db)?.position ?? -1n
   let newestRecordedAt = String(db.prepare(newestRecordedAtSql).get()?.['recorded_at'] ?? '')
 
   /**
@@ -44,6 +48,9 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
     const corrections = new Map<string, string>()
     for (const event of selectRoomEvents(events)) {
       const recordedAt = getEventRecordedAt(event)
+      if (event.foreign !== undefined) {
+        continue
+      }
       if (recordedAt < newestRecordedAt) {
         corrections.set(event.stream, newestRecordedAt)
       } else {
@@ -53,15 +60,43 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
     return corrections
   }
 
-  const write = (folded: readonly VersionedRoomChange[], corrections: ReadonlyMap<string, string>, checkpoint?: RecordedEvent): void => {
+  /** Writes the rows and snapshots of rooms, and returns their compacted states. Call it inside a transaction. */
+  const writeRooms = (folded: readonly VersionedRoomChange[]): readonly VersionedRoomChange[] => {
+    writer.write(folded)
     const compacted = folded.map((room) => ({ ...room, state: builder.compact(room.state) }))
-    inTransaction(db, () => {
-      writer.write(folded)
-      for (const room of compacted) {
-        if (room.state.snapshot && room.state.snapshot !== room.previous?.snapshot) {
-          snapshots.write(room.roomId, room)
-        }
+    for (const room of compacted) {
+      if (room.state.snapshot && room.state.snapshot !== room.previous?.snapshot) {
+        snapshots.write(room.roomId, room)
       }
+    }
+    return compacted
+  }
+
+  /** Hands a room that cannot be read or indexed to the watcher, so that it does not hold up the others. Rethrows any other error. */
+  const isolateRoom = (error: unknown): undefined => {
+    if (error instanceof StreamAccessDeniedError) {
+      watcher.watch(error.deniedStream)
+    } else if (error instanceof RoomIndexingError) {
+      watcher.watch(error.stream)
+    } else {
+      throw error
+    }
+  }
+
+  const write = (folded: readonly VersionedRoomChange[], corrections: ReadonlyMap<string, string>, checkpoint?: RecordedEvent): void => {
+    try {
+      commit(folded, corrections, checkpoint)
+    } catch (error) {
+      isolateRoom(error)
+      const otherRooms = folded.filter(({ stream }) => stream !== (error as RoomIndexingError).stream)
+      write(otherRooms, corrections, checkpoint)
+    }
+  }
+
+  const commit = (folded: readonly VersionedRoomChange[], corrections: ReadonlyMap<string, string>, checkpoint?: RecordedEvent): void => {
+    let compacted: readonly VersionedRoomChange[] = []
+    inTransaction(db, () => {
+      compacted = writeRooms(folded)
       for (const [stream, recordedAt] of corrections) {
         raiseRecordedAt.run({ roomId: parseRoomStreamName(stream), recordedAt })
       }
@@ -112,7 +147,7 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
     let folded: VersionedRoomChange[] = []
     let factCount = 0
     for (const stream of streams) {
-      const room = await builder.foldUpTo(stream, end)
+      const room = await builder.foldUpTo(stream, end).catch(isolateRoom)
       if (room) {
         folded.push(room)
       }
@@ -127,32 +162,80 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
     write(folded, new Map())
   }
 
+  /** Applies the events that are newer than the initial build. */
+  const update = async (events: readonly RecordedEvent[]): Promise<void> => {
+    const folded: VersionedRoomChange[] = []
+    for (const [stream, streamEvents] of Map.groupBy(events, (event) => event.stream)) {
+      if (watcher.isWatched(stream)) {
+        watcher.watch(stream)
+        continue
+      }
+      const room = isRoomStream(stream) ? await builder.fold(stream, streamEvents).catch(isolateRoom) : undefined
+      if (room) {
+        folded.push(room)
+      }
+    }
+    write(folded, correctClockSkew(events), events.at(-1))
+  }
+
+  const reindex = async (stream: string): Promise<void> => {
+    if (!isRoomStream(stream)) {
+      return onAirWriter.reload([stream], indexedUpTo)
+    }
+    const room = await builder.foldUpTo(stream, indexedUpTo)
+    inTransaction(db, () => {
+      writer.remove(parseRoomStreamName(stream))
+      // A client that polls with `recordedSince` must see the change, although the room may have no new event.
+      writeRooms(room ? [{ ...room, recordedAt: maxTimestamp(room.recordedAt, newestRecordedAt) }] : [])
+    })
+    builder.evict(stream)
+  }
+  const removeStreams = (streams: readonly string[]): void => {
+    onAirWriter.remove(streams)
+    remove(streams.filter(isRoomStream))
+  }
+  const watcher = createStreamWatcher(db, {
+    store,
+    logger,
+    reindex,
+    remove: (stream) => removeStreams([stream]),
+  })
+  /** The initial build writes rooms ahead of `indexedUpTo`, so watched streams wait until it has ended. */
+  const isBuilding = (): boolean => initialBuildEnd !== undefined && indexedUpTo < initialBuildEnd
+
   return {
-    remove: (streams) => {
-      onAirWriter.remove(streams)
-      remove(streams.filter(isRoomStream))
-      logger?.warn({ streams }, `Removing the rooms of streams that were deleted from the store: ${streams.join(', ')}`)
-    },
+    remove: removeStreams,
+    ...(store.inspectStream && { watch: (streams) => streams.forEach(watcher.watch) }),
+    isRefreshDue: () => !isBuilding() && watcher.isCheckDue(),
+    refresh: watcher.refresh,
     /** Removes the rooms whose events were rewritten, and then reindexes the ones that still exist. */
     rewrite: async ({ streams }) => {
       const rooms = streams.filter(isRoomStream)
       const end = readLogCheckpoint(db)!.position
+      const watchedRooms = rooms.filter(watcher.isWatched)
+      streams.forEach(watcher.forget)
       remove(rooms)
-      await onAirWriter.reload(streams, end)
+      await onAirWriter.reload(streams, end).catch(isolateRoom)
       await writeFullRooms(rooms, end)
+      // A stream whose events were all moved away stays forgotten.
+      const movedAway = new Set(selectUnindexedRooms.all(JSON.stringify(watchedRooms.map(parseRoomStreamName))).map(({ value }) => value))
+      watchedRooms.filter((stream) => !movedAway.has(parseRoomStreamName(stream))).forEach(watcher.watch)
     },
     writeBatch: async (events) => {
-      const end = (initialBuildEnd ??= (await store.last(indexedStreamPrefixes))!.position)
+      // `last` finds nothing if all room streams were deleted.
+      const end = (initialBuildEnd ??= (await store.last(indexedStreamPrefixes))?.position ?? -1n)
+      watcher.reportForeignEvents(events)
       // Writing an on-air event twice changes nothing, so it need not share a transaction with the checkpoint.
-      onAirWriter.write(events)
+      onAirWriter.write(events.filter(({ stream }) => !watcher.isWatched(stream)))
       const initialEvents = events.filter(({ position }) => position <= end)
       const newEvents = events.slice(initialEvents.length)
       if (initialEvents.length > 0) {
         await build(initialEvents, end)
       }
       if (newEvents.length > 0) {
-        write(await builder.fold(selectRoomEvents(newEvents)), correctClockSkew(newEvents), newEvents.at(-1))
+        await update(newEvents)
       }
+      indexedUpTo = events.at(-1)!.position
     },
   }
 }

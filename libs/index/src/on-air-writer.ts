@@ -7,7 +7,8 @@ import { createOnAirEventTable } from './on-air-events.js'
 
 const isOnAirStream = (stream: string): boolean => stream.startsWith(onAirStreamPrefix)
 
-const isOnAirEvent = ({ stream, type }: RecordedEvent): boolean => isOnAirStream(stream) && onAirEventTypes.some((name) => name === type)
+const isOnAirEvent = ({ stream, type, foreign }: RecordedEvent): boolean =>
+  foreign === undefined && isOnAirStream(stream) && onAirEventTypes.some((name) => name === type)
 
 /** Copies on-air events into the index, and updates the broadcasts that they belong to. Each method ignores other streams. */
 export const createOnAirWriter = (db: DatabaseSync, store: Pick<EventLog, 'readStream'>) => {

@@ -75,6 +75,10 @@ export const openIndexReader = (projector: Projector, options: ReadModelFileOpti
     countActive: query('countActive'),
     randomActiveRoom: query('randomActiveRoom'),
     ownerships: query('ownerships'),
+    listStreamProblems: query('listStreamProblems'),
+    countStreamProblems: query('countStreamProblems'),
+    /** Returns true if the server is known to hide or protect events of the stream. */
+    isRestricted: (stream: string): boolean => tryRead((reader) => reader.isRestricted(stream)) ?? false,
     roomsPossiblyOwnedBy: query('roomsPossiblyOwnedBy'),
     /** Preloads all broadcasts into memory in batches. Otherwise, the first query would load them all at once and block the event loop. */
     loadBroadcasts: async (): Promise<void> => {

@@ -9,6 +9,7 @@ import { parseViewColumn, readPage, type PageRequest } from './paging.js'
 import { createRoomSnapshotStore } from './room-snapshots.js'
 import { newestRecordedAtSql } from './schema.js'
 import { createSearchQueries } from './search.js'
+import { createStreamProblemReader } from './stream-problems.js'
 
 /** SQLite reads both tables in index order and merges them, so the cost depends only on the page size. */
 export const roomIdsSql = `
@@ -66,6 +67,7 @@ export const createIndexQueries = (db: DatabaseSync) => {
     ...createBroadcastReader(db),
     ...createOnAirReader(db),
     ...createSearchQueries(db),
+    ...createStreamProblemReader(db),
     loadSnapshot: createRoomSnapshotStore(db).read,
     /** Lists the rooms that have at least one vendor-reported event. */
     listRooms: (query: RoomFilter & PageRequest) => readPage<IndexedRoom>(db, query, buildRoomsQuery(query)),

@@ -11,3 +11,17 @@ export interface RoomChange {
 
 /** Updates one or more tables after a room has changed. */
 export type TableWriter = (change: RoomChange) => void
+
+/** One room's events cannot be indexed. A retry will not help, and other rooms are not affected. */
+export class RoomIndexingError extends Error {
+  override readonly name = 'RoomIndexingError'
+  readonly stream: string
+  /** The log position of the event that failed, or of the room's last event if the culprit is unknown. */
+  readonly position: bigint
+
+  constructor({ stream, position }: { readonly stream: string; readonly position: bigint }, cause: unknown) {
+    super(cause instanceof Error ? cause.message : String(cause), { cause })
+    this.stream = stream
+    this.position = position
+  }
+}

@@ -1,6 +1,7 @@
 import { LRUCache } from 'lru-cache'
 import type { EventLog, VersionedState, RecordedEvent } from '#store'
 import {
+  currentSchemaVersion,
   evolveRoom,
   initialRoomState,
   maxTimestamp,
@@ -12,15 +13,15 @@ import {
   type RoomState,
   type VendorAnswer,
 } from '#room'
-import type { RoomChange } from './room-change.js'
+import { RoomIndexingError, type RoomChange } from './room-change.js'
 
 export interface VersionedRoomChange extends RoomChange, VersionedState<RoomState> {
   readonly stream: string
 }
 
-/** Returns the event's `recordedAt` (RFC 3339), or an empty string if another program wrote the event without one. */
-export const getEventRecordedAt = ({ metadata: { recordedAt } }: RecordedEvent): string =>
-  typeof recordedAt === 'string' ? recordedAt : ''
+/** Returns the event's `recordedAt` (RFC 3339), or an empty string if another program wrote the event. */
+export const getEventRecordedAt = ({ metadata: { recordedAt }, foreign }: RecordedEvent): string =>
+  foreign === undefined && typeof recordedAt === 'string' ? recordedAt : ''
 
 export interface RoomStateBuilderOptions {
   /** The maximum total number of events and operations in the LRU cache of rooms. Each takes a few hundred bytes. Default: 100,000. */
@@ -48,8 +49,19 @@ export const createRoomStateBuilder = (
     sizeCalculation: ({ state }) => 1 + state.facts.length + state.operations.length + state.calls.length,
   })
 
+  const evolve = (state: RoomState, events: readonly RecordedEvent[]): RoomState => {
+    try {
+      return evolveRoom(state, readRoomEvents(events, isRoomNotFound))
+    } catch (error) {
+      if (error instanceof FullHistoryRequiredError) {
+        throw error
+      }
+      const newerEvent = events.find(({ metadata, foreign }) => foreign === undefined && Number(metadata['schema']) > currentSchemaVersion)
+      throw new RoomIndexingError(newerEvent ?? events.at(-1)!, error)
+    }
+  }
   const applyEvents = (stream: string, events: readonly RecordedEvent[], previous?: RoomState): VersionedRoomChange => {
-    const state = evolveRoom(previous ?? initialRoomState, readRoomEvents(events, isRoomNotFound))
+    const state = evolve(previous ?? initialRoomState, events)
     const recordedAt = events.map(getEventRecordedAt).reduce(maxTimestamp)
     const { revision, position } = events.at(-1)!
     return { stream, roomId: parseRoomStreamName(stream), state, previous, revision, position, recordedAt }
@@ -114,13 +126,8 @@ export const createRoomStateBuilder = (
   }
 
   return {
-    fold: async (batch: readonly RecordedEvent[]): Promise<readonly VersionedRoomChange[]> => {
-      const folded: VersionedRoomChange[] = []
-      for (const [stream, events] of Map.groupBy(batch, (event) => event.stream)) {
-        folded.push(await foldStream(stream, events))
-      }
-      return folded
-    },
+    /** Applies new events of one stream to the room's state. */
+    fold: foldStream,
     /** Folds a room up to and including a log position. Returns undefined if the store no longer has any of those events. */
     foldUpTo: (stream: string, end: bigint): Promise<VersionedRoomChange | undefined> =>
       foldWhile(stream, ({ position }) => position <= end),

@@ -4,7 +4,8 @@ import { createAnomaliesWriter } from './anomalies-writer.js'
 import { createBroadcastsWriter } from './broadcasts-writer.js'
 import { normalizeForSearch } from './filters.js'
 import { createOwnersWriter } from './owners-writer.js'
-import type { RoomChange, TableWriter } from './room-change.js'
+import { RoomIndexingError, type RoomChange, type TableWriter } from './room-change.js'
+import type { VersionedRoomChange } from './room-state-builder.js'
 import { perRoomTables } from './schema.js'
 
 /** Writes and removes all rows of a room. Call its methods inside a transaction. */
@@ -18,11 +19,16 @@ export const createRowWriter = (db: DatabaseSync) => {
     .map((table) => db.prepare(`DELETE FROM ${table} WHERE room_id = ?`))
     .concat(db.prepare(`DELETE FROM rooms WHERE status IN ('active', 'destroyed') AND room_id = ?`))
   return {
-    write: (changes: readonly RoomChange[]): void => {
+    /** @throws RoomIndexingError if a room's data cannot be stored */
+    write: (changes: readonly VersionedRoomChange[]): void => {
       // Writing table by table keeps code and pages in the CPU cache, which saves about 10% of the time.
       for (const write of writers) {
         for (const change of changes) {
-          write(change)
+          try {
+            write(change)
+          } catch (error) {
+            throw isDatabaseFailure(error) ? error : new RoomIndexingError(change, error)
+          }
         }
       }
       const lastCallbackTime = changes.map(findLastCallbackTime).reduce(maxTimestamp, '')
@@ -37,6 +43,14 @@ export const createRowWriter = (db: DatabaseSync) => {
       broadcasts.remove(roomId)
     },
   }
+}
+
+/** The SQLite result codes TOOBIG, CONSTRAINT, and MISMATCH, which are caused by the data and not by the file. */
+const invalidDataCodes = new Set([18, 19, 20])
+
+const isDatabaseFailure = (error: unknown): boolean => {
+  const { code, errcode = 0 } = error as { readonly code?: unknown; readonly errcode?: number }
+  return code === 'ERR_INVALID_STATE' || (code === 'ERR_SQLITE_ERROR' && !invalidDataCodes.has(errcode & 0xff))
 }
 
 const findLastCallbackTime = ({ state }: RoomChange): string =>

@@ -78,6 +78,13 @@ const tables = `
     UPDATE anomaly_counts SET count = count - 1 WHERE kind = old.kind AND is_reviewed = old.is_reviewed AND is_routine = old.is_routine;
   END;
 
+  CREATE TABLE watched_streams (
+    stream TEXT PRIMARY KEY, problem TEXT, first_revision INTEGER, position TEXT, reason TEXT, checked_at INTEGER
+  ) STRICT, WITHOUT ROWID;
+  CREATE TABLE foreign_events (
+    stream TEXT PRIMARY KEY, revision INTEGER NOT NULL, position TEXT NOT NULL, reason TEXT NOT NULL
+  ) STRICT, WITHOUT ROWID;
+
   CREATE TABLE named_owners (
     account TEXT NOT NULL, room_id TEXT NOT NULL, known_at TEXT NOT NULL, since TEXT, until TEXT, PRIMARY KEY (account, room_id)
   ) STRICT, WITHOUT ROWID;

@@ -88,20 +88,37 @@ describe('subscribing to the event log', () => {
     expect(roomIndex.messages.filter((message) => message.includes('the line broke'))).toHaveLength(3)
   })
 
-  it('stops before an event with a newer schema version and logs why', async () => {
-    const memory = createMemoryStore()
-    const signals: (AbortSignal | undefined)[] = []
-    const store: EventStore = { ...memory, follow: (options) => (signals.push(options?.signal), memory.follow(options)) }
+  it('reports a room with an event of a newer schema version, and indexes the other rooms', async () => {
+    const store = createMemoryStore()
     const roomIndex = await startTestIndex(store, { batchSize: 1 })
     await recordRoom(store, 'r1')
     await record(store, 'r2', roomEvent(created('r2', 'anna'), 0, { schema: 2 }))
-    await eventually(() => roomIndex.messages.length > 0)
-    expect(roomIndex.messages[0]).toContain('Upgrade Room Ledger')
-    expect(itemsOf(roomIndex.listRooms({ limit: 9 }))).toMatchObject([{ roomId: 'r1' }])
-    expect(roomIndex.status().caughtUp).toBe(false)
-    // Each retry opens a new subscription and aborts the failed one.
-    await eventually(() => signals.length === 3)
+    const position = String(await store.head())
+    await recordRoom(store, 'r3')
+    await waitUntilCaughtUp(roomIndex)
+    expect(roomIndex.messages).toEqual([expect.stringMatching(/room-r2 .*Upgrade Room Ledger/)])
+    expect(
+      itemsOf(roomIndex.listRooms({ limit: 9 }))
+        .map(({ roomId }) => roomId)
+        .toSorted(),
+    ).toEqual(['r1', 'r3'])
+    expect(roomIndex.listStreamProblems(9)).toMatchObject([{ stream: 'room-r2', kind: 'unreadable', position }])
+  })
+
+  it('aborts a failed subscription before it opens the next one, and counts the failures', async () => {
+    const memory = createMemoryStore()
+    const signals: (AbortSignal | undefined)[] = []
+    const store: EventStore = {
+      ...memory,
+      follow: (options) => (signals.push(options?.signal), memory.follow(options)),
+      last: () => Promise.reject(new Error('the line broke')),
+    }
+    await recordRoom(store, 'r1')
+    const roomIndex = await startTestIndex(store)
+    await eventually(() => signals.length >= 3)
     expect(signals.slice(0, 2).map((signal) => signal?.aborted)).toEqual([true, true])
+    expect(roomIndex.status().caughtUp).toBe(false)
+    expect(roomIndex.failures()).toBeGreaterThanOrEqual(2)
   })
 
   it('stops when the event store is closed, and resolves pending waitFor calls to false', async () => {

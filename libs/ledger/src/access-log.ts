@@ -101,12 +101,12 @@ async function* readAccesses(store: EventStore, filter: AccessFilter, before?: n
     if (recordedAtMsOf(event) < earliest) {
       return
     }
-    const isMatch = event.type === accessEventType && matches(event, filter)
+    const isMatch = event.type === accessEventType && event.foreign === undefined && matches(event, filter)
     yield { revision: event.revision, access: isMatch ? toEntry(event) : undefined }
   }
 }
 
-const recordedAt = ({ metadata }: RecordedEvent): string => String(metadata['recordedAt'])
+const recordedAt = ({ metadata, foreign }: RecordedEvent): string => (foreign === undefined ? String(metadata['recordedAt']) : '')
 const recordedAtMsOf = (event: RecordedEvent): number => Date.parse(recordedAt(event))
 
 const matches = (event: RecordedEvent, { by, onBehalfOf, roomId, from, to, automatic = false }: AccessFilter): boolean => {

@@ -8,14 +8,17 @@ interface LedgerIdentity {
 }
 
 /**
- * Returns the application that the ledger belongs to, or undefined if the ledger is empty. Reads at most two events.
+ * Returns the application that the ledger belongs to, or undefined if the ledger is empty.
  * @throws StoreUnavailableError
  */
 export const readLedgerIdentity = async (store: EventLog): Promise<LedgerIdentity | undefined> => {
   for await (const { data } of store.readStream(ledgerStreamName, { limit: 1 })) {
     return { sdkAppId: Number(data['sdkAppId']), isSandbox: data['isSandbox'] === true }
   }
-  for await (const { metadata } of store.readAll({ prefixes: merkleTreeStreams, limit: 1 })) {
+  for await (const { metadata, foreign } of store.readAll({ prefixes: merkleTreeStreams })) {
+    if (foreign !== undefined) {
+      continue
+    }
     return typeof metadata['sdkAppId'] === 'number' ? { sdkAppId: metadata['sdkAppId'], isSandbox: undefined } : undefined
   }
   return undefined

@@ -15,6 +15,7 @@
 // The events in a room's stream.
 export * from './events.js'
 export * from './room-stream.js'
+export * from './validate-event.js'
 export * from './reviews.js'
 // Folding events into the state of a room and its operations.
 export * from './timeline.js'

@@ -16,16 +16,22 @@ export interface StoredEvent {
   readonly data: object
   readonly metadata: object
   readonly revision: number
+  /** Set if the ledger did not write the event. */
+  readonly foreign?: string
 }
 
 /** Converts an event from each schema version to the next. The table is empty because version 1 is the only version. */
 const upcasters: Readonly<Record<number, (event: RoomEvent) => RoomEvent>> = {}
 
 /**
- * Upcasts a stored event to the current schema version. The stored event is not modified.
+ * Upcasts a stored event to the current schema version. The stored event is not modified. A foreign event becomes an empty event of an
+ * unknown type, which has no effect on a room but still occupies its revision.
  * @throws Error if a newer release wrote the event, because this release could misread it
  */
-export const toRoomEvent = ({ id, type, data, metadata, revision }: StoredEvent): RoomEvent => {
+export const toRoomEvent = ({ id, type, data, metadata, revision, foreign }: StoredEvent): RoomEvent => {
+  if (foreign !== undefined) {
+    return { id, type: 'Foreign', data: {}, metadata: {}, revision } as unknown as RoomEvent
+  }
   const event = { id, type, data, metadata, revision } as unknown as RoomEvent
   const { schema } = event.metadata
   if (schema > currentSchemaVersion) {

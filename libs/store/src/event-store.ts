@@ -71,11 +71,32 @@ export interface LogBatch {
   readonly caughtUp: boolean
   /** Streams that were permanently deleted, if the store supports deletion. Their events may still appear in the log. */
   readonly deleted?: readonly string[]
+  /** Streams whose settings changed on the server, which may have hidden events. Call `inspectStream` for details. A name may repeat. */
+  readonly reconfigured?: readonly string[]
   /**
    * Describes rewrites of events at or before `position`. The subscriber may already have received the old versions of those events. Not
    * all stores set this field. If a store does not, the code that rewrites events must notify the subscribers itself.
    */
   readonly rewritten?: RewriteSummary
+}
+
+/**
+ * How the server restricts a stream.
+ *
+ * - `hard-deleted`: the stream was permanently deleted.
+ * - `access-denied`: an ACL prevents the ledger's user from reading the stream.
+ * - `soft-deleted`: all events are hidden. New events can still be appended.
+ * - `read-only`: an ACL prevents the ledger's user from appending to the stream.
+ * - `limited`: `$maxAge` or `$maxCount` hides old events, now or in the future.
+ * - `truncated`: the first events are hidden or gone.
+ */
+export type StreamRestriction = 'hard-deleted' | 'access-denied' | 'soft-deleted' | 'read-only' | 'limited' | 'truncated'
+
+export interface StreamInspection {
+  /** The most severe restriction, or undefined if there is none. */
+  readonly restriction: StreamRestriction | undefined
+  /** The revision of the first event that can be read, or -1 if there is none. */
+  readonly firstRevision: number
 }
 
 /** The read-only part of an event store. It is all that a read model needs. */
@@ -118,6 +139,16 @@ export interface EventLog {
    * if it never has. Absent if the store never removes events.
    */
   readonly lastScavenge?: () => Promise<string | undefined>
+
+  /**
+   * Finds out whether the server hides or protects a stream's events. It writes nothing. Absent if the store never restricts streams.
+   *
+   * @throws StoreUnavailableError
+   */
+  readonly inspectStream?: (stream: string) => Promise<StreamInspection>
+
+  /** Lists the matching streams that have ever had a limit or an ACL, or were soft-deleted. Absent if streams have no settings. */
+  readonly listConfiguredStreams?: (prefixes: readonly string[]) => Promise<readonly string[]>
 
   close(): Promise<void>
 }
@@ -193,6 +224,15 @@ export interface EventStore extends EventLog {
 /** The store is unreachable or cannot write. Clients get a 503 response. */
 export class StoreUnavailableError extends Error {
   override readonly name: string = 'StoreUnavailableError'
+}
+
+/** The server is reachable, but an ACL denies access to one stream. */
+export class StreamAccessDeniedError extends StoreUnavailableError {
+  readonly deniedStream: string
+  constructor(stream: string, message: string, options?: ErrorOptions) {
+    super(message, options)
+    this.deniedStream = stream
+  }
 }
 
 /** The stream was permanently deleted on the server (a hard delete), so it can never be written to again. */

@@ -16,4 +16,9 @@ export interface RecordedEvent extends EventToAppend {
   readonly revision: number
   /** The position in the global log. Positions increase but may have gaps, so use them only for ordering. */
   readonly position: bigint
+  /**
+   * Set if the event is in one of the ledger's streams, but the ledger cannot have written it. The value says why. Such an event keeps its
+   * revision and its Merkle leaf, but nothing else may rely on its content. See `markForeignEvents`.
+   */
+  readonly foreign?: string
 }

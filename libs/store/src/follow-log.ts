@@ -61,7 +61,7 @@ export async function* followLog({ read, growth, signal }: FollowLogDeps, after 
     }
     position = batch.position
     const isNewlyCaughtUp = batch.caughtUp && lastCaughtUpAt !== position
-    if (batch.events.length > 0 || batch.deleted?.length || isNewlyCaughtUp) {
+    if (batch.events.length > 0 || batch.deleted?.length || batch.reconfigured?.length || isNewlyCaughtUp) {
       yield batch
     }
     if (batch.caughtUp) {

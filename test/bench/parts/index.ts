@@ -2,6 +2,7 @@ import type { Bench } from '../bench.js'
 import type { Measurement } from '../measurement.js'
 import { measureBroadcasts } from './broadcasts.js'
 import { measureBusyRoomMemory, measureBusyRooms, measureBusyRoomsOnEventStore } from './busy-room.js'
+import { measureCacheMisses } from './cache-misses.js'
 import { measureCallbacks } from './callbacks.js'
 import { measureCatchUp } from './catch-up.js'
 import { measureConsole } from './console.js'
@@ -29,6 +30,7 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   'busy-room-memory': measureBusyRoomMemory,
   eventstore: measureEventStore,
   'busy-room-eventstore': measureBusyRoomsOnEventStore,
+  'cache-misses': measureCacheMisses,
   rebuild: measureRebuild,
   start: measureStartup,
   reads: measureReads,

@@ -1,6 +1,6 @@
 import type { Metadata } from '@grpc/grpc-js'
 import type { InMemoryLog } from '../log/log.js'
-import { isMetastream, originalOf } from '../log/stream-metadata.js'
+import { isMetastream, originalOf, type StreamMetadata } from '../log/stream-metadata.js'
 import { failures } from '../wire/failures.js'
 
 export interface User {
@@ -18,7 +18,7 @@ export interface AccessControl {
   /** @throws Failure if the caller does not have that right on the stream */
   check(call: Metadata, stream: string, right: StreamPermission): void
   /**
-   * Checks access to projections, which requires either any authenticated user or an admin.
+   * Checks access to projections, which requires either any authenticated user or a member of `$admins` or `$ops`.
    * @throws Failure for any other caller
    */
   checkUser(call: Metadata, whom: 'anyUser' | 'admin'): void
@@ -26,6 +26,15 @@ export interface AccessControl {
 
 const everybody = '$all'
 const admins = '$admins'
+
+type Acl = StreamMetadata['acl']
+
+/** Returns the default ACL that an administrator has written to `$settings`, if there is one. */
+const getDefaultAcl = (log: InMemoryLog, stream: string): Acl => {
+  const record = log.stream('$settings').at(-1)
+  const settings = record && (JSON.parse(Buffer.from(record.data).toString('utf8')) as Readonly<Record<string, Acl>>)
+  return settings?.[stream.startsWith('$') ? '$systemStreamAcl' : '$userStreamAcl']
+}
 
 /** Authenticates users by name and password, and authorizes them against the ACLs in stream metadata. */
 export const createAccessControl = (log: InMemoryLog, users: Users | undefined): AccessControl => {
@@ -49,7 +58,7 @@ export const createAccessControl = (log: InMemoryLog, users: Users | undefined):
         return
       }
       const roles = rolesOf(call)
-      if (whom === 'admin' ? !roles.includes(admins) : roles.length < 2) {
+      if (whom === 'admin' ? !roles.includes(admins) && !roles.includes('$ops') : roles.length < 2) {
         throw failures.accessDenied()
       }
     },
@@ -63,7 +72,11 @@ export const createAccessControl = (log: InMemoryLog, users: Users | undefined):
       }
       const meta = isMetastream(stream)
       const acl = log.metadata(meta ? originalOf(stream) : stream).acl ?? {}
-      const wanted = acl[meta && right !== '$d' ? right.replace('$', '$m') : right] ?? (stream.startsWith('$') ? admins : everybody)
+      const permission = meta && right !== '$d' ? right.replace('$', '$m') : right
+      const wanted =
+        acl[permission] ??
+        getDefaultAcl(log, meta ? originalOf(stream) : stream)?.[permission] ??
+        (stream.startsWith('$') ? admins : everybody)
       if (![wanted].flat().some((role) => roles.includes(role))) {
         throw failures.accessDenied()
       }

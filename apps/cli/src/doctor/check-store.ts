@@ -3,10 +3,11 @@ import { dirname } from 'node:path'
 import { UnusableStoreFileError, type StoreFileErrorReason } from '#store/sqlite'
 import { readLedgerIdentity } from '#ledger'
 import { getLocalUrl, findVendorAppMismatch, checkFileAccess, checkDirectoryWritable, type Settings } from '#platform/settings'
-import type { Projections, ProjectionStatus } from '#store/projections'
+import { findFaultedOutputStream, type Projections, type ProjectionStatus } from '#store/projections'
 import { detectMisplacedLedger, openStore } from '#ledger/open'
 import { readLedgerFile } from '../stores.js'
 import { checkCheckpoints, checkSigning } from './check-signing.js'
+import { checkStreams } from './check-streams.js'
 import { createErrorFinding, createOkFinding, createSkippedFinding, type DoctorFinding } from './finding.js'
 
 type StoreCheckSettings = Pick<Settings, 'dataDir' | 'eventStore' | 'host' | 'port' | 'audit' | 'ledgerOrigin' | 'live' | 'sandbox'>
@@ -42,7 +43,7 @@ export const checkEventStore = async (settings: StoreCheckSettings): Promise<rea
           `${path ?? 'EventStoreDB'} is accessible and writable; ${head < 0n ? 'it is empty' : `its last position is ${head}`}`,
         ),
         ...(problem ? [createErrorFinding('store', `${problem.variable} ${problem.message}`)] : []),
-        ...(path === undefined ? await checkProjections(projections()) : []),
+        ...(path === undefined ? [...(await checkProjections(projections())), ...(await checkStreams(store))] : []),
         ...(await checkSigning(settings, store)),
       ]
     } finally {
@@ -90,13 +91,15 @@ const checkProjections = async (projections: Projections): Promise<readonly Doct
   }
 }
 
-const toProjectionFinding = ({ name, status, stateReason }: ProjectionStatus): DoctorFinding => {
+const toProjectionFinding = ({ name, status, stateReason, position }: ProjectionStatus): DoctorFinding => {
   if (status === 'Running') {
     return createOkFinding('projections', `${name} is running`)
   }
   if (/not deployed/.test(stateReason ?? '')) {
     return createOkFinding('projections', `${name} will be deployed when the service first starts`)
   }
-  const remedy = `fix the cause, then run room-ledger projections rebuild ${name}`
+  const outputStream = findFaultedOutputStream({ status, stateReason })
+  const firstStep = outputStream === undefined ? 'fix the cause' : `soft-delete ${outputStream}`
+  const remedy = `${firstStep}, then run room-ledger projections rebuild ${name}. It stopped at position ${position} of $ce-room`
   return createErrorFinding('projections', `${name} is ${status.toLowerCase()} (${stateReason ?? 'no reason given'}): ${remedy}`)
 }

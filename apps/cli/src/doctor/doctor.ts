@@ -6,6 +6,7 @@ import { checkConnection } from './check-connection.js'
 import { checkApiKeys, checkAuditKey, checkDataDir, checkFilePermissions } from './check-files.js'
 import { checkRetention } from './check-retention.js'
 import { describeProxy } from './check-proxy.js'
+import { checkReadModels } from './check-read-models.js'
 import { checkEventStore } from './check-store.js'
 import { checkClock, checkVendor } from './check-vendor.js'
 import {
@@ -68,6 +69,7 @@ async function* runChecks(testTarget: string | true | undefined): AsyncGenerator
     yield createSkippedFinding('sink', 'AUDIT_CHECKPOINT_SINK is not set, so checkpoints are stored only in the event store')
   }
   yield* await checkEventStore(settings)
+  yield* await checkReadModels(settings)
   yield* await checkRetention(settings)
   if (inSandbox) {
     yield createSkippedFinding('vendor', 'not checked: the service uses its sandbox')

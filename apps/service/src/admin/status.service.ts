@@ -25,6 +25,7 @@ import { RECONCILER } from '../reconciliation/tokens.js'
 export interface ServiceStatus extends Awaited<ReturnType<StatusService['load']>> {}
 
 const healthCheckTimeoutMs = 5_000
+const maxStreamProblems = 100
 
 /** Builds the response of `GET /v1/status`, which reports on every part of the service. */
 @Injectable()
@@ -75,6 +76,8 @@ export class StatusService {
       directory: describeProgress(this.roomIndex.status(), head),
       /** The progress of the Merkle tree. Its lag is measured in events on SQLite and in bytes on EventStoreDB. */
       tree: describeProgress(this.auditLog.status(), head),
+      /** The room streams that were changed outside the ledger, for example by an administrator of EventStoreDB. Lists the first 100. */
+      streamProblems: this.roomIndex.listStreamProblems(maxStreamProblems),
       vendor,
       drift: drift.state,
       /** The latest signed checkpoint. If this instance has stopped signing, `refused` gives the reason. Otherwise, it is null. */

@@ -1,5 +1,7 @@
 import { join } from 'node:path'
 import type { Provider } from '@nestjs/common'
+import type { AuditLog } from '#audit'
+import type { RoomIndex } from '#index'
 import { BeforeHookRelay } from '#feed/deliveries'
 import {
   BeforeHookRecorder,
@@ -16,10 +18,11 @@ import { LOGGER, type Logger, type Settings } from '#platform'
 import { isPlausibleTime } from '#room'
 import type { EventStore } from '#store'
 import { Clock } from '../infrastructure/clock.js'
-import { EVENT_STORE, ROOM_LEDGER, SETTINGS } from '../infrastructure/tokens.js'
+import { AUDIT_LOG, EVENT_STORE, ROOM_INDEX, ROOM_LEDGER, SETTINGS } from '../infrastructure/tokens.js'
 import { IMPORT_MARK, RECONCILER } from '../reconciliation/tokens.js'
 import { ReceivedCallbackLog } from './arrival-log.js'
 import { BeforeHookService } from './before-hook.service.js'
+import { createHiddenEventLookup } from './hidden-events.js'
 import { CALLBACK_IMPORT, CALLBACK_READER, CALLBACK_RECEIVER, QUARANTINE } from './tokens.js'
 
 export const callbackProviders: Provider[] = [
@@ -36,8 +39,18 @@ export const callbackProviders: Provider[] = [
   },
   {
     provide: CALLBACK_RECEIVER,
-    inject: [SETTINGS, EVENT_STORE, ROOM_LEDGER, CALLBACK_READER, RECONCILER, Clock],
-    useFactory: ({ live }: Settings, store: EventStore, ledger: RoomLedger, read: CallbackReader, reconciler: Reconciler, clock: Clock) =>
+    inject: [SETTINGS, EVENT_STORE, ROOM_LEDGER, CALLBACK_READER, RECONCILER, Clock, ROOM_INDEX, AUDIT_LOG, LOGGER],
+    useFactory: (
+      { live }: Settings,
+      store: EventStore,
+      ledger: RoomLedger,
+      read: CallbackReader,
+      reconciler: Reconciler,
+      clock: Clock,
+      roomIndex: RoomIndex,
+      auditLog: AuditLog,
+      logger: Logger,
+    ) =>
       createCallbackReceiver({
         ledger,
         store,
@@ -45,6 +58,12 @@ export const callbackProviders: Provider[] = [
         now: clock.now,
         sdkAppId: live.sdkAppId,
         scheduleReconcile: reconciler.scheduleReconcile,
+        hiddenEvents: store.inspectStream && createHiddenEventLookup(roomIndex, auditLog),
+        onAccessDenied: (stream) =>
+          logger.error(
+            { context: 'callbacks', stream },
+            `A callback was quarantined, because EventStoreDB denies access to ${stream}. Correct the stream's ACL, then replay the callback.`,
+          ),
       }),
   },
   {

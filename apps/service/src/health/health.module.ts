@@ -11,9 +11,12 @@ import { DriftHealthCheck } from '../reconciliation/drift.health.js'
 import { ReconciliationModule } from '../reconciliation/reconciliation.module.js'
 import { ProjectionWatchdog } from './projection-watchdog.js'
 import { ProjectionsHealthCheck } from './projections.health.js'
+import { ReadModelMonitor } from './read-model-monitor.js'
 import { ReadModelMetrics } from './read-model.metrics.js'
 import { RoomIndexHealthCheck } from './room-index.health.js'
 import { StoreHealthCheck } from './store.health.js'
+import { StreamsHealthCheck } from './streams.health.js'
+import { TreeHealthCheck } from './tree.health.js'
 import { VendorHealthCheck } from './vendor.health.js'
 import { VendorMetrics } from './vendor.metrics.js'
 
@@ -24,6 +27,8 @@ const healthChecksProvider: Provider<HealthCheck[]> = {
     StoreHealthCheck,
     ProjectionsHealthCheck,
     RoomIndexHealthCheck,
+    TreeHealthCheck,
+    StreamsHealthCheck,
     VendorHealthCheck,
     AuditHealthCheck,
     DriftHealthCheck,
@@ -43,11 +48,14 @@ const healthChecksProvider: Provider<HealthCheck[]> = {
     StoreHealthCheck,
     ProjectionsHealthCheck,
     RoomIndexHealthCheck,
+    TreeHealthCheck,
+    StreamsHealthCheck,
     VendorHealthCheck,
+    ReadModelMonitor,
     ReadModelMetrics,
     VendorMetrics,
     ProjectionWatchdog,
   ],
-  exports: [StoreHealthCheck, VendorHealthCheck, ProjectionWatchdog],
+  exports: [StoreHealthCheck, VendorHealthCheck, ProjectionWatchdog, ReadModelMonitor],
 })
 export class HealthModule {}

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { Inject, Injectable } from '@nestjs/common'
 import type { HealthCheck, HealthResult } from '#platform'
 import { StoreUnavailableError } from '#store'
-import type { Projections, ProjectionStatus } from '#store/projections'
+import { findFaultedOutputStream, type Projections, type ProjectionStatus } from '#store/projections'
 import { calculateLag } from '../common/lag.js'
 import { singleFlight } from '../common/single-flight.js'
 import { PROJECTIONS } from '../infrastructure/tokens.js'
@@ -14,7 +14,8 @@ const gracePeriodMs = 10_000
 /**
  * Fails once a projection has been faulted or stopped for 10 s. The delay is needed because all instances share the same projections, so
  * a brief fault would otherwise mark every instance as unready. The check passes if the projection status is unavailable, for example
- * during a leader election, because `StoreHealthCheck` covers that case.
+ * during a leader election, because `StoreHealthCheck` covers that case. It also passes if one room's output stream caused the fault, so
+ * that one stream cannot take every instance out of service.
  */
 @Injectable()
 export class ProjectionsHealthCheck implements HealthCheck {
@@ -29,14 +30,15 @@ export class ProjectionsHealthCheck implements HealthCheck {
     if (!statuses) {
       return { ok: true, detail: { state: 'unknown', reason: 'the store is not responding' } }
     }
-    const areAllRunning = statuses.every(({ status }) => status === 'Running')
-    this.downSince = areAllRunning ? undefined : (this.downSince ?? performance.now())
+    const isDown = statuses.some((projection) => projection.status !== 'Running' && findFaultedOutputStream(projection) === undefined)
+    this.downSince = isDown ? (this.downSince ?? performance.now()) : undefined
     const isDownTooLong = this.downSince !== undefined && performance.now() - this.downSince > gracePeriodMs
     const entries = statuses.map(({ name, status, stateReason, ...progress }) => [
       name,
-      { status, stateReason, caughtUp: progress.caughtUp, lag: calculateLag(progress) },
+      { status, stateReason, caughtUp: progress.caughtUp, lag: calculateLag(progress), position: String(progress.position) },
     ])
-    return { ok: !isDownTooLong, detail: Object.fromEntries(entries) }
+    const isFaulted = statuses.some(({ status }) => status === 'Faulted')
+    return { ok: !isDownTooLong, detail: { ...Object.fromEntries(entries), ...(isFaulted && { state: 'stuck' }) } }
   }
 
   /** Returns undefined if the store is unavailable or does not respond in time. */

@@ -120,6 +120,7 @@ export type ProblemType =
   | '/problems/payload-too-large'
   | '/problems/precondition-failed'
   | '/problems/request-timeout'
+  | '/problems/room-access-denied'
   | '/problems/room-id-taken'
   | '/problems/room-not-at-vendor'
   | '/problems/room-not-known-at'

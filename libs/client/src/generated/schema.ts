@@ -1610,6 +1610,15 @@ export interface components {
       /** @description An access token, instead of an API key. */
       token?: string
     }
+    StreamProblem: {
+      stream: string
+      /** @enum {string} */
+      kind: 'hard-deleted' | 'access-denied' | 'soft-deleted' | 'read-only' | 'limited' | 'truncated' | 'foreign-events' | 'unreadable'
+      /** @description The log position of the event that is foreign or unreadable. Null for other kinds. */
+      position: string | null
+      /** @description Explains the effect on the room and what to do. */
+      message: string
+    }
     /** @description A vendor call that was throttled, hit a configuration error, or had an unknown outcome. */
     CallFailure: {
       /** Format: date-time */
@@ -1688,6 +1697,8 @@ export interface components {
         lag: number
         rebuilding: boolean
       }
+      /** @description The room streams that were changed outside the ledger, for example by an administrator of EventStoreDB. Lists the first 100. */
+      streamProblems: components['schemas']['StreamProblem'][]
       vendor: {
         sandbox: boolean
         reachable: boolean
@@ -3266,6 +3277,8 @@ export interface components {
     RoomHistoryItem:
       | {
           position: string
+          requestedBy?: components['schemas']['Requester']
+          reason?: string
           /** @description The number of the room's life (creation to destruction) that the event belongs to. It is 0 for a reconciliation check of a room that never existed. */
           life: number
           changes: components['schemas']['Change'][]
@@ -3314,11 +3327,11 @@ export interface components {
           attribution?: 'unique' | 'ambiguous'
           /** @description The number of additional values that the event reported but that are not shown. */
           omitted?: number
-          requestedBy?: components['schemas']['Requester']
-          reason?: string
         }
       | {
           position: string
+          requestedBy?: components['schemas']['Requester']
+          reason?: string
           changes: unknown[]
           late: boolean
           afterDestroy: boolean
@@ -3354,8 +3367,6 @@ export interface components {
           /** @enum {string} */
           source: 'callback' | 'command' | 'reconciliation'
           actor: components['schemas']['Actor']
-          requestedBy?: components['schemas']['Requester']
-          reason?: string
         }
     /** @description A missing owner change. The last known owner was `expected`, but a later event shows that `found` had become the owner. */
     OwnerGap: {
@@ -3611,8 +3622,8 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description Vendor unavailable; Token issuer unavailable; Store unavailable; Not ready; Overloaded */
-    'vendor-away.issuer-unavailable.store-unavailable.not-ready.overloaded': {
+    /** @description Vendor unavailable; Token issuer unavailable; Store unavailable; Room stream not accessible; Not ready; Overloaded */
+    'vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded': {
       headers: {
         'Retry-After': components['headers']['Retry-After']
         [name: string]: unknown
@@ -3668,8 +3679,8 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description Token issuer unavailable; Store unavailable; Not caught up yet; Not ready; Overloaded */
-    'issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded': {
+    /** @description Token issuer unavailable; Store unavailable; Room stream not accessible; Not caught up yet; Not ready; Overloaded */
+    'issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded': {
       headers: {
         'Retry-After': components['headers']['Retry-After']
         [name: string]: unknown
@@ -3687,8 +3698,8 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description Token issuer unavailable; Store unavailable; Not ready; Overloaded */
-    'issuer-unavailable.store-unavailable.not-ready.overloaded': {
+    /** @description Token issuer unavailable; Store unavailable; Room stream not accessible; Not ready; Overloaded */
+    'issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded': {
       headers: {
         'Retry-After': components['headers']['Retry-After']
         [name: string]: unknown
@@ -3779,8 +3790,8 @@ export interface components {
         'application/problem+json': components['schemas']['Problem']
       }
     }
-    /** @description Not caught up yet; Token issuer unavailable; Store unavailable; Not ready; Overloaded */
-    'not-caught-up.issuer-unavailable.store-unavailable.not-ready.overloaded': {
+    /** @description Not caught up yet; Token issuer unavailable; Store unavailable; Room stream not accessible; Not ready; Overloaded */
+    'not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded': {
       headers: {
         'Retry-After': components['headers']['Retry-After']
         [name: string]: unknown
@@ -4110,7 +4121,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -4252,7 +4263,7 @@ export interface operations {
       422: components['responses']['idempotency-key-reused.vendor-refused-parameters']
       429: components['responses']['vendor-throttled.too-many-requests']
       502: components['responses']['vendor-configuration.vendor-refused-unknown.vendor-unclear.accepted-but-not-done']
-      503: components['responses']['vendor-away.issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -4341,7 +4352,7 @@ export interface operations {
       403: components['responses']['forbidden']
       404: components['responses']['not-found.room-not-known-at']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -4457,7 +4468,7 @@ export interface operations {
       422: components['responses']['idempotency-key-reused.vendor-refused-parameters']
       429: components['responses']['vendor-throttled.too-many-requests']
       502: components['responses']['vendor-configuration.vendor-refused-unknown.vendor-unclear.accepted-but-not-done']
-      503: components['responses']['vendor-away.issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -4595,7 +4606,7 @@ export interface operations {
       422: components['responses']['idempotency-key-reused.vendor-refused-parameters']
       429: components['responses']['vendor-throttled.too-many-requests']
       502: components['responses']['vendor-configuration.vendor-refused-unknown.vendor-unclear.accepted-but-not-done']
-      503: components['responses']['vendor-away.issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -4724,7 +4735,7 @@ export interface operations {
       422: components['responses']['idempotency-key-reused.vendor-refused-parameters']
       429: components['responses']['vendor-throttled.too-many-requests']
       502: components['responses']['vendor-configuration.vendor-refused-unknown.vendor-unclear.accepted-but-not-done']
-      503: components['responses']['vendor-away.issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -4778,6 +4789,7 @@ export interface operations {
            *       "items": [
            *         {
            *           "position": "cm9vbS1saXZlLTQyQDQ",
+           *           "reason": "Handed over for the evening",
            *           "life": 1,
            *           "changes": [
            *             {
@@ -4800,8 +4812,7 @@ export interface operations {
            *           "actor": {
            *             "kind": "account",
            *             "id": "alice"
-           *           },
-           *           "reason": "Handed over for the evening"
+           *           }
            *         }
            *       ],
            *       "nextCursor": null
@@ -4818,7 +4829,7 @@ export interface operations {
       403: components['responses']['forbidden']
       404: components['responses']['not-found.room-not-known-at']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -4894,7 +4905,7 @@ export interface operations {
       403: components['responses']['forbidden']
       404: components['responses']['not-found.room-not-known-at']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -4980,7 +4991,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -5063,7 +5074,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -5133,7 +5144,7 @@ export interface operations {
       403: components['responses']['forbidden']
       404: components['responses']['not-found']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -5199,7 +5210,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -5260,7 +5271,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -5322,7 +5333,7 @@ export interface operations {
       422: components['responses']['vendor-refused-parameters']
       429: components['responses']['vendor-throttled.too-many-requests']
       502: components['responses']['vendor-configuration.vendor-refused-unknown.vendor-unclear']
-      503: components['responses']['vendor-away.issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -5404,7 +5415,7 @@ export interface operations {
       422: components['responses']['vendor-refused-parameters']
       429: components['responses']['vendor-throttled.too-many-requests']
       502: components['responses']['vendor-configuration.vendor-refused-unknown.vendor-unclear']
-      503: components['responses']['vendor-away.issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['vendor-away.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -5444,7 +5455,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -5496,7 +5507,7 @@ export interface operations {
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -5567,7 +5578,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -5612,7 +5623,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -5666,7 +5677,7 @@ export interface operations {
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -5728,7 +5739,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -5770,7 +5781,7 @@ export interface operations {
       404: components['responses']['not-found']
       422: components['responses']['still-not-recognised']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -5848,7 +5859,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -5917,7 +5928,7 @@ export interface operations {
       403: components['responses']['forbidden']
       404: components['responses']['not-found']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -6046,7 +6057,7 @@ export interface operations {
       415: components['responses']['unsupported-media-type']
       422: components['responses']['address-not-allowed']
       429: components['responses']['too-many-consumers.too-many-requests']
-      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -6080,7 +6091,7 @@ export interface operations {
       403: components['responses']['forbidden']
       404: components['responses']['not-found']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -6137,7 +6148,7 @@ export interface operations {
       403: components['responses']['forbidden']
       404: components['responses']['not-found']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -6206,7 +6217,7 @@ export interface operations {
       403: components['responses']['forbidden']
       404: components['responses']['not-found']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -6275,7 +6286,7 @@ export interface operations {
       403: components['responses']['forbidden']
       404: components['responses']['not-found']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -6356,7 +6367,7 @@ export interface operations {
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -6437,7 +6448,7 @@ export interface operations {
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -6485,7 +6496,7 @@ export interface operations {
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -6531,7 +6542,7 @@ export interface operations {
       403: components['responses']['forbidden']
       404: components['responses']['not-found']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -6586,7 +6597,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -6656,7 +6667,7 @@ export interface operations {
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -6732,7 +6743,7 @@ export interface operations {
       403: components['responses']['forbidden']
       409: components['responses']['cursor-of-another-ledger.cursor-not-in-ledger']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -6786,7 +6797,7 @@ export interface operations {
       403: components['responses']['forbidden']
       409: components['responses']['cursor-of-another-ledger.cursor-not-in-ledger']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -6849,7 +6860,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -6903,7 +6914,7 @@ export interface operations {
       403: components['responses']['forbidden']
       404: components['responses']['not-found']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -6999,7 +7010,7 @@ export interface operations {
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-consumers.too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -7033,7 +7044,7 @@ export interface operations {
       403: components['responses']['forbidden']
       404: components['responses']['not-found']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -7105,7 +7116,7 @@ export interface operations {
       404: components['responses']['not-found']
       409: components['responses']['cursor-of-another-ledger.cursor-not-in-ledger']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -7160,7 +7171,7 @@ export interface operations {
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -7215,7 +7226,7 @@ export interface operations {
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -7422,7 +7433,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -7507,7 +7518,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -7571,7 +7582,7 @@ export interface operations {
       403: components['responses']['forbidden']
       404: components['responses']['not-found.room-not-known-at']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -7625,7 +7636,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -7665,7 +7676,7 @@ export interface operations {
       403: components['responses']['forbidden']
       409: components['responses']['ledger-inconsistent']
       429: components['responses']['too-many-requests']
-      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -7717,7 +7728,7 @@ export interface operations {
       404: components['responses']['not-found']
       409: components['responses']['ledger-inconsistent']
       429: components['responses']['too-many-requests']
-      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -7766,7 +7777,7 @@ export interface operations {
       403: components['responses']['forbidden']
       409: components['responses']['ledger-inconsistent']
       429: components['responses']['too-many-requests']
-      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -7829,7 +7840,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -7898,7 +7909,7 @@ export interface operations {
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
-      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -7958,7 +7969,7 @@ export interface operations {
       404: components['responses']['not-found']
       409: components['responses']['ledger-inconsistent']
       429: components['responses']['too-many-requests']
-      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -8014,7 +8025,7 @@ export interface operations {
       403: components['responses']['forbidden']
       404: components['responses']['not-found']
       429: components['responses']['too-many-requests']
-      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -8074,7 +8085,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -8118,7 +8129,7 @@ export interface operations {
       404: components['responses']['not-found.room-not-known-at']
       409: components['responses']['ledger-inconsistent']
       429: components['responses']['too-many-requests']
-      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -8160,7 +8171,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -8215,7 +8226,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -8300,7 +8311,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -8393,7 +8404,7 @@ export interface operations {
       403: components['responses']['forbidden']
       404: components['responses']['not-found']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-caught-up.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-caught-up.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -8433,7 +8444,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -8496,7 +8507,7 @@ export interface operations {
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
-      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -8553,7 +8564,7 @@ export interface operations {
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
-      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -8663,7 +8674,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -8742,7 +8753,7 @@ export interface operations {
       413: components['responses']['payload-too-large']
       415: components['responses']['unsupported-media-type']
       429: components['responses']['too-many-requests']
-      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['not-caught-up.issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -8794,7 +8805,7 @@ export interface operations {
       403: components['responses']['forbidden']
       404: components['responses']['not-found']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -8846,6 +8857,14 @@ export interface operations {
            *         "lag": 0,
            *         "rebuilding": true
            *       },
+           *       "streamProblems": [
+           *         {
+           *           "stream": "stream",
+           *           "kind": "hard-deleted",
+           *           "position": "cm9vbS1saXZlLTQyQDQ",
+           *           "message": "message"
+           *         }
+           *       ],
            *       "vendor": {
            *         "sandbox": true,
            *         "reachable": true,
@@ -8934,7 +8953,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -8990,7 +9009,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }
@@ -9049,7 +9068,7 @@ export interface operations {
       401: components['responses']['unauthorized']
       403: components['responses']['forbidden']
       429: components['responses']['too-many-requests']
-      503: components['responses']['issuer-unavailable.store-unavailable.not-ready.overloaded']
+      503: components['responses']['issuer-unavailable.store-unavailable.room-access-denied.not-ready.overloaded']
       default: components['responses']['internal-error.method-not-allowed.request-timeout.headers-too-large']
     }
   }

@@ -1,5 +1,6 @@
-import { bisectStream, type EventStore, type RecordedEvent } from '#store'
+import { readEventAt, type EventStore, type RecordedEvent } from '#store'
 import { isBeforeHook, type CallbackEvidence, type CallbackRequest } from '#room'
+import { readStreamAfter } from '../filter.js'
 import type { DeliveryItem, DeliverySource } from './delivery-source.js'
 
 /** The parts of a vendor callback that are sent to a forwarding target. */
@@ -12,8 +13,13 @@ export interface ForwardedCallback extends Pick<CallbackRequest, 'query' | 'head
  * Builds the cursor for a stored callback. The cursor includes the recording time as a fallback, because an erasure or the retention
  * policy can move a room's events to a different stream.
  */
-export const toCallbackCursor = ({ stream, revision, metadata }: Pick<RecordedEvent, 'stream' | 'revision' | 'metadata'>): string =>
-  `${Date.parse(String(metadata['recordedAt']))}.${revision}@${stream}`
+export const toCallbackCursor = ({
+  stream,
+  revision,
+  metadata,
+  foreign,
+}: Pick<RecordedEvent, 'stream' | 'revision' | 'metadata' | 'foreign'>): string =>
+  `${foreign === undefined ? Date.parse(String(metadata['recordedAt'])) : 0}.${revision}@${stream}`
 
 /** Removes the time from a callback cursor. This shorter form is shown to users. */
 export const toDisplayCursor = (cursor: string): string => cursor.replace(/^\d+\.(?=\d+@)/, '')
@@ -41,7 +47,8 @@ export interface CallbackSourceDeps {
 /** Returns the event that a callback cursor identifies, or undefined if it is not in the ledger. */
 export const readEventAtCursor = async (store: EventStore, cursor: string): Promise<RecordedEvent | undefined> => {
   const parsed = parseCursor(cursor)
-  return parsed && (await Array.fromAsync(store.readStream(parsed.stream, { from: parsed.revision, limit: 1 })))[0]
+  const event = parsed && (await readEventAt(store, parsed.stream, parsed.revision))
+  return event === 'scavenged' ? undefined : event
 }
 
 /**
@@ -74,25 +81,20 @@ export const createCallbackSource = (deps: CallbackSourceDeps): DeliverySource<F
     }
     return position
   }
-  /** Returns the revision of the first event after the cursor. `lane` is the name of the stream to search. */
-  const findNextRevision = async (lane: string, after: string): Promise<number> => {
-    const { stream, revision } = parseCursor(after) ?? {}
-    if (stream === lane) {
-      return revision! + 1
-    }
-    const position = await locate(after)
-    return bisectStream(store, lane, (event) => event.position <= position)
-  }
   /** Reads one stream's callbacks. It skips events that are not forwarded, so an empty result always means the end of the stream. */
   const readLane = async (lane: string, after: string, limit: number) => {
-    let from = await findNextRevision(lane, after)
+    const { stream, revision } = parseCursor(after) ?? {}
+    let from = stream === lane ? revision! + 1 : undefined
+    let position = await locate(after)
     for (;;) {
-      const events = await Array.fromAsync(store.readStream(lane, { from, limit }))
+      const events = await Array.fromAsync(readStreamAfter(store, lane, position, from, limit))
       const items = events.flatMap(toItems)
-      if (items.length > 0 || events.length < limit) {
-        return { items, cursor: events.length > 0 ? toCallbackCursor(events.at(-1)!) : after }
+      const lastEvent = events.at(-1)
+      if (!lastEvent || items.length > 0 || events.length < limit) {
+        return { items, cursor: lastEvent ? toCallbackCursor(lastEvent) : after }
       }
-      from += events.length
+      from = lastEvent.revision + 1
+      position = lastEvent.position
     }
   }
   /** Returns true if a new event arrives before the timeout. */
@@ -128,7 +130,7 @@ export const createCallbackSource = (deps: CallbackSourceDeps): DeliverySource<F
 /** Converts an event to an array with one delivery item, or to an empty array if the event has no callback to forward. */
 const toItems = (event: RecordedEvent): readonly DeliveryItem<ForwardedCallback>[] => {
   const { request, body, command } = (event.metadata['callback'] ?? {}) as Partial<CallbackEvidence>
-  if (!request || body === undefined || command === undefined) {
+  if (event.foreign !== undefined || !request || body === undefined || command === undefined) {
     return []
   }
   // The log may contain approval requests (before-hooks) stored by earlier releases. Never resend them, because the target could charge a

@@ -52,6 +52,10 @@ export const openReadModelReader = <Reader>(
       const { position, caughtUp } = projector.status()
       return { position, caughtUp: caughtUp && !isRebuilding }
     },
+    /** Returns the last log position that has been processed. Unlike a query, it works even if the file is unusable. */
+    position: (): bigint => projector.status().position,
+    /** Returns the number of failed attempts since the projector last made progress. */
+    failures: (): number => projector.status().failures,
     /** Returns an ID that changes whenever the file is replaced or its rows are rewritten. */
     fileId: (): string => projector.status().fileId,
     /**

@@ -1,5 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
-import type { EventLog, RecordedEvent } from '#store'
+import { readEventAt, type EventLog, type RecordedEvent } from '#store'
 
 /** The last event that has been applied to a read-model database. */
 export type LogCheckpoint = Pick<RecordedEvent, 'position' | 'stream' | 'revision' | 'id'>
@@ -35,8 +35,9 @@ export const isBuiltFromStore = async (store: EventLog, db: DatabaseSync): Promi
     return true
   }
   const { stream, revision, id, position } = checkpoint
-  for await (const event of store.readStream(stream, { from: revision, limit: 1 })) {
-    return event.id === id && event.position === position
+  const event = await readEventAt(store, stream, revision)
+  if (event === 'scavenged') {
+    return (await store.head()) >= position
   }
-  return false
+  return event?.id === id && event.position === position
 }

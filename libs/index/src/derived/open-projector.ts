@@ -18,14 +18,23 @@ const compactionCatchUpTimeoutMs = 10_000
  */
 const walCheckpointPages = { following: 1_000, catchingUp: 15_000 }
 
+/** How often watched streams are checked while the log is idle. */
+const refreshIntervalMs = 1_000
+
 /** Applies events to the tables of a read-model database. */
 export interface ReadModelWriter {
   /** Applies the events and saves the last one as the checkpoint, in one transaction. */
   writeBatch(events: readonly RecordedEvent[]): void | Promise<void>
   /** Implements `Projector.rewrite`. It is called only after every event up to the checkpoint has been applied. */
   rewrite(change: RewriteSummary): void | Promise<void>
-  /** Removes the rows of streams that were deleted from the store. Without this method, the rows are kept. */
+  /** Removes the rows of streams that were permanently deleted. Without this method, the rows are kept. */
   remove?(streams: readonly string[]): void
+  /** Notes that streams were deleted or reconfigured on the server. Without this method, the read model keeps their events. */
+  watch?(streams: readonly string[]): void
+  /** Returns true if `refresh` has work to do. */
+  isRefreshDue?(): boolean
+  /** Brings the rows of watched streams up to date. Resolves to true if copies of the old rows must be discarded. */
+  refresh?(): Promise<boolean>
 }
 
 export interface ProjectorOptions extends ReadModelFileOptions {
@@ -52,7 +61,12 @@ export const openProjector = async (
   const { store, batchSize = 2_000, onStatusChange, logger } = options
   const file = await openReadModelFile(options, schema)
   let writer = createWriter(file.db)
-  let status: ProjectorStatus = { position: readLogCheckpoint(file.db)?.position ?? -1n, caughtUp: false, fileId: randomUUID() }
+  let status: ProjectorStatus = {
+    position: readLogCheckpoint(file.db)?.position ?? -1n,
+    caughtUp: false,
+    fileId: randomUUID(),
+    failures: 0,
+  }
   const tracker = createPositionTracker(status.position, store.wakeFollowers)
   let isClosed = false
   /** True if the file must be replaced before more events are applied. It stays true if the replacement fails, which causes a retry. */
@@ -82,15 +96,22 @@ export const openProjector = async (
     updateStatus({ fileId: randomUUID() })
   }
 
+  const refreshIfDue = async (): Promise<void> => {
+    if (writer.isRefreshDue?.() && (await writer.refresh?.())) {
+      updateStatus({ fileId: randomUUID() })
+    }
+  }
+
   const consumeSubscription = async (signal: AbortSignal): Promise<void> => {
     let buffered: RecordedEvent[] = []
     const flush = async (count: number): Promise<void> => {
       const batch = buffered.splice(0, count)
       file.db.exec(`PRAGMA wal_autocheckpoint = ${status.caughtUp ? walCheckpointPages.following : walCheckpointPages.catchingUp}`)
       await writer.writeBatch(batch)
-      updateStatus({ position: batch.at(-1)!.position })
+      // The batch is committed, so the position must advance even if the refresh fails.
+      await refreshIfDue().finally(() => updateStatus({ position: batch.at(-1)!.position, failures: 0 }))
     }
-    for await (const { events, position, caughtUp, deleted = [], rewritten } of store.follow({
+    for await (const { events, position, caughtUp, deleted = [], reconfigured = [], rewritten } of store.follow({
       after: status.position,
       prefixes,
       canWait: true,
@@ -106,10 +127,10 @@ export const openProjector = async (
         await rewrite(rewritten)
       }
       buffered = buffered.concat(events)
-      if (writer.remove && deleted.length > 0) {
-        buffered = buffered.filter(({ stream }) => !deleted.includes(stream))
-        writer.remove(deleted)
+      if (deleted.length > 0) {
+        writer.remove?.(deleted)
       }
+      writer.watch?.([...deleted, ...reconfigured])
       // While catching up, wait for a full batch, because one large transaction is cheaper than many small ones.
       while (buffered.length >= (caughtUp ? 1 : batchSize)) {
         await flush(batchSize)
@@ -118,7 +139,8 @@ export const openProjector = async (
         }
       }
       if (buffered.length === 0) {
-        updateStatus({ position, caughtUp: status.caughtUp || caughtUp })
+        await refreshIfDue()
+        updateStatus({ position, caughtUp: status.caughtUp || caughtUp, failures: 0 })
       }
     }
     if (!signal.aborted) {
@@ -143,7 +165,7 @@ export const openProjector = async (
           return
         }
         needsReplacement ||= isSqliteCorruptionError(error) || error instanceof LogReplacedError
-        updateStatus({ caughtUp: false })
+        updateStatus({ caughtUp: false, failures: status.failures + 1 })
         if (status.position !== startPosition) {
           backoff.reset()
         }
@@ -187,6 +209,24 @@ export const openProjector = async (
       }
     })
 
+  let isRefreshing = false
+  const refreshWhileIdle = async (): Promise<void> => {
+    if (isRefreshing || !following || !status.caughtUp) {
+      return
+    }
+    isRefreshing = true
+    try {
+      if (writer.isRefreshDue?.()) {
+        await withFollowingPaused(refreshIfDue)
+      }
+    } catch (error) {
+      logger?.warn({ file: options.file, err: error }, 'Could not check the restricted streams')
+    } finally {
+      isRefreshing = false
+    }
+  }
+  const refreshTimer = setInterval(() => void refreshWhileIdle(), refreshIntervalMs).unref()
+
   return {
     start: () =>
       mutex.runExclusive('', async () => {
@@ -197,6 +237,7 @@ export const openProjector = async (
     stop: () => {
       // Resolve pending `waitFor` calls first, because they would otherwise delay the shutdown.
       tracker.endWaits()
+      clearInterval(refreshTimer)
       return withFollowingPaused(() => {
         isClosed = true
         tracker.endWaits()

@@ -7,6 +7,8 @@ export interface ProjectorStatus {
   readonly caughtUp: boolean
   /** Changes whenever the file is replaced or its rows are rewritten. */
   readonly fileId: string
+  /** The number of failed attempts since the projector last made progress. */
+  readonly failures: number
 }
 
 /** Subscribes to the event log and keeps a read-model database up to date, in this thread or in a worker thread. */

@@ -105,7 +105,7 @@ export const createAnomalyListReader = (store: EventStore, roomIndex: Pick<RoomI
       return true
     }
     for await (const event of store.readStream(toRoomStreamName(roomId))) {
-      if (isFact(event)) {
+      if (event.foreign === undefined && isFact(event)) {
         return true
       }
     }

@@ -30,7 +30,7 @@ export const createQuarantine = (store: EventStore, receive: CallbackReceiver['r
   const find = async (eventId: string): Promise<RecordedEvent | undefined> => {
     // The search scans the whole quarantine, so skip it if the ID is not a UUID.
     for await (const event of isUuid(eventId) ? store.readAll({ prefixes: [quarantinePrefix] }) : []) {
-      if (event.id === eventId && event.type === 'CallbackQuarantined') {
+      if (event.id === eventId && isQuarantinedCallback(event)) {
         return event
       }
     }
@@ -45,7 +45,7 @@ export const createQuarantine = (store: EventStore, receive: CallbackReceiver['r
       const items: QuarantinedCallback[] = []
       let lastPosition: bigint | undefined
       for await (const event of store.readAll({ prefixes: [quarantinePrefix], after: BigInt(afterPosition) })) {
-        if (event.type !== 'CallbackQuarantined') {
+        if (!isQuarantinedCallback(event)) {
           continue
         }
         if (items.length === limit) {
@@ -84,6 +84,8 @@ export const createQuarantine = (store: EventStore, receive: CallbackReceiver['r
   }
 }
 export type Quarantine = ReturnType<typeof createQuarantine>
+
+const isQuarantinedCallback = ({ type, foreign }: RecordedEvent): boolean => type === 'CallbackQuarantined' && foreign === undefined
 
 const toQuarantinedCallback = ({ id, data, metadata }: RecordedEvent): QuarantinedCallback => ({
   eventId: id,

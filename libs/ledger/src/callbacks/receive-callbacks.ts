@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { createKeyedBatcher, forEachConcurrent } from '#async'
-import { createDeduplicatingAppender, chunkForAppend, StreamDeleted, type EventStore } from '#store'
+import { createDeduplicatingAppender, chunkForAppend, StreamAccessDeniedError, StreamDeleted, type EventStore } from '#store'
 import type { CallbackRoomEvent, ParsedCallback, RawCallback } from '#live-engine'
 import {
   decideVendorEvents,
@@ -51,6 +51,18 @@ export interface CallbackReceiverDeps {
   readonly sdkAppId: number
   /** Parses a vendor callback, with `now` as its default receipt time. */
   readonly read: (incoming: RawCallback, now: string) => ParsedCallback
+  /** Finds duplicates of events that the store hides. Without it, only a room's visible events are checked. */
+  readonly hiddenEvents?: HiddenEventLookup | undefined
+  /** Called after a callback was quarantined because an ACL protects the room's stream. */
+  readonly onAccessDenied?: (stream: string) => void
+}
+
+/** Remembers the events that a deletion or a limit has hidden from a room's stream. */
+export interface HiddenEventLookup {
+  /** Returns true if the stream is known to be restricted. It is called for every callback, so it must be fast. */
+  readonly isRestricted: (stream: string) => boolean
+  /** Returns those of the event IDs that were ever recorded. */
+  readonly findRecorded: (eventIds: readonly string[]) => Promise<ReadonlySet<string>>
 }
 
 /**
@@ -73,6 +85,12 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
     const facts = callbacks.flatMap((callback) => (callback.kind === 'fact' ? [callback.fact] : []))
     if (facts.length > 0) {
       return recordFacts(deps, facts).catch(async (error: unknown) => {
+        // The vendor may not retry, so keep the callback until an administrator has corrected the ACL and replays it.
+        if (error instanceof StreamAccessDeniedError) {
+          const receipts = await quarantine(facts, "the event store denies access to the room's stream")
+          deps.onAccessDenied?.(error.deniedStream)
+          return receipts
+        }
         if (!(error instanceof StreamDeleted)) {
           throw error
         }
@@ -134,10 +152,14 @@ export type CallbackReceiver = ReturnType<typeof createCallbackReceiver>
 
 /** Stores the events for one room's callbacks in order, in a single append. Returns one receipt per callback. */
 const recordFacts = async (
-  { ledger, store, scheduleReconcile }: CallbackReceiverDeps,
+  deps: CallbackReceiverDeps,
   facts: readonly CallbackRoomEvent[],
+  recordedIds?: ReadonlySet<string>,
 ): Promise<readonly CallbackReceipt[]> => {
+  const { ledger, store, scheduleReconcile, hiddenEvents } = deps
   const { roomId } = facts[0]!.fact.data
+  const mayHideEvents = ({ firstRevision }: RoomState): boolean =>
+    hiddenEvents !== undefined && (firstRevision > 0 || hiddenEvents.isRestricted(toRoomStreamName(roomId)))
   let duplicates: ReadonlySet<CallbackRoomEvent> = new Set()
   const {
     result: eventsByFact,
@@ -147,7 +169,11 @@ const recordFacts = async (
   } = await ledger.record(
     roomId,
     (current) => {
-      const newFacts = facts.filter((fact) => !duplicates.has(fact))
+      // The room's state cannot reveal a duplicate of a hidden event, so write nothing until the IDs have been looked up.
+      if (!recordedIds && mayHideEvents(current)) {
+        return { events: [], result: undefined }
+      }
+      const newFacts = facts.filter((fact) => !duplicates.has(fact) && !recordedIds?.has(fact.id))
       const events = decideVendorEvents(current, newFacts)
       return { events: events.flat(), result: new Map(newFacts.map((fact, index) => [fact, events[index]!])) }
     },
@@ -162,6 +188,9 @@ const recordFacts = async (
       },
     },
   )
+  if (!eventsByFact) {
+    return recordFacts(deps, facts, await hiddenEvents!.findRecorded(facts.map(({ id }) => id)))
+  }
   if (appended.length > 0 && needsCheck(state, appended)) {
     scheduleReconcile(roomId)
   }
@@ -192,7 +221,10 @@ const findRecentDuplicates = async (
   // allowance for clock skew.
   const since = Math.min(...facts.map(({ occurredAt }) => Date.parse(occurredAt))) - maxVendorClockLeadMs
   const missing = new Set(facts.map(({ id }) => id))
-  for await (const { id, metadata } of store.readStream(stream, { direction: 'backwards', limit: maxReadBack })) {
+  for await (const { id, metadata, foreign } of store.readStream(stream, { direction: 'backwards', limit: maxReadBack })) {
+    if (foreign !== undefined) {
+      continue
+    }
     missing.delete(id)
     if (missing.size === 0 || Date.parse(String(metadata['recordedAt'])) < since) {
       break

@@ -1,5 +1,5 @@
 import { isAuditedStream } from '#audit'
-import type { EventLog, RecordedEvent } from '#store'
+import { readStreamFromLog, StreamAccessDeniedError, type EventLog, type RecordedEvent } from '#store'
 import { bookkeepingStreams, merkleTreeStreams } from '../streams.js'
 
 /** The stream name prefixes that an erasure reads. The store filters by them, so other applications' events are not even transferred. */
@@ -17,22 +17,21 @@ export const isOwnEvent = ({ stream, metadata }: RecordedEvent): boolean => {
 }
 
 /**
- * Reads the ledger's events in a stream, including those that were deleted or truncated on EventStoreDB. The server hides such events
+ * Reads the ledger's events in a stream, including those that were deleted, truncated, or protected by an ACL on EventStoreDB. The server hides such events
  * from stream reads, but keeps them in its log until a scavenge, so exports, the feed, and `migrate` still deliver them.
  * @throws StoreUnavailableError
  */
 export const readWholeStream = async (store: EventLog, stream: string): Promise<RecordedEvent[]> => {
-  const visibleEvents = await Array.fromAsync(store.readStream(stream))
+  const visibleEvents = await Array.fromAsync(store.readStream(stream)).catch((error: unknown) => {
+    if (!(error instanceof StreamAccessDeniedError)) {
+      throw error
+    }
+    return []
+  })
   const canHideEvents = store.isDeleted !== undefined
   const hasEveryRevision = visibleEvents.at(-1)?.revision === visibleEvents.length - 1
   if (!canHideEvents || hasEveryRevision) {
     return visibleEvents.filter(isOwnEvent)
   }
-  const events: RecordedEvent[] = []
-  for await (const event of store.readAll({ prefixes: [stream] })) {
-    if (event.stream === stream && isOwnEvent(event)) {
-      events.push(event)
-    }
-  }
-  return events
+  return (await Array.fromAsync(readStreamFromLog(store, stream))).filter(isOwnEvent)
 }

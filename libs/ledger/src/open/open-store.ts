@@ -1,8 +1,16 @@
 import type { Logger } from 'pino'
-import type { EventLog, EventStore } from '#store'
+import { markForeignEvents, type EventLog, type EventStore } from '#store'
 import { openSqliteEventLog, openSqliteEventStore } from '#store/sqlite'
 import type { EventStoreSettings } from '#platform/settings'
-import { validateProjection, createEmbeddedProjections, projectionDefinitions, type Projections } from '#store/projections'
+import {
+  validateProjection,
+  createEmbeddedProjections,
+  projectionDefinitions,
+  withLocalFallback,
+  type Projections,
+} from '#store/projections'
+import { isFact } from '#room'
+import { findEventDefect } from './find-defect.js'
 
 export interface OpenedStore {
   readonly store: EventStore
@@ -33,29 +41,30 @@ export const openStore = async (
   { logger, retryForMs, onWaiting }: OpenStoreOptions = {},
 ): Promise<OpenedStore> => {
   if (settings.kind === 'sqlite') {
-    const store = await openSqliteEventStore({ path: settings.path, logger })
+    // A file can contain foreign events too, because `migrate` copies them.
+    const store = markForeignEvents(await openSqliteEventStore({ path: settings.path, logger }), findEventDefect)
     return { store, projections: () => createEmbeddedProjections(store, projectionDefinitions) }
   }
   // The driver is slow to load, so import it only when it is needed.
   const { openEventStoreDb } = await import('#store/eventstoredb')
-  const { store, projections, rewritten } = await openEventStoreDb({ ...settings, logger, retryForMs, onWaiting })
+  const { store: serverStore, projections, rewritten } = await openEventStoreDb({ ...settings, logger, retryForMs, onWaiting })
+  const store = markForeignEvents(serverStore, findEventDefect)
   return {
     store,
     projections: (projectionsLogger) => {
       const serverProjections = projections(projectionDefinitions, { check: validateProjection, logger: projectionsLogger })
       const embedded = createEmbeddedProjections(store, projectionDefinitions)
       // The server's projections still show the original content of rewritten events, so rooms with such events are projected in process.
-      const getProjections = (stream: string): Projections =>
-        rewritten.isIn(`room${stream.slice(stream.indexOf('-'))}`) ? embedded : serverProjections
-      return {
-        ...serverProjections,
-        readEmitted: (stream, options) => getProjections(stream).readEmitted(stream, options),
-        readEmittedFor: (stream, events) => getProjections(stream).readEmittedFor(stream, events),
-      }
+      const isOutdated = (stream: string): boolean => rewritten.isIn(`room${stream.slice(stream.indexOf('-'))}`)
+      const readEmitted: Projections['readEmitted'] = (stream, options) =>
+        (isOutdated(stream) ? embedded : serverProjections).readEmitted(stream, options)
+      return withLocalFallback({ ...serverProjections, readEmitted }, { local: embedded, isOutdated, isFact, logger: projectionsLogger })
     },
   }
 }
 
 /** Opens the event log for a worker thread, when this process already has the store open. Throws the same errors as `openStore`. */
 export const openEventLog = async (settings: EventStoreSettings, logger: Logger): Promise<EventLog> =>
-  settings.kind === 'sqlite' ? openSqliteEventLog(settings.path) : (await openStore(settings, { logger })).store
+  settings.kind === 'sqlite'
+    ? markForeignEvents(openSqliteEventLog(settings.path), findEventDefect)
+    : (await openStore(settings, { logger })).store

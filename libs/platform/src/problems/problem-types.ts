@@ -181,6 +181,11 @@ export const problemTypes = {
     'Overloaded',
     'The service has too many concurrent requests. Nothing was written. Retry after `Retry-After` seconds.',
   ),
+  'room-access-denied': define(
+    503,
+    'Room stream not accessible',
+    "The event store denies the service access to a room's stream. Other rooms are not affected. An administrator must correct the stream's ACL. The service log names the stream.",
+  ),
   'store-unavailable': define(
     503,
     'Store unavailable',

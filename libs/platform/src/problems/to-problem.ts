@@ -25,7 +25,10 @@ export const toProblem = (error: unknown): Problem => {
   if (error instanceof Problem) {
     return error
   }
-  const { name, code, statusCode, message } = (error ?? {}) as Readonly<Record<string, unknown>>
+  const { name, code, statusCode, message, deniedStream } = (error ?? {}) as Readonly<Record<string, unknown>>
+  if (typeof deniedStream === 'string' && deniedStream.startsWith('room-')) {
+    return new Problem({ type: 'room-access-denied', detail: problemTypes['room-access-denied'].meaning })
+  }
   if (storeErrorNames.includes(name)) {
     return new Problem({ type: 'store-unavailable', detail: problemTypes['store-unavailable'].meaning })
   }

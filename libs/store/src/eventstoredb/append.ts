@@ -24,7 +24,7 @@ export const createRetryingAppender = (connection: EsdbConnection, reader: EsdbR
         if (error instanceof WrongExpectedVersionError) {
           return { ok: false, expected, actual: await getActualRevision(error, reader, stream) }
         }
-        await retryPolicy.waitOrThrow(error)
+        await retryPolicy.waitOrThrow(error, stream)
       }
       // Without a specific expected revision, the server deduplicates only with an in-memory ID cache, which a restart clears. Check
       // whether the events were stored before retrying.

@@ -30,21 +30,40 @@ export const createCategoryReader = (connection: EsdbConnection, retryForMs: num
   const readRecentEvents = (): Promise<RecordedEvent[]> =>
     readLogRange(connection, timeouts, { direction: 'backwards', limit: recentEventCount, pattern: '^[^$-][^-]*-' })
 
-  /** Finds the newest event in a category stream, skipping links to deleted events. If `types` is given, only those event types match. */
-  const findLastLinked = (category: string, types?: ReadonlySet<string>): Promise<LinkedEvent | undefined> =>
+  /** Reads a category stream backward, and returns the first value that `select` finds. */
+  const searchLinks = <Value>(category: string, select: (link: ResolvedEvent) => Value | undefined): Promise<Value | undefined> =>
     withRetry(connection, retryForMs, async () => {
       const options = { direction: BACKWARDS, fromRevision: END, resolveLinkTos: true } as const
       const startCall = () => connection.client.readStream(`$ce-${category}`, options)
       for await (const resolved of iterateStreamingCall<ResolvedEvent>(startCall, connection.closing, idleTimeoutMs)) {
-        const event = toRecordedEvent(resolved)
-        if (event && resolved.link && (!types || types.has(event.type))) {
-          return { event, linkRevision: Number(resolved.link.revision) }
+        const value = select(resolved)
+        if (value !== undefined) {
+          return value
         }
       }
       return undefined
     })
 
-  const findLastLinkedPosition = async (category: string): Promise<bigint> => (await findLastLinked(category))?.event.position ?? -1n
+  /** Finds the newest event in a category, skipping deleted events. If `types` is given, only JSON events of those types match. */
+  const findLastLinked = (category: string, types?: ReadonlySet<string>): Promise<LinkedEvent | undefined> =>
+    searchLinks(category, (resolved) => {
+      const event = toRecordedEvent(resolved)
+      // Another program can write a link to any stream into the category.
+      if (!event || !resolved.link || !event.stream.startsWith(`${category}-`)) {
+        return undefined
+      }
+      const isJson = resolved.event!.isJson && typeof resolved.event!.data === 'object'
+      return !types || (isJson && types.has(event.type)) ? { event, linkRevision: Number(resolved.link.revision) } : undefined
+    })
+
+  /** Returns the log position of the last event that was linked. The link records it, so this works even if the event was deleted. */
+  const findLastLinkedPosition = async (category: string): Promise<bigint> => {
+    const position = await searchLinks(category, ({ link, event }) => {
+      const { $c: commitPosition } = ((link ?? event)?.metadata ?? {}) as { readonly $c?: unknown }
+      return Number.isSafeInteger(commitPosition) ? BigInt(commitPosition as number) : event?.position?.commit
+    })
+    return position ?? -1n
+  }
 
   const isLinked = async ({ stream, position }: RecordedEvent): Promise<boolean> =>
     (await findLastLinkedPosition(stream.slice(0, stream.indexOf('-')))) >= position
@@ -68,7 +87,8 @@ export const createCategoryReader = (connection: EsdbConnection, retryForMs: num
       const candidates = includesAllUnlinked
         ? recentEvents.filter(({ stream }) => stream.startsWith(prefix))
         : await readLogRange(connection, timeouts, { direction: 'forwards', limit: maxUnlinkedCount, prefixes: [prefix], from })
-      return candidates.filter(({ position }) => position > linkedPosition).length
+      // If another program writes a link, the server may file it under the category of its target instead.
+      return candidates.filter(({ position, type }) => position > linkedPosition && type !== '$>').length
     },
 
     /** Returns the newest event across several categories, or `unknown` if `$by_category` is lagging or not running. */

@@ -1,5 +1,5 @@
 import { ErrorType, isCommandError, type StreamDeletedError } from '@eventstore/db-client'
-import { StoreUnavailableError, StreamDeleted } from '#store'
+import { StoreUnavailableError, StreamAccessDeniedError, StreamDeleted } from '#store'
 import { passwordEncodingHint } from './connection.js'
 
 /**
@@ -31,6 +31,7 @@ const kindsByErrorType = new Map<string, ClientErrorKind>([
 const unavailableCodes = new Set([1, 2, 4, 8, 10, 13, 14])
 /** The gRPC codes PERMISSION_DENIED and UNAUTHENTICATED. */
 const deniedCodes = new Set([7, 16])
+const unauthenticatedCode = 16
 
 /**
  * Falls back to the gRPC code if the error class is not specific enough. A dead server causes a plain `Error` with code 14, and a server
@@ -68,17 +69,24 @@ export const classifyClientError = (error: unknown): ClientErrorKind => {
 /** Returns true if a retry may succeed. */
 export const isTransient = (error: unknown): boolean => ['unavailable', 'stuck'].includes(classifyClientError(error))
 
-/** Converts a client error that will not be retried to the error that the `EventStore` port documents. */
-export const translateClientError = (error: unknown): unknown => {
+/**
+ * Converts a client error that will not be retried to the error that the `EventStore` port documents.
+ *
+ * @param stream the stream that the call read or appended to, if there was one
+ */
+export const translateClientError = (error: unknown, stream?: string): unknown => {
   const createUnavailableError = (problem: string) => new StoreUnavailableError(`EventStoreDB store: ${problem}`, { cause: error })
   switch (classifyClientError(error)) {
     case 'unavailable':
     case 'stuck':
       return createUnavailableError(`the server is not responding. ${diagnoseMisconfiguration(error) ?? defaultConnectionHint}`)
-    case 'denied':
-      return createUnavailableError(
-        `access denied. Check the user and password in the connection string, and the ACLs. The user must be able to read $all and to read and write streams. ${passwordEncodingHint}`,
-      )
+    case 'denied': {
+      const problem = `access denied. Check the user and password in the connection string, and the ACLs. The user must be able to read $all and to read and write streams. ${passwordEncodingHint}`
+      if (stream === undefined || (error as { code?: unknown }).code === unauthenticatedCode) {
+        return createUnavailableError(problem)
+      }
+      return new StreamAccessDeniedError(stream, `EventStoreDB store: ${problem}. The denied stream is ${stream}`, { cause: error })
+    }
     case 'deleted':
       return new StreamDeleted((error as StreamDeletedError).streamName, { cause: error })
     case 'tooLarge':

@@ -1,6 +1,7 @@
 import { assertAppendable, StoreUnavailableError, type EventStore, type EventToAppend } from '#store'
 import { createRetryingAppender } from './append.js'
 import type { EsdbConnection } from './connection.js'
+import { createStreamInspector } from './inspect-stream.js'
 import type { EsdbReader } from './read.js'
 import { createStoreClosedError } from './retry.js'
 import { readLastScavenge } from './scavenges.js'
@@ -33,7 +34,8 @@ export interface EsdbEventStoreDeps {
 export const createEsdbEventStore = ({ connection, reader, retryForMs, head }: EsdbEventStoreDeps): EventStore => {
   const { closing } = connection
   const appendToServer = createRetryingAppender(connection, reader, retryForMs)
-  const { follow, wake } = createLogFollower(connection, reader)
+  const inspector = createStreamInspector({ connection, reader, append: appendToServer, retryForMs })
+  const { follow, wake } = createLogFollower(connection, { ...reader, inspect: inspector.inspectStream })
   const appendsInFlight = new Set<Promise<unknown>>()
   let lastWriteAt = -Infinity
   let knownHead = head
@@ -76,6 +78,7 @@ export const createEsdbEventStore = ({ connection, reader, retryForMs, head }: E
     last: (prefixes) => reader.last(prefixes),
     isDeleted: (stream) => reader.isDeleted(stream),
     lastScavenge: () => readLastScavenge(connection, retryForMs),
+    ...inspector,
     assertWritable: async () => {
       if (closing.aborted) {
         throw createStoreClosedError()

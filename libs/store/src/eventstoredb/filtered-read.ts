@@ -37,12 +37,14 @@ const placeholderEvent = new streams.ReadResp().setEvent(new streams.ReadResp.Re
 const caughtUpTag = 0x42
 const toNotification = (bytes: Buffer): ReadResponse => (bytes[0] === caughtUpTag ? new streams.ReadResp() : placeholderEvent)
 
+const userStreamsAndTheirMetadata = String.raw`^(\$\$)?[^$]`
+
 /**
- * Subscribes to the end of the log and emits `true` for each new event. Spurious notifications are possible. Events are not deserialized,
+ * Subscribes to the end of the log and emits `true` for each new event or change of stream settings. Spurious notifications are possible. Events are not deserialized,
  * so followers must read them separately.
  */
 export const subscribeToLogGrowth = (client: EventStoreDBClient): ReadStream<true> => {
-  const request = buildReadRequest({ direction: 'backwards', limit: 'live' })
+  const request = buildReadRequest({ direction: 'backwards', limit: 'live', pattern: userStreamsAndTheirMetadata })
   const { path, requestSerialize } = services.StreamsService.read
   const startCall = prepareStreamingCall(client, 'listenToLog', (grpc, metadata, options) =>
     grpc.makeServerStreamRequest(path, requestSerialize, toNotification, request, metadata, options),

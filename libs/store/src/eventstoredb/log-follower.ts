@@ -5,15 +5,18 @@ import {
   LogReplacedError,
   pauseFor,
   StoreUnavailableError,
+  StreamAccessDeniedError,
   type FollowOptions,
   type LogBatch,
   type RecordedEvent,
+  type StreamInspection,
 } from '#store'
 import type { EsdbConnection } from './connection.js'
 import { iterateStreamingCall } from './iterate-call.js'
 import { classifyClientError } from './client-errors.js'
 import { subscribeToLogGrowth } from './filtered-read.js'
-import type { EsdbReader } from './read.js'
+import type { EsdbReader, StreamChange } from './read.js'
+import { toMetadataStream } from './recorded-event.js'
 import { createJitteredBackoff } from './retry.js'
 import { maxEventsPerBatch, createSharedLogReads } from './shared-reads.js'
 
@@ -37,13 +40,13 @@ const retryDelayMs = 1_000
  */
 export const createLogFollower = (
   connection: EsdbConnection,
-  reader: Pick<EsdbReader, 'log' | 'head' | 'stream' | 'isDeleted'>,
+  reader: Pick<EsdbReader, 'log' | 'head' | 'stream'> & { readonly inspect: (stream: string) => Promise<StreamInspection> },
   subscribe = subscribeToLogGrowth,
   pause = pauseFor,
 ) => {
   const { closing } = connection
   const growth = createLogGrowthSignal()
-  /** The stream name prefixes of all subscribers combined. */
+  /** The stream name prefixes of all subscribers combined, and those of the corresponding metadata streams. */
   const allPrefixes = new Set<string>()
   /** The log position shared by all subscribers that are caught up. */
   let livePosition: bigint | undefined
@@ -55,16 +58,32 @@ export const createLogFollower = (
   let lastReadEvent: RecordedEvent | undefined
   let logReplacementCount = 0
 
+  const isReadable = async ({ stream, revision, id, position }: RecordedEvent): Promise<boolean> => {
+    try {
+      const [stored] = await Array.fromAsync(reader.stream(stream, { from: revision, limit: 1 }))
+      return stored?.id === id && stored.position === position
+    } catch (error) {
+      if (!(error instanceof StreamAccessDeniedError)) {
+        throw error
+      }
+      return false
+    }
+  }
+
+  /** Returns true if a deletion, a limit, or an ACL explains why an event cannot be read. */
+  const isHidden = async ({ stream, revision, position }: RecordedEvent): Promise<boolean> => {
+    const { restriction, firstRevision } = await reader.inspect(stream)
+    return restriction !== undefined && (firstRevision < 0 || firstRevision > revision) && (await reader.head()) >= position
+  }
+
   /** Checks whether the server was restored from an older backup while it was unavailable. */
   const detectLogReplacement = async (): Promise<void> => {
     if (!lastReadEvent) {
       return
     }
-    const { stream, revision, id, position } = lastReadEvent
-    const [stored] = await Array.fromAsync(reader.stream(stream, { from: revision, limit: 1 }))
-    const isTruncated = reader.isDeleted(stream) || (stored !== undefined && stored.revision > revision)
-    const stillExists = stored?.id === id && stored.position === position
-    if (stillExists || (isTruncated && (await reader.head()) >= position)) {
+    const event = lastReadEvent
+    // The second read covers a restriction that was lifted between the first read and the inspection.
+    if ((await isReadable(event)) || (await isHidden(event)) || (await isReadable(event))) {
       return
     }
     lastReadEvent = undefined
@@ -74,11 +93,10 @@ export const createLogFollower = (
   }
 
   const readBatchAfter = async (after: bigint): Promise<LogBatch> => {
-    const deleted = new Set<string>()
+    const changes = { deleted: new Set<string>(), reconfigured: new Set<string>() }
+    const onStreamChange = ({ kind, stream }: StreamChange): void => void changes[kind].add(stream)
     const readUpTo = (endPosition?: bigint): Promise<RecordedEvent[]> =>
-      Array.fromAsync(
-        reader.log({ after, prefixes: [...allPrefixes], limit: maxEventsPerBatch }, endPosition, (stream) => deleted.add(stream)),
-      )
+      Array.fromAsync(reader.log({ after, prefixes: [...allPrefixes], limit: maxEventsPerBatch }, endPosition, onStreamChange))
     let events = await readUpTo()
     let head = -1n
     if (events.length === 0) {
@@ -96,7 +114,7 @@ export const createLogFollower = (
     if (caughtUp || isKeepingUp) {
       livePosition = position
     }
-    return { events, position, caughtUp, deleted: [...deleted] }
+    return { events, position, caughtUp, deleted: [...changes.deleted], reconfigured: [...changes.reconfigured] }
   }
 
   const sharedReads = createSharedLogReads(readBatchAfter, growth)
@@ -145,7 +163,7 @@ export const createLogFollower = (
   const follow = ({ after, prefixes = [''], canWait = false }: FollowOptions, signal: AbortSignal): AsyncGenerator<LogBatch> => {
     canAllFollowersWait &&= canWait
     for (const prefix of prefixes) {
-      allPrefixes.add(prefix)
+      allPrefixes.add(prefix).add(toMetadataStream(prefix))
     }
     sharedReads.clear()
     const replacementCountAtStart = logReplacementCount
@@ -157,7 +175,13 @@ export const createLogFollower = (
         }
         try {
           const batch = await sharedReads.read(position)
-          return { ...batch, events: batch.events.filter(({ stream }) => isMatch(stream)), deleted: batch.deleted?.filter(isMatch) ?? [] }
+          const events = batch.events.filter(({ stream }) => isMatch(stream))
+          return {
+            ...batch,
+            events,
+            deleted: batch.deleted?.filter(isMatch) ?? [],
+            reconfigured: batch.reconfigured?.filter(isMatch) ?? [],
+          }
         } catch (error) {
           // A read throws once its retries are exhausted, but a subscriber must keep waiting until the server is back.
           if (!signal.aborted && !(error instanceof StoreUnavailableError)) {

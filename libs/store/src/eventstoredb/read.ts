@@ -6,11 +6,33 @@ import { iterateStreamingCall, type CancelableCall } from './iterate-call.js'
 import { classifyClientError } from './client-errors.js'
 import { readLogFiltered } from './filtered-read.js'
 import { readLogRange } from './read-range.js'
-import { isTombstone, isSystemStream, toRecordedEvent } from './recorded-event.js'
+import { isTombstone, isSystemStream, parseMetadataStream, toRecordedEvent } from './recorded-event.js'
 import { createStoreClosedError, createRetryPolicy } from './retry.js'
 
 /** If the server sends nothing for this long, the read is canceled and resumed from its last event. */
 const idleTimeoutMs = 5_000
+
+/** A stream was permanently deleted, or its settings changed. */
+export interface StreamChange {
+  readonly kind: 'deleted' | 'reconfigured'
+  readonly stream: string
+  /** The position of the tombstone or the metadata event, if it was read from the log. */
+  readonly position?: bigint | undefined
+  /** The data of the metadata event. */
+  readonly settings?: unknown
+}
+
+interface ResumableRead {
+  /** The stream that is read. Absent for a read of the log. */
+  readonly stream?: string
+  /** Starts a read from the caller's current position. */
+  readonly startCall: () => CancelableCall
+  /** Returns true if there is nothing left to request. */
+  readonly isDone: () => boolean
+  readonly onChange: (change: StreamChange) => void
+  /** Returns false for an event that was already yielded. */
+  readonly isNew?: (event: RecordedEvent) => boolean
+}
 
 /**
  * Creates a reader that resumes after the last received event when the connection fails. A read gives up after `retryForMs` without
@@ -20,25 +42,21 @@ export const createEsdbReader = (connection: EsdbConnection, retryForMs: number)
   const { closing } = connection
   const deletedStreams = new Set<string>()
 
-  /**
-   * @param startCall starts a read from the caller's current position
-   * @param isDone returns true if there is nothing left to request
-   * @param onDeleted receives each deleted stream, with the position of its tombstone if the tombstone was read
-   * @param isNew returns false for an event that was already yielded
-   */
-  async function* readWithResume(
-    startCall: () => CancelableCall,
-    isDone: () => boolean,
-    onDeleted: (stream: string, tombstonePosition?: bigint) => void,
-    isNew: (event: RecordedEvent) => boolean = () => true,
-  ): AsyncGenerator<RecordedEvent> {
+  async function* readWithResume({
+    stream,
+    startCall,
+    isDone,
+    onChange,
+    isNew = () => true,
+  }: ResumableRead): AsyncGenerator<RecordedEvent> {
     const retryPolicy = createRetryPolicy(connection, retryForMs)
     while (!isDone()) {
       try {
         for await (const resolved of iterateStreamingCall<ResolvedEvent>(startCall, closing, idleTimeoutMs)) {
           const event = toRecordedEvent(resolved)
-          if (isTombstone(resolved)) {
-            onDeleted(resolved.event!.streamId, resolved.event!.position?.commit)
+          const change = event ? undefined : toStreamChange(resolved)
+          if (change) {
+            onChange(change)
           }
           if (event && isNew(event)) {
             retryPolicy.recordProgress()
@@ -51,10 +69,10 @@ export const createEsdbReader = (connection: EsdbConnection, retryForMs: number)
         return
       } catch (error) {
         if (classifyClientError(error) === 'deleted') {
-          onDeleted((error as StreamDeletedError).streamName)
+          onChange({ kind: 'deleted', stream: (error as StreamDeletedError).streamName })
           return
         }
-        await retryPolicy.waitOrThrow(error)
+        await retryPolicy.waitOrThrow(error, stream)
       }
     }
   }
@@ -71,7 +89,7 @@ export const createEsdbReader = (connection: EsdbConnection, retryForMs: number)
       })
     deletedStreams.delete(name)
     const isDone = (): boolean => isSystemStream(name) || remaining <= 0 || (nextRevision !== undefined && nextRevision < 0)
-    for await (const event of readWithResume(startCall, isDone, (stream) => deletedStreams.add(stream))) {
+    for await (const event of readWithResume({ stream: name, startCall, isDone, onChange: ({ stream }) => deletedStreams.add(stream) })) {
       nextRevision = event.revision + (isForward ? 1 : -1)
       remaining -= 1
       yield event
@@ -80,12 +98,12 @@ export const createEsdbReader = (connection: EsdbConnection, retryForMs: number)
 
   /**
    * @param endPosition the last position to return. If omitted, the read continues until the server ends it.
-   * @param onDeleted receives each stream whose tombstone is read
+   * @param onStreamChange receives each tombstone and metadata event. Metadata streams are read only if a prefix selects them.
    */
   async function* readLog(
     { after = -1n, prefixes, limit = Number.MAX_SAFE_INTEGER }: ReadAllOptions,
     endPosition?: bigint,
-    onDeleted?: (stream: string) => void,
+    onStreamChange?: (change: StreamChange) => void,
   ): AsyncGenerator<RecordedEvent> {
     let position = after
     let remaining = limit
@@ -98,18 +116,18 @@ export const createEsdbReader = (connection: EsdbConnection, retryForMs: number)
         prefixes,
       })
     const isDone = (): boolean => prefixes?.length === 0 || remaining <= 0 || (endPosition !== undefined && position >= endPosition)
-    // The server counts tombstones against the limit, so a read that included one may have ended early.
+    // The server counts tombstones and metadata events against the limit, so a read that included one may have ended early.
     let mayHaveMore = true
-    const onTombstone = (stream: string, tombstonePosition = position): void => {
-      onDeleted?.(stream)
-      if (tombstonePosition > position) {
-        position = tombstonePosition
+    const onChange = (change: StreamChange): void => {
+      onStreamChange?.(change)
+      if (change.position !== undefined && change.position > position) {
+        position = change.position
         mayHaveMore = true
       }
     }
     while (mayHaveMore) {
       mayHaveMore = false
-      for await (const event of readWithResume(startCall, isDone, onTombstone, (event) => event.position > position)) {
+      for await (const event of readWithResume({ startCall, isDone, onChange, isNew: (event) => event.position > position })) {
         if (endPosition !== undefined && event.position > endPosition) {
           return
         }
@@ -144,6 +162,18 @@ export const createEsdbReader = (connection: EsdbConnection, retryForMs: number)
   return { stream: readStream, log: readLog, head, last, isDeleted: (name: string) => deletedStreams.has(name) }
 }
 export type EsdbReader = ReturnType<typeof createEsdbReader>
+
+const toStreamChange = (resolved: ResolvedEvent): StreamChange | undefined => {
+  if (!resolved.event) {
+    return undefined
+  }
+  const { streamId, position, data } = resolved.event
+  if (isTombstone(resolved)) {
+    return { kind: 'deleted', stream: streamId, position: position?.commit }
+  }
+  const stream = parseMetadataStream(streamId)
+  return stream === undefined ? undefined : { kind: 'reconfigured', stream, position: position?.commit, settings: data }
+}
 
 const toReadRevision = (revision: number | undefined, isForward: boolean): ReadRevision => {
   if (revision === undefined) {

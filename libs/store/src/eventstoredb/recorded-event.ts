@@ -7,6 +7,12 @@ export const isSystemStream = (stream: string): boolean => stream.startsWith('$'
 /** A tombstone is the event that the server appends to a permanently deleted stream. It has the maximum possible revision. */
 export const isTombstone = ({ event }: ResolvedEvent): boolean => event?.type === '$streamDeleted'
 
+/** Returns the name of the stream that holds a stream's settings, such as its ACL and limits. */
+export const toMetadataStream = (stream: string): string => `$$${stream}`
+
+/** Returns the stream that a metadata stream belongs to, or undefined for any other stream. */
+export const parseMetadataStream = (stream: string): string | undefined => (stream.startsWith('$$') ? stream.slice(2) : undefined)
+
 /** Returns undefined for a system event, a tombstone, or a link whose target no longer exists. */
 export const toRecordedEvent = (resolved: ResolvedEvent): RecordedEvent | undefined => {
   const { event } = resolved

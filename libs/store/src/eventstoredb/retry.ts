@@ -24,8 +24,8 @@ export const createJitteredBackoff = (signal: AbortSignal): JitteredBackoff => {
 export const createStoreClosedError = (): StoreUnavailableError => new StoreUnavailableError('EventStoreDB store: the store is closed')
 
 interface RetryPolicy {
-  /** Waits for the backoff delay if the call should be retried. Otherwise, throws the translated error. */
-  readonly waitOrThrow: (error: unknown) => Promise<void>
+  /** Waits for the backoff delay if the call should be retried. Otherwise, throws the translated error, which may name the stream. */
+  readonly waitOrThrow: (error: unknown, stream?: string) => Promise<void>
   /** Resets the retry budget and the backoff after the call has received data. */
   readonly recordProgress: () => void
 }
@@ -46,13 +46,13 @@ export const createRetryPolicy = ({ closing, renew }: EsdbConnection, retryForMs
   const backoff = createJitteredBackoff(closing)
   let lastProgressAt = performance.now()
   return {
-    waitOrThrow: async (error) => {
+    waitOrThrow: async (error, stream) => {
       assertOpen()
       if (classifyClientError(error) === 'stuck') {
         renew()
       }
       if (!isRetryable(error) || performance.now() - lastProgressAt > retryForMs) {
-        throw translateClientError(error)
+        throw translateClientError(error, stream)
       }
       // This error names the newly elected leader, so there is no reason to wait long.
       if (error instanceof NotLeaderError) {

@@ -28,6 +28,6 @@ const defineProjection = (name: string, version: number): ProjectionDefinition =
  * byte. If they differ at the same version, it redeploys its own, so two releases on one server would overwrite each other at every start.
  */
 export const projectionDefinitions: readonly ProjectionDefinition[] = [
-  defineProjection('room-history', 2),
-  defineProjection('owner-trail', 2),
+  defineProjection('room-history', 3),
+  defineProjection('owner-trail', 3),
 ]

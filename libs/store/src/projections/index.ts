@@ -5,4 +5,6 @@
 export { validateProjection } from './compile.js'
 export { projectionDefinitions, type ProjectionDefinition } from './definitions.js'
 export { createEmbeddedProjections } from './embedded.js'
+export { withLocalFallback } from './local-fallback.js'
+export { findFaultedOutputStream } from './faults.js'
 export type * from './projections.js'

@@ -8,16 +8,13 @@
 
 const tellOfOwners = ['RoomCreated', 'OwnerChanged', 'RoomObserved', 'RoomDestroyed']
 
-/** @type {ProjectionHandler} */
-const record = (_state, event) => {
+const record = createHandler('ownerTrail', 'OwnerTrailEntry', (entry, event) => {
   // The others may have very many values, which take long to read.
   const data = tellOfOwners.indexOf(event.eventType) < 0 ? {} : parsed(event.bodyRaw)
-  const entry = entryOf(event)
   copy(data, ['from', 'to', 'exists', 'cause'], entry)
   const owner = data.owner ?? (data.lastInfo ?? {}).owner
   if (owner !== undefined) entry.to = owner
-  publish('ownerTrail', event, 'OwnerTrailEntry', entry)
-}
+})
 
 fromCategory('room').when({
   RoomCreated: record,

@@ -54,7 +54,6 @@ const plain = (value) => {
 const publish = (category, event, type, entry) => {
   const room = event.streamId.slice(event.streamId.indexOf('-'))
   emit(category + room, type, isOdd ? plain(entry) : entry)
-  isOdd = false
 }
 
 /** @type {(from: { readonly [name: string]: any }, names: string[], to: Entry) => void} */
@@ -64,10 +63,37 @@ const copy = (from, names, to) => {
 
 const ofMetadata = ['occurredAt', 'timeSource', 'occurredAfter', 'claimedAt', 'recordedAt', 'source', 'actor', 'operationId', 'attribution']
 
-/** @type {(event: ProjectionEvent) => Entry} What every entry says of its fact. */
+/** @type {(event: ProjectionEvent) => Entry | undefined} Returns the fields of every entry, or undefined without the ledger's metadata. */
 const entryOf = (event) => {
+  const metadata = metadataOf(event)
+  const hasLedgerMetadata =
+    typeof metadata.occurredAt === 'string' && typeof metadata.recordedAt === 'string' && typeof metadata.timeSource === 'string'
+  if (!hasLedgerMetadata) {
+    return undefined
+  }
   /** @type {Entry} */
   const entry = { revision: event.sequenceNumber, eventId: event.eventId, type: event.eventType }
-  copy(metadataOf(event), ofMetadata, entry)
+  copy(metadata, ofMetadata, entry)
   return entry
+}
+
+/**
+ * Creates a handler that emits one entry per fact. It skips the events that other programs have written to a room's stream, because an
+ * exception would stop the projection for every room.
+ * @type {(category: string, type: string, addFields: (entry: Entry, event: ProjectionEvent) => void) => ProjectionHandler}
+ */
+const createHandler = (category, type, addFields) => (_state, event) => {
+  isOdd = false
+  let entry
+  try {
+    entry = event.streamId.indexOf('room-') === 0 ? entryOf(event) : undefined
+    if (entry !== undefined) {
+      addFields(entry, event)
+    }
+  } catch (_error) {
+    return
+  }
+  if (entry !== undefined) {
+    publish(category, event, type, entry)
+  }
 }

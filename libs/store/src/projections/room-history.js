@@ -28,16 +28,13 @@ const valuesOf = (type, data) => {
   return values
 }
 
-/** @type {ProjectionHandler} */
-const record = (_state, event) => {
+const record = createHandler('roomHistory', 'RoomHistoryEntry', (entry, event) => {
   const data = parsed(event.bodyRaw)
-  const entry = entryOf(event)
   copy(data, ['from', 'exists'], entry)
   const values = valuesOf(event.eventType, data)
   entry.values = values.slice(0, valuesTaken)
   if (values.length > valuesTaken) entry.omitted = values.length - valuesTaken
-  publish('roomHistory', event, 'RoomHistoryEntry', entry)
-}
+})
 
 fromCategory('room').when({
   RoomCreated: record,

@@ -36,7 +36,7 @@ const followLog = async (canWait = false) => {
     stream: async function* (stream: string) {
       yield { stream, position: BigInt(streams.indexOf(stream)) }
     },
-    isDeleted: () => false,
+    inspect: async () => ({ restriction: undefined, firstRevision: 0 }),
   }
   const listening = Object.assign(new PassThrough({ objectMode: true }), { cancel: async () => undefined })
   const pauses: number[] = []

@@ -31,7 +31,7 @@ export const parseExportLine = (bytes: Uint8Array): ParsedExportLine => {
   }
   if (is === 'row') {
     const row = fields as unknown as ExportRow
-    const expected = toMerkleLeaf({ ...row.content, metadata: { ...row.content.metadata, ...(row.salt && { salt: row.salt }) } })
+    const expected = toMerkleLeaf(row.salt ? { ...row.content, metadata: { ...row.content.metadata, salt: row.salt } } : row.content)
     return { is, row, content: expected.content, flaw: findRowFlaw(row, expected, text) }
   }
   if (!matchesStringified(fields, text)) {
@@ -80,6 +80,8 @@ const findInvalidField = (fields: Fields, checks: Checks): string | undefined =>
   [...Object.keys(checks), ...Object.keys(fields)].find((name) => !Object.hasOwn(checks, name) || !checks[name]!(fields[name]))
 
 export const isObject = (value: unknown): value is Fields => typeof value === 'object' && value !== null && !Array.isArray(value)
+/** Another program can write an array as an event's data or metadata. */
+const isObjectOrArray: Check = (value) => typeof value === 'object' && value !== null
 const isString: Check = (value) => typeof value === 'string'
 const isCount: Check = (value) => Number.isSafeInteger(value) && (value as number) >= 0
 const isBoolean: Check = (value) => typeof value === 'boolean'
@@ -96,13 +98,13 @@ const filterFields: Checks<ExportFilter> = {
   to: optionalString,
   types: optionalStrings,
 }
-const eventFields: Checks<ExportRow['content']> = {
+const eventFields: Checks<Omit<ExportRow['content'], 'foreign'>> = {
   id: isString,
   stream: isString,
   revision: isCount,
   type: isString,
-  data: isObject,
-  metadata: isObject,
+  data: isObjectOrArray,
+  metadata: isObjectOrArray,
 }
 const headFields: Checks<ExportHeader> = {
   roomLedgerExport: isCount,

@@ -100,6 +100,25 @@ export const createEsdbProjections = (
     }
   }
 
+  /**
+   * When a projection resumes, the server compares the entries since its checkpoint with those in the output streams. If someone has
+   * deleted such a stream, they differ on every attempt, and only a reset helps.
+   */
+  const resume = async (name: string): Promise<void> => {
+    const { stateReason } = await fetchProjectionState(statusAdmin, name)
+    if (stateReason?.includes('emitted in recovery')) {
+      logger?.warn({ projection: name }, `Rebuilding the projection ${name}, because it cannot resume: ${stateReason}`)
+      await reset(name)
+    }
+    await sendCommand('enable', name)
+  }
+
+  const reset = async (name: string): Promise<void> => {
+    await sendCommand('disable', name)
+    await sendCommand('reset', name)
+    deployments.clear()
+  }
+
   /** A faulted projection gets another try at startup, because the cause of the fault may have been fixed. */
   const enableIfFaulted = async (name: string): Promise<void> => {
     const { status, stateReason } = await fetchProjectionState(statusAdmin, name)
@@ -107,7 +126,7 @@ export const createEsdbProjections = (
       return
     }
     logger?.warn({ projection: name }, `Restarting the faulted projection ${name}: ${stateReason}`)
-    await sendCommand('enable', name)
+    await resume(name)
   }
 
   const readCurrentEpoch: Projections['readEmitted'] = (stream, options) => readEmitted(reader, deployments.getEpoch, stream, options)
@@ -140,12 +159,10 @@ export const createEsdbProjections = (
     enable: async (name) => {
       requireProjection(name)
       await ensureCategoryProjectionRunning(admin, connection)
-      await sendCommand('enable', name)
+      await resume(name)
     },
     rebuild: async (name) => {
-      await sendCommand('disable', name)
-      await sendCommand('reset', name)
-      deployments.clear()
+      await reset(name)
       await sendCommand('enable', name)
       for (;;) {
         const { status, stateReason, caughtUp } = await getStatus(name)

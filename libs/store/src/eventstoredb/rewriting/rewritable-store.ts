@@ -163,6 +163,9 @@ export const createRewritableStore = async (store: EventStore) => {
       return true
     })
 
+  /** Returns false if the stream's events were moved to another stream. Its name may then contain an erased account. */
+  const hasOwnName = (stream: string): boolean => overlay.getSegments(stream).at(-1)!.first === 0
+
   async function* follow(options: FollowOptions = {}): AsyncGenerator<LogBatch> {
     const { after = -1n, prefixes } = options
     // A subscriber that starts at the beginning of the log never saw the original events, so earlier rewrites are not reported to it.
@@ -181,7 +184,9 @@ export const createRewritableStore = async (store: EventStore) => {
         reportedUpTo = batch.position
       }
       const events = batch.events.map(overlay.apply).filter(({ stream }) => matchesPrefixes(stream, prefixes))
-      yield { ...batch, events, ...(rewritten && { rewritten }) }
+      const deleted = batch.deleted?.filter(hasOwnName) ?? []
+      const reconfigured = batch.reconfigured?.filter(hasOwnName) ?? []
+      yield { ...batch, events, deleted, reconfigured, ...(rewritten && { rewritten }) }
     }
   }
 
@@ -192,6 +197,7 @@ export const createRewritableStore = async (store: EventStore) => {
     readStream: (stream, options = {}) => (hasRewrites() ? readStream(stream, options) : store.readStream(stream, options)),
     readAll: (options = {}) => (hasRewrites() || !options.prefixes ? readAll(options) : store.readAll(options)),
     follow,
+    listConfiguredStreams: async (prefixes) => ((await store.listConfiguredStreams?.(prefixes)) ?? []).filter(hasOwnName),
     last: async (prefixes) => {
       const last = await store.last(prefixes)
       return last && overlay.apply(last)

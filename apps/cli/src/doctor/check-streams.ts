@@ -1,0 +1,75 @@
+import { describeStreamProblem, type StreamProblemKind } from '#index'
+import { projectionStreamPrefixes } from '#ledger'
+import { currentSchemaVersion, onAirStreamPrefix, roomStreamPrefix } from '#room'
+import type { EventStore } from '#store'
+import { createErrorFinding, createNoteFinding, createOkFinding, type DoctorFinding } from './finding.js'
+
+/** The time limit for reading the room events, so that `doctor` also finishes on a large ledger. */
+const scanTimeoutMs = 15_000
+const maxFindings = 50
+const roomPrefixes = [roomStreamPrefix, onAirStreamPrefix]
+
+/** These problems are permanent, so there is nothing left to fix. */
+const permanentProblems: readonly StreamProblemKind[] = ['foreign-events', 'hard-deleted', 'truncated']
+
+/** Finds the room streams and projection outputs that were changed outside the ledger. */
+export const checkStreams = async (store: EventStore): Promise<readonly DoctorFinding[]> => {
+  const { findings, deletedStreams, isComplete } = await scanRoomEvents(store)
+  const configuredRooms = (await store.listConfiguredStreams?.(roomPrefixes)) ?? []
+  for (const stream of new Set([...deletedStreams, ...configuredRooms])) {
+    const restriction = (await store.inspectStream?.(stream))?.restriction
+    if (restriction) {
+      findings.push(toFinding(stream, restriction))
+    }
+  }
+  findings.push(...(await checkOutputStreams(store)))
+
+  const shownFindings = findings.toSorted((a, b) => Number(b.verdict === 'fix') - Number(a.verdict === 'fix')).slice(0, maxFindings)
+  if (findings.length > maxFindings) {
+    shownFindings.push(createNoteFinding('streams', `${findings.length - maxFindings} more streams are affected`))
+  }
+  if (!isComplete) {
+    return [...shownFindings, createNoteFinding('streams', 'only the oldest events were checked. GET /v1/status covers all of them')]
+  }
+  return findings.length > 0 ? shownFindings : [createOkFinding('streams', 'no room stream was changed outside the ledger')]
+}
+
+const toFinding = (stream: string, kind: StreamProblemKind, reason?: string): DoctorFinding =>
+  (permanentProblems.includes(kind) ? createNoteFinding : createErrorFinding)('streams', describeStreamProblem(stream, kind, reason))
+
+const scanRoomEvents = async (store: EventStore) => {
+  const findings = new Map<string, DoctorFinding>()
+  const deletedStreams = new Set<string>()
+  let isComplete = false
+  for await (const batch of store.follow({ prefixes: roomPrefixes, signal: AbortSignal.timeout(scanTimeoutMs) })) {
+    for (const { stream, position, foreign, metadata } of batch.events) {
+      if (foreign !== undefined) {
+        findings.set(`foreign ${stream}`, toFinding(stream, 'foreign-events', `position ${position}: ${foreign}`))
+      } else if (Number(metadata['schema']) > currentSchemaVersion) {
+        findings.set(
+          `newer ${stream}`,
+          toFinding(stream, 'unreadable', `position ${position}: a newer release wrote it. Upgrade Room Ledger`),
+        )
+      }
+    }
+    batch.deleted?.forEach((stream) => deletedStreams.add(stream))
+    if (batch.caughtUp) {
+      isComplete = true
+      break
+    }
+  }
+  return { findings: [...findings.values()], deletedStreams, isComplete }
+}
+
+const checkOutputStreams = async (store: EventStore): Promise<readonly DoctorFinding[]> => {
+  const findings: DoctorFinding[] = []
+  for (const stream of (await store.listConfiguredStreams?.(projectionStreamPrefixes)) ?? []) {
+    const restriction = (await store.inspectStream?.(stream))?.restriction
+    // A rebuild truncates the output streams, and only the server writes to them.
+    if (restriction && restriction !== 'truncated' && restriction !== 'read-only') {
+      const remedy = 'remove any limit or ACL, then run room-ledger projections rebuild for its projection'
+      findings.push(createErrorFinding('projections', `The output stream ${stream} is ${restriction}: ${remedy}`))
+    }
+  }
+  return findings
+}

@@ -1,0 +1,108 @@
+import { Inject, Injectable } from '@nestjs/common'
+import { PeriodicTask } from '#async'
+import type { AuditLog } from '#audit'
+import type { RoomIndex } from '#index'
+import { merkleTreeStreams } from '#ledger'
+import { LOGGER, type Logger } from '#platform'
+import { onAirStreamPrefix, roomStreamPrefix } from '#room'
+import type { EventStore } from '#store'
+import { AUDIT_LOG, EVENT_STORE, ROOM_INDEX } from '../infrastructure/tokens.js'
+import { StallDetector } from './stall-detector.js'
+
+/** The names of the room index and the Merkle tree in readiness details and metrics. */
+export const readModelNames = ['directory', 'tree'] as const
+export type ReadModelName = (typeof readModelNames)[number]
+
+/** The event that a read model cannot get past. */
+export interface StuckLocation {
+  /** Null if the read model fails before it reaches an event. */
+  readonly stream: string | null
+  readonly position: string
+}
+
+interface MonitoredReadModel {
+  readonly title: string
+  readonly source: Pick<RoomIndex, 'failures' | 'position'>
+  readonly prefixes: readonly string[]
+  readonly detector: StallDetector
+  stuckAt?: StuckLocation | undefined
+}
+
+const checkIntervalMs = 1_000
+
+/** Detects a room index or Merkle tree that has stopped following the log, whatever the cause. */
+@Injectable()
+export class ReadModelMonitor {
+  private readonly models: Readonly<Record<ReadModelName, MonitoredReadModel>>
+  private readonly task = new PeriodicTask({
+    intervalMs: checkIntervalMs,
+    run: () => this.checkAll(),
+    // `StoreHealthCheck` reports an unavailable store.
+    onError: (err) => this.logger.debug({ context: 'health', err }, 'Could not check the read models'),
+  })
+
+  constructor(
+    @Inject(EVENT_STORE) private readonly store: EventStore,
+    @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
+    @Inject(AUDIT_LOG) auditLog: AuditLog,
+    @Inject(LOGGER) private readonly logger: Logger,
+  ) {
+    this.models = {
+      directory: { title: 'room index', source: roomIndex, prefixes: [roomStreamPrefix, onAirStreamPrefix], detector: new StallDetector() },
+      tree: { title: 'Merkle tree', source: auditLog, prefixes: merkleTreeStreams, detector: new StallDetector() },
+    }
+  }
+
+  start(): void {
+    this.task.start()
+  }
+
+  /** Does not wait for a check in flight, because a check only reads and can take long if the store is unavailable. */
+  stop(): void {
+    void this.task.stop()
+  }
+
+  /** Returns where a read model is stuck. The room index also counts as stuck if it cannot index one room. */
+  findStuckLocation(name: ReadModelName): StuckLocation | undefined {
+    const { stuckAt } = this.models[name]
+    if (stuckAt || name !== 'directory') {
+      return stuckAt
+    }
+    try {
+      const [room] = this.roomIndex.listStreamProblems(1, 'unreadable')
+      return room && { stream: room.stream, position: room.position! }
+    } catch {
+      // The index is being replaced. If that fails, the periodic check notices.
+      return undefined
+    }
+  }
+
+  /** Returns the fields that a read model's health check adds to its details. */
+  describe(name: ReadModelName): { readonly state?: 'stuck'; readonly stuckAt?: StuckLocation } {
+    const stuckAt = this.findStuckLocation(name)
+    return stuckAt ? { state: 'stuck', stuckAt } : {}
+  }
+
+  private async checkAll(): Promise<void> {
+    for (const [name, model] of Object.entries(this.models)) {
+      const { source, detector } = model
+      const isStuck = await detector.isStalled({ position: source.position(), failures: source.failures() }, () => this.store.head())
+      if (!isStuck) {
+        model.stuckAt = undefined
+      } else if (!model.stuckAt) {
+        await this.reportStuck(name, model)
+      }
+    }
+  }
+
+  private async reportStuck(name: string, model: MonitoredReadModel): Promise<void> {
+    const after = model.source.position()
+    // The read may fail for the same reason as the read model.
+    const [next] = await Array.fromAsync(this.store.readAll({ after, prefixes: model.prefixes, limit: 1 })).catch(() => [])
+    model.stuckAt = { stream: next?.stream ?? null, position: String(next?.position ?? after) }
+    this.logger.error(
+      { context: 'health', readModel: name, ...model.stuckAt },
+      `The ${model.title} is stuck at position ${model.stuckAt.position}${next ? `, in stream ${next.stream}` : ''}. See the earlier warnings for the cause`,
+    )
+  }
+}

@@ -1,0 +1,15 @@
+import { Injectable } from '@nestjs/common'
+import type { HealthCheck, HealthResult } from '#platform'
+import { ReadModelMonitor } from './read-model-monitor.js'
+
+/** Reports whether the Merkle tree is stuck. That does not affect readiness, because the instance can still handle room requests. */
+@Injectable()
+export class TreeHealthCheck implements HealthCheck {
+  readonly name = 'tree'
+
+  constructor(private readonly monitor: ReadModelMonitor) {}
+
+  async check(): Promise<HealthResult> {
+    return { ok: true, detail: this.monitor.describe('tree') }
+  }
+}

@@ -1,0 +1,143 @@
+import type { DatabaseSync } from 'node:sqlite'
+import type { Logger } from 'pino'
+import { StreamAccessDeniedError, type EventLog, type RecordedEvent, type StreamInspection } from '#store'
+import { RoomIndexingError } from './room-change.js'
+import { describeStreamProblem, type StreamProblemKind } from './stream-problems.js'
+
+export interface StreamWatcherDeps {
+  readonly store: EventLog
+  readonly logger?: Logger | undefined
+  /**
+   * Replaces a room's rows with what its stream contains now.
+   * @throws RoomIndexingError in which case the rows are unchanged
+   */
+  readonly reindex: (stream: string) => Promise<void>
+  readonly remove: (stream: string) => void
+}
+
+interface StreamCondition {
+  readonly problem: StreamProblemKind | null
+  readonly firstRevision: number | null
+  readonly position?: string | null
+  readonly reason?: string | null
+}
+
+/** These problems can change without a trace in the log: events expire, users get other roles, and the service is upgraded. */
+const changingProblems = `'access-denied', 'read-only', 'limited', 'unreadable'`
+const recheckIntervalMs = 5_000
+const maxRechecksPerRound = 50
+
+/**
+ * Tracks the room streams that cannot be indexed event by event, because the server hides some of their events or because indexing failed.
+ * The room of such a *watched* stream is rebuilt from the stream after every change, until the problem is gone.
+ */
+export const createStreamWatcher = (db: DatabaseSync, { store, logger, reindex, remove }: StreamWatcherDeps) => {
+  // A row without `checked_at` has a change that is not indexed yet.
+  const markChanged = db.prepare('INSERT INTO watched_streams (stream) VALUES (?) ON CONFLICT DO UPDATE SET checked_at = NULL')
+  const selectDue = db.prepare(`
+    SELECT stream, problem, first_revision AS firstRevision, checked_at IS NULL AS hasChanged FROM watched_streams
+    WHERE checked_at IS NULL OR (problem IN (${changingProblems}) AND checked_at < ?) ORDER BY checked_at LIMIT ?`)
+  const saveCondition = db.prepare('INSERT OR REPLACE INTO watched_streams VALUES (?, ?, ?, ?, ?, ?)')
+  const deleteWatched = db.prepare('DELETE FROM watched_streams WHERE stream = ?')
+  const saveForeignEvent = db.prepare('INSERT OR REPLACE INTO foreign_events VALUES (?, ?, ?, ?)')
+  const deleteForeignEvents = db.prepare('DELETE FROM foreign_events WHERE stream = ?')
+  const watchedStreams = new Set(
+    db
+      .prepare('SELECT stream FROM watched_streams')
+      .all()
+      .map(({ stream }) => String(stream)),
+  )
+
+  const watch = (stream: string): void => {
+    markChanged.run(stream)
+    watchedStreams.add(stream)
+  }
+  const unwatch = (stream: string): void => {
+    deleteWatched.run(stream)
+    watchedStreams.delete(stream)
+  }
+
+  const tryReindex = async (stream: string, condition: StreamCondition): Promise<StreamCondition> => {
+    try {
+      if (condition.problem === 'access-denied') {
+        remove(stream)
+      } else {
+        await reindex(stream)
+      }
+      return condition
+    } catch (error) {
+      if (error instanceof StreamAccessDeniedError) {
+        return tryReindex(stream, { problem: 'access-denied', firstRevision: -1 })
+      }
+      if (!(error instanceof RoomIndexingError)) {
+        throw error
+      }
+      return { ...condition, problem: 'unreadable', position: String(error.position), reason: error.message }
+    }
+  }
+
+  /** @returns true if cached copies of the room are outdated */
+  const check = async (stream: string, previous: StreamCondition, hasChanged: boolean): Promise<boolean> => {
+    const inspection: StreamInspection = (await store.inspectStream?.(stream)) ?? { restriction: undefined, firstRevision: 0 }
+    const inspected = { problem: inspection.restriction ?? null, firstRevision: inspection.firstRevision }
+    const isUnchanged = !hasChanged && inspected.problem === previous.problem && inspected.firstRevision === previous.firstRevision
+    const {
+      problem,
+      firstRevision,
+      position = null,
+      reason = null,
+    }: StreamCondition = isUnchanged ? inspected : await tryReindex(stream, inspected)
+    if (problem === null) {
+      unwatch(stream)
+    } else {
+      saveCondition.run(stream, problem, firstRevision, position, reason, Date.now())
+    }
+    if (problem !== previous.problem && problem !== null) {
+      logger?.error({ stream, problem, position }, describeStreamProblem(stream, problem, reason))
+    } else if (problem !== previous.problem) {
+      logger?.info({ stream }, `Stream ${stream} is back to normal`)
+    }
+    // Under `$maxCount`, every append hides an event. Clearing the caches each time would slow down all other rooms.
+    const isSlidingWindow = problem === 'limited' && hasChanged
+    return problem !== previous.problem || (problem !== null && firstRevision !== previous.firstRevision && !isSlidingWindow)
+  }
+
+  return {
+    /** Records that a stream has changed, so that the next `refresh` reindexes its room. */
+    watch,
+    isWatched: (stream: string): boolean => watchedStreams.has(stream),
+    isCheckDue: (): boolean => watchedStreams.size > 0 && selectDue.get(Date.now() - recheckIntervalMs, 1) !== undefined,
+
+    /**
+     * Checks the streams that have changed or are due for another check.
+     * @returns true if cached copies of rooms are outdated
+     */
+    refresh: async (): Promise<boolean> => {
+      let isCacheOutdated = false
+      const rows = watchedStreams.size > 0 ? selectDue.all(Date.now() - recheckIntervalMs, maxRechecksPerRound) : []
+      for (const { stream, hasChanged, ...previous } of rows) {
+        isCacheOutdated = (await check(String(stream), previous as unknown as StreamCondition, hasChanged === 1)) || isCacheOutdated
+      }
+      return isCacheOutdated
+    },
+
+    /** Records and logs the last foreign event of each stream in a batch. */
+    reportForeignEvents: (events: readonly RecordedEvent[]): void => {
+      const lastByStream = new Map(events.filter(({ foreign }) => foreign !== undefined).map((event) => [event.stream, event]))
+      for (const [stream, { revision, position, foreign }] of lastByStream) {
+        const reason = `revision ${revision}: ${foreign}`
+        saveForeignEvent.run(stream, revision, String(position), reason)
+        logger?.warn(
+          { stream, problem: 'foreign-events', revision, position: String(position) },
+          describeStreamProblem(stream, 'foreign-events', reason),
+        )
+      }
+    },
+
+    /** Deletes all mentions of a stream, because its name may contain an erased account. */
+    forget: (stream: string): void => {
+      unwatch(stream)
+      deleteForeignEvents.run(stream)
+    },
+  }
+}

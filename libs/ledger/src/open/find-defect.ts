@@ -1,0 +1,26 @@
+import type { RecordedEvent } from '#store'
+import {
+  findMetadataDefect,
+  findOnAirEventDefect,
+  findRoomEventDefect,
+  onAirStreamPrefix,
+  parseOnAirStreamName,
+  parseRoomStreamName,
+  roomStreamPrefix,
+} from '#room'
+import { accessLogStream, allowlistedCallbackStreamPrefix, quarantinePrefix } from '../streams.js'
+
+/** Returns why the ledger cannot have written an event in a room's streams, a callback stream, or the access log. */
+export const findEventDefect = (event: RecordedEvent): string | undefined => {
+  const { stream } = event
+  if (stream.startsWith(roomStreamPrefix)) {
+    return findRoomEventDefect(parseRoomStreamName(stream), event)
+  }
+  if (stream.startsWith(onAirStreamPrefix)) {
+    return findOnAirEventDefect(parseOnAirStreamName(stream), event)
+  }
+  if (stream.startsWith(quarantinePrefix) || stream.startsWith(allowlistedCallbackStreamPrefix) || stream === accessLogStream) {
+    return findMetadataDefect(event)
+  }
+  return undefined
+}

@@ -1,0 +1,55 @@
+import { StreamAccessDeniedError, type EventLog } from './event-store.js'
+import type { RecordedEvent } from './event.js'
+
+/**
+ * Reads one stream's events from the log. This is slow, but it includes the events that a deletion, a limit, or an ACL hides from
+ * `readStream`, unless a scavenge has removed them.
+ */
+export async function* readStreamFromLog(store: EventLog, stream: string, after = -1n, limit = Infinity): AsyncGenerator<RecordedEvent> {
+  let remaining = limit
+  for await (const event of store.readAll({ after, prefixes: [stream] })) {
+    if (event.stream !== stream) {
+      continue
+    }
+    yield event
+    remaining -= 1
+    if (remaining <= 0) {
+      return
+    }
+  }
+}
+
+/**
+ * Reads the event with the given revision, even if the server hides it from reads of its stream.
+ *
+ * @param findSearchStart returns a log position before the event, to shorten the search for a hidden event
+ * @returns `scavenged` if the stream is restricted and the log no longer has the event, or undefined if the event does not exist
+ * @throws StoreUnavailableError
+ */
+export const readEventAt = async (
+  store: EventLog,
+  stream: string,
+  revision: number,
+  findSearchStart: () => Promise<bigint> = async () => -1n,
+): Promise<RecordedEvent | 'scavenged' | undefined> => {
+  try {
+    const [event] = await Array.fromAsync(store.readStream(stream, { from: revision, limit: 1 }))
+    if (event?.revision === revision) {
+      return event
+    }
+  } catch (error) {
+    if (!(error instanceof StreamAccessDeniedError)) {
+      throw error
+    }
+  }
+  const inspection = await store.inspectStream?.(stream)
+  if (inspection?.restriction === undefined) {
+    return undefined
+  }
+  for await (const event of readStreamFromLog(store, stream, await findSearchStart())) {
+    if (event.revision >= revision) {
+      return event.revision === revision ? event : 'scavenged'
+    }
+  }
+  return 'scavenged'
+}

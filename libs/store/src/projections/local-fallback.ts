@@ -1,0 +1,111 @@
+import type { Logger } from 'pino'
+import { StreamAccessDeniedError, type Json } from '#store'
+import type { Projections, ProjectionStatus } from './projections.js'
+
+export interface LocalFallbackOptions {
+  /** Runs the same projections in this process. */
+  readonly local: Pick<Projections, 'readEmittedFor'>
+  /** Returns true if the server's entries in an output stream must not be used, because their source events were rewritten. */
+  readonly isOutdated: (outputStream: string) => boolean
+  /** Returns true for the events that get an entry. */
+  readonly isFact: (event: { readonly type: string }) => boolean
+  readonly logger?: Logger | undefined
+}
+
+type SourceEvents = Parameters<Projections['readEmittedFor']>[1]
+
+/** A projection is normally a few milliseconds behind, so a missing entry is investigated only after this delay. */
+const damageCheckDelayMs = 1_000
+/** Limits the memory and the log lines that are used if many output streams are damaged. */
+const maxReportedStreams = 100
+
+/**
+ * Makes `readEmittedFor` independent of the server's output. If the server lacks an entry, the events are projected in this process, which
+ * gives the same result. If the projection has caught up and the entry is still missing, someone has deleted or protected the output
+ * stream. That is logged and shown in the projection's status, because other programs may read the stream.
+ */
+export const withLocalFallback = (server: Projections, { local, isOutdated, isFact, logger }: LocalFallbackOptions): Projections => {
+  const damagedStreams = new Map<string, Pick<ProjectionStatus, 'name' | 'epoch'>>()
+  let damageCheck: NodeJS.Timeout | undefined
+
+  /** Returns undefined unless the server has an entry for every fact. */
+  const readFromServer = async (stream: string, facts: SourceEvents): Promise<readonly Json[] | undefined> => {
+    const entries = await server.readEmittedFor(stream, facts).catch((error: unknown) => {
+      if (!(error instanceof StreamAccessDeniedError)) {
+        throw error
+      }
+      return []
+    })
+    const entriesBySource = new Map(entries.map((entry) => [getSourceKey(entry), entry]))
+    const matches = facts.map(({ id, revision }) => entriesBySource.get(getSourceKey({ eventId: id, revision })))
+    return matches.every((entry) => entry !== undefined) ? matches : undefined
+  }
+
+  const checkForDamage = async (stream: string, facts: SourceEvents): Promise<void> => {
+    const projection = (await server.status()).find(({ name }) => isOutputOf(name, stream))
+    if (projection?.status !== 'Running' || !projection.caughtUp || (await readFromServer(stream, facts))) {
+      return
+    }
+    const { name, epoch } = projection
+    damagedStreams.set(stream, { name, epoch })
+    logger?.error({ projection: name, stream }, describeDamage(name, [stream]))
+  }
+
+  const scheduleDamageCheck = (stream: string, facts: SourceEvents): void => {
+    if (damageCheck || damagedStreams.has(stream) || damagedStreams.size >= maxReportedStreams) {
+      return
+    }
+    damageCheck = setTimeout(() => {
+      // A failed check is repeated after the next incomplete read.
+      void checkForDamage(stream, facts)
+        .catch(() => undefined)
+        .finally(() => (damageCheck = undefined))
+    }, damageCheckDelayMs).unref()
+  }
+
+  const addDamage = (projection: ProjectionStatus): ProjectionStatus => {
+    const streams: string[] = []
+    for (const [stream, { name, epoch }] of damagedStreams) {
+      if (isOutdated(stream) || (name === projection.name && epoch !== projection.epoch)) {
+        damagedStreams.delete(stream)
+      } else if (name === projection.name) {
+        streams.push(stream)
+      }
+    }
+    return streams.length === 0
+      ? projection
+      : { ...projection, stateReason: projection.stateReason ?? describeDamage(projection.name, streams) }
+  }
+
+  return {
+    ...server,
+    stop: async () => {
+      clearTimeout(damageCheck)
+      await server.stop()
+    },
+    status: async () => (await server.status()).map(addDamage),
+    readEmittedFor: async (stream, events) => {
+      const facts = events.filter((event) => event.foreign === undefined && isFact(event))
+      if (isOutdated(stream)) {
+        return local.readEmittedFor(stream, facts)
+      }
+      const entries = await readFromServer(stream, facts)
+      if (entries) {
+        return entries
+      }
+      scheduleDamageCheck(stream, facts)
+      return local.readEmittedFor(stream, facts)
+    },
+  }
+}
+
+const getSourceKey = (entry: Json): string => {
+  const { eventId, revision } = entry as { readonly eventId: string; readonly revision: number }
+  return `${revision} ${eventId}`
+}
+
+/** For example, `roomHistory-1` is an output stream of `room-history`. */
+const isOutputOf = (projection: string, stream: string): boolean => stream.toLowerCase().startsWith(`${projection.replaceAll('-', '')}-`)
+
+const describeDamage = (projection: string, streams: readonly string[]): string =>
+  `Entries are missing from ${streams.join(', ')}. The API is not affected. To restore them, remove any limit or ACL, and run room-ledger projections rebuild ${projection}`

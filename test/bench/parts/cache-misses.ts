@@ -1,0 +1,54 @@
+import type { Bench } from '../bench.js'
+import { createCallbackSender, compareCallbacks, type CallbackLoad } from '../callback-load.js'
+import type { CallbackSeries } from '../generator/index.js'
+import type { Measurement } from '../measurement.js'
+import { measureInRounds } from '../rounds.js'
+
+const connectionCounts = [32, 128]
+const warmUpCallbacks = 1_500
+/** Long enough for any fixed number of callbacks. */
+const noTimeLimit = { seconds: 600 }
+
+/**
+ * Measures owner changes on a real EventStoreDB, for rooms that the instance has not cached. The rooms are created first, the service is
+ * restarted, and each room then gets one callback. The baseline is Fastify with the bare client, which knows every stream's revision.
+ */
+export const measureCacheMisses = async (bench: Bench): Promise<readonly Measurement[]> => {
+  const server = process.env['TEST_EVENTSTORE_URL']
+  if (server === undefined) {
+    console.error('  Skipped because TEST_EVENTSTORE_URL is not set.')
+    return []
+  }
+  const count = bench.isQuick ? 200 : 1_000
+  // `measureInRounds` adds a round that is not counted.
+  const rooms = warmUpCallbacks + connectionCounts.length * (bench.rounds + 1) * count
+  const run = `miss${Date.now().toString(36)}`
+  const createSeries = (receiver: string): CallbackSeries => ({ run: run + receiver, shape: 'endless', rooms, startedAt: 0 })
+  const createRooms = { connections: 128, count: rooms, ...noTimeLimit }
+
+  const directory = await bench.folder('cache-misses')
+  const firstInstance = await bench.service(directory, { EVENT_STORE_URL: server })
+  await createCallbackSender(bench, firstInstance, createSeries('s'))(createRooms)
+  const toFastify = createCallbackSender(bench, await bench.baseline(server), createSeries('f'))
+  await toFastify(createRooms)
+  await firstInstance.caughtUp()
+  await firstInstance.stop()
+
+  const service = await bench.service(directory, { EVENT_STORE_URL: server })
+  await service.caughtUp()
+  const toService = createCallbackSender(bench, service, createSeries('s'), rooms)
+  await toService({ connections: 32, count: warmUpCallbacks, ...noTimeLimit })
+
+  const figures: Measurement[] = []
+  for (const connections of connectionCounts) {
+    const load = { connections, count, ...noTimeLimit }
+    // The server's projections fall behind in each round. Waiting for them keeps them from slowing down the next round.
+    const loads = await measureInRounds<'service' | 'fastify', CallbackLoad>(bench.rounds, {
+      service: () => service.caughtUp().then(() => toService(load)),
+      fastify: () => service.caughtUp().then(() => service.paused(() => toFastify(load))),
+    })
+    const baseline = { name: 'Fastify + bare client', loads: loads.fastify }
+    figures.push(...compareCallbacks(`Uncached rooms, ${connections} connections`, loads.service, baseline, { rate: { atLeast: 0.6 } }))
+  }
+  return figures
+}
