@@ -47,7 +47,7 @@ export const percentile = (sorted: readonly number[], share: number): number =>
   sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? 0
 
 /** Creates a client that sends signed callbacks over a pool of keep-alive connections, as the vendor does. */
-export const createCallbackClient = (serviceUrl: string, connections: number) => {
+export const createCallbackClient = (serviceUrl: string, connections: number, callbackPath = '/callbacks/live') => {
   const pool = new Pool(serviceUrl, { connections, pipelining: 1 })
   const requestTime = String(Math.floor(Date.now() / 1000))
   let sign = { requestTime, text: signCallback(token, requestTime) }
@@ -58,7 +58,7 @@ export const createCallbackClient = (serviceUrl: string, connections: number) =>
       if (sign.requestTime !== now) {
         sign = { requestTime: now, text: signCallback(token, now) }
       }
-      const path = `/callbacks/live?SdkAppid=${sdkAppId}&CallbackCommand=${body.CallbackCommand}&contenttype=json&ClientIP=127.0.0.1&OptPlatform=Android&RequestTime=${now}&Sign=${sign.text}`
+      const path = `${callbackPath}?SdkAppid=${sdkAppId}&CallbackCommand=${body.CallbackCommand}&contenttype=json&ClientIP=127.0.0.1&OptPlatform=Android&RequestTime=${now}&Sign=${sign.text}`
       const answer = await pool.request({
         method: 'POST',
         path,

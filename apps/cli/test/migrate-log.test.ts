@@ -175,9 +175,11 @@ describe('migrateLog', () => {
     expect(await readLogContent(target)).toEqual(await readLogContent(source))
   })
 
-  it("fails when the source's earliest events were deleted", async () => {
+  it("fails when the source's earliest events were deleted and the loss is unacknowledged", async () => {
     const shortened: EventStore = { ...source, readAll: (options = {}) => source.readAll({ ...options, after: 1n }) }
-    await expect(migrateLog(shortened, target, withoutProgress)).rejects.toThrow(/room-a: .*revision 1, but the target has 0 events.*gaps/)
+    await expect(migrateLog(shortened, target, withoutProgress)).rejects.toThrow(
+      /Nothing was written.*revision 0 of room-a.*POST \/v1\/audit\/restores/,
+    )
   })
 
   it.each([

@@ -33,5 +33,11 @@ export { openCheckpointSink, type CheckpointSink } from './checkpoints/sink.js'
 export { parseSinkNote, readSinkState, type SinkState } from './checkpoints/sink-publisher.js'
 export { inspectAuditLog } from './restores/inspect-log.js'
 export { appendRestore, maxRestoreReasonBytes, readRestores } from './restores/restore-stream.js'
-export { describeMissingRanges } from './restores/scan-log.js'
+export {
+  describeMissingRanges,
+  hasUnacknowledgedGaps,
+  listUnacknowledgedRanges,
+  RevisionGapFinder,
+  type MissingEvents,
+} from './restores/scan-log.js'
 export * from './verify/index.js'

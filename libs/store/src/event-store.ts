@@ -183,6 +183,20 @@ export interface EventStore extends EventLog {
   append(stream: string, events: readonly EventToAppend[], expected: ExpectedRevision): Promise<AppendResult>
 
   /**
+   * Appends events that start at `firstRevision`, and leaves the revisions before it empty. `migrate` uses this to copy a stream whose
+   * earlier events were scavenged, because an event's revision is part of its Merkle leaf. Nothing else may write to the stream meanwhile.
+   *
+   * @param lastRevision the revision of the stream's last event, or -1 if the stream is empty
+   * @throws the same errors as `append`
+   */
+  readonly appendAfterGap?: (
+    stream: string,
+    events: readonly EventToAppend[],
+    lastRevision: number,
+    firstRevision: number,
+  ) => Promise<AppendResult>
+
+  /**
    * Replaces the ID, type, data, and metadata of recorded events. It can also move all events of a stream to a different stream. Each
    * stream changes atomically. The last event in the log cannot be rewritten. Absent if the store cannot change events.
    *

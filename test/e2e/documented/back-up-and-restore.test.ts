@@ -1,83 +1,178 @@
-import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { createSandbox, type Sandbox } from '../../support/sandbox.js'
+import { afterAll, beforeAll, expect, it } from 'vitest'
 import { startDouble } from '../../double/index.js'
 import { eventually } from '../../support/eventually.js'
 import { codeOf, startForeign, writeNpx } from '../../support/how-to.js'
 import { needing } from '../../support/needing.js'
 import { built, serve, urlOf, type Program } from '../../support/program.js'
-import { adminAccount, callWith, sdkAppId, secretKey, settingsFor, writeKey, type Caller } from '../../support/settings-for.js'
+import { createSandbox, type Sandbox } from '../../support/sandbox.js'
+import { callWith, sdkAppId, secretKey, token } from '../../support/settings-for.js'
+import { buildLoadCallback, createCallbackClient } from '../../support/vendor-load.js'
 
-const page = 'docs/how-to/back-up-and-restore.md'
+const productionGuide = 'docs/how-to/go-to-production.md'
+const backupGuide = 'docs/how-to/back-up-and-restore.md'
 
-needing(['sqlite3'], 'the drill of the page on backups', () => {
-  describe('the backup guide', () => {
-    let folder: string
-    let sandbox: Sandbox
-    let program: Program
-    let call: Caller
-    beforeAll(async () => {
-      folder = await mkdtemp(join(tmpdir(), 'room-ledger-drill-'))
-      sandbox = createSandbox({ sdkAppId, secretKey, adminAccounts: [adminAccount] })
-      call = callWith((await writeKey(folder)).secret)
-      const { DATA_DIR: _, AUDIT_SIGNING_KEY_FILE: __, ...settings } = settingsFor(folder, await sandbox.listen(0))
-      const lines = Object.entries(settings).map(([name, value]) => `${name}=${value}\n`)
-      await writeFile(join(folder, '.env'), lines.join(''))
-      await writeNpx(folder, built)
-    })
-    afterAll(async () => {
-      program.kill('SIGKILL')
-      await sandbox.close()
-      await rm(folder, { recursive: true, force: true })
-    })
-    const run = async (code: string): Promise<string> => {
-      const shell = startForeign('sh', ['-euc', code], { cwd: folder, env: { PATH: `${folder}:${process.env['PATH']}` } })
-      expect([await shell.ended, shell.output()]).toEqual([[0, null], expect.any(String)])
-      return shell.output()
+/** These tests follow the guides from an empty directory. Each test continues where the previous one ended. */
+needing(['curl'], 'the production and backup guides', () => {
+  let directory: string
+  let sandbox: Sandbox
+  let service: Program
+  let url: string
+  let operatorKey: string
+  let auditorKey: string
+  const roomsBeforeBackup: string[] = []
+
+  /** Runs commands from a guide, with the host's paths and the service's URL replaced by the test's. */
+  const runShell = async (code: string): Promise<{ code: unknown; output: string }> => {
+    const script = code.replaceAll('/var/backups/room-ledger', 'backups').replaceAll('http://127.0.0.1:3000', url)
+    const env = { PATH: `${directory}:${process.env['PATH']}`, API_KEY: operatorKey }
+    const shell = startForeign('sh', ['-euc', script], { cwd: directory, env })
+    const [exitCode] = (await shell.ended) as [number]
+    return { code: exitCode, output: shell.output() }
+  }
+  const run = async (code: string): Promise<string> => {
+    const result = await runShell(code)
+    expect(result).toEqual({ code: 0, output: expect.any(String) })
+    return result.output
+  }
+  const start = async (): Promise<void> => {
+    service = serve(directory, {})
+    url = await urlOf(service)
+    sandbox.setCallback(`${url}/callbacks/live/a-path-secret-of-32-characters-00`, token)
+  }
+  const stop = async (signal: NodeJS.Signals): Promise<void> => {
+    service.kill(signal)
+    await service.ended
+  }
+  const call = (method: string, path: string, body?: object) => callWith(operatorKey)(`${url}${path}`, method, body)
+  const save = async (path: string, file: string): Promise<string> => {
+    const text = await (await fetch(`${url}${path}`, { headers: { Authorization: `Bearer ${auditorKey}` } })).text()
+    await writeFile(join(directory, file), text)
+    return text
+  }
+  /** An export signs a checkpoint of the whole log. */
+  const saveCheckpoint = async (file: string): Promise<void> => {
+    await save('/v1/audit/export', 'discarded.ndjson')
+    await save('/v1/audit/checkpoints/latest', file)
+  }
+  const createRoomAtVendor = async (roomId: string): Promise<void> => {
+    await fetch(`${sandbox.url}/_sandbox/act`, { method: 'POST', body: JSON.stringify({ account: 'anna', roomId, action: 'create' }) })
+    await eventually(async () => (await call('GET', `/v1/rooms/${roomId}`)).status === 200)
+  }
+  const getBackupPath = async (): Promise<string> => join('backups', (await readdir(join(directory, 'backups'))).toSorted()[0]!)
+
+  beforeAll(async () => {
+    directory = await mkdtemp(join(tmpdir(), 'room-ledger-drill-'))
+    sandbox = createSandbox({ sdkAppId, secretKey, adminAccounts: ['room-ledger'], createIntervalMs: 0 })
+    const values: Record<string, string> = {
+      LIVE_BASE_URL: await sandbox.listen(0),
+      LIVE_SDK_APP_ID: String(sdkAppId),
+      LIVE_SECRET_KEY: secretKey,
+      LIVE_CALLBACK_TOKEN: token,
+      LIVE_CALLBACK_PATH_SECRET: 'a-path-secret-of-32-characters-00',
+      AUDIT_CHECKPOINT_SINK: join(directory, 'checkpoints'),
     }
-    const start = async (): Promise<string> => {
-      program = serve(folder, {})
-      return urlOf(program)
+    const template = await codeOf(productionGuide, 'LEDGER_ORIGIN=')
+    const settings = template.replaceAll(/^(\w+)=(.*)$/gm, (_, name: string, value: string) => `${name}=${values[name] ?? value}`)
+    // The load consists of rooms that the vendor does not have, so the drift scan is off.
+    await writeFile(join(directory, '.env'), `${settings}PORT=0\nRECONCILE_RATE=0\n`, { mode: 0o600 })
+    await writeNpx(directory, built)
+  })
+  afterAll(async () => {
+    await stop('SIGKILL')
+    await sandbox.close()
+    await rm(directory, { recursive: true, force: true })
+  })
+
+  it('creates the keys, starts, and records a room', async () => {
+    await run(`${(await codeOf(productionGuide, 'keys add operator')).trim()} > operator.key`)
+    await run('npx room-ledger keys add auditor --scopes audit:read > auditor.key')
+    operatorKey = (await readFile(join(directory, 'operator.key'), 'utf8')).trim()
+    auditorKey = (await readFile(join(directory, 'auditor.key'), 'utf8')).trim()
+
+    await start()
+    await createRoomAtVendor('before')
+
+    await saveCheckpoint('before-backup.txt')
+    expect(await save('/v1/audit/public-key', 'ledger.pem')).toContain('PUBLIC KEY')
+  })
+
+  it('backs up while callbacks keep arriving', async () => {
+    const vendor = createCallbackClient(url, 4, '/callbacks/live/a-path-secret-of-32-characters-00')
+    const startedAt = Date.now()
+    const recordedRooms: string[] = []
+    const backupDone = new AbortController()
+    let sentCount = 0
+    const sendCallbacks = async (): Promise<void> => {
+      while (!backupDone.signal.aborted) {
+        const { roomId, body } = buildLoadCallback(Infinity, sentCount++, startedAt)
+        await vendor.send(body)
+        recordedRooms.push(roomId)
+      }
     }
-    const open = (url: string, roomId: string) => call(`${url}/v1/rooms`, 'POST', { roomId, seatTemplate: 'Karaoke', owner: 'anna' })
+    const load = Promise.all([sendCallbacks(), sendCallbacks()])
+    await eventually(() => recordedRooms.length >= 20)
+    roomsBeforeBackup.push(...recordedRooms)
 
-    it('restores a lost ledger from its backup and recovers later changes from the vendor', async () => {
-      const url = await start()
-      expect((await open(url, 'before')).status).toBe(202)
-      const said = await run(`${await codeOf(page, 'VACUUM INTO')}${await codeOf(page, 'doctor')}`)
-      expect(said).toMatch(/^ok {4}store .*backup\/\S+ is accessible and writable; its last position is \d+$/m)
-      expect(said).toMatch(/^ok {4}signing /m)
-      expect((await open(url, 'after')).status).toBe(202)
-      program.kill('SIGKILL')
-      await program.ended
+    const output = await run(await codeOf(backupGuide, 'room-ledger backup /var')).finally(() => backupDone.abort())
 
-      const [backup] = await readdir(join(folder, 'backup'))
-      await run(`from=backup/${backup}\n${await codeOf(page, 'data-lost')}`)
-      const again = await start()
-      await eventually(
-        async () => (await call(`${again}/health/ready`, 'GET')).body,
-        ({ status, info }) => status === 'ok' && info.audit.signing === 'ok',
-      )
-      expect((await call(`${again}/v1/rooms/before/reconcile`, 'POST')).status).toBe(200)
-      expect((await call(`${again}/v1/rooms/before`, 'GET')).body).toMatchObject({ owner: 'anna' })
-      expect((await call(`${again}/v1/rooms/after`, 'GET')).status).toBe(404)
-      expect((await call(`${again}/v1/rooms/after/reconcile`, 'POST')).status).toBe(200)
-      expect((await call(`${again}/v1/rooms/after`, 'GET')).body).toMatchObject({ owner: 'anna' })
-    })
+    await load
+    await vendor.close()
+    expect(output).toMatch(/Backed up and verified \d+ events/)
+    expect(recordedRooms.length).toBeGreaterThan(roomsBeforeBackup.length)
+  })
 
-    it('copies the events of an EventStoreDB ledger into a file and verifies them', async () => {
-      program.kill('SIGTERM')
-      await program.ended
-      const server = await startDouble()
-      const backUp = (await codeOf(page, 'migrate --from')).replace(/esdb:[^']*/, server.url)
-      const [, from, to] = /--from (\S+) --to (\S+)/.exec(backUp)!
-      await run(`npx room-ledger migrate --from sqlite:data/room-ledger.db --to ${from}`)
-      expect(await run(backUp)).toContain('Verified')
-      expect(await run(backUp)).toMatch(/^0 events copied/m)
-      expect(to).toBe('sqlite:backup/room-ledger.db')
-      await server.close()
-    })
+  it('restores after the data is lost, and reports that signing has stopped', async () => {
+    await createRoomAtVendor('after')
+    await saveCheckpoint('after-backup.txt')
+    await stop('SIGKILL')
+    await rm(join(directory, 'data'), { recursive: true })
+
+    await run(`npx room-ledger restore ${await getBackupPath()}`)
+    await start()
+
+    await eventually(async () => (await call('GET', '/health/ready')).body.info?.audit?.signing === 'inconsistent')
+    expect((await runShell('npx room-ledger doctor')).output).toMatch(/^fix +sink .*restored backup.*POST \/v1\/audit\/restores/m)
+    for (const roomId of ['before', ...roomsBeforeBackup]) {
+      expect((await call('GET', `/v1/rooms/${roomId}`)).status).toBe(200)
+    }
+    expect((await call('GET', '/v1/rooms/after')).status).toBe(404)
+    expect((await call('POST', '/v1/rooms/after/reconcile')).status).toBe(200)
+  })
+
+  const expectExportToVerify = async (file: string, reason: string): Promise<void> => {
+    await run(`npx room-ledger export --url ${url} --key-file auditor.key --out ${file}`)
+    const verify = `npx room-ledger verify ${file} --key ledger.pem --checkpoint`
+    expect(await run(`${verify} before-backup.txt`)).toMatch(new RegExp(`^Verified[^]*${reason}`, 'm'))
+    expect(await runShell(`${verify} after-backup.txt`)).toEqual({ code: 1, output: expect.stringContaining('lost in a restore') })
+  }
+
+  it('verifies a new export against the checkpoint from before the backup, once the restore is acknowledged', async () => {
+    expect(await run(await codeOf(backupGuide, '/v1/audit/restores'))).toContain('"number":1')
+
+    await expectExportToVerify('first.ndjson', 'acknowledged by operator')
+  })
+
+  it('needs no acknowledgment if the restore command has a reason', async () => {
+    await stop('SIGTERM')
+
+    const output = await run(`from=${await getBackupPath()}\n${await codeOf(backupGuide, 'restore "$from"')}`)
+    await start()
+
+    expect(output).toContain('Recorded restore 2')
+    await expectExportToVerify('second.ndjson', 'Disk failure on ledger-1')
+  })
+
+  it('copies the events of an EventStoreDB ledger into a file and verifies them', async () => {
+    await stop('SIGTERM')
+    const server = await startDouble()
+    const backUp = (await codeOf(backupGuide, 'migrate --from')).replace(/esdb:[^']*/, server.url)
+    await run(`npx room-ledger migrate --from sqlite:data/room-ledger.db --to '${server.url}'`)
+
+    expect(await run(backUp)).toContain('Verified')
+    expect(await run(backUp)).toMatch(/^0 events copied/m)
+    await server.close()
   })
 })

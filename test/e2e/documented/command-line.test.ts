@@ -3,7 +3,21 @@ import { join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { runProgram } from '../../support/program.js'
 
-const commands = ['serve', 'doctor', 'keys', 'connect', 'adopt', 'import', 'export', 'verify', 'erase', 'migrate', 'rotate-key']
+const commands = [
+  'serve',
+  'doctor',
+  'keys',
+  'connect',
+  'adopt',
+  'import',
+  'export',
+  'verify',
+  'erase',
+  'backup',
+  'restore',
+  'migrate',
+  'rotate-key',
+]
 const below = {
   keys: ['add', 'list', 'remove'],
   projections: ['list', 'status', 'rebuild'],

@@ -141,6 +141,27 @@ describe.each<[string, () => Promise<TestCheckpointSink>, Start]>([
     expect(await sink.read('latest.txt')).toBe(last)
   })
 
+  it('gives each acknowledged restore its own file names, even if the same backup is restored again', async () => {
+    await start()
+    await stop()
+    copyFileSync(file, `${file}.backup`)
+    await (await start()).send(5)
+
+    for (const number of [1, 2]) {
+      await stop()
+      for (const end of [...leftovers, '-head']) {
+        rmSync(file + end, { force: true })
+      }
+      copyFileSync(`${file}.backup`, file)
+      const { url, call } = await start()
+
+      expect(await call(`${url}/v1/audit/restores`, 'POST', { reason: 'drill' })).toMatchObject({ status: 201, body: { number } })
+
+      const latest = await sink.read('latest.txt')
+      expect(await sink.read(`checkpoint-${latest?.split('\n')[1]}.${number}.txt`)).toBe(latest)
+    }
+  })
+
   it('uses an earlier checkpoint to detect a tampered row with a valid checksum when the Merkle tree is rebuilt', async () => {
     const first = await start()
     await first.send(5)

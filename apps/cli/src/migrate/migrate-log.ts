@@ -1,5 +1,14 @@
+import {
+  describeMissingRanges,
+  hasUnacknowledgedGaps,
+  isAuditedStream,
+  listUnacknowledgedRanges,
+  readRestores,
+  RevisionGapFinder,
+  type MissingEvents,
+} from '#audit'
 import { projectionStreamPrefixes, merkleTreeStreams } from '#ledger'
-import type { EventStore, RecordedEvent } from '#store'
+import type { AppendResult, EventStore, EventToAppend, RecordedEvent } from '#store'
 import { groupIntoBatches } from '../batches.js'
 import type { ProgressCallback, RunWithProgress } from '../progress.js'
 import { UserError } from '../run-command.js'
@@ -9,12 +18,16 @@ import { compareLogs, computeLogDigest } from './compare-logs.js'
  * Copies the source's entire log to the target, preserving streams, IDs, data, metadata, and order. It is safe to interrupt, and a
  * second call resumes where the target ends. The target may contain unrelated streams.
  *
- * @throws UserError if the ledger's streams in the target are not a prefix of the source
+ * @throws UserError if the ledger's streams in the target are not a prefix of the source, or the source has lost events and
+ *   nobody has acknowledged that
  * @throws StoreUnavailableError if a store becomes unreachable. Call the function again to resume.
  */
 export const migrateLog = async (source: EventStore, target: EventStore, runWithProgress: RunWithProgress) => {
   const sourceLog = (after = -1n) => filterByPrefix(source.readAll({ after }), (prefix) => !derivedPrefixes.has(prefix))
-  const { count, prefixes } = await runWithProgress('Counting', undefined, (advance) => scanSource(sourceLog(), target.engine, advance))
+  const { count, prefixes, gaps } = await runWithProgress('Counting', undefined, (advance) =>
+    scanSource(sourceLog(), target.engine, advance),
+  )
+  await assertGapsAcknowledged(source, gaps)
   // A source that contains only unrelated streams is not a ledger, so it may be copied into a store that already contains a ledger.
   const isLedger = prefixes.size === 0 || merkleTreeStreams.some((prefix) => prefixes.has(prefix))
   // The audit proofs cover the ledger's streams, so the target must not have extra events in those streams.
@@ -53,6 +66,7 @@ const concurrentWriteMessage = 'A second comparison found no difference, so one 
  */
 const scanSource = async (source: AsyncIterable<RecordedEvent>, engine: string, advance: ProgressCallback) => {
   const prefixes = new Set<string>()
+  const gaps = new RevisionGapFinder()
   let count = 0
   for await (const event of source) {
     const problem = engine === 'eventstoredb' ? checkEventStoreDbSupport(event) : undefined
@@ -60,10 +74,24 @@ const scanSource = async (source: AsyncIterable<RecordedEvent>, engine: string, 
       throw new UserError(`Nothing was written: ${problem}.`)
     }
     prefixes.add(getStreamPrefix(event.stream))
+    if (isAuditedStream(merkleTreeStreams, event.stream)) {
+      gaps.add(event)
+    }
     count += 1
     advance()
   }
-  return { count, prefixes }
+  return { count, prefixes, gaps }
+}
+
+/** The loss must be on record before the migration, because the target has no scavenge that would make the service look for it. */
+const assertGapsAcknowledged = async (source: EventStore, gaps: MissingEvents): Promise<void> => {
+  const restore = (await readRestores(source)).at(-1)
+  if (hasUnacknowledgedGaps(gaps, restore)) {
+    throw new UserError(
+      `Nothing was written, because events are missing from the source: ${describeMissingRanges(listUnacknowledgedRanges(gaps, restore))}. ` +
+        'Start the service on the source, acknowledge the loss with POST /v1/audit/restores, and run this command again.',
+    )
+  }
 }
 
 const checkEventStoreDbSupport = ({ stream, revision, id, type }: RecordedEvent): string | undefined => {
@@ -113,7 +141,7 @@ export const copyLog = async (
   for await (const batch of batchByStream(events)) {
     const { stream, revision } = batch[0]!
     const toAppend = batch.map(({ id, type, data, metadata }) => ({ id, type, data, metadata }))
-    const result = await target.append(stream, toAppend, revision === 0 ? 'noStream' : revision - 1).catch((error: unknown) => {
+    const result = await appendAt(target, stream, toAppend, revision).catch((error: unknown) => {
       if (!(error instanceof RangeError)) {
         throw error
       }
@@ -130,10 +158,17 @@ export const copyLog = async (
   }
 }
 
+/** Appends events at their original revision, even if the source lacks the revisions before it. */
+const appendAt = async (target: EventStore, stream: string, events: readonly EventToAppend[], revision: number): Promise<AppendResult> => {
+  const result = await target.append(stream, events, revision === 0 ? 'noStream' : revision - 1)
+  const hasGap = !result.ok && result.actual < revision - 1
+  return hasGap && target.appendAfterGap ? target.appendAfterGap(stream, events, result.actual, revision) : result
+}
+
 const describeConflict = ({ stream, revision }: RecordedEvent, actual: number): string =>
   actual < revision - 1
     ? `Stream ${stream}: the source's next event has revision ${revision}, but the target has ${actual + 1} events. ` +
-      'Events may have been removed from one of the stores. A log with gaps cannot be migrated.'
+      'Events may have been removed from the target.'
     : `Stream ${stream}: the target has ${actual + 1} events, but only ${revision} were copied. Stop any service that writes to the target first.`
 
 /** Groups consecutive events of the same stream into batches. */

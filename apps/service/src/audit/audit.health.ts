@@ -4,6 +4,9 @@ import type { HealthCheck } from '#platform'
 import { AUDIT_LOG } from '../infrastructure/tokens.js'
 import { CHECKPOINT_SIGNER } from './tokens.js'
 
+/** Right after startup, the check waits this long for the signer. It is short, because probes have their own timeout. */
+const firstCheckTimeoutMs = 300
+
 /** Reports whether checkpoints are being signed and copied to `AUDIT_CHECKPOINT_SINK`. */
 @Injectable()
 export class AuditHealthCheck implements HealthCheck {
@@ -17,6 +20,7 @@ export class AuditHealthCheck implements HealthCheck {
   ) {}
 
   async check(): ReturnType<HealthCheck['check']> {
+    await this.signer.waitForFirstCheck(firstCheckTimeoutMs)
     const { size, caughtUp } = this.auditLog.status()
     const { last, refused, sinkFailure } = this.signer.status()
     return {

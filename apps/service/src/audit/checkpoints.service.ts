@@ -49,6 +49,7 @@ export class CheckpointsService {
 
   /** Returns the latest checkpoint, signing one if none exists. Returns an error result if the log contradicts an earlier checkpoint. */
   async findLatest(): Promise<SignedCheckpoint | ApiErrorResult> {
+    await this.signer.waitForFirstCheck(catchUpTimeoutMs)
     const { refused } = this.signer.status()
     // Try again after a refusal, because another instance may have acknowledged the loss.
     if (refused?.kind === 'inconsistent') {

@@ -100,12 +100,23 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
       largest = last
     }
     const earlierCheckpoints = { 'the store': last, 'this instance': largest, 'the sink': await publisher?.readLatest(keys, last) }
-    await guard.assertContinuity(selectBindingHeads(earlierCheckpoints, restore))
+    const loss = await guard.checkContinuity(selectBindingHeads(earlierCheckpoints, restore))
     const { size } = auditLog.status()
     const coversRestore = last?.restore === restore?.number
+    if (loss) {
+      // Sign once more when the loss is first noticed, so that the remaining events up to now can still be exported.
+      if (refused?.kind !== 'inconsistent' && last?.size !== size && (await saveCheckpoint(size, restore))) {
+        await publisher?.publish(last!)
+      }
+      throw loss
+    }
     if (coversRestore && (last?.size === size || (mode === 'if-due' && (dueInMs() > 0 || size === 0)))) {
       return true
     }
+    return saveCheckpoint(size, restore)
+  }
+  /** Returns false if another instance saved a checkpoint first. */
+  const saveCheckpoint = async (size: number, restore: RestoreRecord | undefined): Promise<boolean> => {
     const root = auditLog.root(size)
     const note = signNote(formatCheckpoint({ origin, size, root }), { name: origin, privateKey })
     const next = { size, root, note, createdAt: now(), revision: (last?.revision ?? -1) + 1, restore: restore?.number }
@@ -127,6 +138,7 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
     refused = next
   }
   const mutex = new KeyedMutex()
+  const firstAttempt = Promise.withResolvers<void>()
   const sign = (mode: SigningMode): Promise<SignedCheckpoint | undefined> =>
     mutex.runExclusive('sign', async () => {
       try {
@@ -148,6 +160,8 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
           setRefusal(toSigningRefusal(error))
         }
         throw error
+      } finally {
+        firstAttempt.resolve()
       }
     })
 
@@ -248,6 +262,12 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
         stopped ??= stopAndSignFinalCheckpoint()
         await Promise.race([stopped, sleep(shutdownTimeoutMs, undefined, { ref: false })])
       }
+    },
+    /** Waits until the log has been compared with the checkpoints once since startup. Before that, `status` cannot report a restore. */
+    waitForFirstCheck: async (timeoutMs: number): Promise<void> => {
+      const timer = new AbortController()
+      await Promise.race([firstAttempt.promise, sleep(timeoutMs, undefined, { ref: false, signal: timer.signal })])
+      timer.abort()
     },
     /**
      * Returns the signer's status. Each field is undefined if it does not apply.

@@ -30,10 +30,11 @@ export class ContinuityGuard {
 
   /**
    * On a mismatch, this rebuilds the Merkle tree once, in case only the tree's file is corrupt or outdated.
-   * @throws UnacknowledgedLossError if the log conflicts with one of the heads, or the store has removed events.
+   * @returns An error if the store has removed events, but the tree still extends every head.
+   * @throws UnacknowledgedLossError if the tree conflicts with one of the heads.
    * @throws CheckpointRefusedError if the tree is behind the log.
    */
-  async assertContinuity(heads: TreeHeadsBySource): Promise<void> {
+  async checkContinuity(heads: TreeHeadsBySource): Promise<UnacknowledgedLossError | undefined> {
     let mismatch = (await this.findMismatches(heads))[0]
     if (mismatch && !this.hasRebuiltTree) {
       this.logger.warn(`The Merkle tree does not match a checkpoint and will be rebuilt from the event log: ${mismatch.description}`)
@@ -41,11 +42,15 @@ export class ContinuityGuard {
       mismatch = (await this.findMismatches(heads))[0]
     }
     const loss = await this.lossDetector.check()
-    if (mismatch || loss.hasOrphanedLeaves || hasUnacknowledgedGaps(loss, this.restore)) {
+    const createError = (): UnacknowledgedLossError => {
       const missingRanges = listUnacknowledgedRanges(loss, this.restore)
-      throw new UnacknowledgedLossError(describeInconsistency(mismatch?.description, missingRanges), missingRanges)
+      return new UnacknowledgedLossError(describeInconsistency(mismatch?.description, missingRanges), missingRanges)
+    }
+    if (mismatch) {
+      throw createError()
     }
     this.hasRebuiltTree = false
+    return loss.hasOrphanedLeaves || hasUnacknowledgedGaps(loss, this.restore) ? createError() : undefined
   }
 
   /**

@@ -11,6 +11,26 @@ export interface MissingEvents {
 
 export const noMissingEvents: MissingEvents = { ranges: [], skippedRevisions: 0 }
 
+/** Finds the revisions that streams skip. Pass it every event of those streams, in recording order. */
+export class RevisionGapFinder implements MissingEvents {
+  readonly ranges: MissingEventRange[] = []
+  skippedRevisions = 0
+  private readonly nextRevisions = new Map<string, number>()
+
+  add({ stream, revision }: Pick<RecordedEvent, 'stream' | 'revision'>): void {
+    const expected = this.nextRevisions.get(stream) ?? 0
+    if (revision > expected) {
+      this.ranges.push({ stream, from: expected, to: revision - 1 })
+      this.skippedRevisions += revision - expected
+    }
+    this.nextRevisions.set(stream, revision + 1)
+  }
+
+  hasSeen(stream: string): boolean {
+    return this.nextRevisions.has(stream)
+  }
+}
+
 /**
  * Reads all events of the audited streams, and finds the missing ones from the revisions that each stream skips.
  * @param onEvent Receives each event, in recording order.
@@ -21,20 +41,12 @@ export const scanAuditedStreams = async (
   streams: readonly string[],
   onEvent: (event: RecordedEvent) => void,
 ): Promise<MissingEvents> => {
-  const nextRevisions = new Map<string, number>()
-  const ranges: MissingEventRange[] = []
+  const gaps = new RevisionGapFinder()
   const deletedStreams = new Set<string>()
-  let skippedRevisions = 0
   // Unlike `readAll`, a subscription also reports permanently deleted streams, which leave no event behind.
   for await (const { events, deleted = [], caughtUp } of store.follow({ prefixes: streams })) {
     for (const event of events.filter(({ stream }) => isAuditedStream(streams, stream))) {
-      const { stream, revision } = event
-      const expected = nextRevisions.get(stream) ?? 0
-      if (revision > expected) {
-        ranges.push({ stream, from: expected, to: revision - 1 })
-        skippedRevisions += revision - expected
-      }
-      nextRevisions.set(stream, revision + 1)
+      gaps.add(event)
       onEvent(event)
     }
     for (const stream of deleted) {
@@ -44,8 +56,9 @@ export const scanAuditedStreams = async (
       break
     }
   }
-  const vanishedStreams = [...deletedStreams].filter((stream) => isAuditedStream(streams, stream) && !nextRevisions.has(stream))
-  return { ranges: [...ranges, ...vanishedStreams.map((stream) => ({ stream, from: 0, to: null }))], skippedRevisions }
+  const vanishedStreams = [...deletedStreams].filter((stream) => isAuditedStream(streams, stream) && !gaps.hasSeen(stream))
+  const ranges = [...gaps.ranges, ...vanishedStreams.map((stream) => ({ stream, from: 0, to: null }))]
+  return { ranges, skippedRevisions: gaps.skippedRevisions }
 }
 
 /** Returns true if the streams skip more revisions than the latest restore record accounts for. */

@@ -1,4 +1,5 @@
 import { assertAppendable, StoreUnavailableError, type EventStore, type EventToAppend } from '#store'
+import { createGapAppender, followWithoutPlaceholders, readLogWithoutPlaceholders } from './append-after-gap.js'
 import { createRetryingAppender } from './append.js'
 import type { EsdbConnection } from './connection.js'
 import { createStreamInspector } from './inspect-stream.js'
@@ -68,11 +69,14 @@ export const createEsdbEventStore = ({ connection, reader, retryForMs, head }: E
       appendsInFlight.add(result)
       return result.finally(() => appendsInFlight.delete(result))
     },
+    appendAfterGap: createGapAppender(connection, append, retryForMs),
     readStream: (stream, options = {}) => reader.stream(stream, options),
     readAll: async function* (options = {}) {
-      yield* reader.log(options, await reader.head())
+      const endPosition = await reader.head()
+      yield* readLogWithoutPlaceholders((range) => reader.log(range, endPosition), options)
     },
-    follow: (options = {}) => follow(options, options.signal ? AbortSignal.any([options.signal, closing]) : closing),
+    follow: (options = {}) =>
+      followWithoutPlaceholders(follow(options, options.signal ? AbortSignal.any([options.signal, closing]) : closing)),
     wakeFollowers: wake,
     head: () => reader.head(),
     last: (prefixes) => reader.last(prefixes),

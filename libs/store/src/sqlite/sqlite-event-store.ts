@@ -216,6 +216,10 @@ export const createSqliteEventStore = (
       assertOpen()
       return groupCommit.append(prepareAppend(stream, events, expected))
     },
+    appendAfterGap: async (stream, events, lastRevision, firstRevision) => {
+      assertOpen()
+      return groupCommit.append({ ...prepareAppend(stream, events, lastRevision < 0 ? 'noStream' : lastRevision), firstRevision })
+    },
     rewrite: (replacements) =>
       mutex.runExclusive('rewrite', async () => {
         const events = replacements.map(({ after }) => after)

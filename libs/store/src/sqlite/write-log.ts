@@ -12,6 +12,7 @@ import { inTransaction } from '#store/sqlite-file'
 import type { LastAcknowledgedEvent } from './detect-loss.js'
 import { translateSqliteError } from './errors.js'
 import { computeRowChecksum } from './integrity.js'
+import { recordGapBefore } from './revision-gaps.js'
 import { storeFormatVersion } from './schema.js'
 
 /** An append that is already validated and serialized, so that a bad event fails before it shares a transaction with other appends. */
@@ -21,6 +22,8 @@ export interface PreparedAppend {
   readonly rows: readonly { readonly id: string; readonly type: string; readonly data: string; readonly metadata: string }[]
   /** The total length of the serialized data and metadata. */
   readonly characters: number
+  /** The revision of the first row. Default: the revision after the stream's last event. */
+  readonly firstRevision?: number
 }
 
 /** @throws TypeError if the append is invalid. See `assertAppendable`. */
@@ -66,7 +69,7 @@ export const createSqliteLogWriter = (db: DatabaseSync): SqliteLogWriter => {
   const writeAll = (appends: readonly PreparedAppend[]): CommitResult => {
     let position = Number(selectLastPosition.get()!['position'])
     let lastWritten: LastAcknowledgedEvent | undefined
-    const writeAppend = ({ stream, expected, rows }: PreparedAppend): AppendResult => {
+    const writeAppend = ({ stream, expected, rows, firstRevision }: PreparedAppend): AppendResult => {
       const lastInStream = selectLastInStream.get(stream)
       const head = Number(lastInStream?.['revision'] ?? -1)
       const storedRevisions = rows.map(({ id }) =>
@@ -80,15 +83,19 @@ export const createSqliteLogWriter = (db: DatabaseSync): SqliteLogWriter => {
         const storedPosition = BigInt(Number(selectPosition.get(stream, check.revision)!['position']))
         return { ok: true, revision: check.revision, position: storedPosition, idempotent: true }
       }
+      const nextRevision = firstRevision ?? head + 1
+      if (nextRevision > head + 1) {
+        recordGapBefore(db, position + 1)
+      }
       for (const [index, { id, type, data, metadata }] of rows.entries()) {
-        const revision = head + 1 + index
+        const revision = nextRevision + index
         position += 1
         const checksum = computeRowChecksum({ position, stream, revision, id, type, data, metadata })
         insertEvent.run(position, stream, revision, id, type, data, metadata, checksum)
         lastWritten = { position, checksum }
       }
       const streamEndPosition = rows.length > 0 ? position : Number(lastInStream?.['position'] ?? -1)
-      return { ok: true, revision: head + rows.length, position: BigInt(streamEndPosition), idempotent: false }
+      return { ok: true, revision: nextRevision + rows.length - 1, position: BigInt(streamEndPosition), idempotent: false }
     }
     const results = appends.map(writeAppend)
     return { results, last: lastWritten }

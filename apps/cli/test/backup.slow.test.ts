@@ -1,0 +1,147 @@
+import { chownSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { callProgram } from '../../../test/support/call-program.js'
+import { startService } from '../../../test/support/sandbox.js'
+import { settingsFor, writeKey } from '../../../test/support/settings-for.js'
+import { buildLoadCallback, createCallbackClient } from '../../../test/support/vendor-load.js'
+
+describe('backup and restore', () => {
+  let directory: string
+  const pathTo = (...names: string[]): string => join(directory, ...names)
+  const getSettings = () => ({
+    ...settingsFor(directory),
+    DATA_DIR: pathTo('data'),
+    AUDIT_SIGNING_KEY_FILE: pathTo('data', 'audit-key.pem'),
+  })
+  const run = (args: readonly string[], env = {}) => callProgram(args, { ...getSettings(), ...env }, directory)
+  const start = () => startService({ ...getSettings(), LOG_LEVEL: 'fatal' })
+  const readFiles = (name: string) =>
+    Object.fromEntries(['room-ledger.db', 'audit-key.pem'].map((file) => [file, readFileSync(pathTo(name, file)).toString('base64')]))
+
+  beforeEach(async () => {
+    directory = mkdtempSync(join(tmpdir(), 'room-ledger-backup-'))
+    await writeKey(directory)
+    const service = await start()
+    const vendor = createCallbackClient(service.url, 1)
+    await vendor.send(buildLoadCallback(1, 0, Date.now()).body)
+    await vendor.close()
+    await service.stop()
+    const { code, stderr } = await run(['backup', 'backup'])
+    if (code !== 0) {
+      throw new Error(stderr)
+    }
+  })
+  afterEach(() => rmSync(directory, { recursive: true, force: true }))
+
+  it('writes only the ledger and its key, to a private directory that Git ignores', () => {
+    const modes = ['.', ...readdirSync(pathTo('backup'))].map((name) => [name, statSync(pathTo('backup', name)).mode & 0o777])
+
+    expect(Object.fromEntries(modes)).toEqual({ '.': 0o700, '.gitignore': 0o600, 'audit-key.pem': 0o600, 'room-ledger.db': 0o600 })
+  })
+
+  it('does not overwrite an earlier backup', async () => {
+    const before = readFiles('backup')
+
+    expect(await run(['backup', 'backup'])).toMatchObject({ code: 1, stderr: expect.stringContaining('already exists') })
+    expect(readFiles('backup')).toEqual(before)
+  })
+
+  it('leaves no backup behind if the signing key is missing', async () => {
+    rmSync(pathTo('data', 'audit-key.pem'))
+
+    expect(await run(['backup', 'second'])).toMatchObject({ code: 1, stderr: expect.stringContaining('AUDIT_SIGNING_KEY_FILE') })
+    expect(existsSync(pathTo('second'))).toBe(false)
+  })
+
+  it.each(['backup', 'restore'])('points to migrate when %s is run with EventStoreDB', async (command) => {
+    const result = await run([command, 'backup'], { EVENT_STORE_URL: 'esdb://127.0.0.1:9?tls=false' })
+
+    expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining('room-ledger migrate') })
+  })
+
+  it('moves the existing data out of DATA_DIR, to a directory that can be restored in turn', async () => {
+    const before = readFiles('data')
+    writeFileSync(pathTo('data', 'notes.txt'), '')
+
+    const { stdout } = await run(['restore', 'backup'])
+
+    const movedTo = /Moved the existing data to .*\/(data-before-restore-\w+)\n/.exec(stdout)![1]!
+    expect(readFiles(movedTo)).toEqual(before)
+    expect(readdirSync(pathTo('data')).toSorted()).toEqual(['audit-key.pem', 'notes.txt', 'room-ledger.db', 'room-ledger.db-lock'])
+    expect(await run(['restore', movedTo])).toMatchObject({ code: 0 })
+  })
+
+  it.each<[string, () => void]>([
+    ['is gone', () => rmSync(pathTo('data'), { recursive: true })],
+    ['has a damaged ledger', () => writeFileSync(pathTo('data', 'room-ledger.db'), 'garbage')],
+  ])('restores a ledger that starts if DATA_DIR %s', async (_, damage) => {
+    damage()
+
+    expect(await run(['restore', 'backup', '--reason', 'lost'])).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining('no readable ledger'),
+    })
+
+    await (await start()).stop()
+    expect(readFiles('data')['audit-key.pem']).toBe(readFiles('backup')['audit-key.pem'])
+  })
+
+  it('keeps a key that was rotated after the backup', async () => {
+    await run(['rotate-key'])
+    const rotatedKey = readFiles('data')['audit-key.pem']
+
+    expect(await run(['restore', 'backup'])).toMatchObject({ code: 0 })
+
+    await (await start()).stop()
+    expect(readFiles('data')['audit-key.pem']).toBe(rotatedKey)
+  })
+
+  const alterBackup = (): void => {
+    const file = pathTo('backup', 'room-ledger.db')
+    writeFileSync(file, readFileSync(file, 'latin1').replace('"owner-0"', '"mallory"'), 'latin1')
+  }
+  it.each<[string, RegExp, readonly string[], object, () => unknown]>([
+    ['an altered backup', /is corrupt/, ['backup'], {}, alterBackup],
+    ['a directory without a ledger', /not a backup/, ['empty'], {}, () => mkdirSync(pathTo('empty'))],
+    ["another application's backup", /LIVE_SDK_APP_ID/, ['backup'], { LIVE_SDK_APP_ID: '1400000001' }, () => undefined],
+    ['a blank reason', /--reason/, ['backup', '--reason', ' '], {}, () => undefined],
+    ['a destination inside DATA_DIR', /outside DATA_DIR/, ['backup', '--move-to', 'data/old'], {}, () => undefined],
+    ['DATA_DIR as the backup', /the ledger itself/, ['data'], {}, () => undefined],
+  ])('rejects %s and changes nothing', async (_, message, args, env, prepare) => {
+    prepare()
+    const before = readFiles('data')
+
+    expect(await run(['restore', ...args], env)).toMatchObject({ code: 1, stderr: expect.stringMatching(message) })
+
+    expect(readFiles('data')).toEqual(before)
+    expect(readdirSync(pathTo('data')).filter((name) => name.includes('restoring'))).toEqual([])
+  })
+
+  it('refuses to restore while the service runs', async () => {
+    const service = await start()
+
+    const result = await run(['restore', 'backup']).finally(() => service.stop())
+
+    expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining('Stop the service first') })
+  })
+
+  it("gives the backup and the restored files to the ledger's owner", async () => {
+    // Only root can give files to another user.
+    const owner = process.getuid!() === 0 ? 1234 : process.getuid!()
+    const listPaths = (name: string) => ['.', ...readdirSync(pathTo(name))].map((file) => pathTo(name, file))
+    const listOwners = (name: string) => [...new Set(listPaths(name).map((path) => statSync(path).uid))]
+    for (const path of listPaths('data')) {
+      chownSync(path, owner, process.getgid!())
+    }
+
+    await run(['backup', 'second'])
+    await run(['restore', 'second', '--reason', 'first', '--move-to', 'replaced'])
+    expect(['second', 'data', 'replaced'].map(listOwners)).toEqual([[owner], [owner], [owner]])
+
+    rmSync(pathTo('data'), { recursive: true })
+    await run(['restore', 'second', '--reason', 'second'])
+    expect(listOwners('data')).toEqual([owner])
+  })
+})

@@ -1,0 +1,57 @@
+import { randomUUID } from 'node:crypto'
+import type { EventStore, ExpectedRevision, LogBatch, ReadAllOptions, RecordedEvent } from '#store'
+import type { EsdbConnection } from './connection.js'
+import { withRetry } from './retry.js'
+
+const placeholderEventType = 'RevisionSkipped'
+const placeholdersPerAppend = 1_000
+
+const toExpectedRevision = (lastRevision: number): ExpectedRevision => (lastRevision < 0 ? 'noStream' : lastRevision)
+
+/**
+ * Implements `EventStore.appendAfterGap`. The server cannot skip revisions, so the gap is filled with placeholders. Truncating the stream
+ * hides them from stream reads and lets the next scavenge remove them. Until then, the adapter omits them from reads of the log.
+ */
+export const createGapAppender =
+  (connection: EsdbConnection, append: EventStore['append'], retryForMs: number): NonNullable<EventStore['appendAfterGap']> =>
+  async (stream, events, lastRevision, firstRevision) => {
+    await withRetry(connection, retryForMs, () => connection.client.setStreamMetadata(stream, { truncateBefore: firstRevision }))
+    for (let head = lastRevision; head < firstRevision - 1;) {
+      const length = Math.min(placeholdersPerAppend, firstRevision - 1 - head)
+      const placeholders = Array.from({ length }, () => ({ id: randomUUID(), type: placeholderEventType, data: {}, metadata: {} }))
+      const result = await append(stream, placeholders, toExpectedRevision(head))
+      if (!result.ok) {
+        return result
+      }
+      head = result.revision
+    }
+    return append(stream, events, firstRevision - 1)
+  }
+
+const isRealEvent = ({ type }: RecordedEvent): boolean => type !== placeholderEventType
+
+/** Reads the log without placeholders. They count against the server's limit, so a read that included one continues where it ended. */
+export async function* readLogWithoutPlaceholders(
+  readLog: (options: ReadAllOptions) => AsyncIterable<RecordedEvent>,
+  options: ReadAllOptions,
+): AsyncGenerator<RecordedEvent> {
+  let { after, limit } = options
+  do {
+    let placeholderCount = 0
+    for await (const event of readLog({ ...options, after, limit })) {
+      after = event.position
+      if (isRealEvent(event)) {
+        yield event
+      } else {
+        placeholderCount += 1
+      }
+    }
+    limit = limit === undefined ? 0 : placeholderCount
+  } while (limit > 0)
+}
+
+export async function* followWithoutPlaceholders(batches: AsyncIterable<LogBatch>): AsyncGenerator<LogBatch> {
+  for await (const batch of batches) {
+    yield batch.events.every(isRealEvent) ? batch : { ...batch, events: batch.events.filter(isRealEvent) }
+  }
+}

@@ -1,0 +1,141 @@
+import { rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { EventStoreDBClient } from '@eventstore/db-client'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { startDouble } from '../../double/index.js'
+import { auditStepsIn } from '../../support/audit-steps.js'
+import { stepsIn } from '../../support/steps.js'
+import { createWorld, eventually } from '../../support/world.js'
+
+type Intervention = (client: EventStoreDBClient) => Promise<unknown>
+
+const softDelete: Intervention = (client) => client.deleteStream('room-damaged')
+const limitToTwo: Intervention = (client) => client.setStreamMetadata('room-damaged', { maxCount: 2 })
+const hardDelete: Intervention = (client) => client.tombstoneStream('room-damaged')
+
+/** Records two rooms and signs a checkpoint. Then applies the intervention to one of the rooms, and scavenges. */
+const setUp = async (intervene: Intervention) => {
+  const world = await createWorld({}, {}, 'eventstoredb')
+  onTestFinished(() => world.close())
+  const steps = stepsIn(world)
+  const audit = auditStepsIn(world)
+  await steps.create('intact').set('Prefer', 'wait=10').expect(200)
+  const beforeDamagedRoom = await audit.signCheckpoint()
+  await steps.create('damaged').set('Prefer', 'wait=10').expect(200)
+  await steps.giveTo('damaged', 'ben').set('Prefer', 'wait=10').expect(200)
+  const beforeScavenge = await audit.signCheckpoint()
+
+  const scavengeAfter = async (intervention: Intervention): Promise<void> => {
+    const client = EventStoreDBClient.connectionString(world.store.url)
+    await intervention(client).finally(() => client.dispose())
+    world.store.double!.scavenge()
+  }
+  await scavengeAfter(intervene)
+  const restartWithEmptyCache = (env = {}) => world.restart(env, () => rmSync(join(world.folder, 'derived'), { recursive: true }))
+  return { world, steps, audit, beforeDamagedRoom, beforeScavenge, scavengeAfter, restartWithEmptyCache }
+}
+
+describe.each<[string, Intervention, RegExp]>([
+  ['soft-deleted', softDelete, /revisions 0 to \d of room-damaged/],
+  ['limited by $maxCount', limitToTwo, /revisions 0 to \d of room-damaged/],
+  ['hard-deleted', hardDelete, /all events of room-damaged/],
+])('a stream that was %s and then scavenged', (_, intervene, missingEvents) => {
+  const namesMissingEvents = expect.stringMatching(missingEvents)
+
+  it('is named everywhere, while the remaining events can still be exported', async () => {
+    const { world, audit } = await setUp(intervene)
+
+    const { status, text } = await audit.download('/v1/audit/export')
+
+    expect([status, text]).toEqual([200, expect.stringMatching(/"stream":"room-intact"[^]*\n\{"checkpoint":/)])
+    for (const filter of ['', 'roomId=damaged', 'account=anna']) {
+      expect(await audit.verify(filter)).toMatchObject({ code: 1, stdout: namesMissingEvents })
+    }
+    expect(await audit.verify('roomId=intact')).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining('has lost events of other streams'),
+    })
+    expect(await audit.download('/v1/audit/export?format=csv')).toEqual({ status: 200, text: namesMissingEvents })
+    expect(await audit.readiness()).toMatchObject({ signing: 'inconsistent', problem: expect.stringContaining('missing from the store') })
+    expect((await world.api('get', '/v1/status')).body.checkpoint.missingEvents).toMatchObject([{ stream: 'room-damaged', from: 0 }])
+    expect(await audit.run(['doctor'])).toMatchObject({ code: 1, stdout: namesMissingEvents })
+  })
+
+  it.each([false, true])('stays on record after the acknowledgment (with an empty DATA_DIR: %s)', async (isCacheEmpty) => {
+    const { world, audit, beforeDamagedRoom, beforeScavenge, restartWithEmptyCache } = await setUp(intervene)
+    if (isCacheEmpty) {
+      await restartWithEmptyCache()
+      expect((await world.api('get', '/v1/audit/export').expect(409)).body.detail).toEqual(namesMissingEvents)
+    }
+
+    const { body } = await audit.acknowledge('deleted by mistake').expect(201)
+
+    expect(body).toMatchObject({ missingEvents: [{ stream: 'room-damaged' }], intactSize: beforeDamagedRoom.size })
+    await restartWithEmptyCache()
+    for (const filter of ['', 'roomId=damaged', 'roomId=intact']) {
+      expect(await audit.verify(filter)).toMatchObject({ code: 0, stdout: namesMissingEvents })
+    }
+    expect(await audit.verify('', beforeDamagedRoom)).toMatchObject({ code: 0 })
+    expect(await audit.verify('', beforeScavenge)).toMatchObject({ code: 1, stdout: expect.stringContaining('deleted by mistake') })
+    expect(await audit.readiness()).toMatchObject({ signing: 'ok' })
+    expect((await audit.run(['doctor'])).stdout).toMatch(/^ok +audit log/m)
+  })
+})
+
+describe('a scavenge', () => {
+  it('does not affect signing if it removes none of the audited events', async () => {
+    const { audit, beforeScavenge } = await setUp(async () => undefined)
+
+    expect(await audit.verify('', beforeScavenge)).toMatchObject({ code: 0 })
+    await audit.acknowledge('nothing').expect(409)
+  })
+
+  it('is noticed without any audit request', async () => {
+    const { audit } = await setUp(softDelete)
+
+    expect(await eventually(audit.readiness, ({ signing }) => signing !== 'ok')).toMatchObject({ signing: 'inconsistent' })
+  })
+
+  it('does not keep events that no checkpoint covered yet out of the export', async () => {
+    const { steps, audit, scavengeAfter } = await setUp(async () => undefined)
+    await steps.create('recent').set('Prefer', 'wait=10').expect(200)
+
+    await scavengeAfter(softDelete)
+
+    expect((await audit.download('/v1/audit/export')).text).toContain('"stream":"room-recent"')
+  })
+
+  it('needs another acknowledgment if it removes more events', async () => {
+    const { audit, scavengeAfter } = await setUp(limitToTwo)
+    await audit.acknowledge('first').expect(201)
+
+    await scavengeAfter(softDelete)
+
+    expect(await audit.verify()).toMatchObject({ code: 1 })
+    expect((await audit.acknowledge('second').expect(201)).body.number).toBe(2)
+    expect(await audit.verify()).toMatchObject({ code: 0 })
+  })
+
+  it.each(['sqlite', 'eventstoredb'])('blocks a migration to %s only until the loss is acknowledged', async (engine) => {
+    const { world, steps, audit, restartWithEmptyCache } = await setUp(limitToTwo)
+    const server = await startDouble()
+    onTestFinished(() => server.close())
+    const target = engine === 'sqlite' ? `sqlite:${join(world.folder, 'copy.db')}` : server.url
+    const migrate = () => audit.run(['migrate', '--from', world.store.url, '--to', target])
+    expect(await migrate()).toMatchObject({ code: 1, stderr: expect.stringMatching(/of room-damaged.*POST \/v1\/audit\/restores/) })
+    await audit.acknowledge('limited by mistake').expect(201)
+    const beforeMigration = await audit.signCheckpoint()
+
+    await world.restart({}, async () => {
+      expect(await migrate()).toMatchObject({ code: 0, stdout: expect.stringContaining('Verified') })
+    })
+
+    await restartWithEmptyCache({ EVENT_STORE_URL: target })
+    await steps.giveTo('damaged', 'carla').set('Prefer', 'wait=10').expect(200)
+    expect((await steps.owners('damaged')).items.at(-1)).toMatchObject({ to: 'carla' })
+    expect(await audit.verify('', beforeMigration)).toMatchObject({ code: 0, stdout: expect.stringContaining('permanently missing') })
+    expect(await audit.verify('roomId=damaged')).toMatchObject({ code: 0 })
+    // Return to the original store, so that the service does not lose its server when the test ends.
+    await restartWithEmptyCache()
+  })
+})
