@@ -1,7 +1,7 @@
-import { Inject, Injectable } from '@nestjs/common'
+import { Inject, Injectable, Optional } from '@nestjs/common'
 import type { CheckpointSigner } from '#audit'
 import type { Feed } from '#feed'
-import type { RetentionService, Reconciler } from '#ledger'
+import type { CallbackExtension, RetentionService, Reconciler } from '#ledger'
 import type { LiveEngine } from '#live-engine'
 import { withTimeout, LOGGER, type Logger } from '#platform'
 import { CHECKPOINT_SIGNER } from './audit/tokens.js'
@@ -17,7 +17,7 @@ import { ReadModelMonitor } from './health/read-model-monitor.js'
 import { PublicUrl } from './infrastructure/public-url.js'
 import type { Resources } from './infrastructure/resources.js'
 import { ShutdownSignal } from './infrastructure/shutdown-signal.js'
-import { LIVE_ENGINE, RESOURCES, TRACING } from './infrastructure/tokens.js'
+import { CALLBACK_EXTENSION, LIVE_ENGINE, RESOURCES, TRACING } from './infrastructure/tokens.js'
 import type { Tracing } from './infrastructure/tracing/tracing.js'
 import { RECONCILER } from './reconciliation/tokens.js'
 
@@ -28,10 +28,11 @@ export interface HttpServer {
   close(timeoutMs: number): Promise<void>
 }
 
-// The service promises to exit within 10 s of SIGTERM. These two timeouts leave time for the final checkpoint.
+// The service promises to exit within 10 s of SIGTERM. These timeouts leave time for the final checkpoint.
 /** At shutdown, vendor calls and deliveries are abandoned after this timeout. They are resolved or retried after the next startup. */
 const outboundTimeoutMs = 5_000
 const requestsTimeoutMs = 7_000
+const extensionTimeoutMs = 500
 
 /** Runs the startup and shutdown steps. They are listed here instead of in module hooks, because their order matters. */
 @Injectable()
@@ -54,6 +55,7 @@ export class LifecycleService {
     private readonly readModelMonitor: ReadModelMonitor,
     private readonly publicUrl: PublicUrl,
     private readonly shutdownSignal: ShutdownSignal,
+    @Optional() @Inject(CALLBACK_EXTENSION) private readonly callbackExtension?: CallbackExtension,
   ) {}
 
   /** Starts the service and returns its URL. If a step fails, it closes all resources and rethrows the error. */
@@ -75,6 +77,7 @@ export class LifecycleService {
 
       // 5. Start the background jobs.
       this.arrivalLog.start()
+      this.callbackExtension?.start()
       this.reconciler.start()
       this.retention.start()
       this.projectionWatchdog.start()
@@ -97,8 +100,9 @@ export class LifecycleService {
     // 1. Finish the requests in flight while the background jobs wind down.
     await Promise.all([http.close(requestsTimeoutMs), this.stopBackgroundWork()])
 
-    // 2. Store any permission callbacks (before-hooks) that received a response but have not been written to disk yet.
-    await this.beforeHooks.close()
+    // 2. Store the callbacks that received a response but have not been written to disk yet, such as permission callbacks (before-hooks).
+    const extensionStopped = withTimeout(extensionTimeoutMs, async () => this.callbackExtension?.stop()).catch(() => undefined)
+    await Promise.all([this.beforeHooks.close(), extensionStopped])
 
     // 3. Sign a final checkpoint, now that nothing else is written.
     await this.checkpointSigner.stop()

@@ -17,16 +17,27 @@ export const createOnAirEventTable = (db: DatabaseSync) => {
   const insertEvent = db.prepare('INSERT OR REPLACE INTO on_air_events VALUES (?, ?, ?, ?)')
   const selectEvents = db.prepare('SELECT view FROM on_air_events WHERE room_id = ? AND occurred_at >= ? AND occurred_at < ?')
   const deleteEvents = db.prepare('DELETE FROM on_air_events WHERE room_id = ?')
+  const insertSeatHolder = db.prepare(`INSERT OR IGNORE INTO participants VALUES (NULL, ?, ?, 'seat')`)
+  const deleteSeatHolders = db.prepare(`DELETE FROM participants WHERE room_id = ? AND role = 'seat'`)
   return {
     insert: (recorded: RecordedEvent): OnAirEvent => {
       const event = toOnAirEvent(recorded)
-      insertEvent.run(parseOnAirStreamName(recorded.stream), event.metadata.occurredAt, event.id, JSON.stringify(event))
+      const roomId = parseOnAirStreamName(recorded.stream)
+      insertEvent.run(roomId, event.metadata.occurredAt, event.id, JSON.stringify(event))
+      for (const { account } of event.type === 'SeatsChanged' ? event.data.seats : []) {
+        if (account !== null) {
+          insertSeatHolder.run(roomId, account)
+        }
+      }
       return event
     },
     readLife: (roomId: string, life: LifeTimes): readonly OnAirEvent[] => {
       const { from = '', to = endOfTime } = getLifeWindow(life)
       return selectEvents.all(roomId, from, to).map(parseViewColumn<OnAirEvent>)
     },
-    remove: (roomId: string): void => void deleteEvents.run(roomId),
+    remove: (roomId: string): void => {
+      deleteEvents.run(roomId)
+      deleteSeatHolders.run(roomId)
+    },
   }
 }

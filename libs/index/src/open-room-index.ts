@@ -61,6 +61,11 @@ export const openIndexReader = (projector: Projector, options: ReadModelFileOpti
     listBroadcasts: query('listBroadcasts'),
     firstBroadcastStart: query('firstBroadcastStart'),
     listOnAirPeriods: query('listOnAirPeriods'),
+    /** Returns undefined if the index is unavailable. */
+    isParticipant: (roomId: string, account: string) => tryRead((reader) => reader.isParticipant(roomId, account)),
+    listParticipants: query('listParticipants'),
+    /** Returns undefined if the index is unavailable. */
+    lastParticipantId: () => tryRead((reader) => reader.lastParticipantId()),
     listRooms: query('listRooms'),
     search: query('search'),
     recordedUntil: query('recordedUntil'),

@@ -6,6 +6,7 @@ import { createBroadcastReader } from './broadcasts.js'
 import { operationConditions, buildRoomsQuery } from './filters.js'
 import { createOnAirReader } from './on-air-reader.js'
 import { parseViewColumn, readPage, type PageRequest } from './paging.js'
+import { createParticipantReader } from './participants.js'
 import { createRoomSnapshotStore } from './room-snapshots.js'
 import { newestRecordedAtSql } from './schema.js'
 import { createSearchQueries } from './search.js'
@@ -66,6 +67,7 @@ export const createIndexQueries = (db: DatabaseSync) => {
     ...createAnomalyReader(db),
     ...createBroadcastReader(db),
     ...createOnAirReader(db),
+    ...createParticipantReader(db),
     ...createSearchQueries(db),
     ...createStreamProblemReader(db),
     loadSnapshot: createRoomSnapshotStore(db).read,

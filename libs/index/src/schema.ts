@@ -88,6 +88,17 @@ const tables = `
   CREATE TABLE named_owners (
     account TEXT NOT NULL, room_id TEXT NOT NULL, known_at TEXT NOT NULL, since TEXT, until TEXT, PRIMARY KEY (account, room_id)
   ) STRICT, WITHOUT ROWID;
+
+  CREATE TABLE participants (
+    id INTEGER PRIMARY KEY AUTOINCREMENT, room_id TEXT NOT NULL, account TEXT NOT NULL, role TEXT NOT NULL, UNIQUE (room_id, account, role)
+  ) STRICT;
+  CREATE TRIGGER add_owner_to_participants AFTER INSERT ON named_owners
+  WHEN NOT EXISTS (SELECT 1 FROM participants WHERE room_id = new.room_id AND account = new.account AND role = 'owner') BEGIN
+    INSERT INTO participants VALUES (NULL, new.room_id, new.account, 'owner');
+  END;
+  CREATE TRIGGER remove_owner_from_participants AFTER DELETE ON named_owners BEGIN
+    DELETE FROM participants WHERE room_id = old.room_id AND account = old.account AND role = 'owner';
+  END;
 `
 
 /** The tables that have rows for each room, other than `rooms` and the broadcast tables. */
@@ -103,7 +114,7 @@ export const perRoomTables = [
 ]
 
 /** Increment `formatVersion` whenever the tables above or their contents change. */
-export const roomIndexSchema: ReadModelSchema = { formatVersion: 21, tables }
+export const roomIndexSchema: ReadModelSchema = { formatVersion: 22, tables }
 
 /** Selects the newest `recorded_at`. The indexer never stores an earlier time for a subsequent event. */
 export const newestRecordedAtSql = 'SELECT max(recorded_at) AS recorded_at FROM room_views'

@@ -37,6 +37,7 @@ export { findDataBeyondDefaultScope, getRetentionCutoff } from './erasure/expire
 export { createRetentionService, type RetentionService, type RetentionStatus } from './erasure/retention.js'
 export { massDeletionDecisions, type MassDeletionDecision, type MassDeletionHold, type DriftScanState } from './drift/drift-hold.js'
 export type { DriftCheckResult } from './drift/drift-scan.js'
+export type { CallbackExtension, SeatCheck, SeatCheckOutcome } from './extensions.js'
 export { createOperationRunner, type OperationRunner } from './operations/run-operation.js'
 export { createReadConsistencyBarrier, maxCatchUpWaitMs, type ReadConsistencyBarrier } from './reading/position-waiter.js'
 export { readOwnerPage, type OwnersPage } from './reading/owner-page.js'

@@ -81,6 +81,11 @@ export const createRoomLedger = (
   const changes = new EventEmitter().setMaxListeners(0)
   let newestPosition = -1n
 
+  const noteWrittenPosition = (position: bigint): void => {
+    if (position > newestPosition) {
+      newestPosition = position
+    }
+  }
   const load = async (roomId: string): Promise<RoomState> => (await rooms.loadFull(toRoomStreamName(roomId))).state
   const loadCurrent = async (roomId: string): Promise<RoomState> => (await rooms.load(toRoomStreamName(roomId))).state
 
@@ -113,6 +118,9 @@ export const createRoomLedger = (
 
     /** Returns the log position of the newest event that this ledger has written, or -1n before its first write. */
     lastWrittenPosition: (): bigint => newestPosition,
+
+    /** Makes reads wait for an event that this process has written to another stream that the room index follows. */
+    noteWrittenPosition,
 
     /**
      * Builds the `unknown-room` error result. Call it right after loading the room, so that it can report whether the stream was deleted.
@@ -164,9 +172,7 @@ export const createRoomLedger = (
         commandOptions,
       )
       if (appended.length > 0) {
-        if (position > newestPosition) {
-          newestPosition = position
-        }
+        noteWrittenPosition(position)
         changes.emit(stream)
         reportConfirmations(state, appended)
       }

@@ -15,7 +15,7 @@ export const erasuresStream = 'erasures'
 export const expiredRoomStreamPrefix = 'emptied-'
 
 /** The streams that contain callbacks. */
-export const callbackStreams = [roomStreamPrefix, quarantinePrefix, allowlistedCallbackStreamPrefix] as const
+export const callbackStreams = [roomStreamPrefix, onAirStreamPrefix, quarantinePrefix, allowlistedCallbackStreamPrefix] as const
 
 /** The streams that the Merkle tree covers. A name that ends in `-` is a prefix. */
 export const merkleTreeStreams = [

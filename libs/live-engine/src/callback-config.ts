@@ -1,4 +1,10 @@
-import { callbackCommands, toCanonicalCommand, nonBlockingHooksFlag } from './wire/commands.js'
+import {
+  callbackCommands,
+  memberStateChangedCommand,
+  nonBlockingHooksFlag,
+  seatsChangedCommand,
+  toCanonicalCommand,
+} from './wire/commands.js'
 
 /** An application's callback configuration at the vendor. */
 export interface CallbackConfig {
@@ -18,7 +24,11 @@ export interface CallbackRequirements {
   readonly callbackTokens: readonly string[]
   /** Additional callback types to store. Callbacks that report room changes are always stored. */
   readonly callbackKeep: readonly string[]
+  /** Whether the seat and member callbacks are needed. Default: false. */
+  readonly recordOnAir?: boolean
 }
+
+type CommandRequirements = Pick<CallbackRequirements, 'callbackKeep' | 'recordOnAir'>
 
 export const callbackPath = '/callbacks/live'
 
@@ -30,16 +40,14 @@ export const buildCallbackUrl = (publicUrl: string, pathSecret: string | undefin
  * Lists the canonical names of the callback types that must be enabled at the vendor. `nonBlockingHooksFlag` is excluded even if
  * `callbackKeep` lists it, because enabling it changes the vendor's behavior.
  */
-export const listRequiredCommands = ({ callbackKeep }: Pick<CallbackRequirements, 'callbackKeep'>): readonly string[] => {
+export const listRequiredCommands = ({ callbackKeep, recordOnAir }: CommandRequirements): readonly string[] => {
   const keptCommands = callbackKeep.filter((command) => command !== nonBlockingHooksFlag).map(toCanonicalCommand)
-  return [...new Set([...Object.values(callbackCommands), ...keptCommands])]
+  const onAirCommands = recordOnAir ? [seatsChangedCommand, memberStateChangedCommand] : []
+  return [...new Set([...Object.values(callbackCommands), ...onAirCommands, ...keptCommands])]
 }
 
 /** Lists the required callback types that are not enabled at the vendor. A type that is enabled under an alias is not missing. */
-export const findMissingCommands = (
-  configured: readonly string[],
-  requirements: Pick<CallbackRequirements, 'callbackKeep'>,
-): readonly string[] => {
+export const findMissingCommands = (configured: readonly string[], requirements: CommandRequirements): readonly string[] => {
   const subscribed = new Set(configured.map(toCanonicalCommand))
   return listRequiredCommands(requirements).filter((command) => !subscribed.has(command))
 }

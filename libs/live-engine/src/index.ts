@@ -14,6 +14,7 @@ export {
   type ParsedCallback,
   type RawCallback,
 } from './callbacks/read-callback.js'
+export type { InvalidPresenceCallback, OnAirCallback, PresenceCallback, SeatsCallback } from './callbacks/on-air-callbacks.js'
 export type { VendorFailure, VendorResult } from './client/vendor-response.js'
 export { maxQueueMs, type LiveEngineSettings } from './client/call.js'
 export type { ConfigurationFault } from './client/configuration-faults.js'

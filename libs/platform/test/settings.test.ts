@@ -56,6 +56,7 @@ describe('settings', () => {
         callbackTokens: tokens,
         callbackPathSecret: undefined,
         callbackKeep: [],
+        recordOnAir: false,
         callbackAllowedIps: undefined,
         callbackForwardUrls: [],
       },

@@ -14,6 +14,7 @@
 
 // The events in a room's stream.
 export * from './events.js'
+export * from './per-room-streams.js'
 export * from './room-stream.js'
 export * from './validate-event.js'
 export * from './reviews.js'
@@ -45,6 +46,7 @@ export * from './intervals.js'
 export * from './on-air/events.js'
 export * from './on-air/periods.js'
 export * from './on-air/certain-time.js'
+export * from './on-air/seat-differences.js'
 // Long streams: keeping only recent events in memory, and reading only part of a stream.
 export * from './compaction.js'
 export * from './segments/segment.js'

@@ -1,4 +1,5 @@
 import { createCallbackImporter, createCallbackReceiver, createImportTracker, type ImportResult } from '#ledger'
+import { OnAirRecorder, OnAirStreams } from '#ledger/on-air'
 import { createCallbackReader } from '#live-engine'
 import { loadSettings, isVendorConfigured, describeEventStore, type Environment } from '#platform/settings'
 import { isPlausibleTime } from '#room'
@@ -39,14 +40,18 @@ const withoutAccessChecks = (env: Environment): Environment => ({
  */
 export const createLocalImporter = async (env: Environment): Promise<Importer> => {
   const settings = loadSettings(isVendorConfigured(env) ? withoutAccessChecks(env) : withSandboxDefaults(env))
-  const { sdkAppId, adminAccount, callbackKeep: keep } = settings.live
+  const { sdkAppId, adminAccount, callbackKeep: keep, recordOnAir } = settings.live
   const { store, ledger, now } = await openLocalLedger(
     settings,
     'To import through the running service, add --service URL and --key-file FILE.',
   )
-  const read = createCallbackReader({ sdkAppId, adminAccount, keep, isPlausible: isPlausibleTime })
+  const read = createCallbackReader({ sdkAppId, adminAccount, keep, recordOnAir, isPlausible: isPlausibleTime })
+  const stamp = { sdkAppId, now }
+  const streams = new OnAirStreams(store, ledger, stamp)
+  // An import has no background work that could fail. All of its errors are thrown.
+  const extension = recordOnAir ? new OnAirRecorder({ store, ledger, streams, stamp, onError: () => undefined }) : undefined
   // The import does not schedule reconciliation checks. The service schedules them itself after it reads the new events.
-  const receiver = createCallbackReceiver({ ledger, store, now, sdkAppId, read, scheduleReconcile: () => undefined })
+  const receiver = createCallbackReceiver({ ledger, store, now, sdkAppId, read, extension, scheduleReconcile: () => undefined })
   return {
     // Large batches are faster, because many lines are written in one commit and each room is loaded only once.
     batch: { count: 10_000, size: 16_000_000 },

@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { PeriodicTask } from '#async'
 import { decodePosition } from '#ledger'
-import { parseRoomStreamName, roomStreamPrefix } from '#room'
+import { getRoomIdOfStream } from '#room'
 
 /** A log entry for an authenticated callback. */
 export interface Arrival {
@@ -93,7 +93,8 @@ export class ReceivedCallbackLog {
   private withRoomId(arrival: Arrival): Arrival {
     const position = this.positions.get(arrival)
     const stream = position === undefined ? undefined : decodePosition(position)?.stream
-    return stream?.startsWith(roomStreamPrefix) ? { ...arrival, roomId: parseRoomStreamName(stream) } : arrival
+    const roomId = getRoomIdOfStream(stream ?? '')
+    return roomId === undefined ? arrival : { ...arrival, roomId }
   }
 
   private lastHour(): MinuteCounts[] {

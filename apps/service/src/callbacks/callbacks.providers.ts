@@ -8,6 +8,7 @@ import {
   createCallbackImporter,
   createCallbackReceiver,
   createQuarantine,
+  type CallbackExtension,
   type CallbackReceiver,
   type ImportTracker,
   type RoomLedger,
@@ -18,7 +19,7 @@ import { LOGGER, type Logger, type Settings } from '#platform'
 import { isPlausibleTime } from '#room'
 import type { EventStore } from '#store'
 import { Clock } from '../infrastructure/clock.js'
-import { AUDIT_LOG, EVENT_STORE, ROOM_INDEX, ROOM_LEDGER, SETTINGS } from '../infrastructure/tokens.js'
+import { AUDIT_LOG, CALLBACK_EXTENSION, EVENT_STORE, ROOM_INDEX, ROOM_LEDGER, SETTINGS } from '../infrastructure/tokens.js'
 import { IMPORT_MARK, RECONCILER } from '../reconciliation/tokens.js'
 import { ReceivedCallbackLog } from './arrival-log.js'
 import { BeforeHookService } from './before-hook.service.js'
@@ -34,12 +35,24 @@ export const callbackProviders: Provider[] = [
         sdkAppId: live.sdkAppId,
         adminAccount: live.adminAccount,
         keep: live.callbackKeep,
+        recordOnAir: live.recordOnAir,
         isPlausible: isPlausibleTime,
       }),
   },
   {
     provide: CALLBACK_RECEIVER,
-    inject: [SETTINGS, EVENT_STORE, ROOM_LEDGER, CALLBACK_READER, RECONCILER, Clock, ROOM_INDEX, AUDIT_LOG, LOGGER],
+    inject: [
+      SETTINGS,
+      EVENT_STORE,
+      ROOM_LEDGER,
+      CALLBACK_READER,
+      RECONCILER,
+      Clock,
+      ROOM_INDEX,
+      AUDIT_LOG,
+      LOGGER,
+      { token: CALLBACK_EXTENSION, optional: true },
+    ],
     useFactory: (
       { live }: Settings,
       store: EventStore,
@@ -50,6 +63,7 @@ export const callbackProviders: Provider[] = [
       roomIndex: RoomIndex,
       auditLog: AuditLog,
       logger: Logger,
+      extension: CallbackExtension | undefined,
     ) =>
       createCallbackReceiver({
         ledger,
@@ -64,6 +78,7 @@ export const callbackProviders: Provider[] = [
             { context: 'callbacks', stream },
             `A callback was quarantined, because EventStoreDB denies access to ${stream}. Correct the stream's ACL, then replay the callback.`,
           ),
+        extension,
       }),
   },
   {

@@ -71,8 +71,8 @@ export class RecordCallbackHandler implements ICommandHandler<RecordCallbackComm
     }
     this.monitor.recordReceived(receipt, sender.command, clientIp)
 
-    // Callbacks are normally forwarded from the store. Ignored callbacks are never stored, so they must be forwarded now.
-    if (receipt.kind === 'ignored') {
+    // Callbacks are normally forwarded from the store. If the body was not stored, it must be forwarded now.
+    if (receipt.kind === 'ignored' || receipt.isBodyOmitted) {
       forwardImmediately()
     }
     if (receipt.kind !== 'recorded') {

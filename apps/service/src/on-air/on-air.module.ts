@@ -1,10 +1,17 @@
-import { Module } from '@nestjs/common'
+import { Global, Module } from '@nestjs/common'
+import { CALLBACK_EXTENSION, SEAT_CHECK } from '../infrastructure/tokens.js'
 import { OnAirController } from './on-air.controller.js'
+import { onAirProviders } from './on-air.providers.js'
 import { ListOnAirHandler } from './queries/list-on-air.handler.js'
 
-/** Reports which hosts and co-hosts were on air. No other module depends on this one. */
+/**
+ * Records and reports which hosts and co-hosts were on air. No other module depends on this one. It is global only so that it can supply
+ * two optional extensions.
+ */
+@Global()
 @Module({
   controllers: [OnAirController],
-  providers: [ListOnAirHandler],
+  providers: [...onAirProviders, ListOnAirHandler],
+  exports: [CALLBACK_EXTENSION, SEAT_CHECK],
 })
 export class OnAirModule {}

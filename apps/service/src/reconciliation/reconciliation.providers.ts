@@ -1,12 +1,12 @@
 import type { Provider } from '@nestjs/common'
 import type { KeyedMutex } from '#async'
 import type { RoomIndex } from '#index'
-import { createImportTracker, createReconciler, type ImportTracker, type RoomLedger } from '#ledger'
+import { createImportTracker, createReconciler, type ImportTracker, type RoomLedger, type SeatCheck } from '#ledger'
 import { maxQueueMs, type LiveEngine } from '#live-engine'
 import { LOGGER, type Logger, type Settings } from '#platform'
 import type { EventStore } from '#store'
 import { Clock } from '../infrastructure/clock.js'
-import { EVENT_STORE, LIVE_ENGINE, ROOM_INDEX, ROOM_LEDGER, ROOM_MUTEX, SETTINGS } from '../infrastructure/tokens.js'
+import { EVENT_STORE, LIVE_ENGINE, ROOM_INDEX, ROOM_LEDGER, ROOM_MUTEX, SEAT_CHECK, SETTINGS } from '../infrastructure/tokens.js'
 import { recordDriftCheck } from './drift.metrics.js'
 import { IMPORT_MARK, RECONCILER } from './tokens.js'
 
@@ -18,7 +18,18 @@ export const reconciliationProviders: Provider[] = [
   },
   {
     provide: RECONCILER,
-    inject: [SETTINGS, EVENT_STORE, ROOM_LEDGER, ROOM_INDEX, ROOM_MUTEX, LIVE_ENGINE, IMPORT_MARK, Clock, LOGGER],
+    inject: [
+      SETTINGS,
+      EVENT_STORE,
+      ROOM_LEDGER,
+      ROOM_INDEX,
+      ROOM_MUTEX,
+      LIVE_ENGINE,
+      IMPORT_MARK,
+      Clock,
+      LOGGER,
+      { token: SEAT_CHECK, optional: true },
+    ],
     useFactory: (
       settings: Settings,
       store: EventStore,
@@ -29,6 +40,7 @@ export const reconciliationProviders: Provider[] = [
       importMark: ImportTracker,
       clock: Clock,
       logger: Logger,
+      seatCheck: SeatCheck | undefined,
     ) =>
       createReconciler({
         store,
@@ -43,6 +55,7 @@ export const reconciliationProviders: Provider[] = [
         maxCallMs: maxQueueMs + 2 * settings.live.timeoutMs,
         reconcileRate: settings.reconcileRate,
         onCheck: recordDriftCheck,
+        seatCheck,
         logger: logger.child({ context: 'reconciliation' }),
       }),
   },

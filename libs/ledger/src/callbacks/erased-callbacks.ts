@@ -28,14 +28,22 @@ const toKey = ({ command, time = '' }: CallbackIdentity): string => `${command} 
 
 const identifyEvent = (event: RecordedEvent): CallbackIdentity | undefined => {
   const { type, data, metadata } = event
+  if (typeof data['roomId'] === 'string' && metadata['source'] === 'callback') {
+    return { command: type, time: String(metadata['claimedAt'] ?? metadata['occurredAt']), roomId: data['roomId'] }
+  }
   const callback = getCallback(event)
   if (!callback) {
     return undefined
   }
-  if (typeof data['roomId'] === 'string') {
-    return { command: type, time: String(metadata['claimedAt'] ?? metadata['occurredAt']), roomId: data['roomId'] }
-  }
   return { command: String(data['command']), time: callback.eventTime ?? callback.receivedAt, roomId: callback.roomId }
+}
+
+const identifyOnAirEvent = (parsed: ParsedCallback): CallbackIdentity | undefined => {
+  const onAir = 'onAir' in parsed ? parsed.onAir : undefined
+  if (!onAir || onAir.type === 'InvalidPresence') {
+    return undefined
+  }
+  return { command: onAir.type, time: onAir.claimedAt ?? onAir.occurredAt, roomId: onAir.data.roomId }
 }
 
 const identifyCallback = (parsed: ParsedCallback): CallbackIdentity | undefined => {
@@ -91,11 +99,10 @@ export const createErasedCallbackFinder = (store: EventStore) => {
     const erasedCallbacks = cache.get(version) ?? (await readErasedCallbacks(store))
     cache.set(version, erasedCallbacks)
 
-    const isErased = (callback: ParsedCallback): boolean => {
-      const identity = identifyCallback(callback)
+    const isErased = (identity: CallbackIdentity | undefined): boolean => {
       const erasedRoomIds = identity && erasedCallbacks.get(toKey(identity))
       return erasedRoomIds?.some((erasedRoomId) => matchesRoomId(erasedRoomId, identity?.roomId ?? '')) ?? false
     }
-    return new Set(callbacks.filter(isErased))
+    return new Set(callbacks.filter((callback) => isErased(identifyCallback(callback)) || isErased(identifyOnAirEvent(callback))))
   }
 }

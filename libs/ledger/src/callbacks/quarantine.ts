@@ -6,7 +6,8 @@ import type { CallbackEvidence } from '#room'
 import { deriveId, createActionMetadata } from '../envelope.js'
 import type { Refusal } from '../refusal.js'
 import { quarantinePrefix } from '../streams.js'
-import type { CallbackReceiver, CallbackReceipt } from './receive-callbacks.js'
+import type { CallbackReceipt } from './receipt.js'
+import type { CallbackReceiver } from './receive-callbacks.js'
 import type { BeforeHookResponse } from './raw-callback.js'
 
 export interface QuarantinedCallback {

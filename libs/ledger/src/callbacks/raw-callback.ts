@@ -27,10 +27,9 @@ export const getRawCallbackStreamName = ({ kind, command }: PassthroughCallback)
   `${kind === 'kept' ? allowlistedCallbackStreamPrefix : quarantinePrefix}${command}`
 
 /** Builds the event that stores the callback. Duplicates get the same event ID, even if their JSON is formatted differently. */
-export const toRawCallbackEvent = (
-  { sdkAppId, now }: EnvelopeContext,
-  { kind, callback, occurrence, response, ...data }: PassthroughCallback,
-): EventToAppend => {
+export const toRawCallbackEvent = ({ sdkAppId, now }: EnvelopeContext, passthrough: PassthroughCallback): EventToAppend => {
+  const { kind, command, callback, occurrence, response } = passthrough
+  const data: JsonObject = passthrough.kind === 'kept' ? { command } : { command, why: passthrough.why }
   const { command: commandInQuery, receivedAt, bodySha256, contentSha256 = bodySha256 } = callback
   const [category, type] = kind === 'kept' ? ['callbackKept', 'CallbackKept'] : ['callbackQuarantine', 'CallbackQuarantined']
   const recordedAt = now()
@@ -47,8 +46,8 @@ export const toRawCallbackEvent = (
   }
   // The vendor sends the cloud recording callback under two command names. Map both to one, so that they produce the same event ID.
   // Other commands are left as they are, because mapping them would change event IDs that earlier releases have already stored.
-  const queryCommand = kind === 'kept' && data.command === cloudRecordingChangedCommand ? cloudRecordingChangedCommand : commandInQuery
-  const identity = [category, sdkAppId, data.command, queryCommand, contentSha256]
+  const queryCommand = kind === 'kept' && command === cloudRecordingChangedCommand ? cloudRecordingChangedCommand : commandInQuery
+  const identity = [category, sdkAppId, command, queryCommand, contentSha256]
   if (occurrence !== undefined) {
     identity.push(occurrence)
   }

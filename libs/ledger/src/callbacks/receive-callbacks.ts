@@ -13,27 +13,11 @@ import {
   toRoomStreamName,
   type RoomState,
 } from '#room'
+import type { CallbackExtension } from '../extensions.js'
 import type { RoomLedger } from '../room-ledger.js'
 import { createErasedCallbackFinder } from './erased-callbacks.js'
 import { isPassthroughCallback, toRawCallbackEvent, getRawCallbackStreamName, type BeforeHookDetails } from './raw-callback.js'
-
-/**
- * The result of receiving a callback. `refused` means that the body was not JSON and nothing was stored. If a room event was stored,
- * `position` is the position of the room's last event, `operationId` identifies the operation that the callback confirms, and `occurredAt`
- * is the vendor's timestamp.
- */
-export type CallbackReceipt =
-  | {
-      readonly kind: 'recorded'
-      readonly position: string
-      readonly operationId?: string | undefined
-      readonly occurredAt?: string | undefined
-    }
-  | { readonly kind: 'duplicate' | 'kept' | 'ignored' }
-  | { readonly kind: 'quarantined' | 'refused'; readonly why: string }
-
-/** The result of importing a callback. `erased` means that it was skipped, because an erasure has removed a person from it. */
-export type ImportReceipt = CallbackReceipt | { readonly kind: 'erased' }
+import type { CallbackReceipt, ImportReceipt } from './receipt.js'
 
 /**
  * A callback as it was received. The `BeforeHookDetails` fields apply only to before-hooks (callbacks that precede an action). A
@@ -51,6 +35,7 @@ export interface CallbackReceiverDeps {
   readonly sdkAppId: number
   /** Parses a vendor callback, with `now` as its default receipt time. */
   readonly read: (incoming: RawCallback, now: string) => ParsedCallback
+  readonly extension?: CallbackExtension | undefined
   /** Finds duplicates of events that the store hides. Without it, only a room's visible events are checked. */
   readonly hiddenEvents?: HiddenEventLookup | undefined
   /** Called after a callback was quarantined because an ACL protects the room's stream. */
@@ -126,7 +111,8 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
     /** @throws StoreUnavailableError if the store failed. The callback may or may not have been recorded, so it should be sent again. */
     receive: async (incoming: IncomingCallback): Promise<CallbackReceipt> => {
       const callback = parse(incoming)
-      return recordBatched(streamOf(callback), callback)
+      const receipt = await recordBatched(streamOf(callback), callback)
+      return deps.extension ? deps.extension.afterReceive({ callback, receipt }) : receipt
     },
 
     /**
@@ -137,14 +123,20 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
     receiveAll: async (incomingCallbacks: readonly IncomingCallback[]): Promise<readonly ImportReceipt[]> => {
       const callbacks = incomingCallbacks.map(parse)
       const erasedCallbacks = await findErased(callbacks)
-      const receipts = new Map<ParsedCallback, ImportReceipt>([...erasedCallbacks].map((callback) => [callback, { kind: 'erased' }]))
+      const receipts = new Map<ParsedCallback, CallbackReceipt>()
       const newCallbacks = callbacks.filter((callback) => !erasedCallbacks.has(callback))
       await forEachConcurrent([...Map.groupBy(newCallbacks, streamOf)], async ([stream, streamCallbacks]) => {
         for (const [index, receipt] of (await recordAll(stream, streamCallbacks)).entries()) {
           receipts.set(streamCallbacks[index]!, receipt)
         }
       })
-      return callbacks.map((callback) => receipts.get(callback)!)
+      const finalReceipts = await deps.extension?.afterImport(
+        newCallbacks.map((callback) => ({ callback, receipt: receipts.get(callback)! })),
+      )
+      for (const [index, receipt] of finalReceipts?.entries() ?? []) {
+        receipts.set(newCallbacks[index]!, receipt)
+      }
+      return callbacks.map((callback) => receipts.get(callback) ?? { kind: 'erased' })
     },
   }
 }

@@ -2,6 +2,7 @@ import { backoffDelay, PeriodicTask } from '#async'
 import type { RoomIndex } from '#index'
 import { pauseFor } from '#store'
 import { decideObservation, type UncommittedRoomEvent, type Observation, getOpenOperations, type RecordedFact, type RoomState } from '#room'
+import type { SeatCheck } from '../extensions.js'
 import { reconcileInBackground, type BackgroundReconciliationDeps } from '../reconciliation/reconcile-room.js'
 import type { MassDeletionGuard } from './mass-deletion-guard.js'
 
@@ -25,6 +26,7 @@ export interface DriftScanDeps
   /** Returns true while the operation reconciler is responsible for checking the room. */
   readonly isBeingReconciled: (roomId: string) => boolean
   readonly deletionGuard: MassDeletionGuard
+  readonly seatCheck?: SeatCheck | undefined
   /** A room is skipped for this many milliseconds after its latest event was stored, because more callbacks may be in flight. */
   readonly quietMs: number
   /** Called after each room is checked against the vendor, with the result and any events that were stored. */
@@ -110,6 +112,7 @@ export const createDriftScan = (deps: DriftScanDeps) => {
         deletionGuard.recordPresent(roomId)
       }
       onCheck(result.found.length > 0 ? 'different' : 'same', roomId, result.found)
+      await deps.seatCheck?.checkInBackground(roomId, result.state)
     } else {
       // A rejected request affects only this room and shows that the vendor is reachable, so do not back off.
       const outcome = result.outcome === 'unanswered' && result.failure.outcome === 'refused' ? 'refused' : result.outcome

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { isAuditedStream } from '#audit'
-import { isFact, roomStreamPrefix } from '#room'
+import { getRoomIdOfStream, isFact, roomStreamPrefix } from '#room'
 import type { EventReplacement, RecordedEvent } from '#store'
 import { merkleTreeStreams } from '../streams.js'
 import { createErasureMetadata } from './erasure-recorder.js'
@@ -9,7 +9,7 @@ import { listEventFields, mapEventFields, type FieldKind, type FieldMapper } fro
 import { assignNewIds } from './rules/event-ids.js'
 import { analyzeOwnership } from './rules/ownership.js'
 import { createWordReplacer } from './rules/replace-word.js'
-import { getRoomIdOfStream, renameInCursor, renameStream } from './rules/room-references.js'
+import { renameInCursor, renameStream } from './rules/room-references.js'
 import { readCallbackValues, removeBodies } from './rules/stored-callback.js'
 
 export const mentionPolicies = ['replace', 'keep'] as const

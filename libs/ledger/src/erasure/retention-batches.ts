@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { emptiedEventType, livesEmptiedEventType, onAirStreamPrefix } from '#room'
+import { emptiedEventType, livesEmptiedEventType } from '#room'
 import { createNonRoomEvent, type EventReplacement, type JsonObject, type RecordedEvent } from '#store'
 import { callbackStreams, erasuresStream, expiredRoomStreamPrefix } from '../streams.js'
 import { erasureJournalStream } from './erasure-journal.js'
@@ -99,7 +99,7 @@ export class RetentionBatches {
         await this.#finish(erasureId, [expiredRoomStreamPrefix])
       }
       if (type === 'EventsEmptied' && !finishedIds.has(erasureId)) {
-        const hasEvents = await this.#finish(erasureId, [...callbackStreams, onAirStreamPrefix])
+        const hasEvents = await this.#finish(erasureId, callbackStreams)
         const isAbandoned = Date.parse(stamp.now()) - Date.parse(String(metadata['recordedAt'])) > maxBatchAgeMs
         if (hasEvents || isOwnBatch || isAbandoned) {
           await this.#markFinished(erasureId)

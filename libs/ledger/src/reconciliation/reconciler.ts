@@ -5,6 +5,7 @@ import { createMassDeletionGuard } from '../drift/mass-deletion-guard.js'
 import { createMassDeletionHold } from '../drift/drift-hold.js'
 import { createDriftScan, type DriftCheckResult } from '../drift/drift-scan.js'
 import type { RoomReconciliationDeps } from './reconcile-room.js'
+import type { SeatCheck } from '../extensions.js'
 import { createOperationReconciler } from './operation-reconciler.js'
 
 /** The vendor times out an API call after 3 seconds and does not execute it after that (TRTC documentation, page 63398). */
@@ -26,6 +27,7 @@ export interface ReconcilerDeps extends RoomReconciliationDeps {
   readonly reconcileRate: number
   /** Called for each room that the drift scan checks, with the result and the types of any events that were stored. */
   readonly onCheck: (result: DriftCheckResult, found: readonly string[]) => void
+  readonly seatCheck?: SeatCheck | undefined
   readonly logger: Logger
 }
 

@@ -3,10 +3,17 @@ import { stringify } from 'safe-stable-stringify'
 import type { Actor, CallbackEvidence, CallbackRequest, IncomingFact } from '#room'
 import { FieldReader, isObject } from '../translate/field-reader.js'
 import { readOccurrenceTime } from '../translate/time.js'
-import { callbackCommands, restApiPlatformName, vendorSystemAccount } from '../wire/commands.js'
+import {
+  callbackCommands,
+  memberStateChangedCommand,
+  restApiPlatformName,
+  seatsChangedCommand,
+  vendorSystemAccount,
+} from '../wire/commands.js'
 import { decodeUtf8, parseVendorJson, type InvalidJson, type VendorJson, type VendorObject } from '../wire/json.js'
 import { vendorLimits } from '../wire/limits.js'
 import { classifyCallback, includesCommand, roomEventParsers, toUnrecognizedCallback, type UnrecognizedCallback } from './commands.js'
+import { readMemberAccounts, readPresence, readSeatList, type OnAirCallback } from './on-air-callbacks.js'
 import type { VerifiedSender } from '../wire/callback-sign.js'
 
 export interface CallbackRoomEvent extends IncomingFact {
@@ -17,10 +24,10 @@ export interface CallbackRoomEvent extends IncomingFact {
 
 export type ParsedCallback =
   | { readonly kind: 'fact'; readonly fact: CallbackRoomEvent }
-  /** A known callback type that does not report a room change. */
-  | { readonly kind: 'ignored'; readonly command: string }
+  /** A known callback type that does not report a room change. `onAir` is set only if the option `recordOnAir` is on. */
+  | { readonly kind: 'ignored'; readonly command: string; readonly onAir?: OnAirCallback }
   /** A callback that does not report a room change, but whose type is configured to be stored. */
-  | { readonly kind: 'kept'; readonly command: string; readonly callback: CallbackEvidence }
+  | { readonly kind: 'kept'; readonly command: string; readonly callback: CallbackEvidence; readonly onAir?: OnAirCallback }
   /** A callback whose type is unknown, or whose body is invalid for its type. */
   | (UnrecognizedCallback & { readonly callback: CallbackEvidence })
   | { readonly kind: 'refused'; readonly why: InvalidJson['problem'] | typeof missingTimeReason }
@@ -35,6 +42,8 @@ export interface CallbackReaderOptions {
   readonly adminAccount: string
   /** Callback types to store even though they do not report a room change. */
   readonly keep?: readonly string[]
+  /** Whether to parse seat and member callbacks. Default: false. */
+  readonly recordOnAir?: boolean
   /** Checks whether a callback's timestamp is plausible. Both arguments are RFC 3339 timestamps. */
   readonly isPlausible: (claimed: string, receivedAt: string) => boolean
 }
@@ -44,7 +53,8 @@ export interface CallbackReaderOptions {
  * captured traffic. Unknown fields and unreadable optional values are ignored. If a callback cannot be parsed, the result says why.
  * @returns a function that takes a callback and the current time (RFC 3339)
  */
-export const createCallbackReader = ({ sdkAppId, adminAccount, keep = [], isPlausible }: CallbackReaderOptions) => {
+export const createCallbackReader = (options: CallbackReaderOptions) => {
+  const { sdkAppId, adminAccount, keep = [], recordOnAir = false, isPlausible } = options
   return (raw: RawCallback, now: string): ParsedCallback => {
     const text = typeof raw.body === 'string' ? raw.body : decodeUtf8(raw.body)
     if (text === undefined) {
@@ -68,16 +78,17 @@ export const createCallbackReader = ({ sdkAppId, adminAccount, keep = [], isPlau
       return withEvidence(classified)
     }
     const { command } = classified
+    if (recordOnAir && (command === seatsChangedCommand || command === memberStateChangedCommand)) {
+      return readOnAirCallback({ raw, text, command, content: parsed.value, body, now }, options)
+    }
     if (classified.kind === 'other') {
       return includesCommand(keep, command) ? withEvidence({ kind: 'kept' as const, command }) : { kind: 'ignored', command }
     }
 
     const info = body.object('RoomInfo')
     const roomId = readRoomId(body, info)
-    const defaultReceivedAt = raw.receivedFrom === importedCallbackSource ? undefined : now
-    const receivedAt = raw.receivedAt === undefined ? defaultReceivedAt : new Date(raw.receivedAt).toISOString()
     const isCreate = command === callbackCommands.created
-    const occurrence = readOccurrenceTime(body, info, { isCreate, now, receivedAt, isPlausible })
+    const occurrence = readOccurrenceTime(body, info, { isCreate, now, receivedAt: getReceivedAt(raw, now), isPlausible })
     const actor = readActor(body.account('Operator_Account'), raw.optPlatform, adminAccount)
     const fact = roomEventParsers[classified.command](body, info, roomId ?? '')
     if (roomId === undefined || fact === undefined || body.problems.size > 0) {
@@ -93,6 +104,64 @@ export const createCallbackReader = ({ sdkAppId, adminAccount, keep = [], isPlau
   }
 }
 export type CallbackReader = ReturnType<typeof createCallbackReader>
+
+/** Returns undefined for an imported callback whose receipt time is unknown. */
+const getReceivedAt = ({ receivedAt, receivedFrom }: RawCallback, now: string): string | undefined => {
+  if (receivedAt !== undefined) {
+    return new Date(receivedAt).toISOString()
+  }
+  return receivedFrom === importedCallbackSource ? undefined : now
+}
+
+interface DecodedCallback {
+  readonly raw: RawCallback
+  readonly text: string
+  readonly command: string
+  readonly content: VendorObject
+  readonly body: FieldReader
+  readonly now: string
+}
+
+/** Parses a seat or member callback. Most member callbacks are about viewers, so their stored form is built only if it is needed. */
+const readOnAirCallback = (
+  { raw, text, command, content, body, now }: DecodedCallback,
+  { sdkAppId, adminAccount, keep = [], isPlausible }: CallbackReaderOptions,
+): ParsedCallback => {
+  const isKept = includesCommand(keep, command)
+  const toEvidence = (request = raw): CallbackEvidence => toStoredCallback(request, text, command, content)
+  const info = body.object('RoomInfo')
+  const roomId = readRoomId(body, info)
+  const change = command === seatsChangedCommand ? readSeatList(body) : readPresence(body)
+  if (roomId === undefined || change === undefined || body.problems.size > 0) {
+    const why = [...body.problems].join('; ')
+    if (isKept || command === seatsChangedCommand) {
+      return { ...toUnrecognizedCallback(command, why), callback: toEvidence() }
+    }
+    const accounts = readMemberAccounts(body) ?? []
+    return { kind: 'ignored', command, onAir: { type: 'InvalidPresence', why, roomId, accounts, callback: toEvidence() } }
+  }
+
+  const occurrence = readOccurrenceTime(body, info, { isCreate: false, now, receivedAt: getReceivedAt(raw, now), isPlausible })
+  if (!occurrence) {
+    return { kind: 'refused', why: missingTimeReason }
+  }
+  const actor = readActor(body.account('Operator_Account'), raw.optPlatform, adminAccount)
+  const details = { ...occurrence, actor, ignored: [...body.ignored] }
+  if ('accounts' in change) {
+    // The operator, if the vendor ever sends one, could be a viewer.
+    const onAir = { type: 'PresenceChanged', data: { roomId, ...change }, ...details, actor: unknownActor } as const
+    return isKept ? { kind: 'kept', command, callback: toEvidence(), onAir } : { kind: 'ignored', command, onAir }
+  }
+  const callback = toEvidence()
+  const { id } = computeCallbackIds({ sdkAppId, command, roomId, body: content, callback })
+  const onAir = { type: 'SeatsChanged', data: { roomId, seats: change }, ...details, id, callback } as const
+  // The callback is forwarded from `SeatsChanged`. The kept copy has no request, so that it is not forwarded a second time.
+  return isKept
+    ? { kind: 'kept', command, callback: toEvidence({ ...raw, request: undefined }), onAir }
+    : { kind: 'ignored', command, onAir }
+}
+
+const unknownActor: Actor = { kind: 'system', id: 'unknown' }
 
 /**
  * Reads the room ID, which is at the top level or in RoomInfo, depending on the command and the API version. A number is converted to
@@ -121,7 +190,7 @@ const readRoomId = (body: FieldReader, info: FieldReader): string | undefined =>
  */
 const readActor = (operator: string | undefined, optPlatform: string | undefined, adminAccount: string): Actor => {
   if (operator === undefined) {
-    return { kind: 'system', id: 'unknown' }
+    return unknownActor
   }
   if (operator === vendorSystemAccount) {
     return { kind: 'system', id: operator }

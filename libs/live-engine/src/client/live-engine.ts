@@ -1,5 +1,6 @@
-import type { Statistics } from '#room'
+import type { Seat, Statistics } from '#room'
 import type { CallbackConfig } from '../callback-config.js'
+import { readSeatList } from '../callbacks/on-air-callbacks.js'
 import {
   type NewRoomInfo,
   readVendorRoom,
@@ -10,7 +11,7 @@ import {
   type VendorRoom,
 } from '../room-info.js'
 import { FieldReader } from '../translate/field-reader.js'
-import { configCommands, restCommands } from '../wire/commands.js'
+import { configCommands, getSeatListCommand, restCommands } from '../wire/commands.js'
 import { vendorErrorCodes } from '../wire/error-codes.js'
 import type { RawVendorResult, VendorResult } from './vendor-response.js'
 import { type VendorCaller, createVendorCaller, type LiveEngineSettings } from './call.js'
@@ -94,6 +95,18 @@ const createCalls = ({ call, admit, ...callerMethods }: VendorCaller, background
         return { outcome: 'unknown', cause: 'unreadable-answer', vendor }
       }
       return { outcome: 'ok', vendor, room }
+    },
+    /** Returns all seats of a room, including the free ones. */
+    getSeatList: async ({ roomId }: { roomId: string }): Promise<VendorResult<{ readonly seats: readonly Seat[] }>> => {
+      const result = await call(getSeatListCommand, { RoomId: roomId }, { isRead: true, background })
+      if (result.outcome !== 'ok') {
+        return result
+      }
+      const { vendor, response } = result
+      const seats = readSeatList(response)
+      return seats && response.problems.size === 0
+        ? { outcome: 'ok', vendor, seats }
+        : { outcome: 'unknown', cause: 'unreadable-answer', vendor }
     },
     /**
      * Lists public rooms.

@@ -1,5 +1,6 @@
 /** Paths of the vendor's REST commands are `/v4/{service}/{command}` (vendor docs: tc 1071/76832). */
 export const roomApiServiceName = 'live_engine_http_srv'
+export const seatApiServiceName = 'room_engine_http_mic'
 export const configApiServiceName = 'live_config'
 
 export const restCommands = {
@@ -26,9 +27,16 @@ export const configCommands = {
 } as const
 const configCommandNames: ReadonlySet<string> = new Set(Object.values(configCommands))
 
-/** Returns the REST path of a room command or a configuration command. No command name exists in both services. */
-export const getCommandPath = (command: string): string =>
-  `/v4/${configCommandNames.has(command) ? configApiServiceName : roomApiServiceName}/${command}`
+/** Returns the current seats of a room (vendor docs: trtc 64427). */
+export const getSeatListCommand = 'get_seat_list'
+
+/** Returns the REST path of a command. No command name exists in more than one service. */
+export const getCommandPath = (command: string): string => {
+  if (command === getSeatListCommand) {
+    return `/v4/${seatApiServiceName}/${command}`
+  }
+  return `/v4/${configCommandNames.has(command) ? configApiServiceName : roomApiServiceName}/${command}`
+}
 
 /** The callback types that report a room change (vendor docs: trtc 64413). Note that the vendor writes `Del`, not `Delete`. */
 export const callbackCommands = {
@@ -40,6 +48,8 @@ export const callbackCommands = {
   metadataDeleted: 'Live.CallbackAfterDelMetadata',
   adminsChanged: 'Live.CallbackAfterModifyAdmin',
 } as const
+
+export const seatsChangedCommand = 'Mic.CallbackAfterSeatInfoChanged'
 
 export const memberStateChangedCommand = 'Live.CallbackAfterMemberStateChanged'
 /** Another name for the member state callback, which some vendor examples use in the query string only (vendor docs: trtc 64424). */
@@ -76,7 +86,7 @@ export const otherCallbackCommands = [
   'Live.CallbackAfterEndBattle',
   'Live.CallbackBeforeSendGift',
   nonBlockingHooksFlag,
-  'Mic.CallbackAfterSeatInfoChanged',
+  seatsChangedCommand,
   'Group.CallbackBeforeSendMsg',
   'Group.CallbackAfterSendMsg',
   'Follow.CallbackAfterFollowAdd',

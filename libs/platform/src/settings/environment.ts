@@ -36,12 +36,12 @@ const readText = (file: string): string => {
 }
 
 /** These variables also apply to the sandbox, so setting them does not mean that the real vendor API is configured. */
-const limitVariables = ['LIVE_RATE_LIMIT', 'LIVE_TIMEOUT_MS']
+const sharedVariables = ['LIVE_RATE_LIMIT', 'LIVE_TIMEOUT_MS', 'LIVE_RECORD_ON_AIR']
 
 /** Lists the variables that are set to configure the real vendor API, including misspelled ones. */
 export const listVendorVariables = (env: Environment): readonly string[] =>
   Object.keys(env).filter(
-    (name) => /^\W*LIVE_/i.test(name) && !limitVariables.includes(name) && !isKubernetesVariable(name) && isSet(env, name),
+    (name) => /^\W*LIVE_/i.test(name) && !sharedVariables.includes(name) && !isKubernetesVariable(name) && isSet(env, name),
   )
 
 /**

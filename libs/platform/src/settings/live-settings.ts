@@ -82,6 +82,7 @@ export const readLiveSettings = (reader: SettingsReader, isSandbox: boolean) => 
     callbackTokens,
     callbackPathSecret,
     callbackKeep: list('LIVE_CALLBACK_KEEP'),
+    recordOnAir: choice('LIVE_RECORD_ON_AIR', isSandbox ? 'true' : 'false', ['true', 'false']) === 'true',
     callbackAllowedIps: ipRanges('LIVE_CALLBACK_ALLOWED_IPS'),
     /** The backends that every callback is forwarded to. */
     callbackForwardUrls: readForwardUrls(reader),

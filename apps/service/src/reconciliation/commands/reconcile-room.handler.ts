@@ -1,12 +1,12 @@
-import { Inject } from '@nestjs/common'
+import { Inject, Optional } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import type { KeyedMutex } from '#async'
-import { reconcileRoom, type RoomLedger } from '#ledger'
+import { reconcileRoom, type RoomLedger, type SeatCheck, type SeatCheckOutcome } from '#ledger'
 import type { LiveEngine } from '#live-engine'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { presentRoom, type PresentedRoom } from '../../common/room.presenter.js'
 import { Clock } from '../../infrastructure/clock.js'
-import { LIVE_ENGINE, ROOM_LEDGER, ROOM_MUTEX } from '../../infrastructure/tokens.js'
+import { LIVE_ENGINE, ROOM_LEDGER, ROOM_MUTEX, SEAT_CHECK } from '../../infrastructure/tokens.js'
 
 /** A room after it has been compared with the vendor's current state, together with the result of the comparison. */
 export type ReconciledRoom = PresentedRoom & { readonly reconciliation: Reconciliation }
@@ -17,6 +17,11 @@ interface Reconciliation {
   readonly exists: boolean
   /** The events that the reconciliation check recorded. */
   readonly facts: readonly Readonly<Record<'eventId' | 'type' | 'occurredAt', string>>[]
+  /**
+   * The result of comparing the seats. Present only with `LIVE_RECORD_ON_AIR=true`. It is `unanswered` if the vendor did not return the
+   * seats, and `skipped` if the room is not active.
+   */
+  readonly seats?: SeatCheckOutcome
 }
 
 export class ReconcileRoomCommand extends Command<ReconciledRoom | ApiErrorResult> {
@@ -33,6 +38,7 @@ export class ReconcileRoomHandler implements ICommandHandler<ReconcileRoomComman
     @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
     @Inject(ROOM_MUTEX) private readonly roomMutex: KeyedMutex,
     private readonly clock: Clock,
+    @Optional() @Inject(SEAT_CHECK) private readonly seatCheck?: SeatCheck,
   ) {}
 
   async execute({ roomId }: ReconcileRoomCommand): Promise<ReconciledRoom | ApiErrorResult> {
@@ -48,7 +54,11 @@ export class ReconcileRoomHandler implements ICommandHandler<ReconcileRoomComman
       return { refused: 'room-unknown-everywhere', roomId }
     }
     const facts = result.found.map(({ id, type, metadata: { occurredAt } }) => ({ eventId: id, type, occurredAt }))
-    const change = facts.length > 0 ? 'changed' : 'unchanged'
-    return { ...room, reconciliation: { outcome: result.adopted ? 'adopted' : change, exists: result.exists, facts } }
+    const seats = await this.seatCheck?.check(roomId, result.state)
+    const change = facts.length > 0 || seats === 'changed' ? 'changed' : 'unchanged'
+    return {
+      ...room,
+      reconciliation: { outcome: result.adopted ? 'adopted' : change, exists: result.exists, facts, ...(seats && { seats }) },
+    }
   }
 }

@@ -1,9 +1,10 @@
+import { getRoomIdOfStream } from '#room'
 import type { RecordedEvent } from '#store'
 import { accessEventType } from '../../streams.js'
 import { isAccountValue, isRoomIdValue, isTextValue } from './callback-body.js'
 import { listEventFields } from './event-fields.js'
 import { createWordFinder } from './find-word.js'
-import { renameInCursor, getRoomIdOfStream } from './room-references.js'
+import { renameInCursor } from './room-references.js'
 import { readCallbackValues } from './stored-callback.js'
 
 /** Matches an escape that could hide a printable ASCII character from a plain text search. */

@@ -6,9 +6,6 @@ type Rename = (name: string) => string
 /** Matches the name of a stream that belongs to one room. */
 const roomStreamPattern = /^((?:room|onAir)-)(.+)$/s
 
-/** Returns the ID of the room that a stream belongs to, if any. */
-export const getRoomIdOfStream = (stream: string): string | undefined => roomStreamPattern.exec(stream)?.[2]
-
 export const renameStream = (stream: string, renameRoom: Rename): string =>
   stream.replace(roomStreamPattern, (_, prefix: string, roomId: string) => prefix + renameRoom(roomId))
 

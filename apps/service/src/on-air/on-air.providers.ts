@@ -1,0 +1,52 @@
+import type { Provider } from '@nestjs/common'
+import type { RoomIndex } from '#index'
+import type { RoomLedger } from '#ledger'
+import { OnAirRecorder, OnAirStreams, SeatReconciler } from '#ledger/on-air'
+import type { LiveEngine } from '#live-engine'
+import { createThrottledReporter, LOGGER, type Logger, type Settings } from '#platform'
+import type { EventStore } from '#store'
+import { CacheRegistry } from '../infrastructure/cache-registry.js'
+import { Clock } from '../infrastructure/clock.js'
+import { CALLBACK_EXTENSION, EVENT_STORE, LIVE_ENGINE, ROOM_INDEX, ROOM_LEDGER, SEAT_CHECK, SETTINGS } from '../infrastructure/tokens.js'
+
+/** Both extensions are undefined unless `LIVE_RECORD_ON_AIR` is on. */
+export const onAirProviders: Provider[] = [
+  {
+    provide: OnAirStreams,
+    inject: [SETTINGS, EVENT_STORE, ROOM_LEDGER, Clock],
+    useFactory: ({ live }: Settings, store: EventStore, ledger: RoomLedger, { now }: Clock) =>
+      new OnAirStreams(store, ledger, { sdkAppId: live.sdkAppId, now }),
+  },
+  {
+    provide: CALLBACK_EXTENSION,
+    inject: [SETTINGS, EVENT_STORE, ROOM_LEDGER, ROOM_INDEX, OnAirStreams, CacheRegistry, Clock, LOGGER],
+    useFactory: (
+      { live }: Settings,
+      store: EventStore,
+      ledger: RoomLedger,
+      roomIndex: RoomIndex,
+      streams: OnAirStreams,
+      caches: CacheRegistry,
+      { now }: Clock,
+      logger: Logger,
+    ) => {
+      if (!live.recordOnAir) {
+        return undefined
+      }
+      // Only the error's name is logged, because its message can contain a room ID.
+      const warn = createThrottledReporter((reason, _sender, count) =>
+        logger.warn({ context: 'on-air', reason, count }, 'Could not process presence reports. They are retried for up to 60 s'),
+      )
+      const onError = (error: unknown): void => warn(error instanceof Error ? error.name : 'Error', '')
+      const recorder = new OnAirRecorder({ store, ledger, roomIndex, streams, stamp: { sdkAppId: live.sdkAppId, now }, onError })
+      caches.register(() => recorder.clearCaches())
+      return recorder
+    },
+  },
+  {
+    provide: SEAT_CHECK,
+    inject: [CALLBACK_EXTENSION, OnAirStreams, LIVE_ENGINE, Clock],
+    useFactory: (recorder: OnAirRecorder | undefined, streams: OnAirStreams, live: LiveEngine, { now }: Clock) =>
+      recorder && new SeatReconciler({ live, backgroundLive: live.inBackground(), streams, recorder, now }),
+  },
+]

@@ -1,0 +1,20 @@
+import type { DatabaseSync } from 'node:sqlite'
+
+/** An account that has ever owned a room or held one of its seats. */
+export interface Participant {
+  /** Grows with each participant that is added to the index. */
+  readonly id: number
+  readonly roomId: string
+  readonly account: string
+}
+
+export const createParticipantReader = (db: DatabaseSync) => {
+  const selectParticipant = db.prepare('SELECT 1 FROM participants WHERE room_id = ? AND account = ?')
+  const selectAfter = db.prepare('SELECT id, room_id AS roomId, account FROM participants WHERE id > ? ORDER BY id LIMIT ?')
+  const selectLastId = db.prepare('SELECT coalesce(max(id), 0) AS id FROM participants')
+  return {
+    isParticipant: (roomId: string, account: string): boolean => selectParticipant.get(roomId, account) !== undefined,
+    listParticipants: (afterId: number, limit: number) => selectAfter.all(afterId, limit) as unknown as readonly Participant[],
+    lastParticipantId: (): number => Number(selectLastId.get()?.['id']),
+  }
+}

@@ -1,0 +1,240 @@
+import { hash } from 'node:crypto'
+import { createKeyedBatcher, forEachConcurrent, PeriodicTask } from '#async'
+import { memberStateChangedCommand, type InvalidPresenceCallback, type PresenceCallback, type SeatsCallback } from '#live-engine'
+import { isInEmptiedLife } from '#room'
+import { chunkForAppend, createDeduplicatingAppender, StreamDeleted, type DeduplicatingAppender, type EventStore } from '#store'
+import { getRawCallbackStreamName, toRawCallbackEvent } from '../callbacks/raw-callback.js'
+import type { CallbackReceipt } from '../callbacks/receipt.js'
+import type { EnvelopeContext } from '../envelope.js'
+import type { CallbackExtension, ProcessedCallback } from '../extensions.js'
+import type { RoomLedger } from '../room-ledger.js'
+import { decideOnAirEvents, listSeatHolders, type OnAirStreams } from './on-air-streams.js'
+import { listOwners, Participants, type ParticipantIndex } from './participants.js'
+import { PresenceBuffer } from './presence-buffer.js'
+
+/** How often to look for buffered reports whose accounts have become participants on another instance. */
+const sweepIntervalMs = 250
+
+type ValidCallback = SeatsCallback | PresenceCallback
+
+export interface OnAirRecorderDeps {
+  readonly store: EventStore
+  readonly ledger: RoomLedger
+  readonly streams: OnAirStreams
+  readonly stamp: EnvelopeContext
+  /** Without an index, as in a local import, participants are looked up in the store. */
+  readonly roomIndex?: ParticipantIndex
+  /** Receives the errors that do not fail a callback. */
+  readonly onError: (error: unknown) => void
+}
+
+/**
+ * Records seat and member callbacks. Presence is recorded only for participants, who have ever owned the room or held one of its seats.
+ * A report about anyone else is buffered in memory, without touching the store.
+ */
+export class OnAirRecorder implements CallbackExtension {
+  private readonly deps: OnAirRecorderDeps
+  private readonly buffer = new PresenceBuffer()
+  private readonly participants: Participants
+  private readonly appendOnce: DeduplicatingAppender
+  private readonly sweepTask: PeriodicTask
+  private readonly recordBatched = createKeyedBatcher((roomId: string, callbacks: readonly ValidCallback[]) =>
+    this.record(roomId, callbacks),
+  )
+
+  constructor(deps: OnAirRecorderDeps) {
+    this.deps = deps
+    this.participants = new Participants(deps.ledger, deps.streams, deps.roomIndex)
+    this.appendOnce = createDeduplicatingAppender(deps.store)
+    this.sweepTask = new PeriodicTask({ intervalMs: sweepIntervalMs, runOnStart: true, run: () => this.sweep(), onError: deps.onError })
+  }
+
+  start(): void {
+    this.sweepTask.start()
+  }
+
+  async stop(): Promise<void> {
+    await this.sweepTask.stop()
+    await this.sweep().catch(this.deps.onError)
+  }
+
+  /** Drops everything in memory that can contain personal data. */
+  clearCaches(): void {
+    this.buffer.clear()
+    this.participants.clearCache()
+  }
+
+  async afterReceive({ callback, receipt }: ProcessedCallback): Promise<CallbackReceipt> {
+    if (callback.kind === 'fact') {
+      const { fact } = callback.fact
+      if (receipt.kind === 'recorded' || receipt.kind === 'duplicate') {
+        await this.addParticipants(fact.data.roomId, listOwners([fact]))
+      }
+      return receipt
+    }
+    const onAir = 'onAir' in callback ? callback.onAir : undefined
+    switch (onAir?.type) {
+      case 'SeatsChanged':
+        return this.receiveSeats(onAir)
+      case 'PresenceChanged':
+        return combineReceipts(await this.receivePresence(onAir), receipt)
+      case 'InvalidPresence':
+        return this.quarantine(onAir)
+      default:
+        return receipt
+    }
+  }
+
+  async afterImport(batch: readonly ProcessedCallback[]): Promise<readonly CallbackReceipt[]> {
+    const receipts = batch.map(({ receipt }) => receipt)
+    const validLines = batch.flatMap(({ callback }, line) => {
+      const onAir = 'onAir' in callback ? callback.onAir : undefined
+      return onAir && onAir.type !== 'InvalidPresence' ? [{ line, onAir }] : []
+    })
+    await forEachConcurrent([...Map.groupBy(validLines, ({ onAir }) => onAir.data.roomId)], async ([roomId, lines]) => {
+      const roomReceipts = await this.importRoom(
+        roomId,
+        lines.map(({ onAir }) => onAir),
+      )
+      for (const [index, { line, onAir }] of lines.entries()) {
+        const receipt = roomReceipts[index]!
+        receipts[line] = onAir.type === 'SeatsChanged' ? receipt : combineReceipts(receipt, batch[line]!.receipt)
+      }
+    })
+    // The other lines may name new owners, or be invalid. They are handled as if they had just been received.
+    const handledLines = new Set(validLines.map(({ line }) => line))
+    for (const [line, processed] of batch.entries()) {
+      if (!handledLines.has(line)) {
+        receipts[line] = await this.afterReceive(processed)
+      }
+    }
+    return receipts
+  }
+
+  /** Call this once an event that names these owners or seat holders is durable. It records their buffered presence reports. */
+  async addParticipants(roomId: string, accounts: readonly string[]): Promise<void> {
+    this.participants.add(roomId, accounts)
+    await this.recordBuffered(roomId, accounts)
+  }
+
+  private async receiveSeats(callback: SeatsCallback): Promise<CallbackReceipt> {
+    const { roomId } = callback.data
+    const receipt = await this.recordBatched(roomId, callback)
+    if (receipt.kind !== 'ignored') {
+      await this.addParticipants(roomId, listSeatHolders(callback))
+    }
+    return receipt
+  }
+
+  private async receivePresence(callback: PresenceCallback): Promise<CallbackReceipt> {
+    const { roomId, accounts } = callback.data
+    if (!this.participants.isIndexCurrent) {
+      // If the store fails, the report is buffered, and the sweep records it once the index has caught up.
+      const participants = await this.participants.findInStore(roomId, accounts).catch((error: unknown) => {
+        this.deps.onError(error)
+        return []
+      })
+      this.participants.add(roomId, participants)
+    }
+    const report = this.bufferViewers(callback, (account) => this.participants.isKnown(roomId, account))
+    return report.data.accounts.length > 0 ? this.recordBatched(roomId, report) : { kind: 'ignored' }
+  }
+
+  /** An import can be far ahead of the index, so it looks up participants in the store and in the batch itself. */
+  private async importRoom(roomId: string, callbacks: readonly ValidCallback[]): Promise<readonly CallbackReceipt[]> {
+    const seatHolders = callbacks.flatMap((callback) => (callback.type === 'SeatsChanged' ? listSeatHolders(callback) : []))
+    const members = callbacks.flatMap((callback) => (callback.type === 'PresenceChanged' ? callback.data.accounts : []))
+    const participants = new Set([...seatHolders, ...(await this.participants.findInStore(roomId, members))])
+    const reports = callbacks.map((callback) =>
+      callback.type === 'SeatsChanged' ? callback : this.bufferViewers(callback, (account) => participants.has(account)),
+    )
+    const receipts = await this.record(roomId, reports)
+    await this.addParticipants(roomId, [...new Set(seatHolders)])
+    return receipts
+  }
+
+  /** Buffers the reports about viewers, and returns the callback with only its participants. */
+  private bufferViewers(callback: PresenceCallback, isParticipant: (account: string) => boolean): PresenceCallback {
+    const accounts: string[] = []
+    for (const account of callback.data.accounts) {
+      if (isParticipant(account)) {
+        accounts.push(account)
+      } else {
+        this.buffer.add(callback, account)
+      }
+    }
+    return { ...callback, data: { ...callback.data, accounts } }
+  }
+
+  private async recordBuffered(roomId: string, accounts: readonly string[]): Promise<void> {
+    const reports = accounts.flatMap((account) => this.buffer.find(roomId, account))
+    if (reports.length > 0) {
+      await Promise.all(reports.map(({ callback }) => this.recordBatched(roomId, callback)))
+      this.buffer.remove(reports)
+    }
+  }
+
+  /** Drops expired reports, and records those whose accounts have appeared in the index since the last sweep. */
+  private async sweep(): Promise<void> {
+    this.buffer.removeExpired()
+    if (this.buffer.isEmpty) {
+      this.participants.skipIndexed()
+      return
+    }
+    for await (const page of this.participants.readNewInIndex()) {
+      for (const { roomId, account } of page) {
+        await this.recordBuffered(roomId, [account])
+      }
+    }
+  }
+
+  /** Appends the events for one room's callbacks, and returns one receipt for each callback. */
+  private async record(roomId: string, callbacks: readonly ValidCallback[]): Promise<readonly CallbackReceipt[]> {
+    const room = await this.deps.ledger.loadCurrent(roomId)
+    const isRecordable = (callback: ValidCallback): boolean => !isEmpty(callback) && !isInEmptiedLife(room, callback.occurredAt)
+    const receipts = new Map<ValidCallback, CallbackReceipt>()
+    try {
+      for (const chunk of chunkForAppend([...new Set(callbacks)].filter(isRecordable), (callback) => JSON.stringify(callback).length)) {
+        const { written, position } = await this.deps.streams.append(roomId, (state) => decideOnAirEvents(state, chunk))
+        for (const [index, callback] of chunk.entries()) {
+          const occurredAt = callback.timeSource === 'received' ? undefined : callback.occurredAt
+          receipts.set(callback, written[index] ? { kind: 'recorded', position, occurredAt } : { kind: 'duplicate' })
+        }
+      }
+    } catch (error) {
+      // A permanently deleted stream accepts no events, so a retry by the vendor could not succeed either.
+      if (!(error instanceof StreamDeleted)) {
+        throw error
+      }
+    }
+    return callbacks.map((callback) => receipts.get(callback) ?? { kind: 'ignored' })
+  }
+
+  /**
+   * Quarantines an invalid member callback. If it may name a viewer, only the reason is stored, once per day, so that a change in the
+   * vendor's format is noticed but cannot flood the store.
+   */
+  private async quarantine({ why, roomId, accounts, callback }: InvalidPresenceCallback): Promise<CallbackReceipt> {
+    const mayNameViewer = accounts.some((account) => !roomId || !account || !this.participants.isKnown(roomId, account))
+    const { command, receivedFrom, receivedAt } = callback
+    const withoutBody = {
+      callback: { command, receivedFrom, ...(receivedAt && { receivedAt }), body: '', bodySha256: hash('sha256', '', 'hex') },
+      occurrence: `${this.deps.stamp.now().slice(0, 10)} ${why}`,
+    }
+    const invalid = {
+      kind: 'unrecognised',
+      command: memberStateChangedCommand,
+      why,
+      ...(mayNameViewer ? withoutBody : { callback }),
+    } as const
+    await this.appendOnce(getRawCallbackStreamName(invalid), [toRawCallbackEvent(this.deps.stamp, invalid)])
+    return { kind: 'quarantined', why, isBodyOmitted: mayNameViewer }
+  }
+}
+
+const isEmpty = (callback: ValidCallback): boolean =>
+  (callback.type === 'SeatsChanged' ? callback.data.seats : callback.data.accounts).length === 0
+
+/** The body of a member callback is stored only if `LIVE_CALLBACK_KEEP` names its command, in which case `ownReceipt` is `kept`. */
+const combineReceipts = (presenceReceipt: CallbackReceipt, ownReceipt: CallbackReceipt): CallbackReceipt =>
+  presenceReceipt.kind === 'ignored' ? ownReceipt : { ...presenceReceipt, isBodyOmitted: ownReceipt.kind !== 'kept' }

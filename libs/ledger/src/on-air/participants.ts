@@ -1,0 +1,88 @@
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
+import { LRUCache } from 'lru-cache'
+import type { Participant, RoomIndex } from '#index'
+import { getReportedOwners, type Fact } from '#room'
+import type { RoomLedger } from '../room-ledger.js'
+import type { OnAirStreams } from './on-air-streams.js'
+import { toParticipantKey } from './presence-buffer.js'
+
+/** Covers the lag of the room index, which is normally well under a second. */
+const maxRecentParticipants = 50_000
+const participantsPerPage = 2_000
+
+export type ParticipantIndex = Pick<RoomIndex, 'status' | 'fileId' | 'isParticipant' | 'listParticipants' | 'lastParticipantId'>
+
+export const listOwners = (facts: readonly Fact[]): readonly string[] =>
+  facts.map(getReportedOwners).flatMap(({ from, to }) => [from, to].filter((account) => account !== undefined))
+
+/** Tells a room's participants, who have ever owned it or held one of its seats, from its viewers. */
+export class Participants {
+  /** The participants that this instance has just recorded. The index may not have them yet. */
+  private readonly recent = new LRUCache<string, true>({ maxSize: maxRecentParticipants, sizeCalculation: () => 1 })
+  private readonly ledger: RoomLedger
+  private readonly streams: OnAirStreams
+  private readonly index: ParticipantIndex | undefined
+  /** How far `readNewInIndex` has read. IDs are valid only within one version of the index file. */
+  private cursor = { fileId: '', id: 0 }
+
+  constructor(ledger: RoomLedger, streams: OnAirStreams, index: ParticipantIndex | undefined) {
+    this.ledger = ledger
+    this.streams = streams
+    this.index = index
+  }
+
+  /** False while the index is being built, or is catching up after a restart. */
+  get isIndexCurrent(): boolean {
+    return this.index?.status().caughtUp ?? false
+  }
+
+  add(roomId: string, accounts: readonly string[]): void {
+    for (const account of accounts) {
+      this.recent.set(toParticipantKey(roomId, account), true)
+    }
+  }
+
+  /** Does not read the store, so it may not know yet what another instance has just recorded. */
+  isKnown(roomId: string, account: string): boolean {
+    return this.recent.has(toParticipantKey(roomId, account)) || (this.index?.isParticipant(roomId, account) ?? false)
+  }
+
+  /**
+   * Reads the room's streams, and returns the accounts that are participants.
+   * @throws StoreUnavailableError
+   */
+  async findInStore(roomId: string, accounts: readonly string[]): Promise<readonly string[]> {
+    const [room, { seatHolders }] = await Promise.all([this.ledger.loadCurrent(roomId), this.streams.load(roomId)])
+    const recentOwners = new Set(listOwners(room.facts))
+    // A snapshot lists former owners and administrators together, so only the full history can tell them apart.
+    const namedInSnapshot = new Set(room.snapshot?.actors.named)
+    const needsHistory = accounts.some((account) => namedInSnapshot.has(account) && !recentOwners.has(account) && !seatHolders.has(account))
+    const owners = needsHistory ? new Set(listOwners((await this.ledger.load(roomId)).facts)) : recentOwners
+    return accounts.filter((account) => owners.has(account) || seatHolders.has(account))
+  }
+
+  /** Yields the participants that the index has learned of since the last call. A page is yielded again if the caller fails on it. */
+  async *readNewInIndex(): AsyncGenerator<readonly Participant[]> {
+    while (this.index) {
+      const fileId = this.index.fileId()
+      const page = this.index.listParticipants(fileId === this.cursor.fileId ? this.cursor.id : 0, participantsPerPage)
+      if (page.length === 0) {
+        return
+      }
+      yield page
+      this.cursor = { fileId, id: page.at(-1)!.id }
+      await yieldToEventLoop()
+    }
+  }
+
+  /** Makes `readNewInIndex` skip the participants that the index already has. */
+  skipIndexed(): void {
+    if (this.index) {
+      this.cursor = { fileId: this.index.fileId(), id: this.index.lastParticipantId() ?? 0 }
+    }
+  }
+
+  clearCache(): void {
+    this.recent.clear()
+  }
+}

@@ -1,0 +1,87 @@
+import { hash } from 'node:crypto'
+import { LRUCache } from 'lru-cache'
+import type { LiveEngine } from '#live-engine'
+import { buildBroadcasts, findSeatDifferences, getOccupiedSeats, ledgerActor, type RoomState } from '#room'
+import { deriveId } from '../envelope.js'
+import type { SeatCheck, SeatCheckOutcome } from '../extensions.js'
+import type { OnAirRecorder } from './on-air-recorder.js'
+import { listSeatHolders, type NewOnAirEvent, type OnAirState, type OnAirStreams } from './on-air-streams.js'
+import { listOwners } from './participants.js'
+
+/** Evicting a room is safe. It only widens the bounds of the next difference that is found in that room. */
+const maxRememberedRooms = 100_000
+
+export interface SeatReconcilerDeps {
+  readonly live: Pick<LiveEngine, 'getSeatList'>
+  readonly backgroundLive: Pick<LiveEngine, 'getSeatList'>
+  readonly streams: OnAirStreams
+  readonly recorder: Pick<OnAirRecorder, 'addParticipants'>
+  readonly now: () => string
+}
+
+/** Reads a room's seats from the vendor, and records the seats that differ from the ledger's. */
+export class SeatReconciler implements SeatCheck {
+  /** When each room's seats were last read. The key is a hash, because a room ID can contain an account. */
+  private readonly lastCheckedAt = new LRUCache<string, string>({ maxSize: maxRememberedRooms, sizeCalculation: () => 1 })
+  private readonly deps: SeatReconcilerDeps
+
+  constructor(deps: SeatReconcilerDeps) {
+    this.deps = deps
+  }
+
+  async check(roomId: string, room: RoomState): Promise<SeatCheckOutcome> {
+    // The room check may have found an owner that no callback reported.
+    await this.deps.recorder.addParticipants(roomId, [...new Set(listOwners(room.facts))])
+    return room.life?.status === 'active' ? this.compare(this.deps.live, roomId, room) : 'skipped'
+  }
+
+  async checkInBackground(roomId: string, room: RoomState): Promise<SeatCheckOutcome> {
+    if (room.life?.status !== 'active') {
+      return 'skipped'
+    }
+    const { seatEvents } = await this.deps.streams.load(roomId)
+    const hasOccupiedSeat = seatEvents.size > 0 && getOccupiedSeats(getCurrentLife(roomId, room), [...seatEvents.values()]).length > 0
+    return hasOccupiedSeat ? this.compare(this.deps.backgroundLive, roomId, room) : 'skipped'
+  }
+
+  private async compare(live: SeatReconcilerDeps['live'], roomId: string, room: RoomState): Promise<SeatCheckOutcome> {
+    const roomKey = hash('sha256', roomId, 'base64')
+    const previousCheckAt = this.lastCheckedAt.get(roomKey)
+    const observedAt = this.deps.now()
+    const response = await live.getSeatList({ roomId })
+    if (response.outcome !== 'ok') {
+      return 'unanswered'
+    }
+
+    const life = getCurrentLife(roomId, room)
+    const findDifferences = ({ seatEvents }: OnAirState) =>
+      findSeatDifferences(life, [...seatEvents.values()], { seats: response.seats, observedAt, previousCheckAt })
+    const decide = (state: OnAirState): readonly NewOnAirEvent[] => {
+      const differences = findDifferences(state)
+      if (differences === 'overtaken' || differences.seats.length === 0) {
+        return []
+      }
+      const { seats, lastKnownAt } = differences
+      const metadata = {
+        occurredAt: observedAt,
+        ...(lastKnownAt !== null && { occurredAfter: lastKnownAt }),
+        timeSource: 'observed',
+        source: 'reconciliation',
+        actor: ledgerActor,
+      } as const
+      return [{ id: deriveId('seats', roomId, observedAt, JSON.stringify(seats)), type: 'SeatsChanged', data: { roomId, seats }, metadata }]
+    }
+    const { written } = await this.deps.streams.append(roomId, decide)
+
+    if (written.length > 0 || findDifferences(await this.deps.streams.load(roomId)) !== 'overtaken') {
+      this.lastCheckedAt.set(roomKey, observedAt)
+    }
+    if (written.length === 0) {
+      return 'unchanged'
+    }
+    await this.deps.recorder.addParticipants(roomId, listSeatHolders({ data: { roomId, seats: response.seats } }))
+    return 'changed'
+  }
+}
+
+const getCurrentLife = (roomId: string, room: RoomState) => buildBroadcasts(roomId, room).at(-1)!

@@ -1,0 +1,149 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import {
+  createBody,
+  describePeriods,
+  destroyBody,
+  memberBody,
+  memberCommand,
+  seatsBody,
+  seatsCommand,
+  sendCallbacks,
+} from '../../support/on-air-steps.js'
+import { startReceiver } from '../../support/receiver.js'
+import { createWorld, eventually, type World } from '../../support/world.js'
+
+const start = Date.now() - 3_600_000
+const minute = (minutes: number): number => start + minutes * 60_000
+
+describe('recording seats and presence', () => {
+  let world: World
+  let backend: Awaited<ReturnType<typeof startReceiver>>
+  const send = (...bodies: readonly object[]) => sendCallbacks(world, ...bodies)
+  const readEvents = (roomId: string) => world.store.events(`onAir-${roomId}`)
+  const readData = async (roomId: string) => (await readEvents(roomId)).map(({ data }) => data)
+  const countForwarded = (body: object): number => backend.deliveries.filter((delivery) => delivery.body === JSON.stringify(body)).length
+
+  beforeAll(async () => {
+    backend = await startReceiver()
+    world = await createWorld({ LIVE_RECORD_ON_AIR: 'true', RECONCILE_RATE: '0', LIVE_CALLBACK_FORWARD_URL: backend.url })
+  })
+  afterAll(async () => {
+    await world.close()
+    await backend.close()
+  })
+
+  it('shows a period right after its callback, without changing the room', async () => {
+    await send(createBody('show', 'anna', minute(0)))
+    const { headers } = await world.api('get', '/v1/rooms/show').expect(200)
+
+    await send(seatsBody('show', { 0: 'anna', 1: null }, minute(1)), memberBody('show', 'Leave', ['anna'], minute(31)))
+
+    expect(await describePeriods(world, 'show', start)).toEqual(['anna 1-31 offline'])
+    await world.api('get', '/v1/rooms/show').set('If-None-Match', headers['etag']!).expect(304)
+  })
+
+  it('never creates a room', async () => {
+    await send(seatsBody('conference', { 0: 'anna' }, minute(1)))
+
+    expect(await readEvents('conference')).toHaveLength(1)
+    await world.api('get', '/v1/rooms/conference').expect(404)
+  })
+
+  it('stores neither viewers nor the body of a member callback', async () => {
+    await send(createBody('mixed', 'anna', minute(0)), memberBody('mixed', 'Enter', ['viewer-1', 'anna'], minute(1)))
+
+    const [event] = await readEvents('mixed')
+    expect(event!.data).toEqual({ roomId: 'mixed', accounts: ['anna'], online: true, cause: 'Enter' })
+    expect(event!.metadata).not.toHaveProperty('callback')
+    expect(JSON.stringify((await world.store.events('')).map(({ data, metadata }) => [data, metadata]))).not.toContain('viewer-1')
+  })
+
+  it('records a buffered report when a late seat callback makes its account relevant', async () => {
+    await send(createBody('late', 'anna', minute(0)), memberBody('late', 'Leave', ['ben', 'viewer-2'], minute(9)))
+    await send(seatsBody('late', { 1: 'ben' }, minute(2)))
+
+    expect(await describePeriods(world, 'late', start)).toEqual(['ben 2-9 offline'])
+  })
+
+  it('detects duplicates per account, and recognizes participants after a restart', async () => {
+    const seats = seatsBody('twice', { 1: 'ben' }, minute(1))
+    await send(createBody('twice', 'anna', minute(0)), seats, memberBody('twice', 'Leave', ['anna'], minute(5)))
+    await world.restart()
+
+    await world.callback(JSON.stringify(seats, null, 2), { command: seatsCommand }).expect(200)
+    await send(memberBody('twice', 'Leave', ['ben', 'anna'], minute(5)), memberBody('twice', 'Leave', ['ben'], minute(5)))
+
+    expect((await readData('twice')).map((data) => data['accounts'])).toEqual([undefined, ['anna'], ['ben']])
+  })
+
+  it('keeps every digit of a bare number, and accepts integers as strings', async () => {
+    const body = `{"RoomId":42,"SeatList":[{"Index":"3","Member_Account":144115188075855873},{"Index":4,"Member_Account":""}],"EventTime":"${minute(1)}"}`
+    await world.callback(body, { command: seatsCommand }).expect(200)
+
+    const seats = [
+      { index: 3, account: '144115188075855873' },
+      { index: 4, account: null },
+    ]
+    expect(await readData('42')).toEqual([{ roomId: '42', seats }])
+  })
+
+  it('orders a report with an implausible time by its receipt, and still detects its duplicate', async () => {
+    const report = memberBody('future', 'Leave', ['anna'], minute(600))
+    await send(createBody('future', 'anna', minute(0)), report, report)
+
+    const metadata = (await readEvents('future')).map((event) => event.metadata)
+    expect(metadata).toMatchObject([{ timeSource: 'received', claimedAt: new Date(minute(600)).toISOString() }])
+  })
+
+  it('quarantines invalid bodies, and withholds those that may name a viewer', async () => {
+    const badSeats = { ...seatsBody('invalid', {}, minute(1)), SeatList: [{ Index: 0, Member_Account: {} }] }
+    const aboutOwner = { ...memberBody('invalid', 'Leave', ['anna'], minute(2)), EventType: 'Away' }
+    const aboutViewer = { ...memberBody('invalid', 'Leave', ['viewer-3'], minute(2)), EventType: 'Away' }
+    await send(createBody('invalid', 'anna', minute(0)), badSeats, aboutOwner, aboutViewer)
+
+    const { body } = await world.api('get', '/v1/quarantine').expect(200)
+    expect(body.items).toMatchObject([
+      { command: seatsCommand, callback: { body: JSON.stringify(badSeats) } },
+      { command: memberCommand, callback: { body: JSON.stringify(aboutOwner) } },
+      { command: memberCommand, why: 'EventType must be Online or Offline', callback: { body: '' } },
+    ])
+    expect(await readEvents('invalid')).toEqual([])
+    await eventually(() => [badSeats, aboutOwner, aboutViewer].every((invalid) => countForwarded(invalid) === 1))
+  })
+
+  it('forwards a seat callback once, and a member callback each time it arrives', async () => {
+    const seats = seatsBody('forwarded', { 0: 'anna' }, minute(1))
+    const member = memberBody('forwarded', 'Leave', ['anna'], minute(2))
+    const end = destroyBody('forwarded', minute(3))
+    await send(createBody('forwarded', 'anna', minute(0)), seats, seats, member, member, end)
+
+    await eventually(() => countForwarded(end) === 1 && countForwarded(seats) > 0 && countForwarded(member) === 2)
+    expect(countForwarded(seats)).toBe(1)
+  })
+
+  it('also keeps the bodies that LIVE_CALLBACK_KEEP names, and forwards each of them once', async () => {
+    await world.restart({ LIVE_CALLBACK_KEEP: `${seatsCommand},${memberCommand}` })
+    const seats = seatsBody('kept', { 0: 'anna' }, minute(1))
+    const member = memberBody('kept', 'Leave', ['anna', 'viewer-4'], minute(2))
+    const last = memberBody('kept', 'Leave', ['viewer-5'], minute(3))
+    await send(createBody('kept', 'anna', minute(0)), seats, member, member, last)
+
+    expect(await describePeriods(world, 'kept', start)).toEqual(['anna 1-2 offline'])
+    expect((await world.store.events('callbackKept-')).map(({ data }) => data)).toEqual(
+      [seatsCommand, memberCommand, memberCommand].map((command) => ({ command })),
+    )
+    await eventually(() => countForwarded(last) === 1 && countForwarded(seats) > 0)
+    expect([countForwarded(seats), countForwarded(member)]).toEqual([1, 1])
+  })
+
+  it('records nothing if LIVE_RECORD_ON_AIR is off', async () => {
+    await world.restart({ LIVE_RECORD_ON_AIR: '' })
+    await send(
+      createBody('off', 'anna', minute(0)),
+      seatsBody('off', { 0: 'anna' }, minute(1)),
+      memberBody('off', 'Leave', ['anna'], minute(2)),
+    )
+
+    expect(await readEvents('off')).toEqual([])
+  })
+})
