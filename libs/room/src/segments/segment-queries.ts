@@ -28,6 +28,23 @@ export const findSegmentAt = (segments: Segments, time: string): number => {
   return low
 }
 
+/** A page may look at many segments, so the result is computed once for each version of a timeline. */
+const lowestRevisionsCache = new WeakMap<Segments, readonly number[]>()
+
+/** Returns, for each segment, the lowest revision of the facts that continue a life in that segment or a later one. */
+const getLowestRevisionsFrom = (segments: Segments): readonly number[] => {
+  const cached = lowestRevisionsCache.get(segments)
+  if (cached) {
+    return cached
+  }
+  const lowest = segments.map(({ lowestRevisions }) => lowestRevisions.ofAnyFact)
+  for (let index = lowest.length - 2; index >= 0; index -= 1) {
+    lowest[index] = Math.min(lowest[index]!, lowest[index + 1]!)
+  }
+  lowestRevisionsCache.set(segments, lowest)
+  return lowest
+}
+
 /**
  * Returns the later segments that may show that a fact of this segment arrived late. They continue its last life, and they have a fact
  * that was recorded before one of its events. Usually, there are none.
@@ -36,9 +53,11 @@ const findOverlappingSegments = (segments: Segments, index: number): Segments =>
   const highestRevision = segments[index]!.revisions.at(-1) ?? -1
   const life = segments[index + 1]?.snapshot.lifecycle.life
   const overlapping: TimelineSegment[] = []
-  for (let next = index + 1; next < segments.length && segments[next]!.snapshot.lifecycle.life === life; next += 1) {
-    if (segments[next]!.lowestRevisions.ofAnyFact < highestRevision) {
-      overlapping.push(segments[next]!)
+  const lowestRevisionFrom = getLowestRevisionsFrom(segments)
+  for (let next = index + 1; next < segments.length && lowestRevisionFrom[next]! < highestRevision; next += 1) {
+    const segment = segments[next]!
+    if (segment.snapshot.lifecycle.life === life && segment.lowestRevisions.ofAnyFact < highestRevision) {
+      overlapping.push(segment)
     }
   }
   return overlapping
