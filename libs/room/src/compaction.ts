@@ -37,7 +37,7 @@ export const compactRoom = (state: RoomState, { min, max } = defaultLimits): Roo
   if (start < 0 || facts.length - start < max || needsReconciliation(state)) {
     return state
   }
-  const end = findSecondBoundary(facts, start, facts.length - min)
+  const end = findSecondBoundary(facts, start, facts.length - countRecentFactsToRetain(state, min))
   if (end === undefined) {
     return state
   }
@@ -88,6 +88,22 @@ export const compactRoom = (state: RoomState, { min, max } = defaultLimits): Roo
     calls: calls.filter(({ metadata }) => metadata.occurredAt > until),
   }
   return needsReconciliation(compacted) ? state : compacted
+}
+
+/**
+ * A late event that needs the full history of a long room is expensive. If such a room changes many times a second, `min` events cover too
+ * short a time, so it retains the events of the last few seconds.
+ */
+const longRoomLimits = { minEvents: 1_000, recentMs: 5_000, maxRecentFacts: 128 }
+
+const countRecentFactsToRetain = ({ facts, factRevision }: RoomState, min: number): number => {
+  const { minEvents, recentMs, maxRecentFacts } = longRoomLimits
+  if (factRevision < minEvents) {
+    return min
+  }
+  const recentSince = new Date(Date.parse(facts.at(-1)!.metadata.occurredAt) - recentMs).toISOString()
+  const recentCount = facts.slice(-maxRecentFacts).filter(({ metadata }) => metadata.occurredAt >= recentSince).length
+  return Math.max(min, recentCount)
 }
 
 const getSecond = ({ metadata }: RecordedFact): string => metadata.occurredAt.slice(0, 'yyyy-mm-ddThh:mm:ss'.length)

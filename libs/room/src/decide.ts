@@ -14,7 +14,7 @@ import {
 import { getParametersThatMustMatch, getMatchingFields, getSharedFields } from './evidence.js'
 import { evolveOperations, isOperationOpen, requestTypes, type Operation } from './operations.js'
 import { FullHistoryRequiredError, type RoomState } from './room-state.js'
-import { getFactContentKey, tryAppendToTimeline } from './room.js'
+import { evolveLife, getFactContentKey, tryAppendToTimeline } from './room.js'
 import { compareFacts, getFactSortKey, buildRoomTimeline, summarizeFact, type FactSortKey, type RoomTimelineEntry } from './timeline.js'
 
 /** The metadata fields that are filled in when an event is appended. */
@@ -124,8 +124,20 @@ const placeNewFacts = (state: RoomState, facts: readonly RecordedFact[]): readon
   if (facts.length === 0) {
     return []
   }
-  const newest = facts.length === 1 ? tryAppendToTimeline(state, facts[0]!) : undefined
-  return newest ? [newest] : buildRoomTimeline([...state.facts, ...facts], summarizeFact, getInitialLifecycle(state))
+  const { emptied } = state
+  const knownFacts = [...state.facts]
+  const placed: RoomTimelineEntry<RecordedFact>[] = []
+  let { life } = state
+  for (const fact of facts) {
+    const next = tryAppendToTimeline({ facts: knownFacts, life, emptied }, fact)
+    if (!next) {
+      return buildRoomTimeline([...state.facts, ...facts], summarizeFact, getInitialLifecycle(state))
+    }
+    placed.push(next)
+    knownFacts.push(fact)
+    life = evolveLife(life, next)
+  }
+  return placed
 }
 
 /** Converts a pending event to the stored form. The revision and recording time are placeholders, and no decision depends on them. */
