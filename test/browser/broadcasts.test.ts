@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import type { Locator, Page } from 'playwright-core'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { createDemoCallbacks } from '../../apps/cli/src/serve/demo.js'
+import { createDemoCallbacks } from '../../apps/cli/src/serve/demo-broadcasts.js'
 import { needing } from '../support/needing.js'
 import { eventually } from '../support/eventually.js'
 import { expectAccessible, openConsole, setUpBrowserAndService } from './console.js'

@@ -1,11 +1,15 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Agent, request } from 'undici'
-import { addCallbackQuery, callbackCommands, memberStateChangedCommand } from '#live-engine/wire'
+import { addCallbackQuery, callbackCommands, memberStateChangedCommand, seatsChangedCommand } from '#live-engine/wire'
 import type { FaultInjector } from './control/faults.js'
 import type { SandboxActor } from './rooms/room.js'
 import type { SandboxSettings } from './settings.js'
 
-export const supportedCallbackCommands: readonly string[] = [...Object.values(callbackCommands), memberStateChangedCommand]
+export const supportedCallbackCommands: readonly string[] = [
+  ...Object.values(callbackCommands),
+  memberStateChangedCommand,
+  seatsChangedCommand,
+]
 
 /**
  * An application's callback URL and enabled callback types. The sandbox applies changes immediately, while the real vendor takes 2

@@ -39,7 +39,16 @@ export function createSandbox({ now = Date.now, ...options }: SandboxOptions = {
     stateFile?.scheduleWrite()
     autoDestroy.scheduleSweep()
   }
-  const context: SandboxContext = { settings, rooms, target, faults, sender, now, markChanged: changed }
+  const context: SandboxContext = {
+    settings,
+    rooms,
+    target,
+    faults,
+    sender,
+    seatReports: { seatList: 'changed' },
+    now,
+    markChanged: changed,
+  }
   const autoDestroy = createAutoDestroyScheduler(context, timers, () => stateFile?.scheduleWrite())
 
   // Requests that an injected fault left hanging must not delay shutdown.

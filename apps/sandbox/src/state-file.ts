@@ -27,7 +27,9 @@ export function readStateFile(path: string): SavedState | undefined {
   if (state?.version !== 1 || !Array.isArray(state.rooms)) {
     throw new Error(`${path} is not a sandbox state file`)
   }
-  return state as SavedState
+  // A file from an earlier release has no seats.
+  const rooms = state.rooms.map((room: SandboxRoom) => ({ ...room, seats: room.seats ?? [] }))
+  return { ...(state as SavedState), rooms }
 }
 
 /** Saves the state to a JSON file. The file is replaced atomically, so neither a reader nor a crash can see a partial write. */

@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto'
-import { configApiServiceName, restApiPlatformName, roomApiServiceName } from '#live-engine/wire'
+import { configApiServiceName, restApiPlatformName, roomApiServiceName, seatApiServiceName } from '#live-engine/wire'
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { authenticateRestCall, createRateLimitCheck } from './authentication.js'
 import { configCommandHandlers } from './commands/callback-config.js'
-import { roomCommandHandlers } from './commands/handlers.js'
+import { roomCommandHandlers, seatCommandHandlers } from './commands/handlers.js'
 import { isJsonObject, parseJsonObject } from './read-json.js'
 import { VendorApiError } from './vendor-api-error.js'
-import { withoutSideEffects, type SandboxContext } from './rooms/context.js'
+import { withoutSideEffects, type CommandHandler, type SandboxContext } from './rooms/context.js'
 
 type CommandRoute = { Params: { command: string }; Querystring: Record<string, unknown> }
 
@@ -50,8 +50,12 @@ export function registerVendorRoutes(app: FastifyInstance, context: SandboxConte
     context.markChanged()
     return successEnvelope(run(context.target, body))
   })
-  app.post<CommandRoute>(`/v4/${roomApiServiceName}/:command`, async (request, reply) => {
-    const { run, account, body } = validateRequest(roomCommandHandlers, request)
+  const runRoomCommand = async (
+    handlers: ReadonlyMap<string, CommandHandler>,
+    request: FastifyRequest<CommandRoute>,
+    reply: FastifyReply,
+  ) => {
+    const { run, account, body } = validateRequest(handlers, request)
     const { command } = request.params
     const isWrite = !command.startsWith('get_')
     const { RoomId: roomId } = isJsonObject(body['RoomInfo']) ? body['RoomInfo'] : body
@@ -79,7 +83,9 @@ export function registerVendorRoutes(app: FastifyInstance, context: SandboxConte
       responseSent: isResponseLost ? Promise.resolve() : waitForResponse(reply),
     }
     return successEnvelope(run(fault.kind === 'acceptWithoutEffect' ? withoutSideEffects(context) : context, actor, body))
-  })
+  }
+  app.post<CommandRoute>(`/v4/${roomApiServiceName}/:command`, (request, reply) => runRoomCommand(roomCommandHandlers, request, reply))
+  app.post<CommandRoute>(`/v4/${seatApiServiceName}/:command`, (request, reply) => runRoomCommand(seatCommandHandlers, request, reply))
 }
 
 let sequence = 0

@@ -37,6 +37,7 @@ export const createRoom: CommandHandler = (context, actor, { RoomInfo: roomInfo 
     metadata: [],
     members: [],
     bots: [],
+    seats: [],
     entries: 0,
     lastEventAt: at,
     emptySince: null,

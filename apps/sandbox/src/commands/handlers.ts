@@ -1,10 +1,11 @@
-import { restCommands as commands } from '#live-engine/wire'
+import { getSeatListCommand, restCommands as commands } from '#live-engine/wire'
 import type { CommandHandler } from '../rooms/context.js'
 import { getAdmins, modifyAdmins } from './admins.js'
 import { changeOwner, destroyRoom, updateRoom } from './change-room.js'
 import { createRoom } from './create-room.js'
 import { deleteMetadata, getMetadata, setMetadata } from './metadata.js'
 import { getRoomInfo, getRoomList } from './read-rooms.js'
+import { getSeatList, kickUserOffSeat, moveUserToSeat, pickUserOnSeat } from './seats.js'
 
 /** The handlers for `v4/live_engine_http_srv/`, keyed by the last path segment. */
 export const roomCommandHandlers: ReadonlyMap<string, CommandHandler> = new Map([
@@ -19,4 +20,12 @@ export const roomCommandHandlers: ReadonlyMap<string, CommandHandler> = new Map(
   [commands.getRoomList, getRoomList],
   [commands.getRoomMetadata, getMetadata],
   [commands.getAdminList, getAdmins],
+])
+
+/** The handlers for `v4/room_engine_http_mic/`. */
+export const seatCommandHandlers: ReadonlyMap<string, CommandHandler> = new Map([
+  [getSeatListCommand, getSeatList],
+  ['pick_user_on_seat', pickUserOnSeat],
+  ['kick_user_off_seat', kickUserOffSeat],
+  ['move_user_to_seat', moveUserToSeat],
 ])

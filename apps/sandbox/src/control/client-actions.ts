@@ -1,5 +1,6 @@
 import { changeOwner, destroyRoom, updateRoom } from '../commands/change-room.js'
 import { createRoom } from '../commands/create-room.js'
+import { leaveSeat, takeSeat } from '../commands/seats.js'
 import { updatableFields } from '../rooms/info-rules.js'
 import { addBot, enterRoom, leaveRoom, loseHeartbeat, removeBot, resumeHeartbeat } from '../rooms/presence.js'
 import type { CommandHandler, SandboxContext } from '../rooms/context.js'
@@ -24,6 +25,8 @@ const actions = new Map<unknown, readonly [CommandHandler, ((body: Fields) => Fi
   ['leave', [leaveRoom]],
   ['loseHeartbeat', [loseHeartbeat]],
   ['resumeHeartbeat', [resumeHeartbeat]],
+  ['takeSeat', [takeSeat, (body) => ({ Index: body['seat'] })]],
+  ['leaveSeat', [leaveSeat]],
   ['addBot', [addBot, toBotBody]],
   ['removeBot', [removeBot, toBotBody]],
   ['transferOwner', [changeOwner, (body) => ({ NewOwner_Account: body['newOwner'] })]],

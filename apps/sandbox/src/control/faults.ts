@@ -30,7 +30,7 @@ interface FaultSettings {
     readonly acceptWithoutEffect: number
     /** The probability that a call has no effect and gets an HTML 502 response, as if from a gateway. */
     readonly http502: number
-    /** Limits the faults to these commands. Null means all commands of `live_engine_http_srv`. */
+    /** Limits the faults to these commands. Null means all room and seat commands. */
     readonly commands: readonly string[] | null
   }
 }

@@ -31,6 +31,16 @@ export function registerControlRoutes(app: FastifyInstance, context: SandboxCont
     return parsed.timers
   })
 
+  app.get('/_sandbox/seats', async () => context.seatReports)
+  app.put('/_sandbox/seats', async (request, reply) => {
+    const seatList = parseJsonObject(request.body)?.['seatList']
+    if (seatList !== 'all' && seatList !== 'changed') {
+      return sendBadRequest(reply, { seatList: 'must be all or changed' })
+    }
+    context.seatReports.seatList = seatList
+    return context.seatReports
+  })
+
   app.post('/_sandbox/act', async (request, reply) => {
     try {
       const result = withJsonBody(request.body, (body) => runClientAction(context, body))

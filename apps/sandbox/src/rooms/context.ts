@@ -6,6 +6,11 @@ import { readRoomId } from './info-rules.js'
 import type { SandboxActor, SandboxRoom } from './room.js'
 import type { RoomStore } from './room-store.js'
 
+/** The vendor does not document whether a seat callback lists all seats or only the changed ones, so the sandbox can do either. */
+export interface SeatReportSettings {
+  seatList: 'all' | 'changed'
+}
+
 /** The state of the simulated vendor application, shared by all commands and routes. */
 export interface SandboxContext {
   readonly settings: SandboxSettings
@@ -13,6 +18,7 @@ export interface SandboxContext {
   readonly target: CallbackTarget
   readonly faults: FaultInjector
   readonly sender: CallbackSender
+  readonly seatReports: SeatReportSettings
   now(): number
   /** Schedules a state file write and a scan for expired rooms. Both are deferred, so this can be called before making the change. */
   markChanged(): void

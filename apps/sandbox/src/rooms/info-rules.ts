@@ -28,6 +28,18 @@ const integerRule =
     }
   }
 
+/** The templates that the vendor documents. Its SDK writes `Karaoke`, and its manual also writes `karaoke`. */
+const seatTemplates = [
+  'VideoDynamicGrid9Seats',
+  'VideoDynamicFloat7Seats',
+  'VideoFixedGrid9Seats',
+  'VideoFixedFloat7Seats',
+  'VideoLandscape4Seat',
+  'AudioSalon',
+  'Karaoke',
+  'karaoke',
+]
+
 /**
  * The byte limits come from the vendor's documentation (vendor docs: tc 647/63401, cn 647/110037). It specifies no limit for CustomInfo.
  */
@@ -37,7 +49,11 @@ const rules: Readonly<Record<keyof SandboxRoomInfo, Rule>> = {
   BackgroundURL: stringRule(200),
   Notice: stringRule(vendorLimits.noticeBytes),
   CustomInfo: stringRule(4096),
-  SeatTemplate: stringRule(64),
+  SeatTemplate: (value, name) => {
+    if (typeof value !== 'string' || !seatTemplates.includes(value)) {
+      throw invalidParameterError(`${name} must be one of ${seatTemplates.join(', ')}`)
+    }
+  },
   MaxMemberCount: integerRule(1),
   MaxSeatCount: integerRule(0),
   ActivityStatus: integerRule(Number.MIN_SAFE_INTEGER),

@@ -2,6 +2,7 @@ import { memberStateChangedCommand } from '#live-engine/wire'
 import { VendorApiError } from '../vendor-api-error.js'
 import type { SandboxActor, SandboxRoom } from './room.js'
 import { withRoom, readAccount, sendCallback, type SandboxContext } from './context.js'
+import { vacateSeat } from './seats.js'
 
 const findMember = (room: SandboxRoom, account: string) => room.members.find((entry) => entry.account === account)
 const notMemberError = () => new VendorApiError(100005, 'not a member of the room')
@@ -34,6 +35,7 @@ export const leaveRoom = withRoom((context, actor, room) => {
     room.ownerLostAt = null
   }
   reportMemberState(context, actor, room, 'Leave')
+  vacateSeat(context, actor, room, actor.account)
 })
 
 const createHeartbeatHandler = (isAlive: boolean) =>
@@ -70,7 +72,7 @@ const reportMemberState = (
   room.emptySince = hasOnlineMember ? null : (room.emptySince ?? context.now())
   const isOnline = cause === 'Enter' || cause === 'HeartbeatRecover'
   sendCallback(context, actor, room, memberStateChangedCommand, {
-    // This is the only callback that does not name an operator account.
+    // This callback names no operator account.
     Operator_Account: undefined,
     RoomId: room.roomId,
     EventType: isOnline ? 'Online' : 'Offline',

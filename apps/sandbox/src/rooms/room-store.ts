@@ -62,6 +62,7 @@ export function createRoomStore(now: () => number, savedRooms: readonly SandboxR
       for (const room of rooms.values()) {
         room.admins = room.admins.filter((admin) => admin !== account)
         room.members = room.members.filter((member) => member.account !== account)
+        room.seats = room.seats.filter((seat) => seat.account !== account)
       }
       const mentionsAccount = (room: SandboxRoom): boolean => JSON.stringify(room).includes(JSON.stringify(account).slice(1, -1))
       for (const { roomId } of destroyed.filter(mentionsAccount)) {

@@ -25,6 +25,8 @@ export interface SandboxRoom {
   /** `online` is false from the time the vendor notices a lost heartbeat until the heartbeat resumes. */
   members: { readonly account: string; online: boolean }[]
   bots: string[]
+  /** The occupied seats, ordered by index. */
+  seats: { readonly index: number; readonly account: string }[]
   /** How many times users have entered the room, including repeat visits (`ViewCount`, `TotalViewers`). */
   entries: number
   /** The EventTime of the room's latest event. */
@@ -65,7 +67,7 @@ export const toLedgerFieldName = (name: string): string => name[0]!.toLowerCase(
 
 /** Returns a room's full state with the ledger's field names, so that it can be compared with the ledger's response. */
 export function describeSandboxRoom(room: SandboxRoom) {
-  const { roomId, life, owner, admins, info, metadata, members, bots, entries, destroyed } = room
+  const { roomId, life, owner, admins, info, metadata, members, bots, seats, entries, destroyed } = room
   return {
     roomId,
     life,
@@ -76,6 +78,7 @@ export function describeSandboxRoom(room: SandboxRoom) {
     metadata: Object.fromEntries(metadata.map(({ Key, Value }) => [Key, Value])),
     members,
     bots,
+    seats,
     viewCount: entries,
     statistics: getRoomStatistics(room),
     createdAt: toIsoTime(room.createdAt),

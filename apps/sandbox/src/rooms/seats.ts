@@ -1,0 +1,52 @@
+import { seatsChangedCommand } from '#live-engine/wire'
+import { sendCallback, type SandboxContext } from './context.js'
+import type { SandboxActor, SandboxRoom } from './room.js'
+
+/** Returns seats in the vendor's format. A free seat has no `Member_Account`. The sandbox does not simulate locked seats. */
+export const toVendorSeats = (room: SandboxRoom, indexes: readonly number[]) =>
+  indexes.map((index) => ({
+    Index: index,
+    Member_Account: findHolder(room, index),
+    IsTakenDisabled: false,
+    IsVideoDisabled: false,
+    IsAudioDisabled: false,
+  }))
+
+/** A real application's package limits the seats. The sandbox accepts any `MaxSeatCount`, but simulates only this many. */
+const maxSimulatedSeats = 100
+
+export const listSeatIndexes = (room: SandboxRoom): readonly number[] =>
+  Array.from({ length: Math.min(room.info.MaxSeatCount, maxSimulatedSeats) }, (_, index) => index)
+
+export const findHolder = (room: SandboxRoom, index: number): string | undefined => room.seats.find((seat) => seat.index === index)?.account
+
+export const findSeatOf = (room: SandboxRoom, account: string): number | undefined =>
+  room.seats.find((seat) => seat.account === account)?.index
+
+/**
+ * Changes the holders of some seats and sends one callback for all of them.
+ * @param holders the new holder of each seat, or undefined to free it
+ */
+export const assignSeats = (
+  context: SandboxContext,
+  actor: SandboxActor,
+  room: SandboxRoom,
+  holders: ReadonlyMap<number, string | undefined>,
+): void => {
+  const newSeats = [...holders].flatMap(([index, account]) => (account === undefined ? [] : [{ index, account }]))
+  room.seats = [...room.seats.filter(({ index }) => !holders.has(index)), ...newSeats].toSorted((a, b) => a.index - b.index)
+  const indexes = context.seatReports.seatList === 'all' ? listSeatIndexes(room) : [...holders.keys()].toSorted((a, b) => a - b)
+  sendCallback(context, actor, room, seatsChangedCommand, {
+    Operator_Account: undefined,
+    RoomId: room.roomId,
+    SeatList: toVendorSeats(room, indexes),
+  })
+}
+
+/** Frees the account's seat, if it has one. */
+export const vacateSeat = (context: SandboxContext, actor: SandboxActor, room: SandboxRoom, account: string): void => {
+  const index = findSeatOf(room, account)
+  if (index !== undefined) {
+    assignSeats(context, actor, room, new Map([[index, undefined]]))
+  }
+}
