@@ -7,6 +7,7 @@ import { createErasureMetadata } from './erasure-recorder.js'
 import { isAccountValue, isRoomIdValue, isTextValue, readRoomAndTime, type BodyValue } from './rules/callback-body.js'
 import { listEventFields, mapEventFields, type FieldKind, type FieldMapper } from './rules/event-fields.js'
 import { assignNewIds } from './rules/event-ids.js'
+import { emptyForeignEvent, listForeignStrings } from './rules/foreign-event.js'
 import { analyzeOwnership } from './rules/ownership.js'
 import { createWordReplacer } from './rules/replace-word.js'
 import { renameInCursor, renameStream } from './rules/room-references.js'
@@ -98,8 +99,19 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
     return changedValues.length > 0
   }
 
+  /** The ledger never uses a foreign event's content, so all of it is removed if any of it must be erased. */
+  const redactForeign = (event: RecordedEvent): RecordedEvent => {
+    const roomId = getRoomIdOfStream(event.stream) ?? null
+    const matches = listForeignStrings(event).filter((text) => text === account || handleMentions(text, 'data', roomId) !== text)
+    const stream = renameStream(event.stream, handleRoomId)
+    return matches.length === 0 && stream === event.stream ? event : { ...emptyForeignEvent(event), stream }
+  }
+
   /** Returns the event without the person's data, or the same object if it has none. The event's ID and references stay unchanged. */
   const redact = (event: RecordedEvent, isInSoleOwnerLife: boolean): RecordedEvent => {
+    if (event.foreign !== undefined) {
+      return redactForeign(event)
+    }
     const fields = listEventFields(event)
     const bodyValues = readCallbackValues(event)
     const namesAccount =
@@ -142,7 +154,8 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
 
   /** Updates the event's ID and its references to other events, and marks it as erased. Returns undefined if nothing has changed. */
   const finish = (before: RecordedEvent, redacted: RecordedEvent): EventReplacement | undefined => {
-    const after = { ...redacted, ...mapEventFields(redacted, updateReference), id: newIds.get(before.id) ?? before.id }
+    const references = redacted.foreign === undefined && mapEventFields(redacted, updateReference)
+    const after = { ...redacted, ...references, id: newIds.get(before.id) ?? before.id }
     if (hasSameContent(before, after)) {
       return undefined
     }

@@ -8,7 +8,7 @@ import {
   parseRoomStreamName,
   roomStreamPrefix,
 } from '#room'
-import { accessLogStream, allowlistedCallbackStreamPrefix, quarantinePrefix } from '../streams.js'
+import { accessLogStream, allowlistedCallbackStreamPrefix, erasuresStream, quarantinePrefix } from '../streams.js'
 
 /** Returns why the ledger cannot have written an event in a room's streams, a callback stream, or the access log. */
 export const findEventDefect = (event: RecordedEvent): string | undefined => {
@@ -19,7 +19,12 @@ export const findEventDefect = (event: RecordedEvent): string | undefined => {
   if (stream.startsWith(onAirStreamPrefix)) {
     return findOnAirEventDefect(parseOnAirStreamName(stream), event)
   }
-  if (stream.startsWith(quarantinePrefix) || stream.startsWith(allowlistedCallbackStreamPrefix) || stream === accessLogStream) {
+  if (
+    stream.startsWith(quarantinePrefix) ||
+    stream.startsWith(allowlistedCallbackStreamPrefix) ||
+    stream === accessLogStream ||
+    stream === erasuresStream
+  ) {
     return findMetadataDefect(event)
   }
   return undefined

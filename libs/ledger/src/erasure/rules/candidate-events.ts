@@ -4,6 +4,7 @@ import { accessEventType } from '../../streams.js'
 import { isAccountValue, isRoomIdValue, isTextValue } from './callback-body.js'
 import { listEventFields } from './event-fields.js'
 import { createWordFinder } from './find-word.js'
+import { listForeignStrings } from './foreign-event.js'
 import { renameInCursor } from './room-references.js'
 import { readCallbackValues } from './stored-callback.js'
 
@@ -36,6 +37,9 @@ export const createCandidateTest = (account: string): ((event: RecordedEvent) =>
   }
 
   return (event) => {
+    if (event.foreign !== undefined) {
+      return [getRoomIdOfStream(event.stream) ?? '', ...listForeignStrings(event)].some(containsAccount)
+    }
     if (isClearlyUnrelated(event)) {
       return false
     }

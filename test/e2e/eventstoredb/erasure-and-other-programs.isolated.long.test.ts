@@ -83,17 +83,27 @@ describe('erasing an account on an EventStoreDB server that others use too', () 
     const account = createAccountId()
     const roomId = `show-${randomUUID()}`
     await recordLife(roomId, account)
-    const streams = [`room-${roomId}`, `room-${randomUUID()}`, 'callbackKept-Malformed', 'erasing', 'erasures', 'rewrittenEvents']
+    const streams = [
+      `room-${roomId}`,
+      `room-${randomUUID()}`,
+      'callbackKept-Malformed',
+      'auditAccess',
+      'erasing',
+      'erasures',
+      'rewrittenEvents',
+    ]
     for (const stream of streams) {
       await appendAsAdmin(stream, 'OwnerChanged', { to: account, account: 7, events: 'none' })
       await appendAsAdmin(stream, 'RoomCreated', [account], { schema: 1, occurredAt: 5, callback: account })
       await appendAsAdmin(stream, 'RoomAdminsChanged', { admins: null }, { schema: 0, erasure: account })
+      await appendAsAdmin(stream, 'AuditAccessed', { query: null, response: { body: 5 } }, { callback: { body: 5, request: 5 } })
       await admin.appendToStream(stream, binaryEvent({ type: 'RoomDestroyed', data: Buffer.from([0xff, 0x00]) }))
     }
 
     const { erasureId } = (await erase(account).expect(202)).body
     await eventually(async () => (await world.api('get', `/v1/erasures/${erasureId}`).expect(200)).body.status === 'done')
     expect(toText(await world.store.events('room-'))).not.toContain(account)
+    expect(await verifyExportOf(world)).toMatchObject({ ok: true, findings: [] })
   })
 
   it('finishes an erasure that an earlier release recorded in clear text and left unfinished', async () => {
