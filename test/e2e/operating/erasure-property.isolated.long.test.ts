@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { casesOf } from '../../support/random-cases.js'
 import { verifyExportOf } from '../../support/verify-export-of.js'
-import { createWorld, type World } from '../../support/world.js'
+import { createWorld, eventually, type World } from '../../support/world.js'
 
 const giftCommand = 'Live.CallbackAfterSendGift'
 
@@ -91,6 +91,11 @@ const checkErasure = async (world: World, account: string, rooms: readonly Room[
     return body.results.map(({ result }: { result: string }) => result)
   }
   await importAll()
+  // The room index can lag behind an import.
+  await eventually(
+    () => get('/v1/broadcasts?status=ended'),
+    ({ items }) => items.length === rooms.length,
+  )
 
   const otherRooms = rooms.filter(({ owners }) => !owners.includes(account))
   const unaffectedRooms = otherRooms.filter(
