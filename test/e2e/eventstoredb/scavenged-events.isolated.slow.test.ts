@@ -62,11 +62,14 @@ describe.each<[string, Intervention, RegExp]>([
   })
 
   it.each([false, true])('stays on record after the acknowledgment (with an empty DATA_DIR: %s)', async (isCacheEmpty) => {
-    const { world, audit, beforeDamagedRoom, beforeScavenge, restartWithEmptyCache } = await setUp(intervene)
+    const { audit, beforeDamagedRoom, beforeScavenge, restartWithEmptyCache } = await setUp(intervene)
     if (isCacheEmpty) {
       await restartWithEmptyCache()
-      expect((await world.api('get', '/v1/audit/export').expect(409)).body.detail).toEqual(namesMissingEvents)
     }
+    expect(await audit.download('/v1/audit/export?types=Emptied')).toEqual({
+      status: isCacheEmpty ? 409 : 200,
+      text: expect.stringContaining('room-damaged'),
+    })
 
     const { body } = await audit.acknowledge('deleted by mistake').expect(201)
 
