@@ -1185,13 +1185,13 @@ var parseExportLine = (bytes) => {
 	};
 	if (is === "row") {
 		const row = fields;
-		const expected = toMerkleLeaf({
+		const expected = toMerkleLeaf(row.salt ? {
 			...row.content,
 			metadata: {
 				...row.content.metadata,
-				...row.salt && { salt: row.salt }
+				salt: row.salt
 			}
-		});
+		} : row.content);
 		return {
 			is,
 			row,
@@ -1243,6 +1243,8 @@ var matchesStringified = (fields, text) => {
 /** Returns the name of the first field that is missing, is unknown, or has the wrong type. */
 var findInvalidField = (fields, checks) => [...Object.keys(checks), ...Object.keys(fields)].find((name) => !Object.hasOwn(checks, name) || !checks[name](fields[name]));
 var isObject = (value) => typeof value === "object" && value !== null && !Array.isArray(value);
+/** Another program can write an array as an event's data or metadata. */
+var isObjectOrArray = (value) => typeof value === "object" && value !== null;
 var isString = (value) => typeof value === "string";
 var isCount = (value) => Number.isSafeInteger(value) && value >= 0;
 var isBoolean = (value) => typeof value === "boolean";
@@ -1263,8 +1265,8 @@ var eventFields = {
 	stream: isString,
 	revision: isCount,
 	type: isString,
-	data: isObject,
-	metadata: isObject
+	data: isObjectOrArray,
+	metadata: isObjectOrArray
 };
 var headFields = {
 	roomLedgerExport: isCount,
