@@ -135,6 +135,13 @@ export const findCommandBreaks = (
   after: Readonly<Record<string, Command>>,
 ): readonly string[] => {
   const form = (usage: string): string => usage.replaceAll(/\w+(?=[\]>])/g, '')
+  /** A required argument may become optional, but not the reverse. */
+  const acceptsArguments = (usage: string, earlierUsage: string): boolean => {
+    const forms = form(usage).split(' ')
+    return form(earlierUsage)
+      .split(' ')
+      .every((earlier, index) => earlier === '' || forms[index] === earlier || (earlier === '<>' && forms[index] === '[]'))
+  }
   return Object.entries(before).flatMap(([name, command]) => {
     const now = after[name]
     if (!now) {
@@ -142,7 +149,7 @@ export const findCommandBreaks = (
     }
     const names = command.options.map((option) => option.split(' ')[0])
     return [
-      ...(form(now.arguments).startsWith(form(command.arguments)) ? [] : [`${name} takes ${now.arguments}`]),
+      ...(acceptsArguments(now.arguments, command.arguments) ? [] : [`${name} takes ${now.arguments}`]),
       ...findMissing(command.options.map(form), now.options.map(form)).map((option) => `${name} ${String(option)} is gone`),
       ...findMissing(now.mandatory ?? [], names).map((option) => `${name} ${String(option)} is required`),
     ]

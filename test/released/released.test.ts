@@ -66,6 +66,22 @@ afterAll(() => releases.forEach(({ home }) => rmSync(home, { recursive: true }))
 const apiToday = JSON.parse(readFileSync('docs/openapi.json', 'utf8')) as Schema
 const schemasToday = JSON.parse(readFileSync('libs/feed/src/event-schemas.json', 'utf8')) as Offered['schemas']
 
+/** The free text that an erasure removes. It then reads as null, which the upgrade guide tells programs to accept. */
+const erasableFields = ['roomName', 'coverUrl', 'notice', 'customInfo', 'reason', 'note']
+const erasableMaps = ['metadata', 'entries']
+
+/** Returns the schemas as they apply to data that no erasure has changed. */
+const withoutErasedText = <Document>(document: Document): Document => {
+  const withoutNull = (schema: Schema): Schema => (String(schema['type']) === 'string,null' ? { ...schema, type: 'string' } : schema)
+  return JSON.parse(JSON.stringify(document), (name, schema: Schema | null) => {
+    if (schema && erasableFields.includes(name)) {
+      return withoutNull(schema)
+    }
+    const values = erasableMaps.includes(name) ? (schema?.['additionalProperties'] as Schema | undefined) : undefined
+    return values ? { ...schema, additionalProperties: withoutNull(values) } : schema
+  }) as Document
+}
+
 const eventBreaks = (before: Offered['schemas'], after: Offered['schemas']): readonly string[] =>
   Object.entries(before).flatMap(([name, schema]) =>
     findSchemaBreaks(inlineRefs(schema) as Schema, inlineRefs(after[name]) as Schema, 'answer', name),
@@ -93,11 +109,11 @@ const settingsToday = (): readonly string[] => {
 
 describe.each(releases)('the public interface of release $release', ({ read, offered }) => {
   it('still has all of its routes, parameters, and response fields', () => {
-    expect(uncorrected(findApiBreaks(read('openapi.json'), apiToday))).toEqual([])
+    expect(uncorrected(findApiBreaks(read('openapi.json'), withoutErasedText(apiToday)))).toEqual([])
   })
 
   it('has event schemas that the current schemas are backward compatible with', () => {
-    expect(eventBreaks(offered.schemas, schemasToday)).toEqual([])
+    expect(eventBreaks(offered.schemas, withoutErasedText(schemasToday))).toEqual([])
   })
 
   it('still has all of its CLI commands and options', () => {
@@ -130,6 +146,7 @@ describe('the backward compatibility check', () => {
     ['an event field is removed', () => eventBreaks(schemasToday, changed(schemasToday, '"from":{"type"', '"before":{"type"'))],
     ['a flag is removed', () => findCommandBreaks(offered.commands, changed(offered.commands, '"--bom",', ''))],
     ['a flag starts to require a value', () => findCommandBreaks(offered.commands, changed(offered.commands, '--bom', '--bom <mark>'))],
+    ['an argument becomes required', () => findCommandBreaks(offered.commands, changed(offered.commands, '[file]', '<file>'))],
     ['a setting is removed', () => findMissing(offered.settings, changed(offered.settings, '"REQUIRE_REASON",', ''))],
     ['a metric is removed', () => findMetricBreaks(offered.metrics, changed(offered.metrics, 'live_callbacks_total', 'callbacks_total'))],
     ['a field of stored data is missing', () => findResponseBreaks(read('answers.json'), changed(read('answers.json'), /"life":1,/, ''))],
