@@ -1,4 +1,5 @@
 import openapiTS, { astToString, COMMENT_HEADER } from 'openapi-typescript'
+import { problemTypes } from '#platform'
 
 interface Operation {
   readonly operationId: string
@@ -9,8 +10,6 @@ interface Operation {
 
 interface OpenApiDocument {
   readonly paths: Readonly<Record<string, Readonly<Record<string, Operation>>>>
-  /** There is one example for each problem type. */
-  readonly components: { readonly examples: object }
 }
 
 /** The JSON Schema of each event type's `data`, by a key such as `OwnerChanged/1`. */
@@ -28,14 +27,14 @@ export const generateClientFiles = async (openApiJson: string, eventSchemas: Eve
   'libs/client/src/generated/event-data.ts': header + (await renderEventData(eventSchemas)),
 })
 
-const renderRoutes = ({ paths, components }: OpenApiDocument): string => {
+const renderRoutes = ({ paths }: OpenApiDocument): string => {
   const routes = Object.entries(paths).flatMap(([path, operations]) =>
     Object.entries(operations).map(([method, operation]) => [operation.operationId, describeRoute(method, path, operation)]),
   )
-  const problemTypes = Object.keys(components.examples).map((name) => `'/problems/${name}'`)
+  const problemUris = Object.keys(problemTypes).map((name) => `'/problems/${name}'`)
   return `export const routes = ${JSON.stringify(Object.fromEntries(routes))} as const
 
-    export type ProblemType = ${problemTypes.toSorted().join(' | ')}`
+    export type ProblemType = ${problemUris.toSorted().join(' | ')}`
 }
 
 const describeRoute = (method: string, path: string, { parameters, requestBody, responses }: Operation): object => {

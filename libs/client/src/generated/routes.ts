@@ -121,6 +121,7 @@ export type ProblemType =
   | '/problems/precondition-failed'
   | '/problems/request-timeout'
   | '/problems/room-access-denied'
+  | '/problems/room-destroyed'
   | '/problems/room-id-taken'
   | '/problems/room-not-at-vendor'
   | '/problems/room-not-known-at'

@@ -3033,6 +3033,11 @@ export interface components {
         eventId: string
         type: string
       }[]
+      /**
+       * @description The result of comparing the seats. Present only with `LIVE_RECORD_ON_AIR=true`. It is `unanswered` if the vendor did not return the seats, and `skipped` if the room is not active.
+       * @enum {string}
+       */
+      seats?: 'changed' | 'unchanged' | 'unanswered' | 'skipped'
     }
     /** @description A room after it has been compared with the vendor's current state, together with the result of the comparison. */
     ReconciledRoom: {
