@@ -74,7 +74,7 @@ operations:
               description: 'Return events after this point: a cursor, `start`, or `now`.'
             types: &types
               type: string
-              description: A comma-separated list of event types, such as `OwnerChanged`. Defaults to all types.
+              description: A comma-separated list of event types, such as `OwnerChanged`. Defaults to all types except `SeatsChanged` and `PresenceChanged`.
             roomId: &roomId { type: string, description: Return only events for this room. }
             limit: &limit { type: integer, minimum: 1, maximum: 500, default: 50, description: The maximum number of events to return. }
             wait:

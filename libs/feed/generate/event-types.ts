@@ -10,7 +10,7 @@ import {
 
 /** Reads every event type from its TypeScript definition, in declaration order. */
 export const readEventTypes = () =>
-  (['Fact', 'Request', 'Outcome', 'Notice'] as const).flatMap((group) => {
+  (['Fact', 'Request', 'Outcome', 'Notice', 'OnAirReport'] as const).flatMap((group) => {
     const union = generateSchema(group)
     const shared = pickObjectSchemas(union.definitions)
     return (union.anyOf ?? [union]).map((member) => {

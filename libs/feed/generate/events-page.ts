@@ -7,6 +7,8 @@ const groups = {
   Request: 'A request records a command that a client sent through this service. It is recorded before the vendor is called.',
   Outcome: 'An outcome records the result of a call to the vendor.',
   Notice: 'A notice describes a change to the record itself, not to the room.',
+  OnAirReport:
+    'These events say [who is on air](../how-to/record-time-on-air.md). They are stored in the stream `onAir-{roomId}` and have no `life`. The feed includes them only if `types` names them.',
 } as const
 
 const introText = `# Events
@@ -53,7 +55,7 @@ export const renderEventsPage = (types: readonly EventTypeDefinition[]): string 
     metadataText,
     renderTable(inlineScalarRefs(metadata), shared),
     ...Object.entries(groups).flatMap(([group, text]) => [
-      `## ${group}s`,
+      group === 'OnAirReport' ? '## On-air events' : `## ${group}s`,
       text,
       ...groupBySchema(types.filter((definition) => definition.group === group)).flatMap(({ names, lines, data }) => [
         names,

@@ -5,7 +5,7 @@ export type SchemasByName = Readonly<Record<string, Schema>>
 
 /** All types share one generator. It skips type checking, which `npm run types` already does. */
 const generator = createGenerator({
-  path: 'libs/{room/src/events,feed/src/cloud-event}.ts',
+  path: 'libs/{room/src/events,room/src/on-air/events,feed/src/cloud-event}.ts',
   tsconfig: 'tsconfig.json',
   additionalProperties: false,
   jsDoc: 'extended',

@@ -1,6 +1,6 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import type { EventStore, RecordedEvent } from '#store'
-import { roomEventTypes, roomStreamPrefix } from '#room'
+import { roomEventTypes, perRoomStreamPrefixes } from '#room'
 import type { FeedLocation } from './cursor.js'
 import { readUnfilteredEventsAfter, type FeedFilter } from './filter.js'
 import type { LogTail } from './log-tail.js'
@@ -54,7 +54,7 @@ export const createBacklogCounter = (store: EventStore, tail: LogTail) => {
     }
     // The newest events may not be in the buffer yet.
     if (after < upTo) {
-      yield* store.readAll({ after, prefixes: [roomStreamPrefix], limit })
+      yield* store.readAll({ after, prefixes: perRoomStreamPrefixes, limit })
     }
   }
 

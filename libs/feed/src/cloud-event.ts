@@ -1,9 +1,10 @@
 import type { RecordedEvent } from '#store'
 import {
   withPlausibleTime,
-  parseRoomStreamName,
+  getRoomIdOfStream,
   toRoomEvent,
   type Actor,
+  type OnAirReport,
   type RoomEvent,
   type RoomEventMetadata,
   type Source,
@@ -68,7 +69,7 @@ export interface CloudEvent {
    */
   readonly recordedtime: string
   /**
-   * The event's position in its room's stream, starting at 0.
+   * The event's position in its room's stream, starting at 0. On-air events have their own stream, and are numbered separately.
    * @asType integer
    */
   readonly revision: number
@@ -108,14 +109,14 @@ export interface CloudEvent {
   readonly attribution?: 'unique' | 'ambiguous'
   /** The ID of the most recent erasure that removed an account from this event. Omitted if the event was never erased. */
   readonly erasureid?: string
-  readonly data: RoomEvent['data']
+  readonly data: RoomEvent['data'] | OnAirReport['data']
 }
 
 /** Converts a type such as `OwnerChanged` to `room-ledger.OwnerChanged`. */
 export const toCloudEventType = (type: string): string => `room-ledger.${type}`
 
 /**
- * @param recorded An event from a room stream.
+ * @param recorded An event from a room's stream or its on-air stream.
  * @param cursor The feed cursor of that event.
  * @param baseUrl The service's public URL.
  */
@@ -123,7 +124,7 @@ export const toCloudEvent = (recorded: RecordedEvent, cursor: string, baseUrl: s
   const event = toRoomEvent(recorded)
   const metadata: RoomEventMetadata = withPlausibleTime(event.metadata)
   const operationId = 'operationId' in event.data ? event.data.operationId : metadata.operationId
-  const subject = parseRoomStreamName(recorded.stream)
+  const subject = getRoomIdOfStream(recorded.stream)!
   return {
     specversion: '1.0',
     id: event.id,

@@ -9,7 +9,15 @@ import {
   type RecordedEvent,
   type CursorCipher,
 } from '#store'
-import { parseRoomStreamName, roomStreamPrefix, toRoomStreamName } from '#room'
+import {
+  getRoomIdOfStream,
+  onAirStreamPrefix,
+  parseRoomStreamName,
+  perRoomStreamPrefixes,
+  roomStreamPrefix,
+  toOnAirStreamName,
+  toRoomStreamName,
+} from '#room'
 
 /**
  * A cursor identifies an event by its revision and recording time, which stay the same in every store and after an erasure. It contains
@@ -20,6 +28,8 @@ import { parseRoomStreamName, roomStreamPrefix, toRoomStreamName } from '#room'
  */
 interface Cursor {
   readonly roomId: string
+  /** The room's stream or its on-air stream. */
+  readonly stream: string
   readonly revision: number
   /** Unix time in milliseconds. */
   readonly recordedAt?: number | undefined
@@ -42,18 +52,24 @@ const maxClockSkewMs = 60_000
 const getRecordedAtMs = ({ metadata, foreign }: RecordedEvent): number =>
   foreign === undefined ? Date.parse(String(metadata['recordedAt'])) : 0
 
+/** Precedes the revision in the cursor of an on-air event. */
+const onAirMarker = 'a'
+
 const formatCursor = (event: RecordedEvent): string => {
   const random = Buffer.from(getSaltPrefix(event), 'base64').readUInt32BE()
-  return `${getRecordedAtMs(event)}.${String(random).padStart(10, '0')}.${event.revision}@${parseRoomStreamName(event.stream)}`
+  const streamMarker = event.stream.startsWith(onAirStreamPrefix) ? onAirMarker : ''
+  const roomId = getRoomIdOfStream(event.stream) ?? parseRoomStreamName(event.stream)
+  return `${getRecordedAtMs(event)}.${String(random).padStart(10, '0')}.${streamMarker}${event.revision}@${roomId}`
 }
 
 const parseCursor = (text: string): Cursor | undefined => {
-  const [, time, firstIdPrefix, eventIdPrefix, revision, roomId] =
-    /^(?:(\d{1,15})\.(?:\d{10}\.)?|([\da-f]{8}|-{8})([\da-f]{8}|-{8}))(0|[1-9]\d{0,14})@(.+)$/s.exec(text) ?? []
+  const [, time, firstIdPrefix, eventIdPrefix, streamMarker, revision, roomId] =
+    /^(?:(\d{1,15})\.(?:\d{10}\.)?|([\da-f]{8}|-{8})([\da-f]{8}|-{8}))(a?)(0|[1-9]\d{0,14})@(.+)$/s.exec(text) ?? []
   if (roomId === undefined) {
     return undefined
   }
-  const common = { roomId, revision: Number(revision) }
+  const stream = streamMarker === onAirMarker ? toOnAirStreamName(roomId) : toRoomStreamName(roomId)
+  const common = { roomId, stream, revision: Number(revision) }
   return time === undefined ? { ...common, ids: [firstIdPrefix!, eventIdPrefix!] } : { ...common, recordedAt: Number(time) }
 }
 
@@ -144,7 +160,7 @@ export const createCursorResolver = (store: EventStore, timeIndexStream: string 
       return (await readEvent('erasures', 0)) && feedStart
     }
     const after = await getMarkerPosition(await findMarkerBefore(recordedAt))
-    for await (const event of store.readAll({ after, prefixes: [roomStreamPrefix, emptiedPrefix] })) {
+    for await (const event of store.readAll({ after, prefixes: [...perRoomStreamPrefixes, emptiedPrefix] })) {
       if (isErased(event) && matchesEvent(cursor, event)) {
         return toLocation(event)
       }
@@ -160,7 +176,7 @@ export const createCursorResolver = (store: EventStore, timeIndexStream: string 
     for (let marker = await findMarkerBefore(timeMs), step = 1; ; marker -= step, step *= 2) {
       const after = await getMarkerPosition(marker)
       let last: RecordedEvent | undefined
-      for await (const event of store.readAll({ after, prefixes: [roomStreamPrefix] })) {
+      for await (const event of store.readAll({ after, prefixes: perRoomStreamPrefixes })) {
         if (getRecordedAtMs(event) >= timeMs) {
           break
         }
@@ -176,9 +192,9 @@ export const createCursorResolver = (store: EventStore, timeIndexStream: string 
   }
 
   const locateEvent = async (cursor: Cursor): Promise<FeedLocation | undefined> => {
-    const { roomId, revision, recordedAt = 0 } = cursor
+    const { stream, revision, recordedAt = 0 } = cursor
     const findSearchStart = async (): Promise<bigint> => getMarkerPosition(await findMarkerBefore(recordedAt))
-    const event = await readEventAt(store, toRoomStreamName(roomId), revision, findSearchStart)
+    const event = await readEventAt(store, stream, revision, findSearchStart)
     if (typeof event === 'object' && matchesEvent(cursor, event)) {
       return toLocation(event)
     }
@@ -200,7 +216,7 @@ export const createCursorResolver = (store: EventStore, timeIndexStream: string 
       }
       cipher ??= await loadCursorCipher(store)
       if (text === nowCursor) {
-        const last = await store.last([roomStreamPrefix])
+        const last = await store.last(perRoomStreamPrefixes)
         return { ok: true, place: last ? await toLocation(last) : feedStart }
       }
       const cursor = decodeFeedCursor(text)

@@ -1,64 +1,50 @@
-import { roomEventTypes, toRoomStreamName, roomStreamPrefix } from '#room'
-import { bisectStream, readStreamFromLog, StreamAccessDeniedError, type RecordedEvent, type EventStore } from '#store'
+import { isOnAirEventType, onAirEventTypes, perRoomStreamPrefixes, roomEventTypes, roomStreamPrefix } from '#room'
+import type { RecordedEvent, EventStore } from '#store'
 import { decodeFeedCursor, type FeedLocation } from './cursor.js'
+import { readStreamsAfter } from './read-streams.js'
+
+/** The types that a filter can name. */
+export const feedEventTypes: readonly string[] = [...roomEventTypes, ...onAirEventTypes]
 
 export interface FeedFilter {
-  /** Event type names without the `room-ledger.` prefix, such as `OwnerChanged`. Defaults to all types. */
+  /** Event type names without the `room-ledger.` prefix, such as `OwnerChanged`. Defaults to all types except the on-air events. */
   readonly types?: readonly string[] | undefined
   readonly roomId?: string | undefined
 }
 
+/** Returns the prefixes of the streams that can contain matching events. */
+export const getStreamPrefixes = ({ types }: FeedFilter): readonly string[] =>
+  types?.some(isOnAirEventType) ? perRoomStreamPrefixes : [roomStreamPrefix]
+
+/** Returns the streams of one room that can contain matching events. */
+export const getStreamsOfRoom = (roomId: string, filter: FeedFilter): readonly string[] =>
+  getStreamPrefixes(filter).map((prefix) => prefix + roomId)
+
 /** Returns a predicate for the filter. It rejects the events that other programs have written to a room's stream. */
-export const createEventMatcher = ({ types, roomId }: FeedFilter): ((event: RecordedEvent) => boolean) => {
-  const matchingTypes = new Set<string>(types ?? roomEventTypes)
-  const stream = roomId === undefined ? undefined : toRoomStreamName(roomId)
-  return (event) => event.foreign === undefined && matchingTypes.has(event.type) && (stream === undefined || event.stream === stream)
+export const createEventMatcher = (filter: FeedFilter): ((event: RecordedEvent) => boolean) => {
+  const matchingTypes = new Set<string>(filter.types ?? roomEventTypes)
+  const streams = filter.roomId === undefined ? undefined : getStreamsOfRoom(filter.roomId, filter)
+  return (event) => event.foreign === undefined && matchingTypes.has(event.type) && (streams?.includes(event.stream) ?? true)
 }
 
 /** Where a read starts. The cursor is optional, but without it, a single-room read needs a binary search to find its first revision. */
 type StartLocation = Pick<FeedLocation, 'position'> & Partial<FeedLocation>
 
 /**
- * Reads the events after a location in recording order, without filtering by type. If `roomId` is set, reads only that room's stream.
+ * Reads the events after a location in recording order, without filtering by type. It reads only the streams that can contain a match.
  * @param limit The maximum number of events to read, of any type.
  */
 export const readUnfilteredEventsAfter = async (
   store: EventStore,
   { position, cursor }: StartLocation,
-  { roomId }: Pick<FeedFilter, 'roomId'>,
+  filter: FeedFilter,
   limit?: number,
 ): Promise<AsyncIterable<RecordedEvent>> => {
-  if (roomId === undefined) {
-    return store.readAll({ after: position, prefixes: [roomStreamPrefix], limit })
+  if (filter.roomId === undefined) {
+    return store.readAll({ after: position, prefixes: getStreamPrefixes(filter), limit })
   }
-  const decoded = cursor === undefined ? undefined : decodeFeedCursor(cursor)
-  return readStreamAfter(store, toRoomStreamName(roomId), position, decoded?.roomId === roomId ? decoded.revision + 1 : undefined, limit)
-}
-
-/**
- * Reads a stream's events after a log position. If an ACL protects the stream, they are read from the log, as for an unfiltered feed.
- * @param from The revision of the first event after the position, if it is known.
- */
-export async function* readStreamAfter(
-  store: EventStore,
-  stream: string,
-  position: bigint,
-  from: number | undefined,
-  limit: number | undefined,
-): AsyncGenerator<RecordedEvent> {
-  let lastPosition = position
-  try {
-    const firstRevision = from ?? (await bisectStream(store, stream, (event) => event.position <= position))
-    for await (const event of store.readStream(stream, { from: firstRevision, limit })) {
-      lastPosition = event.position
-      yield event
-    }
-  } catch (error) {
-    if (!(error instanceof StreamAccessDeniedError)) {
-      throw error
-    }
-    yield* readStreamFromLog(store, stream, lastPosition, limit)
-  }
+  const event = cursor === undefined ? undefined : decodeFeedCursor(cursor)
+  return readStreamsAfter(store, getStreamsOfRoom(filter.roomId, filter), { position, event }, limit)
 }
 
 /** Reads the matching events after a location, in their stored form and in recording order. */

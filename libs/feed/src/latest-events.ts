@@ -1,6 +1,5 @@
-import { roomStreamPrefix, toRoomStreamName } from '#room'
 import type { EventStore, RecordedEvent } from '#store'
-import { createEventMatcher, type FeedFilter } from './filter.js'
+import { createEventMatcher, getStreamPrefixes, getStreamsOfRoom, type FeedFilter } from './filter.js'
 
 /** The search goes no further back once it has scanned this many events, so that a filter with few matches stays cheap. */
 const maxScannedEvents = 50_000
@@ -21,10 +20,18 @@ export interface LatestEventsQuery {
 export const readLatestEvents = (store: EventStore, query: LatestEventsQuery): Promise<readonly RecordedEvent[]> =>
   query.filter.roomId === undefined ? searchLog(store, query) : searchRoom(store, query.filter.roomId, query)
 
-const searchRoom = async (store: EventStore, roomId: string, { filter, count, until }: LatestEventsQuery): Promise<RecordedEvent[]> => {
+const searchRoom = async (store: EventStore, roomId: string, query: LatestEventsQuery): Promise<RecordedEvent[]> => {
+  const matches = await Promise.all(getStreamsOfRoom(roomId, query.filter).map((stream) => searchStream(store, stream, query)))
+  return matches
+    .flat()
+    .toSorted((a, b) => Number(a.position - b.position))
+    .slice(-query.count)
+}
+
+const searchStream = async (store: EventStore, stream: string, { filter, count, until }: LatestEventsQuery): Promise<RecordedEvent[]> => {
   const isMatch = createEventMatcher(filter)
   const matches: RecordedEvent[] = []
-  for await (const event of store.readStream(toRoomStreamName(roomId), { direction: 'backwards', limit: maxScannedEvents })) {
+  for await (const event of store.readStream(stream, { direction: 'backwards', limit: maxScannedEvents })) {
     if (event.position <= until && isMatch(event)) {
       matches.unshift(event)
     }
@@ -42,7 +49,7 @@ const searchLog = async (store: EventStore, { filter, count, until, timeIndexStr
   let scanned = 0
   for await (const segmentStart of listStartingPoints(store, timeIndexStream)) {
     const segmentMatches: RecordedEvent[] = []
-    for await (const event of store.readAll({ after: segmentStart, prefixes: [roomStreamPrefix] })) {
+    for await (const event of store.readAll({ after: segmentStart, prefixes: getStreamPrefixes(filter) })) {
       if (event.position > segmentEnd) {
         break
       }

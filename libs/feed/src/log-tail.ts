@@ -1,7 +1,7 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import type { Logger } from 'pino'
 import { pauseFor, type EventStore } from '#store'
-import { roomStreamPrefix } from '#room'
+import { perRoomStreamPrefixes } from '#room'
 import { feedStart, type CursorResolver } from './cursor.js'
 import { createRingBuffer, type RingBuffer } from './ring-buffer.js'
 
@@ -62,7 +62,7 @@ export const createLogTail = (
     return createRingBuffer(end.ok ? end.place : feedStart, maxEntries)
   }
   const fillBuffer = async (target: RingBuffer, signal: AbortSignal): Promise<void> => {
-    for await (const { events } of store.follow({ after: target.last().position, prefixes: [roomStreamPrefix], signal })) {
+    for await (const { events } of store.follow({ after: target.last().position, prefixes: perRoomStreamPrefixes, signal })) {
       if (events.length === 0) {
         continue
       }

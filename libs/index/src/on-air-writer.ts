@@ -1,5 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { onAirEventTypes, onAirStreamPrefix, parseOnAirStreamName } from '#room'
+import { isOnAirEventType, onAirStreamPrefix, parseOnAirStreamName } from '#room'
 import type { EventLog, RecordedEvent } from '#store'
 import { inTransaction } from '#store/sqlite-file'
 import { createBroadcastsWriter } from './broadcasts-writer.js'
@@ -8,7 +8,7 @@ import { createOnAirEventTable } from './on-air-events.js'
 const isOnAirStream = (stream: string): boolean => stream.startsWith(onAirStreamPrefix)
 
 const isOnAirEvent = ({ stream, type, foreign }: RecordedEvent): boolean =>
-  foreign === undefined && isOnAirStream(stream) && onAirEventTypes.some((name) => name === type)
+  foreign === undefined && isOnAirStream(stream) && isOnAirEventType(type)
 
 /** Copies on-air events into the index, and updates the broadcasts that they belong to. Each method ignores other streams. */
 export const createOnAirWriter = (db: DatabaseSync, store: Pick<EventLog, 'readStream'>) => {

@@ -1,10 +1,10 @@
 import { restoresStream } from '#audit/verify'
-import { toRoomStreamName } from '#room'
+import { isOnAirEventType, toOnAirStreamName, toRoomStreamName } from '#room'
 import type { RecordedEvent } from '#store/event'
 
 /** Selects the events in an export. An omitted field matches every event. */
 export interface ExportFilter {
-  /** Matches only the events of this room, which are in the stream `room-{roomId}`. */
+  /** Matches only the events of this room, which are in the stream `room-{roomId}`, and the on-air events that `types` names. */
   readonly roomId?: string
   /** Matches events that name this account as an owner (previous, new, requested, or last known), an administrator, or the actor. */
   readonly account?: string
@@ -33,7 +33,8 @@ export const matchesExportFilter = (
   { roomId, account, from, to, types }: ExportFilter,
   { stream, type, data, metadata }: EventContent,
 ): boolean => {
-  if (roomId !== undefined && stream !== toRoomStreamName(roomId)) {
+  const toStreamName = types !== undefined && isOnAirEventType(type) ? toOnAirStreamName : toRoomStreamName
+  if (roomId !== undefined && stream !== toStreamName(roomId)) {
     return false
   }
   if (types && !types.includes(type)) {

@@ -79,8 +79,8 @@ export const checkConsumerRegistration = (
   return ownedCount < maxConsumersPerOwner ? 'new' : 'too-many-of-one'
 }
 
-/** Reduces a cursor to its room and revision, so that current and legacy cursors for the same event compare equal. */
+/** Reduces a cursor to its stream and revision, so that current and legacy cursors for the same event compare equal. */
 const normalizeCursor = (cursor: string): string => {
   const decoded = decodeFeedCursor(cursor)
-  return decoded ? `${decoded.revision}@${decoded.roomId}` : cursor
+  return decoded ? `${decoded.revision}@${decoded.stream}` : cursor
 }

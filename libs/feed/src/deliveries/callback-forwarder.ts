@@ -17,6 +17,8 @@ import { updateDeliveryState, runDeliveryLoop, getDeliveryState } from './delive
 import { listFailingStreams } from './delivery-state.js'
 import { getForwardingTargetName, appendQueryString } from './forward-target.js'
 import { DeliveryPauseController } from './shared-pause.js'
+import { readStreamsAfter } from '../read-streams.js'
+import { getStreamsOfLane, toLanePosition } from './lanes.js'
 import { skipDelivery, type SkipFailureReason } from './skip.js'
 
 /** The event streams that store the delivery progress of each URL in LIVE_CALLBACK_FORWARD_URL. */
@@ -211,7 +213,7 @@ export const createCallbackForwarder = ({
         skipDelivery(state, event, {
           locate: (to) => resolveCallbackCursor(sourceDeps, to),
           after: (position) => store.readAll({ after: position, prefixes }),
-          rest: () => store.readStream(event.stream, { from: event.revision + 1 }),
+          rest: () => readStreamsAfter(store, getStreamsOfLane(toLanePosition(event).lane), { position: event.position, event }),
           now: new Date().toISOString(),
         }),
       )

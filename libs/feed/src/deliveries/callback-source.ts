@@ -1,7 +1,8 @@
 import { readEventAt, type EventStore, type RecordedEvent } from '#store'
 import { isBeforeHook, type CallbackEvidence, type CallbackRequest } from '#room'
-import { readStreamAfter } from '../filter.js'
+import { readStreamsAfter, type StreamReadStart } from '../read-streams.js'
 import type { DeliveryItem, DeliverySource } from './delivery-source.js'
+import { getStreamsOfLane, toLanePosition } from './lanes.js'
 
 /** The parts of a vendor callback that are sent to a forwarding target. */
 export interface ForwardedCallback extends Pick<CallbackRequest, 'query' | 'headers'> {
@@ -67,7 +68,7 @@ export const resolveCallbackCursor = async ({ store, since }: CallbackSourceDeps
   return recordedAt === undefined ? undefined : (await since(new Date(recordedAt).toISOString())).position
 }
 
-/** Reads stored callbacks for delivery, with their original query string and headers. Order is preserved within each stream. */
+/** Reads stored callbacks for delivery, with their original query string and headers. Order is preserved within each lane. */
 export const createCallbackSource = (deps: CallbackSourceDeps): DeliverySource<ForwardedCallback> => {
   const { store, prefixes } = deps
   let lastRead = { cursor: callbackStartCursor, position: -1n }
@@ -81,20 +82,17 @@ export const createCallbackSource = (deps: CallbackSourceDeps): DeliverySource<F
     }
     return position
   }
-  /** Reads one stream's callbacks. It skips events that are not forwarded, so an empty result always means the end of the stream. */
+  /** Reads one lane's callbacks. It skips events that are not forwarded, so an empty result always means the end of the lane. */
   const readLane = async (lane: string, after: string, limit: number) => {
-    const { stream, revision } = parseCursor(after) ?? {}
-    let from = stream === lane ? revision! + 1 : undefined
-    let position = await locate(after)
+    let start: StreamReadStart = { position: await locate(after), event: parseCursor(after) }
     for (;;) {
-      const events = await Array.fromAsync(readStreamAfter(store, lane, position, from, limit))
+      const events = await Array.fromAsync(readStreamsAfter(store, getStreamsOfLane(lane), start, limit))
       const items = events.flatMap(toItems)
       const lastEvent = events.at(-1)
       if (!lastEvent || items.length > 0 || events.length < limit) {
         return { items, cursor: lastEvent ? toCallbackCursor(lastEvent) : after }
       }
-      from = lastEvent.revision + 1
-      position = lastEvent.position
+      start = { position: lastEvent.position, event: lastEvent }
     }
   }
   /** Returns true if a new event arrives before the timeout. */
@@ -140,5 +138,5 @@ const toItems = (event: RecordedEvent): readonly DeliveryItem<ForwardedCallback>
   }
   const { packed, ...queryAndHeaders } = request
   const payload = { ...queryAndHeaders, body: packed === undefined ? body : Buffer.from(packed, 'base64') }
-  return [{ lane: event.stream, revision: event.revision, cursor: toCallbackCursor(event), payload }]
+  return [{ ...toLanePosition(event), cursor: toCallbackCursor(event), payload }]
 }

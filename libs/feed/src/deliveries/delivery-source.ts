@@ -1,8 +1,6 @@
-export interface DeliveryItem<Payload> {
-  /** The name of the stream that the item belongs to, such as a room's stream. Items from the same stream are delivered in order. */
-  readonly lane: string
-  /** The item's position in its stream. Later items have higher revisions. */
-  readonly revision: number
+import type { LanePosition } from './lanes.js'
+
+export interface DeliveryItem<Payload> extends LanePosition {
   /** The cursor from which to read the following items. */
   readonly cursor: string
   readonly payload: Payload
@@ -10,7 +8,7 @@ export interface DeliveryItem<Payload> {
 
 interface ReadOptions {
   readonly after: string
-  /** Restricts the read to this stream. Defaults to all streams. */
+  /** Restricts the read to this lane. Defaults to all lanes. */
   readonly lane?: string
   readonly limit: number
   /** How long to wait if there are no items yet. */

@@ -20,6 +20,8 @@ export interface StreamRetryState extends FailureStreak {
   readonly after: string
   /** The revision of the last item in the backlog, or -1 if the backlog is empty. */
   readonly upTo: number
+  /** Like `upTo`, for the items from the room's on-air stream. Default: -1. */
+  readonly onAirUpTo?: number
   /** The number of items in the backlog. */
   readonly waiting: number
 }

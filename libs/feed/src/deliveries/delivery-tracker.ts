@@ -7,6 +7,7 @@ import {
   type DeliveryState,
   type StreamRetryState,
 } from './delivery-state.js'
+import { addToBacklog, isBacklogEmpty, passInBacklog } from './lanes.js'
 
 /**
  * Tracks which items from a source have been delivered. An item stays in memory until it is delivered. If its stream falls behind, the
@@ -31,7 +32,7 @@ export const createDeliveryTracker = <Payload>(initialState: DeliveryState, onCh
         break
       }
       pending.delete(item)
-      lanes = { ...lanes, [item.lane]: { ...waitingLane, upTo: item.revision, waiting: waitingLane.waiting + 1 } }
+      lanes = { ...lanes, [item.lane]: addToBacklog(waitingLane, item) }
     }
     const [place = readCursor] = pending.values()
     if (place === state.place && lanes === state.lanes) {
@@ -74,15 +75,17 @@ export const createDeliveryTracker = <Payload>(initialState: DeliveryState, onCh
     markDelivered: (items: readonly DeliveryItem<Payload>[]): void => {
       let { lanes } = state
       for (const item of items) {
-        const { lane, revision, cursor } = item
+        const { lane, cursor } = item
         const wasInBacklog = !pending.delete(item)
         const waitingLane = lanes[lane]
         if (!waitingLane) {
           continue
         }
         const waiting = Math.max(1, waitingLane.waiting - Number(wasInBacklog))
-        const isCaughtUp = revision >= waitingLane.upTo
-        lanes = isCaughtUp ? withoutLane(lane, lanes) : { ...lanes, [lane]: { ...waitingLane, after: cursor, waiting, failures: 0 } }
+        const remainder = passInBacklog(waitingLane, item)
+        lanes = isBacklogEmpty(remainder)
+          ? withoutLane(lane, lanes)
+          : { ...lanes, [lane]: { ...remainder, after: cursor, waiting, failures: 0 } }
       }
       advance(lanes)
     },

@@ -1,5 +1,5 @@
-import type { Feed, FeedFilter, FeedLocation } from '#feed'
-import { parseRoomStreamName, toRoomStreamName } from '#room'
+import type { CloudEvent, Feed, FeedFilter, FeedLocation } from '#feed'
+import { isOnAirEventType, parseRoomStreamName, toRoomStreamName } from '#room'
 import type { DeliveryItem, DeliverySource } from './delivery-source.js'
 
 /** A serialized feed event. The ID is a separate field so that the JSON does not have to be parsed again. */
@@ -45,6 +45,7 @@ export const createFeedSource = (feed: Feed, filter: FeedFilter): DeliverySource
 }
 
 const toItem = (text: string): DeliveryItem<SerializedFeedEvent> => {
-  const { id, subject, revision, cursor } = JSON.parse(text) as { id: string; subject: string; revision: number; cursor: string }
-  return { lane: toRoomStreamName(subject), revision, cursor, payload: { id, text } }
+  const { id, type, subject, revision, cursor } = JSON.parse(text) as CloudEvent
+  const isOnAir = isOnAirEventType(type.slice(type.indexOf('.') + 1))
+  return { lane: toRoomStreamName(subject), revision, isOnAir, cursor, payload: { id, text } }
 }

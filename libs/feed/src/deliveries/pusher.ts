@@ -8,6 +8,7 @@ import {
   type DeliveryState,
 } from './delivery-state.js'
 import { createDeliveryTracker } from './delivery-tracker.js'
+import { isInBacklog } from './lanes.js'
 
 export interface PusherOptions<Payload> {
   /**
@@ -136,11 +137,12 @@ export const runPusher = async <Payload>(
   }
   /** Delivers the backlog of a stream that has fallen behind. The backlog consists of the undelivered items before the main cursor. */
   const catchUp = async (lane: string): Promise<void> => {
-    const { after, upTo } = tracker.state().lanes[lane]!
+    const backlog = tracker.state().lanes[lane]!
+    const { after } = backlog
     const page = await source.read({ after, lane, limit: pageSize, waitMs: 0, signal })
-    const items = page.items.filter(({ revision }) => revision <= upTo)
+    const items = page.items.filter((item) => isInBacklog(backlog, item))
     // If the backlog grew during the read, the page may not include the new items. The next read will return them.
-    if (items.length === 0 && tracker.state().lanes[lane]!.upTo === upTo) {
+    if (items.length === 0 && tracker.state().lanes[lane]!.waiting === backlog.waiting) {
       // An empty page with a new cursor is not the end of the stream, because a source can scan many items without finding a match.
       if (page.items.length > 0 || page.cursor === after) {
         tracker.markCaughtUp(lane)

@@ -1,7 +1,8 @@
 import type { RecordedEvent } from '#store'
 import { getStreamsWithBacklog, createStreamRetryState, type DeliveryState } from './delivery-state.js'
+import { addToBacklog, isBacklogEmpty, isInBacklog, passInBacklog, toLanePosition } from './lanes.js'
 
-/** The event to skip, usually one that the target keeps rejecting. All earlier events in its stream are skipped too. */
+/** The event to skip, usually one that the target keeps rejecting. All earlier events in its lane are skipped too. */
 interface SkippedEvent extends Pick<RecordedEvent, 'stream' | 'revision' | 'position'> {
   readonly cursor: string
 }
@@ -11,8 +12,8 @@ interface SkipOptions {
   readonly locate: (cursor: string) => Promise<bigint | undefined>
   /** Reads the deliverable events after a position, in recording order. */
   readonly after: (position: bigint) => AsyncIterable<Pick<RecordedEvent, 'stream' | 'revision' | 'position'>>
-  /** Reads the deliverable events that follow the skipped event in its stream. */
-  readonly rest: () => AsyncIterable<Pick<RecordedEvent, 'revision'>>
+  /** Reads the deliverable events that follow the skipped event in its lane. */
+  readonly rest: () => AsyncIterable<Pick<RecordedEvent, 'stream' | 'revision'>>
   /** The current time in RFC 3339 format. */
   readonly now: string
 }
@@ -40,7 +41,8 @@ export const skipDelivery = async (
   options: SkipOptions,
 ): Promise<DeliveryState | SkipFailureReason> => {
   const { locate, after, rest, now } = options
-  const { stream, revision, position, cursor } = skipped
+  const { position, cursor } = skipped
+  const skippedItem = toLanePosition(skipped)
   const currentPosition = await locate(state.place)
   if (currentPosition === undefined) {
     return 'lost'
@@ -53,32 +55,36 @@ export const skipDelivery = async (
       if (event.position > position) {
         break
       }
-      const lane = lanes.get(event.stream) ?? createStreamRetryState(state.place, now)
-      if (event.revision > lane.upTo) {
-        lanes.set(event.stream, { ...lane, upTo: event.revision, waiting: lane.waiting + 1 })
+      const item = toLanePosition(event)
+      const lane = lanes.get(item.lane) ?? createStreamRetryState(state.place, now)
+      if (!isInBacklog(lane, item)) {
+        lanes.set(item.lane, addToBacklog(lane, item))
       }
       if (lanes.size > maxLanes) {
         return 'too-far'
       }
     }
   }
-  const lane = lanes.get(stream)
+  const lane = lanes.get(skippedItem.lane)
   if (!lane || ((await locate(lane.after)) ?? -1n) >= position) {
     return state
   }
-  let remaining = 0
-  if (lane.upTo > revision) {
-    for await (const event of rest()) {
-      if (event.revision > lane.upTo) {
-        break
-      }
-      remaining += 1
+  let remainder = createStreamRetryState(cursor, now)
+  let unread = passInBacklog(lane, skippedItem)
+  for await (const event of isBacklogEmpty(unread) ? [] : rest()) {
+    const item = toLanePosition(event)
+    if (isInBacklog(unread, item)) {
+      remainder = addToBacklog(remainder, item)
+    }
+    unread = passInBacklog(unread, item)
+    if (isBacklogEmpty(unread)) {
+      break
     }
   }
-  if (remaining > 0) {
-    lanes.set(stream, { ...createStreamRetryState(cursor, now), upTo: lane.upTo, waiting: remaining })
+  if (remainder.waiting > 0) {
+    lanes.set(skippedItem.lane, remainder)
   } else {
-    lanes.delete(stream)
+    lanes.delete(skippedItem.lane)
   }
   return { ...state, place: isAhead ? cursor : state.place, lanes: Object.fromEntries(lanes) }
 }

@@ -1,13 +1,18 @@
-import { hash } from 'node:crypto'
 import { createKeyedBatcher, forEachConcurrent, PeriodicTask } from '#async'
-import { memberStateChangedCommand, type InvalidPresenceCallback, type PresenceCallback, type SeatsCallback } from '#live-engine'
+import {
+  memberStateChangedCommand,
+  seatsChangedCommand,
+  type InvalidPresenceCallback,
+  type PresenceCallback,
+  type SeatsCallback,
+} from '#live-engine'
 import { isInEmptiedLife } from '#room'
-import { chunkForAppend, createDeduplicatingAppender, StreamDeleted, type DeduplicatingAppender, type EventStore } from '#store'
-import { getRawCallbackStreamName, toRawCallbackEvent } from '../callbacks/raw-callback.js'
+import { chunkForAppend, StreamAccessDeniedError, StreamDeleted, type EventStore } from '#store'
 import type { CallbackReceipt } from '../callbacks/receipt.js'
 import type { EnvelopeContext } from '../envelope.js'
 import type { CallbackExtension, ProcessedCallback } from '../extensions.js'
 import type { RoomLedger } from '../room-ledger.js'
+import { OnAirQuarantine } from './on-air-quarantine.js'
 import { decideOnAirEvents, listSeatHolders, type OnAirStreams } from './on-air-streams.js'
 import { listOwners, Participants, type ParticipantIndex } from './participants.js'
 import { PresenceBuffer } from './presence-buffer.js'
@@ -36,7 +41,7 @@ export class OnAirRecorder implements CallbackExtension {
   private readonly deps: OnAirRecorderDeps
   private readonly buffer = new PresenceBuffer()
   private readonly participants: Participants
-  private readonly appendOnce: DeduplicatingAppender
+  private readonly quarantine: OnAirQuarantine
   private readonly sweepTask: PeriodicTask
   private readonly recordBatched = createKeyedBatcher((roomId: string, callbacks: readonly ValidCallback[]) =>
     this.record(roomId, callbacks),
@@ -45,7 +50,7 @@ export class OnAirRecorder implements CallbackExtension {
   constructor(deps: OnAirRecorderDeps) {
     this.deps = deps
     this.participants = new Participants(deps.ledger, deps.streams, deps.roomIndex)
-    this.appendOnce = createDeduplicatingAppender(deps.store)
+    this.quarantine = new OnAirQuarantine(deps.store, deps.stamp)
     this.sweepTask = new PeriodicTask({ intervalMs: sweepIntervalMs, runOnStart: true, run: () => this.sweep(), onError: deps.onError })
   }
 
@@ -79,7 +84,7 @@ export class OnAirRecorder implements CallbackExtension {
       case 'PresenceChanged':
         return combineReceipts(await this.receivePresence(onAir), receipt)
       case 'InvalidPresence':
-        return this.quarantine(onAir)
+        return this.receiveInvalidPresence(onAir)
       default:
         return receipt
     }
@@ -188,47 +193,46 @@ export class OnAirRecorder implements CallbackExtension {
     }
   }
 
-  /** Appends the events for one room's callbacks, and returns one receipt for each callback. */
+  /** Records one room's callbacks, and returns one receipt for each callback. */
   private async record(roomId: string, callbacks: readonly ValidCallback[]): Promise<readonly CallbackReceipt[]> {
+    try {
+      return await this.append(roomId, callbacks)
+    } catch (error) {
+      if (!(error instanceof StreamDeleted || error instanceof StreamAccessDeniedError)) {
+        throw error
+      }
+      // A retry by the vendor could not succeed either.
+      const why = `a stream of the room ${error instanceof StreamDeleted ? 'was permanently deleted from' : 'is protected by an ACL in'} the event store`
+      return Array.fromAsync(callbacks, (callback): CallbackReceipt | Promise<CallbackReceipt> => {
+        if (isEmpty(callback)) {
+          return { kind: 'ignored' }
+        }
+        return callback.type === 'SeatsChanged'
+          ? this.quarantine.storeInFull(seatsChangedCommand, why, callback.callback)
+          : this.quarantine.storeWithoutBody(why)
+      })
+    }
+  }
+
+  private async append(roomId: string, callbacks: readonly ValidCallback[]): Promise<readonly CallbackReceipt[]> {
     const room = await this.deps.ledger.loadCurrent(roomId)
     const isRecordable = (callback: ValidCallback): boolean => !isEmpty(callback) && !isInEmptiedLife(room, callback.occurredAt)
     const receipts = new Map<ValidCallback, CallbackReceipt>()
-    try {
-      for (const chunk of chunkForAppend([...new Set(callbacks)].filter(isRecordable), (callback) => JSON.stringify(callback).length)) {
-        const { written, position } = await this.deps.streams.append(roomId, (state) => decideOnAirEvents(state, chunk))
-        for (const [index, callback] of chunk.entries()) {
-          const occurredAt = callback.timeSource === 'received' ? undefined : callback.occurredAt
-          receipts.set(callback, written[index] ? { kind: 'recorded', position, occurredAt } : { kind: 'duplicate' })
-        }
-      }
-    } catch (error) {
-      // A permanently deleted stream accepts no events, so a retry by the vendor could not succeed either.
-      if (!(error instanceof StreamDeleted)) {
-        throw error
+    for (const chunk of chunkForAppend([...new Set(callbacks)].filter(isRecordable), (callback) => JSON.stringify(callback).length)) {
+      const { written, position } = await this.deps.streams.append(roomId, (state) => decideOnAirEvents(state, chunk))
+      for (const [index, callback] of chunk.entries()) {
+        const occurredAt = callback.timeSource === 'received' ? undefined : callback.occurredAt
+        receipts.set(callback, written[index] ? { kind: 'recorded', position, occurredAt } : { kind: 'duplicate' })
       }
     }
     return callbacks.map((callback) => receipts.get(callback) ?? { kind: 'ignored' })
   }
 
-  /**
-   * Quarantines an invalid member callback. If it may name a viewer, only the reason is stored, once per day, so that a change in the
-   * vendor's format is noticed but cannot flood the store.
-   */
-  private async quarantine({ why, roomId, accounts, callback }: InvalidPresenceCallback): Promise<CallbackReceipt> {
+  private receiveInvalidPresence({ why, roomId, accounts, callback }: InvalidPresenceCallback): Promise<CallbackReceipt> {
     const mayNameViewer = accounts.some((account) => !roomId || !account || !this.participants.isKnown(roomId, account))
-    const { command, receivedFrom, receivedAt } = callback
-    const withoutBody = {
-      callback: { command, receivedFrom, ...(receivedAt && { receivedAt }), body: '', bodySha256: hash('sha256', '', 'hex') },
-      occurrence: `${this.deps.stamp.now().slice(0, 10)} ${why}`,
-    }
-    const invalid = {
-      kind: 'unrecognised',
-      command: memberStateChangedCommand,
-      why,
-      ...(mayNameViewer ? withoutBody : { callback }),
-    } as const
-    await this.appendOnce(getRawCallbackStreamName(invalid), [toRawCallbackEvent(this.deps.stamp, invalid)])
-    return { kind: 'quarantined', why, isBodyOmitted: mayNameViewer }
+    return mayNameViewer
+      ? this.quarantine.storeWithoutBody(why, callback.receivedFrom)
+      : this.quarantine.storeInFull(memberStateChangedCommand, why, callback)
   }
 }
 

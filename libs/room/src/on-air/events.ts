@@ -1,11 +1,12 @@
 /** The events that say who is on air. They have their own stream, so they never change a room's revision or history. */
 import type { RoomEventMetadata } from '../events.js'
 
-/** @asType integer */
-type Integer = number
-
 export interface Seat {
-  readonly index: Integer
+  /**
+   * The seat's number, starting at 0.
+   * @asType integer
+   */
+  readonly index: number
   /** `null` if the seat is free. */
   readonly account: string | null
 }
@@ -35,6 +36,8 @@ export type OnAirEvent = OnAirReport & {
 }
 
 export const onAirEventTypes = ['SeatsChanged', 'PresenceChanged'] as const satisfies readonly OnAirReport['type'][]
+
+export const isOnAirEventType = (type: string): boolean => onAirEventTypes.some((name) => name === type)
 
 export const onAirStreamPrefix = 'onAir-'
 

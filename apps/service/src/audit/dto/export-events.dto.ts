@@ -1,4 +1,4 @@
-import { roomEventTypes } from '#room'
+import { onAirEventTypes, roomEventTypes } from '#room'
 import { OptionalEnum } from '../../common/dto/optional-field.js'
 import { OptionalString, OptionalTime, QueryBoolean, QueryEnumList, QueryInteger } from '../../common/dto/query-fields.js'
 import { OptionalRoomId } from '../../common/dto/room-id-field.js'
@@ -6,6 +6,7 @@ import { OptionalRoomId } from '../../common/dto/room-id-field.js'
 /** The event types in the Merkle tree: room events, quarantined or allowlisted callbacks, access logs, anomaly reviews, erasures, and restores. */
 const auditedTypes = [
   ...roomEventTypes,
+  ...onAirEventTypes,
   'CallbackQuarantined',
   'CallbackReplayed',
   'CallbackKept',
@@ -22,7 +23,9 @@ export class ExportEventsDto {
   @OptionalEnum(['ndjson', 'csv'], '`ndjson` (default) can be verified, and `csv` is for reading.')
   format?: 'ndjson' | 'csv'
 
-  @OptionalRoomId('Export only events for this room. Returns 404 if the room is not in the ledger.')
+  @OptionalRoomId(
+    'Export only events for this room. Its on-air events are included only if `types` names them. Returns 404 if the room is not in the ledger.',
+  )
   roomId?: string
 
   @OptionalString(Infinity, 'Export only events that name this account as owner, previous or new owner, administrator, or actor.')

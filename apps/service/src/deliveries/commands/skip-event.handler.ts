@@ -4,7 +4,6 @@ import { decodeFeedCursor, type Feed } from '#feed'
 import { getWebhookSettings } from '#feed/deliveries'
 import { isRefusal } from '#ledger'
 import type { Requester } from '#platform'
-import { toRoomStreamName } from '#room'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { resolveCursor } from '../../feed/resolve-cursor.js'
 import { FEED } from '../../feed/tokens.js'
@@ -52,7 +51,7 @@ export class SkipEventHandler implements ICommandHandler<SkipEventCommand> {
       }
     }
 
-    const skippedEvent = { stream: toRoomStreamName(event.roomId), revision: event.revision, position: place.position, cursor }
+    const skippedEvent = { stream: event.stream, revision: event.revision, position: place.position, cursor }
     const problem = await this.registry.skip(name, skippedEvent, {
       locate: async (otherCursor) => {
         const located = await this.feed.locate(otherCursor)

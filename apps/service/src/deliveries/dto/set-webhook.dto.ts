@@ -1,5 +1,5 @@
 import { ApiSchema } from '@nestjs/swagger'
-import { roomEventTypes } from '#room'
+import { feedEventTypes } from '#feed'
 import { OptionalEnumArray, OptionalIdentifier, OptionalInteger, RequiredString } from '../../common/dto/body-fields.js'
 import { OptionalString } from '../../common/dto/query-fields.js'
 import { RequiredFeedPosition } from '../../feed/dto/feed-position.js'
@@ -9,7 +9,7 @@ export class SetWebhookDto {
   @RequiredString(2_000, 'The https:// URL that receives the events.')
   url: string
 
-  @OptionalEnumArray(roomEventTypes, 'Event types to send. Default: all.')
+  @OptionalEnumArray(feedEventTypes, 'Event types to send. Default: all except `SeatsChanged` and `PresenceChanged`.')
   types?: string[]
 
   @OptionalIdentifier(48, 'Send only events for this room')

@@ -1,4 +1,4 @@
-import { roomEventTypes } from '#room'
+import { feedEventTypes } from '#feed'
 import { OptionalString, QueryEnumList } from '../../common/dto/query-fields.js'
 import { maxCursorLength } from '../resolve-cursor.js'
 import { OptionalRoomId } from '../../common/dto/room-id-field.js'
@@ -10,7 +10,7 @@ export class EventFilterDto {
   )
   after?: string
 
-  @QueryEnumList(roomEventTypes, 'Return only events of these types')
+  @QueryEnumList(feedEventTypes, 'Return only events of these types (by default, all except `SeatsChanged` and `PresenceChanged`)')
   types?: string[]
 
   @OptionalRoomId('Return only events for this room.')

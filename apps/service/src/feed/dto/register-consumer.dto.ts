@@ -1,5 +1,5 @@
 import { ApiSchema } from '@nestjs/swagger'
-import { roomEventTypes } from '#room'
+import { feedEventTypes } from '#feed'
 import { OptionalEnumArray } from '../../common/dto/body-fields.js'
 import { RequiredFeedPosition } from './feed-position.js'
 
@@ -8,6 +8,6 @@ export class RegisterConsumerDto {
   @RequiredFeedPosition('Where the consumer begins reading: `start`, `now` (new events only), a cursor (exclusive), or a timestamp.')
   from: string
 
-  @OptionalEnumArray(roomEventTypes, 'Event types to receive. Default: all.')
+  @OptionalEnumArray(feedEventTypes, 'Event types to receive. Default: all except `SeatsChanged` and `PresenceChanged`.')
   types?: string[]
 }

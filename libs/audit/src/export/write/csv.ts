@@ -1,6 +1,6 @@
 import { describeMissingRanges, parseRestoreRecord, type RestoreRecord } from '#audit'
 import { formatCsvRow } from '#formats'
-import { parseRoomStreamName, roomStreamPrefix } from '#room'
+import { getRoomIdOfStream } from '#room'
 import { getFieldAtPath } from '../filter.js'
 import { readEventsForExport, type EventSelection, type ExportSource } from './select-leaves.js'
 
@@ -57,7 +57,7 @@ export async function* writeCsv(source: ExportSource, request: EventSelection, b
     if (request.checkpoint.note === undefined) {
       texts.push(uncoveredNotice)
     }
-    const roomId = event.stream.startsWith(roomStreamPrefix) ? parseRoomStreamName(event.stream) : undefined
+    const roomId = getRoomIdOfStream(event.stream)
     const fields = { index, event, leafHash: leafHash.toString('base64'), note: texts.join(' ') || undefined, roomId }
     yield formatCsvRow(
       Object.values(columns).map((paths) => paths.map((path) => getFieldAtPath(fields, path)).find((value) => value !== undefined)),

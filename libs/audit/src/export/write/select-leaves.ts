@@ -1,6 +1,6 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import type { EventStore, RecordedEvent } from '#store'
-import { toRoomStreamName } from '#room'
+import { isOnAirEventType, toOnAirStreamName, toRoomStreamName } from '#room'
 import { hashLeaf, isAuditedStream, restoresStream, toMerkleLeaf, type AuditLog, type MissingEventRange, type NoteSigner } from '#audit'
 import { getFieldAtPath, matchesExportFilter, createExportSelector, type ExportFilter } from '../filter.js'
 
@@ -55,30 +55,34 @@ export class ErasedAfterCheckpointError extends Error {
 const eventsPerYield = 100
 
 /**
- * Returns a function that reads a room's events and the restore records, in recording order. Returns undefined if the export needs a scan
+ * Returns a function that reads a room's events, its on-air events if `types` names any, and the restore records, in recording order. Returns undefined if the export needs a scan
  * of the whole log instead: either the room's stream hides events that are still in the log, or a restore record needs its erasure record.
  */
-const openRoomReader = async (store: ExportSource['store'], stream: string) => {
+const openRoomReader = async (store: ExportSource['store'], roomId: string, types: ExportFilter['types']) => {
+  const stream = toRoomStreamName(roomId)
   const [firstEvent] = await Array.fromAsync(store.readStream(stream, { limit: 1 }))
   const restores = await Array.fromAsync(store.readStream(restoresStream))
-  if (firstEvent?.revision !== 0 || restores.some(({ metadata }) => 'erasure' in metadata)) {
+  const onAirEvents = types?.some(isOnAirEventType) ? await Array.fromAsync(store.readStream(toOnAirStreamName(roomId))) : []
+  const hidesEvents = firstEvent?.revision !== 0 || (onAirEvents[0]?.revision ?? 0) !== 0
+  if (hidesEvents || restores.some(({ metadata }) => 'erasure' in metadata)) {
     return undefined
   }
+  const otherEvents = [...restores, ...onAirEvents].toSorted((a, b) => Number(a.position - b.position))
   let nextRevision = 0
   /** @param last The last event that the caller consumed in an earlier read. */
   return async function* (last?: RecordedEvent): AsyncGenerator<RecordedEvent> {
     const isUnread = ({ position }: RecordedEvent): boolean => !last || position > last.position
-    const pendingRestores = restores.filter(isUnread)
+    const pendingEvents = otherEvents.filter(isUnread).toReversed()
     for await (const event of store.readStream(stream, { from: nextRevision })) {
       nextRevision = event.revision
-      while (pendingRestores.length > 0 && pendingRestores[0]!.position < event.position) {
-        yield pendingRestores.shift()!
+      while (pendingEvents.length > 0 && pendingEvents.at(-1)!.position < event.position) {
+        yield pendingEvents.pop()!
       }
       if (isUnread(event)) {
         yield event
       }
     }
-    yield* pendingRestores
+    yield* pendingEvents.toReversed()
   }
 }
 
@@ -93,7 +97,7 @@ export async function* readEventsForExport(
   { filter, subjectEventIds, checkpoint: { size }, missingEvents }: EventSelection,
   includeErasureRecords: boolean,
 ) {
-  const room = filter.roomId === undefined ? undefined : await openRoomReader(store, toRoomStreamName(filter.roomId))
+  const room = filter.roomId === undefined ? undefined : await openRoomReader(store, filter.roomId, filter.types)
   const readAfter = (last?: RecordedEvent) => room?.(last) ?? store.readAll({ after: last?.position, prefixes: log.streams })
   const selector = createExportSelector(filter)
   const isSelected = (event: RecordedEvent): boolean => {
