@@ -74,6 +74,10 @@ channels:
         $ref: '#/components/messages/RequestUnresolved'
       SubjectErased:
         $ref: '#/components/messages/SubjectErased'
+      SeatsChanged:
+        $ref: '#/components/messages/SeatsChanged'
+      PresenceChanged:
+        $ref: '#/components/messages/PresenceChanged'
   consumer:
     address: /v1/consumers/{name}/events
     servers:
@@ -118,7 +122,8 @@ operations:
               description: 'Return events after this point: a cursor, `start`, or `now`.'
             types:
               type: string
-              description: A comma-separated list of event types, such as `OwnerChanged`. Defaults to all types.
+              description: A comma-separated list of event types, such as `OwnerChanged`. Defaults to all types except `SeatsChanged` and
+                `PresenceChanged`.
             roomId:
               type: string
               description: Return only events for this room.
@@ -155,7 +160,8 @@ operations:
               description: 'Return events after this point: a cursor, `start`, or `now`.'
             types:
               type: string
-              description: A comma-separated list of event types, such as `OwnerChanged`. Defaults to all types.
+              description: A comma-separated list of event types, such as `OwnerChanged`. Defaults to all types except `SeatsChanged` and
+                `PresenceChanged`.
             roomId:
               type: string
               description: Return only events for this room.
@@ -356,6 +362,24 @@ components:
         location: $message.payload#/correlationid
       payload:
         $ref: '#/components/schemas/SubjectErasedEvent'
+    SeatsChanged:
+      name: room-ledger.SeatsChanged
+      title: SeatsChanged
+      summary: Accounts took or left seats. A seat that the event does not list is unchanged.
+      contentType: application/cloudevents+json
+      correlationId:
+        location: $message.payload#/correlationid
+      payload:
+        $ref: '#/components/schemas/SeatsChangedEvent'
+    PresenceChanged:
+      name: room-ledger.PresenceChanged
+      title: PresenceChanged
+      summary: Accounts that have owned the room or held one of its seats went online or offline.
+      contentType: application/cloudevents+json
+      correlationId:
+        location: $message.payload#/correlationid
+      payload:
+        $ref: '#/components/schemas/PresenceChangedEvent'
     Page:
       name: page
       title: A page of events
@@ -433,7 +457,8 @@ components:
           format: date-time
         revision:
           type: integer
-          description: The event's position in its room's stream, starting at 0.
+          description: The event's position in its room's stream, starting at 0. On-air events have their own stream, and are numbered
+            separately.
         life:
           type: integer
           description: The number of the room's incarnation, as known when the event was recorded. A new incarnation starts each time the
@@ -707,6 +732,30 @@ components:
               pattern: /schemas/SubjectErased/1$
             data:
               $ref: '#/components/schemas/SubjectErased'
+    SeatsChangedEvent:
+      title: SeatsChangedEvent
+      description: Accounts took or left seats. A seat that the event does not list is unchanged.
+      allOf:
+        - $ref: '#/components/schemas/CloudEvent'
+        - properties:
+            type:
+              const: room-ledger.SeatsChanged
+            dataschema:
+              pattern: /schemas/SeatsChanged/1$
+            data:
+              $ref: '#/components/schemas/SeatsChanged'
+    PresenceChangedEvent:
+      title: PresenceChangedEvent
+      description: Accounts that have owned the room or held one of its seats went online or offline.
+      allOf:
+        - $ref: '#/components/schemas/CloudEvent'
+        - properties:
+            type:
+              const: room-ledger.PresenceChanged
+            dataschema:
+              pattern: /schemas/PresenceChanged/1$
+            data:
+              $ref: '#/components/schemas/PresenceChanged'
     RoomCreated:
       title: RoomCreated
       description: A room was created. A room ID can be reused, and each creation starts a new life (creation to destruction).
@@ -1053,6 +1102,45 @@ components:
         - erasureId
         - cursors
       additionalProperties: false
+    SeatsChanged:
+      title: SeatsChanged
+      description: Accounts took or left seats. A seat that the event does not list is unchanged.
+      type: object
+      properties:
+        roomId:
+          type: string
+        seats:
+          type: array
+          items:
+            $ref: '#/components/schemas/Seat'
+      required:
+        - roomId
+        - seats
+      additionalProperties: false
+    PresenceChanged:
+      title: PresenceChanged
+      description: Accounts that have owned the room or held one of its seats went online or offline.
+      type: object
+      properties:
+        roomId:
+          type: string
+        accounts:
+          type: array
+          items:
+            type: string
+        online:
+          type: boolean
+        cause:
+          type:
+            - string
+            - 'null'
+          description: The vendor's `EventCause`, such as `Leave` or `HeartbeatInterrupt`, or `null` if the vendor sent none.
+      required:
+        - roomId
+        - accounts
+        - online
+        - cause
+      additionalProperties: false
     RoomInfo:
       title: RoomInfo
       type: object
@@ -1202,6 +1290,22 @@ components:
           type: string
       additionalProperties: false
       description: The vendor's response to an API call. A field is omitted if the response did not include it, or if no response arrived.
+    Seat:
+      title: Seat
+      type: object
+      properties:
+        index:
+          type: integer
+          description: The seat's number, starting at 0.
+        account:
+          type:
+            - string
+            - 'null'
+          description: '`null` if the seat is free.'
+      required:
+        - index
+        - account
+      additionalProperties: false
     Page:
       title: EventsPage
       type: object
@@ -1228,6 +1332,8 @@ components:
               - $ref: '#/components/schemas/RequestRejectedEvent'
               - $ref: '#/components/schemas/RequestUnresolvedEvent'
               - $ref: '#/components/schemas/SubjectErasedEvent'
+              - $ref: '#/components/schemas/SeatsChangedEvent'
+              - $ref: '#/components/schemas/PresenceChangedEvent'
         cursor:
           type: string
           description: Pass this as `after` to read the next page. It advances even if no event matched the filter.
@@ -1254,6 +1360,8 @@ components:
         - $ref: '#/components/schemas/RequestRejectedEvent'
         - $ref: '#/components/schemas/RequestUnresolvedEvent'
         - $ref: '#/components/schemas/SubjectErasedEvent'
+        - $ref: '#/components/schemas/SeatsChangedEvent'
+        - $ref: '#/components/schemas/PresenceChangedEvent'
         - $ref: '#/components/schemas/TestEvent'
     DeliveryHeaders:
       title: DeliveryHeaders

@@ -1016,6 +1016,11 @@ var parseRestoreRecord = (event) => {
 var isMissingEventList = (value) => Array.isArray(value) && value.every((range) => typeof range?.stream === "string" && Number.isSafeInteger(range.from) && (range.to === null || Number.isSafeInteger(range.to)));
 /** Returns true if the record lists every event of the range as missing. */
 var listsMissingRange = ({ missingEvents }, { stream, from, to }) => missingEvents.some((listed) => listed.stream === stream && listed.from <= from && (listed.to ?? Infinity) >= (to ?? Infinity));
+// libs/room/src/on-air/events.ts
+var onAirEventTypes = ["SeatsChanged", "PresenceChanged"];
+var isOnAirEventType = (type) => onAirEventTypes.some((name) => name === type);
+var onAirStreamPrefix = "onAir-";
+var toOnAirStreamName = (roomId) => `${onAirStreamPrefix}${roomId}`;
 var roomStreamPrefix = `room-`;
 var toRoomStreamName = (roomId) => `${roomStreamPrefix}${roomId}`;
 // libs/audit/src/export/filter.ts
@@ -1024,7 +1029,8 @@ var hasExportFilter = (filter) => Object.values(filter).some((value) => value !=
 var isRoomOnlyFilter = ({ roomId, ...others }) => roomId !== void 0 && !hasExportFilter(others);
 /** Tests an event against the filter. An event without `occurredAt` never matches a filter that has a time range. */
 var matchesExportFilter = ({ roomId, account, from, to, types }, { stream, type, data, metadata }) => {
-	if (roomId !== void 0 && stream !== toRoomStreamName(roomId)) return false;
+	const toStreamName = types !== void 0 && isOnAirEventType(type) ? toOnAirStreamName : toRoomStreamName;
+	if (roomId !== void 0 && stream !== toStreamName(roomId)) return false;
 	if (types && !types.includes(type)) return false;
 	const occurredAt = metadata["occurredAt"];
 	if (from !== void 0 && !(typeof occurredAt === "string" && occurredAt >= from)) return false;

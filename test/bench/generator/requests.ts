@@ -1,10 +1,13 @@
 import { signCallback } from '#live-engine/wire'
+import { memberBody } from '../../support/on-air-steps.js'
 import { sdkAppId, token } from '../../support/settings-for.js'
 import { callbackAt, type CallbackSeries } from './series.js'
 
 export type Workload =
   /** The callbacks of a series, starting at a given index. */
   | { readonly series: CallbackSeries; readonly from: number }
+  /** Member callbacks in 200 rooms, each about a new viewer whose account has the given prefix. */
+  | { readonly viewers: string }
   /** GET requests that cycle through a list of paths. */
   | { readonly paths: readonly string[]; readonly secret: string }
   /** Commands that create rooms with the given ID prefix. */
@@ -15,6 +18,9 @@ export const createRequestSource = (asked: Workload): (() => string) => {
   let next = 'from' in asked ? asked.from : 0
   if ('series' in asked) {
     return () => callbackRequest(callbackAt(asked.series, next++))
+  }
+  if ('viewers' in asked) {
+    return () => callbackRequest(memberBody(`watched-${next % 200}`, 'Enter', [`${asked.viewers}-${next++}`], Date.now()))
   }
   const credential = `Authorization: Bearer ${asked.secret}`
   if ('creates' in asked) {

@@ -18,6 +18,7 @@ import { measureScale } from './scale.js'
 import { measureWorkloadShapes } from './shapes.js'
 import { runFullSoak, runRoomSoak } from './soak.js'
 import { measureStartup } from './start.js'
+import { measureViewerCallbacks } from './viewers.js'
 
 export type Benchmark = (bench: Bench) => Promise<readonly Measurement[]>
 
@@ -25,6 +26,7 @@ export type Benchmark = (bench: Bench) => Promise<readonly Measurement[]>
 export const benchmarks: Readonly<Record<string, Benchmark>> = {
   callbacks: measureCallbacks,
   shapes: measureWorkloadShapes,
+  viewers: measureViewerCallbacks,
   past: measureLongHistories,
   'busy-room': measureBusyRooms,
   'busy-room-memory': measureBusyRoomMemory,

@@ -66,6 +66,12 @@ export interface components {
       errorCode?: number
       errorInfo?: string
     }
+    Seat: {
+      /** @description The seat's number, starting at 0. */
+      index: number
+      /** @description `null` if the seat is free. */
+      account: string | null
+    }
     EventDataByType: {
       /**
        * RoomCreated
@@ -248,6 +254,25 @@ export interface components {
         erasureId: string
         /** @description The feed cursors of the affected events. */
         cursors: string[]
+      }
+      /**
+       * SeatsChanged
+       * @description Accounts took or left seats. A seat that the event does not list is unchanged.
+       */
+      SeatsChanged: {
+        roomId: string
+        seats: components['schemas']['Seat'][]
+      }
+      /**
+       * PresenceChanged
+       * @description Accounts that have owned the room or held one of its seats went online or offline.
+       */
+      PresenceChanged: {
+        roomId: string
+        accounts: string[]
+        online: boolean
+        /** @description The vendor's `EventCause`, such as `Leave` or `HeartbeatInterrupt`, or `null` if the vendor sent none. */
+        cause: string | null
       }
     }
   }

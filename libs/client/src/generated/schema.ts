@@ -1498,7 +1498,7 @@ export interface components {
     WebhookBody: {
       /** @description The https:// URL that receives the events. */
       url: string
-      /** @description Event types to send. Default: all. */
+      /** @description Event types to send. Default: all except `SeatsChanged` and `PresenceChanged`. */
       types?: (
         | 'RoomCreated'
         | 'RoomUpdated'
@@ -1516,6 +1516,8 @@ export interface components {
         | 'RequestRejected'
         | 'RequestUnresolved'
         | 'SubjectErased'
+        | 'SeatsChanged'
+        | 'PresenceChanged'
       )[]
       /** @description Send only events for this room. At most 48 bytes. */
       roomId?: string
@@ -1533,7 +1535,7 @@ export interface components {
     ConsumerBody: {
       /** @description Where the consumer begins reading: `start`, `now` (new events only), a cursor (exclusive), or a timestamp. */
       from: string | number
-      /** @description Event types to receive. Default: all. */
+      /** @description Event types to receive. Default: all except `SeatsChanged` and `PresenceChanged`. */
       types?: (
         | 'RoomCreated'
         | 'RoomUpdated'
@@ -1551,6 +1553,8 @@ export interface components {
         | 'RequestRejected'
         | 'RequestUnresolved'
         | 'SubjectErased'
+        | 'SeatsChanged'
+        | 'PresenceChanged'
       )[]
     }
     RestoreBody: {
@@ -2745,6 +2749,12 @@ export interface components {
       errorCode?: number
       errorInfo?: string
     }
+    Seat: {
+      /** @description The seat's number, starting at 0. */
+      index: number
+      /** @description `null` if the seat is free. */
+      account: string | null
+    }
     /** @description A feed event: a CloudEvent 1.0 in structured mode, with extension attributes defined by the ledger. `npm run schemas` generates the published schemas from this definition. */
     CloudEvent: {
       /** @enum {string} */
@@ -2784,7 +2794,7 @@ export interface components {
        * @description When the ledger recorded the event.
        */
       recordedtime: string
-      /** @description The event's position in its room's stream, starting at 0. */
+      /** @description The event's position in its room's stream, starting at 0. On-air events have their own stream, and are numbered separately. */
       revision: number
       /** @description The number of the room's incarnation, as known when the event was recorded. A new incarnation starts each time the room is created. Only events that report the room's state (facts) have this number. It is 0 for a reconciliation check on a room that never existed, and is omitted if the stored event has no number. */
       life?: number
@@ -2907,6 +2917,17 @@ export interface components {
             erasureId: string
             /** @description The feed cursors of the affected events. */
             cursors: string[]
+          }
+        | {
+            roomId: string
+            seats: components['schemas']['Seat'][]
+          }
+        | {
+            roomId: string
+            accounts: string[]
+            online: boolean
+            /** @description The vendor's `EventCause`, such as `Leave` or `HeartbeatInterrupt`, or `null` if the vendor sent none. */
+            cause: string | null
           }
     }
     EventsPage: {
@@ -6681,7 +6702,7 @@ export interface operations {
       query?: {
         /** @description Return events after this position: a cursor, `start` (default), or `now`. You can also pass a timestamp to get events recorded at or after that time. */
         after?: string
-        /** @description Return only events of these types. Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased. */
+        /** @description Return only events of these types (by default, all except `SeatsChanged` and `PresenceChanged`). Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased, SeatsChanged, PresenceChanged. */
         types?: string
         /** @description Return only events for this room. */
         roomId?: string
@@ -6757,7 +6778,7 @@ export interface operations {
       query?: {
         /** @description Return events after this position: a cursor, `start` (default), or `now`. You can also pass a timestamp to get events recorded at or after that time. */
         after?: string
-        /** @description Return only events of these types. Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased. */
+        /** @description Return only events of these types (by default, all except `SeatsChanged` and `PresenceChanged`). Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased, SeatsChanged, PresenceChanged. */
         types?: string
         /** @description Return only events for this room. */
         roomId?: string
@@ -7923,7 +7944,7 @@ export interface operations {
       query?: {
         /** @description `ndjson` (default) can be verified, and `csv` is for reading. */
         format?: 'ndjson' | 'csv'
-        /** @description Export only events for this room. Returns 404 if the room is not in the ledger. */
+        /** @description Export only events for this room. Its on-air events are included only if `types` names them. Returns 404 if the room is not in the ledger. */
         roomId?: string
         /** @description Export only events that name this account as owner, previous or new owner, administrator, or actor. */
         account?: string
@@ -7933,7 +7954,7 @@ export interface operations {
         from?: string
         /** @description Export only events that occurred before this time. Unix milliseconds are also accepted. */
         to?: string
-        /** @description The event types to export. Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased, CallbackQuarantined, CallbackReplayed, CallbackKept, AuditAccessed, AnomalyReviewed, ErasureRequested, ErasureCompleted, Emptied, LivesEmptied, RestoreAcknowledged. */
+        /** @description The event types to export. Comma-separated: RoomCreated, RoomUpdated, OwnerChanged, RoomDestroyed, RoomMetadataSet, RoomMetadataDeleted, RoomAdminsChanged, RoomObserved, RoomCreationRequested, RoomUpdateRequested, OwnerChangeRequested, RoomDestructionRequested, RequestAccepted, RequestRejected, RequestUnresolved, SubjectErased, SeatsChanged, PresenceChanged, CallbackQuarantined, CallbackReplayed, CallbackKept, AuditAccessed, AnomalyReviewed, ErasureRequested, ErasureCompleted, Emptied, LivesEmptied, RestoreAcknowledged. */
         types?: string
         /** @description Whether to start the file with a byte order mark. CSV only. */
         bom?: boolean

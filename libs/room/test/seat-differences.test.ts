@@ -1,0 +1,36 @@
+import { describe, expect, it } from 'vitest'
+import { findSeatDifferences, type OnAirEvent, type Seat } from '#room'
+
+const at = (minute: number): string => new Date(Date.UTC(2026, 10, 10, 13, minute)).toISOString()
+const life = { startedAt: at(0), endedAt: null }
+const seatsChanged = (minute: number, ...seats: Seat[]): OnAirEvent => ({
+  id: String(minute),
+  type: 'SeatsChanged',
+  data: { roomId: 'show', seats },
+  metadata: { occurredAt: at(minute), recordedAt: at(minute), source: 'callback' },
+})
+const anna = { index: 0, account: 'anna' }
+const ben = { index: 1, account: 'ben' }
+
+describe('findSeatDifferences', () => {
+  it('returns only the seats that differ, and treats a seat that the vendor does not list as free', () => {
+    const events = [seatsChanged(1, anna), seatsChanged(2, ben)]
+
+    const differences = findSeatDifferences(life, events, { seats: [anna, { index: 2, account: null }], observedAt: at(9) })
+
+    expect(differences).toEqual({ seats: [{ index: 1, account: null }], lastKnownAt: at(2) })
+  })
+
+  it('bounds a change by the start of the life, or by a later check', () => {
+    const events = [seatsChanged(-5, ben)]
+
+    expect(findSeatDifferences(life, events, { seats: [ben], observedAt: at(9) })).toEqual({ seats: [ben], lastKnownAt: at(0) })
+    expect(findSeatDifferences(life, events, { seats: [ben], observedAt: at(9), previousCheckAt: at(7) })).toMatchObject({
+      lastKnownAt: at(7),
+    })
+  })
+
+  it('discards a response that a newer callback contradicts', () => {
+    expect(findSeatDifferences(life, [seatsChanged(10, ben)], { seats: [], observedAt: at(9) })).toBe('overtaken')
+  })
+})

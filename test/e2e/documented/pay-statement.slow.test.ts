@@ -1,0 +1,68 @@
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { codeOf, startForeign } from '../../support/how-to.js'
+import { needing } from '../../support/needing.js'
+import { createBody, destroyBody, memberBody, seatsBody, sendCallbacks } from '../../support/on-air-steps.js'
+import { createWorld, type World } from '../../support/world.js'
+
+const page = 'docs/how-to/produce-a-pay-statement.md'
+const inJakarta = (time: string): number => Date.parse(`2026-${time}:00+07:00`)
+
+needing(['curl'], 'the pay statement guide', () => {
+  describe(page, () => {
+    let world: World
+    /** Runs the page's command that downloads the file, and returns the file's rows. */
+    const download = async (file: string, edit = (command: string) => command): Promise<Record<string, string>[]> => {
+      const command = edit(await codeOf(page, `-o ${file}`))
+      await startForeign('sh', ['-c', command], { cwd: world.folder, env: { LEDGER_URL: world.url, API_KEY: world.secret } }).ended
+      const [header, ...rows] = (await readFile(join(world.folder, file), 'utf8')).trim().split('\r\n')
+      const columns = header!.split(',')
+      return rows.map((row) => Object.fromEntries(row.split(',').map((value, index) => [columns[index], value])))
+    }
+
+    beforeAll(async () => {
+      world = await createWorld({ LIVE_RECORD_ON_AIR: 'true', RECONCILE_RATE: '0' })
+      await sendCallbacks(
+        world,
+        // The host leaves after 31 minutes, and the vendor closes the room 30 minutes later.
+        createBody('early', 'anna', inJakarta('11-10T20:00')),
+        seatsBody('early', { 0: 'anna' }, inJakarta('11-10T20:00')),
+        seatsBody('early', { 1: 'ben' }, inJakarta('11-10T20:10')),
+        seatsBody('early', { 1: null }, inJakarta('11-10T20:30')),
+        memberBody('early', 'Leave', ['anna'], inJakarta('11-10T20:31')),
+        { ...destroyBody('early', inJakarta('11-10T21:01')), EventType: 'DestroyBySystem' },
+        // This broadcast is too short to count.
+        createBody('short', 'anna', inJakarta('11-11T20:00')),
+        destroyBody('short', inJakarta('11-11T20:10')),
+        // This broadcast runs into December.
+        createBody('late', 'anna', inJakarta('11-30T20:00')),
+        seatsBody('late', { 0: 'anna' }, inJakarta('11-30T20:00')),
+        { ...destroyBody('late', inJakarta('12-01T00:10')), Statistic: { TotalGiftCoins: 500 } },
+      )
+    })
+    afterAll(() => world.close())
+
+    it('downloads one row for each account and day of November', async () => {
+      expect(await download('statement.csv')).toMatchObject([
+        { day: '2026-11-10', account: 'anna', seconds: '3660', onAirSeconds: '1860', withIdleTime: '1' },
+        { day: '2026-11-10', account: 'ben', seconds: '0', onAirSeconds: '1200', broadcasts: '0' },
+        { day: '2026-11-30', account: 'anna', seconds: '14400', onAirSeconds: '14400', giftCoins: '0' },
+      ])
+    })
+
+    it('leaves the rest of the last broadcast, and its coins, to December', async () => {
+      const december = await download('statement.csv', (command) =>
+        command.replace('from=2026-11-01&to=2026-12-01', 'from=2026-12-01&to=2026-12-02'),
+      )
+
+      expect(december).toMatchObject([{ day: '2026-12-01', account: 'anna', seconds: '600', onAirSeconds: '600', giftCoins: '500' }])
+    })
+
+    it('lists the broadcasts that add up to the statement', async () => {
+      const broadcasts = await download('broadcasts.csv')
+
+      expect(broadcasts.reduce((total, row) => total + Number(row['secondsInRange']), 0)).toBe(3660 + 14_400)
+    })
+  })
+})

@@ -1,0 +1,39 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { createBody, describePeriods, memberBody, seatsBody, sendCallbacks } from '../../support/on-air-steps.js'
+import { createWorld, eventually, type World } from '../../support/world.js'
+
+const start = Date.now() - 3_600_000
+const minute = (minutes: number): number => start + minutes * 60_000
+
+describe('on-air recording on two instances', () => {
+  let first: World
+  let second: World
+  beforeAll(async () => {
+    const settings = { LIVE_RECORD_ON_AIR: 'true', RECONCILE_RATE: '0' }
+    first = await createWorld(settings, {}, 'eventstoredb')
+    second = await createWorld({ ...settings, ...first.store.env }, {}, 'sqlite')
+  })
+  afterAll(async () => {
+    await second.close()
+    await first.close()
+  })
+
+  it('records a buffered report when the other instance receives the late seat callback', async () => {
+    await sendCallbacks(first, createBody('late', 'anna', minute(0)), memberBody('late', 'Leave', ['ben'], minute(9)))
+    await sendCallbacks(second, seatsBody('late', { 1: 'ben' }, minute(2)))
+
+    await eventually(async () => (await describePeriods(first, 'late', start)).join() === 'ben 2-9 offline')
+  })
+
+  it('records a callback once if both instances receive it', async () => {
+    const bodies = [
+      createBody('twice', 'anna', minute(0)),
+      seatsBody('twice', { 0: 'anna' }, minute(1)),
+      memberBody('twice', 'Leave', ['anna'], minute(2)),
+    ]
+
+    await Promise.all([sendCallbacks(first, ...bodies), sendCallbacks(second, ...bodies)])
+
+    expect((await first.store.events('onAir-twice')).map(({ type }) => type)).toEqual(['SeatsChanged', 'PresenceChanged'])
+  })
+})
