@@ -1,6 +1,18 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import { isRoomNotFound } from '#live-engine'
-import { findExpiredLives, foldRoom, isOperationOpen, readRoomEvents, roomStreamPrefix, type ExpiredLives } from '#room'
+import {
+  findExpiredLives,
+  foldRoom,
+  isFact,
+  isOnAirEventType,
+  onAirStreamPrefix,
+  parseOnAirStreamName,
+  toRoomStreamName,
+  isOperationOpen,
+  readRoomEvents,
+  roomStreamPrefix,
+  type ExpiredLives,
+} from '#room'
 import type { EventLog, RecordedEvent } from '#store'
 import { allowlistedCallbackStreamPrefix, callbackStreams, quarantinePrefix } from '../streams.js'
 import { readWholeStream } from './own-events.js'
@@ -26,8 +38,37 @@ export const findExpiredLivesIn = (events: readonly RecordedEvent[], cutoff: str
 const isOlderThan = ({ metadata: { occurredAt, recordedAt } }: RecordedEvent, cutoff: string): boolean =>
   [occurredAt, recordedAt].some((time) => typeof time === 'string' && time < cutoff)
 
-const isExpiredCallback = (event: RecordedEvent, cutoff: string): boolean =>
+const isExpiredStoredCallback = (event: RecordedEvent, cutoff: string): boolean =>
   !event.stream.startsWith(roomStreamPrefix) && storedCallbackTypes.has(event.type) && isOlderThan(event, cutoff)
+
+const hasFact = async (log: EventLog, roomId: string): Promise<boolean> => {
+  for await (const event of log.readStream(toRoomStreamName(roomId))) {
+    if (isFact(event)) {
+      return true
+    }
+  }
+  return false
+}
+
+/**
+ * Creates the test for callbacks that expire by their own age. They include the on-air events of a room that the ledger does not know,
+ * such as a conference room, because those belong to no life that could expire.
+ */
+const createExpiredCallbackTest = (log: EventLog, cutoff: string) => {
+  const isKnownByStream = new Map<string, boolean>()
+  return async (event: RecordedEvent): Promise<boolean> => {
+    const { stream } = event
+    if (!stream.startsWith(onAirStreamPrefix)) {
+      return isExpiredStoredCallback(event, cutoff)
+    }
+    if (!isOnAirEventType(event.type) || !isOlderThan(event, cutoff)) {
+      return false
+    }
+    const isKnown = isKnownByStream.get(stream) ?? (await hasFact(log, parseOnAirStreamName(stream)))
+    isKnownByStream.set(stream, isKnown)
+    return !isKnown
+  }
+}
 
 /** Reads the log in the background, and ends early if the signal is aborted. */
 async function* scanLog(log: EventLog, prefixes: readonly string[], after: bigint, signal: AbortSignal): AsyncGenerator<RecordedEvent> {
@@ -44,15 +85,16 @@ async function* scanLog(log: EventLog, prefixes: readonly string[], after: bigin
   }
 }
 
-/** Reads up to `limit` kept and quarantined callbacks that were received before the cutoff, starting after a log position. */
+/** Reads up to `limit` callbacks that have expired by their own age, starting after a log position. */
 export const readExpiredCallbacks = async (
   log: EventLog,
   cutoff: string,
   { after, limit, signal }: { readonly after: bigint; readonly limit: number; readonly signal: AbortSignal },
 ): Promise<readonly RecordedEvent[]> => {
   const events: RecordedEvent[] = []
-  for await (const event of scanLog(log, [allowlistedCallbackStreamPrefix, quarantinePrefix], after, signal)) {
-    if (isExpiredCallback(event, cutoff) && events.push(event) === limit) {
+  const isExpiredCallback = createExpiredCallbackTest(log, cutoff)
+  for await (const event of scanLog(log, [allowlistedCallbackStreamPrefix, quarantinePrefix, onAirStreamPrefix], after, signal)) {
+    if ((await isExpiredCallback(event)) && events.push(event) === limit) {
       break
     }
   }
@@ -67,10 +109,11 @@ export const readExpiredCallbacks = async (
 export const findDataBeyondDefaultScope = async (log: EventLog, cutoff: string, signal: AbortSignal) => {
   const livesByStream = new Map<string, number>()
   const checkedStreams = new Set<string>()
+  const isExpiredCallback = createExpiredCallbackTest(log, cutoff)
   let callbacks = 0
   for await (const event of scanLog(log, callbackStreams, -1n, signal)) {
     const { stream, type } = event
-    if (isExpiredCallback(event, cutoff)) {
+    if (await isExpiredCallback(event)) {
       callbacks += 1
     }
     // A life ends with a destroy event or, if that was lost, with the next create event.

@@ -1,0 +1,119 @@
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { afterEach, describe, expect, it, onTestFinished } from 'vitest'
+import { callProgram } from '../../support/call-program.js'
+import { filesWith } from '../../support/files-with.js'
+import { createBody, describePeriods, destroyBody, memberBody, seatsBody, sendCallbacks } from '../../support/on-air-steps.js'
+import { settingsFor } from '../../support/settings-for.js'
+import { openTestStore } from '../../support/test-store.js'
+import { verifyExportOf } from '../../support/verify-export-of.js'
+import { createWorld, eventually, type World } from '../../support/world.js'
+
+const settings = { LIVE_RECORD_ON_AIR: 'true', RECONCILE_RATE: '0' }
+const daysAgo = (days: number): number => Date.now() - days * 24 * 3_600_000
+const start = daysAgo(1)
+const onAirTypes = 'types=SeatsChanged,PresenceChanged'
+
+/** The co-host's report precedes the seat callback that makes it relevant. */
+const broadcast = (roomId: string, host: string, coHost: string, from: number) => [
+  createBody(roomId, host, from),
+  memberBody(roomId, 'Leave', [coHost, 'viewer'], from + 180_000),
+  seatsBody(roomId, { 0: host, 1: coHost }, from + 60_000),
+  memberBody(roomId, 'Leave', [host], from + 240_000),
+  destroyBody(roomId, from + 300_000),
+]
+const expectedPeriods = (host: string, coHost: string): string[] => [`${host} 1-4 offline`, `${coHost} 1-3 offline`]
+const toLines = (bodies: readonly object[]): string[] => bodies.map((body) => JSON.stringify(body))
+
+describe('on-air events over the life of a ledger', () => {
+  let world: World
+  afterEach(() => world.close())
+  const importLines = async (bodies: readonly object[]): Promise<string[]> => {
+    const { body } = await world
+      .api('post', '/v1/callbacks/import')
+      .send({ lines: toLines(bodies) })
+      .expect(200)
+    return body.results.map(({ result }: { result: string }) => result)
+  }
+  const erase = async (account: string): Promise<void> => {
+    const { body } = await world.api('post', '/v1/erasures').send({ account, reason: 'Requested' }).expect(202)
+    await eventually(async () => (await world.api('get', `/v1/erasures/${body.erasureId}`)).body.status === 'done')
+  }
+  const readExport = async (): Promise<string> => {
+    const response = await fetch(`${world.url}/v1/audit/export`, { headers: { authorization: `Bearer ${world.secret}` } })
+    return response.text()
+  }
+
+  it('erases a co-host and a host, and an import does not bring them back', async () => {
+    world = await createWorld(settings)
+    const bodies = broadcast('live_xyzzy', 'xyzzy', 'plugh', start)
+    await sendCallbacks(world, ...bodies)
+    const { cursor } = (await world.api('get', `/v1/events?limit=1&${onAirTypes}`)).body
+
+    await erase('plugh')
+    expect(await describePeriods(world, 'live_xyzzy', start)).toEqual(expectedPeriods('xyzzy', 'erased:1'))
+    expect(await importLines(bodies)).toEqual(['duplicate', 'erased', 'erased', 'duplicate', 'duplicate'])
+
+    await erase('xyzzy')
+    expect(await describePeriods(world, 'live_erased:2', start)).toEqual(expectedPeriods('erased:2', 'erased:1'))
+    expect(await importLines(bodies)).toEqual(bodies.map(() => 'erased'))
+    expect((await world.api('get', `/v1/events?after=${cursor}&${onAirTypes}`).expect(200)).body.events).toHaveLength(2)
+    expect(await readExport()).not.toMatch(/xyzzy|plugh/)
+    expect([...filesWith(world.folder, 'xyzzy'), ...filesWith(world.folder, 'plugh')]).toEqual([])
+    expect(await verifyExportOf(world)).toMatchObject({ ok: true })
+    expect(await verifyExportOf(world, '?roomId=live_erased:2')).toMatchObject({ ok: true })
+    expect(await verifyExportOf(world, `?roomId=live_erased:2&${onAirTypes}`)).toMatchObject({ ok: true })
+  }, 90_000)
+
+  it('drops the buffered reports about an erased account', async () => {
+    world = await createWorld(settings)
+    await sendCallbacks(world, ...broadcast('earlier', 'anna', 'plugh', start))
+    await sendCallbacks(world, memberBody('show', 'Leave', ['plugh'], start))
+
+    await erase('plugh')
+    await sendCallbacks(world, seatsBody('show', { 0: 'plugh' }, start + 1))
+
+    expect((await world.store.events('onAir-show')).map(({ type }) => type)).toEqual(['SeatsChanged'])
+  }, 60_000)
+
+  it('empties the events of expired rooms, and with the scope all those of expired lives and unknown rooms', async () => {
+    world = await createWorld(settings)
+    const oldLife = broadcast('reused', 'anna', 'plugh', daysAgo(90))
+    await sendCallbacks(world, ...broadcast('gone', 'anna', 'xyzzy', daysAgo(90)), ...oldLife, ...broadcast('reused', 'anna', 'ben', start))
+    await sendCallbacks(world, seatsBody('never-created', { 0: 'plugh' }, daysAgo(90)))
+
+    await world.restart({ RETENTION_DAYS: '30' })
+    await eventually(async () => (await world.api('get', '/v1/status')).body.retention.rooms === 1)
+    await world.api('get', '/v1/rooms/gone/on-air').expect(404)
+    expect(await describePeriods(world, 'reused', start)).toHaveLength(4)
+
+    await world.restart({ RETENTION_DAYS: '30', RETENTION_SCOPE: 'all' })
+    await eventually(async () => (await world.store.events('retentionBatches')).length === 2)
+    await eventually(async () => (await describePeriods(world, 'reused', start)).length === 2)
+    expect(await importLines(oldLife)).toEqual(oldLife.map(() => 'ignored'))
+    expect(await describePeriods(world, 'reused', start)).toEqual(expectedPeriods('anna', 'ben'))
+    expect(await readExport()).not.toMatch(/xyzzy|plugh/)
+    expect((await world.api('get', `/v1/events?${onAirTypes}`)).body.events).toHaveLength(3)
+    expect(await verifyExportOf(world)).toMatchObject({ ok: true })
+  }, 90_000)
+
+  it('imports a file while the service is stopped, and keeps the events in a migration to the other store', async () => {
+    world = await createWorld(settings)
+    const bodies = broadcast('show', 'anna', 'ben', start)
+    const file = join(world.folder, 'callbacks.ndjson')
+    await writeFile(file, toLines(bodies).join('\n'))
+    const env = { ...settingsFor(world.folder, world.sandbox.url), ...world.store.env, ...settings }
+    await world.restart({}, async () => expect(await callProgram(['import', file], env, world.folder)).toMatchObject({ code: 0 }))
+    expect(await describePeriods(world, 'show', start)).toEqual(expectedPeriods('anna', 'ben'))
+    expect(await readExport()).not.toContain('viewer')
+
+    const target = await openTestStore(world.folder, world.store.url.startsWith('sqlite:') ? 'eventstoredb' : 'sqlite')
+    const migrate = () => callProgram(['migrate', '--from', world.store.url, '--to', target.url], env, world.folder)
+    onTestFinished(() => target.close())
+    await world.restart(target.env, async () => expect(await migrate()).toMatchObject({ code: 0 }))
+
+    await eventually(async () => (await describePeriods(world, 'show', start)).length === 2)
+    expect(await importLines(bodies)).toEqual(bodies.map(() => 'duplicate'))
+    expect(await verifyExportOf(world, `?${onAirTypes}`)).toMatchObject({ ok: true, events: 3 })
+  }, 90_000)
+})

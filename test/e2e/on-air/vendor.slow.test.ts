@@ -1,0 +1,78 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { callbackCommands, createLiveEngine } from '#live-engine'
+import { callProgram } from '../../support/call-program.js'
+import { memberCommand, seatsCommand } from '../../support/on-air-steps.js'
+import { settingsFor } from '../../support/settings-for.js'
+import { stepsIn } from '../../support/steps.js'
+import { adminAccount, createWorld, eventually, sdkAppId, secretKey, type World } from '../../support/world.js'
+
+describe('on-air recording and the vendor', () => {
+  let world: World
+  let steps: ReturnType<typeof stepsIn>
+  const readPeriods = async (roomId: string) => (await world.api('get', `/v1/rooms/${roomId}/on-air`).expect(200)).body.items
+  const run = (args: string[], LIVE_RECORD_ON_AIR: string) =>
+    callProgram(args, { ...settingsFor(world.folder, world.sandbox.url), LIVE_RECORD_ON_AIR }, world.folder)
+  const startBroadcast = async (roomId: string): Promise<void> => {
+    await steps.faults()
+    await steps.create(roomId).expect(202)
+    await eventually(async () => (await world.api('get', `/v1/rooms/${roomId}`)).ok)
+    await steps.act('enter', roomId, { account: 'ben' })
+    await steps.act('takeSeat', roomId, { account: 'ben', seat: 1 })
+    await eventually(async () => (await readPeriods(roomId)).some(({ account }: { account: string }) => account === 'ben'))
+    await steps.reconcile(roomId).expect(200)
+  }
+  const loseLeaveCallback = async (roomId: string): Promise<void> => {
+    await steps.faults({ callbacks: { drop: 1 } })
+    await steps.act('leaveSeat', roomId, { account: 'ben' })
+  }
+  const findPeriodOfBen = async (roomId: string) =>
+    (await readPeriods(roomId)).find(({ account }: { account: string }) => account === 'ben')
+
+  beforeAll(async () => {
+    world = await createWorld({ LIVE_RECORD_ON_AIR: 'true', RECONCILE_RATE: '0' })
+    steps = stepsIn(world)
+  })
+  afterAll(() => world.close())
+
+  it('records a lost seat change once, bounded by the previous check, without changing the ETag', async () => {
+    await startBroadcast('checked')
+    const beforeLastCheck = new Date().toISOString()
+    const { body, headers } = await steps.reconcile('checked').expect(200)
+    expect(body.reconciliation).toMatchObject({ outcome: 'unchanged', seats: 'unchanged' })
+    await loseLeaveCallback('checked')
+
+    const changed = await steps.reconcile('checked').expect(200)
+
+    expect(changed.body.reconciliation).toMatchObject({ outcome: 'changed', seats: 'changed' })
+    expect(changed.headers['etag']).toBe(headers['etag'])
+    const period = await findPeriodOfBen('checked')
+    expect(period).toMatchObject({ until: null, endedBy: 'reconciliation' })
+    expect(period.untilWithin.after >= beforeLastCheck).toBe(true)
+    expect((await world.store.events('onAir-checked')).at(-1)).toMatchObject({
+      data: { seats: [{ index: 1, account: null }] },
+      metadata: { source: 'reconciliation', timeSource: 'observed', occurredAfter: period.untilWithin.after },
+    })
+    expect((await steps.reconcile('checked')).body.reconciliation.seats).toBe('unchanged')
+  })
+
+  it('finds a lost seat change in the drift scan', async () => {
+    await startBroadcast('scanned')
+    await loseLeaveCallback('scanned')
+
+    await world.restart({ RECONCILE_RATE: '20' })
+
+    await eventually(async () => (await findPeriodOfBen('scanned')).endedBy === 'reconciliation')
+  })
+
+  it('has doctor report the two callbacks as missing, and connect subscribe to them, only if recording is on', async () => {
+    const connect = ['connect', '--url', world.url, '--yes', '--wait=0']
+    const vendor = createLiveEngine({ baseUrl: world.sandbox.url, sdkAppId, adminAccount, secretKey, timeoutMs: 5000 })
+    await vendor.setCallback({ url: `${world.url}/callbacks/live`, commands: Object.values(callbackCommands) }, false).finally(vendor.close)
+    const missing = `${seatsCommand}, ${memberCommand}`
+
+    expect((await run(connect, 'false')).stdout).not.toContain(seatsCommand)
+    expect((await run(['doctor'], 'true')).stdout).toContain(`the vendor does not send ${missing}`)
+    expect((await run(connect, 'true')).stdout).toContain(`add ${missing}`)
+    expect((await run(['doctor'], 'true')).stdout).toContain('the vendor sends all required callbacks')
+  })
+})
