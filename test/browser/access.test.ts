@@ -32,10 +32,12 @@ needing(['chromium'], 'console access control', () => {
       return denied
     }
 
-    it('shows a read-only key only the Rooms, Broadcasts, and Operations pages, with no command buttons', async () => {
+    it('shows a read-only key only the Overview, Rooms, Broadcasts, and Operations pages, with no command buttons', async () => {
       const page = await open(readOnlyKey)
       const denied = recordDenials(page)
-      expect(await links(page)).toEqual(['Rooms', 'Broadcasts', 'Operations'])
+      expect(await links(page)).toEqual(['Overview', 'Rooms', 'Broadcasts', 'Operations'])
+      await page.getByRole('region', { name: 'Failed operations' }).waitFor()
+      expect(await page.getByRole('heading', { level: 2 }).allTextContents()).toEqual(['Live now', 'Failed operations'])
       await page.getByRole('link', { name: 'Seen by few' }).click()
       await page.getByText('The owner is anna.').waitFor()
       await page.getByRole('region', { name: 'History' }).getByText('Room created').waitFor()
@@ -55,6 +57,7 @@ needing(['chromium'], 'console access control', () => {
         keys: 'admin',
         feed: 'events:read',
         audit: 'audit:read',
+        'audit/anomalies': 'audit:read',
         'events/1': 'audit:read',
       }
       for (const [path, scope] of Object.entries(scopes)) {
@@ -71,7 +74,7 @@ needing(['chromium'], 'console access control', () => {
       for (const owner of ['ben', 'anna']) {
         await page.getByRole('button', { name: 'Change owner' }).click()
         await page.getByLabel('New owner').fill(owner)
-        await page.getByRole('button', { name: 'Send' }).click()
+        await page.getByRole('dialog').getByRole('button', { name: 'Change owner', exact: true }).click()
         await page.getByText(`The owner is ${owner}.`).waitFor()
       }
       await page.close()
@@ -81,7 +84,9 @@ needing(['chromium'], 'console access control', () => {
       const page = await open(auditKey)
       const denied = recordDenials(page)
       await page.waitForURL('**/audit')
-      expect(await links(page)).toEqual(['Audit'])
+      // A number in the menu is the count of anomalies.
+      expect((await links(page)).filter((name) => !/^\d+$/.test(name))).toEqual(['Audit'])
+      await page.getByRole('link', { name: 'Anomalies', exact: true }).click()
       await page
         .getByText('No anomalies need review.')
         .or(page.getByRole('table', { name: 'Anomalies' }))

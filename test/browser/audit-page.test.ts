@@ -29,10 +29,10 @@ needing(['chromium'], 'the Audit page', () => {
       await reconcile(roomId).expect(200)
     })
 
-    const lookUpOwner = async (at: string) => {
+    const lookUpOwner = async (at: string, room = roomId) => {
       const page = await openConsole(setup.browser, setup.world, '/audit')
       const form = page.locator('form').filter({ has: page.getByRole('button', { name: 'Find' }) })
-      await form.getByLabel('Room').fill(roomId)
+      await form.getByLabel('Room').fill(room)
       await form.getByLabel('Date and time').fill(at)
       await form.getByRole('button', { name: 'Find' }).click()
       return page
@@ -48,9 +48,28 @@ needing(['chromium'], 'the Audit page', () => {
       await page.reload()
       await page.getByText(/The owner of room audited at .+ was carla/).waitFor()
       expect(await page.getByLabel('Room', { exact: true }).inputValue()).toBe(roomId)
+    })
 
-      // The page offers the files needed to verify an export offline.
-      const integrity = page.getByRole('region', { name: 'Ledger integrity' })
+    it('leads with the owner and readable times, given a room name and a relative time', async () => {
+      await eventually(async () => (await setup.world.api('get', '/v1/search?q=First')).body.rooms.length === 1)
+      const page = await lookUpOwner('just now', 'first')
+      const answer = page.getByRole('status')
+      await answer.getByRole('heading', { name: 'carla' }).waitFor()
+      expect(await answer.innerText()).toMatch(/^carla\s+First on \d+ \w+ \d{4}, [\d:]{8} UTC\s+Owner from\s+\d+ \w+ \d{4}, /)
+    })
+
+    it('explains that a room was not yet known if its events were recorded later', async () => {
+      const RoomInfo = { RoomId: 'backdated', Owner_Account: 'maya' }
+      await setup.world
+        .callback({ CallbackCommand: 'Live.CallbackAfterCreateRoom', EventTime: Date.now() - 3_600_000, RoomInfo })
+        .expect(200)
+      const page = await lookUpOwner('30 min ago', 'backdated')
+      await page.getByText(/^As known at \d+ \w+ \d{4}, .+ was not yet known at that time/).waitFor()
+    })
+
+    it('offers the files for verifying an export offline', async () => {
+      const page = await openConsole(setup.browser, setup.world, '/audit/integrity')
+      const integrity = page.getByRole('region', { name: 'Verify without this service' })
       const files = { 'Public key': 'key.txt', Checkpoint: 'checkpoint.txt', 'Offline verifier': 'verify.html' }
       for (const [name, file] of Object.entries(files)) {
         const [saved] = await Promise.all([page.waitForEvent('download'), integrity.getByText(name, { exact: true }).click()])
@@ -67,12 +86,12 @@ needing(['chromium'], 'the Audit page', () => {
       await page.getByRole('link', { name: 'View room details' }).click()
       await page
         .getByRole('list', { name: 'Owners over time' })
-        .getByText('Unknown: anna, ben, or someone else')
+        .getByTitle('Unknown: anna, ben, or someone else')
         .waitFor({ state: 'attached' })
     })
 
     it('filters the anomalies and their counts by kind and by review status', async () => {
-      const page = await openConsole(setup.browser, setup.world, '/audit')
+      const page = await openConsole(setup.browser, setup.world, '/audit/anomalies')
       await page.getByLabel('Kind').selectOption('Gap in the owner trail')
       await page.getByText(/^Gap in the owner trail: 1$/).waitFor()
       expect(new URL(page.url()).search).toBe('?kind=owner-gap')
@@ -82,10 +101,31 @@ needing(['chromium'], 'the Audit page', () => {
       await page.getByRole('table', { name: 'Anomalies' }).getByRole('link', { name: roomId }).waitFor()
     })
 
+    it.each(['?kind=owner-gap', '#anomalies'])('opens the anomalies for the URL /audit%s', async (suffix) => {
+      const page = await openConsole(setup.browser, setup.world, '/keys')
+      await page.goto(`${setup.world.url}/audit${suffix}`)
+      await page.getByText('The room passed from anna to ben, but nobody reported how.').waitFor()
+      expect(page.url()).toBe(`${setup.world.url}/audit/anomalies${suffix.replace('#anomalies', '')}`)
+    })
+
+    it('says who did what, and hides a handover by the owner unless the user asks for it', async () => {
+      const { create, act } = stepsIn(setup.world)
+      await create('handed').set('Prefer', 'wait=10').expect(200)
+      await act('transferOwner', 'handed', { account: 'anna', newOwner: 'ben' })
+      const change = { RoomId: 'handed', Operator_Account: 'mallory', OriginalOwner_Account: 'ben', CurrentOwner_Account: 'eve' }
+      await setup.world.callback({ CallbackCommand: 'Live.CallbackAfterChangeOwner', EventTime: Date.now() + 1, ...change }).expect(200)
+      await eventually(async () => (await setup.world.api('get', '/v1/audit/anomalies?roomId=handed')).body.items?.length === 2)
+      const page = await openConsole(setup.browser, setup.world, '/audit/anomalies?roomId=handed')
+      await page.getByText('mallory acted in this room for the first time and made eve the owner.').waitFor()
+      const handover = page.getByText('anna handed their own room over to ben.')
+      expect(await handover.count()).toBe(0)
+      await page.getByLabel('Show routine handovers').click()
+      await handover.waitFor()
+    })
+
     it('adds one review note to several anomalies and clears the inbox and the menu badge', async () => {
       const page = await openConsole(setup.browser, setup.world, '/rooms')
       await page.getByTitle(/^\d+ anomal(y|ies) to review$/).waitFor()
-      await page.getByRole('link', { name: 'Audit', exact: true }).click()
       await page.getByRole('link', { name: /to review$/ }).click()
       await page.getByRole('checkbox', { name: /^Select all \d+$/ }).check()
       const selectedCount = await page.getByRole('table', { name: 'Anomalies' }).getByRole('checkbox', { checked: true }).count()
@@ -227,14 +267,14 @@ needing(['chromium'], 'the Audit page', () => {
     })
 
     it('reports on a second visit that the ledger is consistent with the saved checkpoint', async () => {
-      const page = await openConsole(setup.browser, setup.world, '/audit')
+      const page = await openConsole(setup.browser, setup.world, '/audit/integrity')
       await page.getByText(/events? and was signed on/).waitFor()
       await page.reload()
       await page.getByText('consistent with the checkpoint from').waitFor()
     })
 
     it('lists owner lookups in the access log and hides the requests that the page makes automatically', async () => {
-      const page = await openConsole(setup.browser, setup.world, '/audit')
+      const page = await openConsole(setup.browser, setup.world, '/audit/access-log')
       const log = page.getByRole('region', { name: 'Access log' })
       await log.getByRole('button', { name: 'Show' }).click()
       await log.getByRole('row').getByText('/v1/audit/owner').first().waitFor()

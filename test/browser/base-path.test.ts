@@ -7,7 +7,7 @@ import { needing, pathOf } from '../support/needing.js'
 import { stepsIn } from '../support/steps.js'
 import { createWorld, type World } from '../support/world.js'
 import { startBrowser, type TestBrowser } from './browser.js'
-import { openConsole } from './console.js'
+import { getSubmitButton, openConsole } from './console.js'
 
 const path = '/ledger'
 
@@ -70,11 +70,12 @@ needing(['chromium'], 'the console under a base path', () => {
 
     it('keeps all requests and links under the base path', async () => {
       const page = await open('')
-      await page.waitForURL(`${proxy.url}/rooms`)
+      await page.waitForURL(`${proxy.url}/overview`)
+      await page.getByRole('link', { name: 'Rooms', exact: true }).click()
       await page.getByRole('button', { name: 'Create room' }).click()
       await page.getByLabel('Room ID', { exact: true }).fill('below')
       await page.getByLabel('Owner (default').fill('anna')
-      await page.getByRole('button', { name: 'Send' }).click()
+      await getSubmitButton(page).click()
       await page.waitForURL(`${proxy.url}/rooms/below`)
       await page.reload()
       const trail = page.getByRole('region', { name: 'Owner trail' })

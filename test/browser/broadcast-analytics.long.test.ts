@@ -156,7 +156,11 @@ needing(['chromium', 'curl', 'duckdb'], 'broadcast analytics', () => {
   const readTable = async (by: By, label: string): Promise<void> => {
     const table = page.getByRole('table', { name: label })
     await table.getByText('Total').waitFor()
-    const rows = await table.locator('tbody tr').evaluateAll((all) => all.map((row) => [...row.children].map((cell) => cell.textContent)))
+    const rows = await table
+      .locator('tbody tr')
+      .evaluateAll((all) =>
+        all.map((row) => [...row.children].map((cell) => cell.querySelector('time')?.getAttribute('datetime') ?? cell.textContent)),
+      )
     tables.set(by, new Map(rows.map((cells) => [cells[0]!, cells])))
   }
 
@@ -183,7 +187,7 @@ needing(['chromium', 'curl', 'duckdb'], 'broadcast analytics', () => {
     // Tables render only the visible rows, so make the viewport tall enough for all of them.
     await page.setViewportSize({ width: 1440, height: 4000 })
     await readTable('owner', 'By owner')
-    await readTable('day', 'Broadcast time per day')
+    await readTable('day', 'Open time per day')
     await page.getByLabel('Group by').selectOption('Room')
     await readTable('room', 'By room')
   })
@@ -205,9 +209,8 @@ needing(['chromium', 'curl', 'duckdb'], 'broadcast analytics', () => {
             ? new Intl.DateTimeFormat('en-GB', { dateStyle: 'full', timeZone: 'UTC' }).format(new Date(key))
             : key
       const cell = tables.get(by)!.get(name)![1 + figures.indexOf(figure)]!.replace('at least ', '')
-      const onScreen = cell.includes(':')
-        ? cell.split(':').reduce((all, part) => all * 60 + Number(part), 0)
-        : Number(cell.replaceAll(',', ''))
+      // A duration is displayed in whole minutes, so use its exact value, such as `PT5400S`.
+      const onScreen = Number(cell.replaceAll(/^PT|S$|,/g, ''))
       expect({ csv: csv(lines), warehouse: Number(inWarehouse), console: onScreen }).toEqual({
         csv: answer,
         warehouse: answer,

@@ -11,7 +11,11 @@ const hour = 3_600_000
 /** Returns the text of every cell in a table's body. */
 const rowsOf = (table: Locator): Promise<string[][]> =>
   table.locator('tbody tr:not(.gap)').evaluateAll((rows) => rows.map((row) => [...row.children].map((cell) => cell.textContent)))
-const parseDuration = (clock: string): number => clock.split(':').reduce((sum, part) => sum * 60 + Number(part), 0)
+/** Returns the exact durations in a table of totals, in seconds. An unknown duration is left out. */
+const secondsOf = async (table: Locator): Promise<number[]> => {
+  const durations = await table.locator('tbody time').evaluateAll((times) => times.map((time) => time.getAttribute('datetime')!))
+  return durations.map((duration) => Number(duration.slice('PT'.length, -1)))
+}
 const parseNumber = (text: string): number => Number(text.replace('–', '0').replaceAll(',', ''))
 
 needing(['chromium'], 'broadcasts and room lists in the console', () => {
@@ -42,11 +46,11 @@ needing(['chromium'], 'broadcasts and room lists in the console', () => {
     })
 
     it('shows the same total in every table and never displays an unknown value as 0', async () => {
-      await page.getByRole('link', { name: 'Broadcasts' }).click()
+      await page.getByRole('link', { name: 'Broadcasts', exact: true }).click()
       const owners = page.getByRole('table', { name: 'By owner' })
       await owners.getByText('Total').waitFor()
       await page.getByText('Show as table').click()
-      const tables = [owners, page.getByRole('table', { name: 'Broadcast time per day' })]
+      const tables = [owners, page.getByRole('table', { name: 'Open time per day' })]
       await page.setViewportSize({ width: 1440, height: 4000 })
       await tables[1]!.getByText('Total').waitFor()
       for (const table of tables) {
@@ -54,14 +58,15 @@ needing(['chromium'], 'broadcasts and room lists in the console', () => {
         const [total, parts] = [rows.at(-1)!, rows.slice(0, -1)]
         const known = (cell: string) => cell.replace('at least ', '').replace('unknown', '0')
         const sum = (column: number, read: (text: string) => number) => parts.reduce((all, row) => all + read(known(row[column]!)), 0)
-        expect(total[1]).toBe('at least 21:42:01')
-        expect(sum(1, parseDuration)).toBe(parseDuration(known(total[1]!)))
+        expect(total[1]).toBe('at least 21 h 42 min')
+        const seconds = await secondsOf(table)
+        expect([seconds.pop(), seconds.reduce((all, part) => all + part)]).toEqual([78_120.5, 78_120.5])
         expect(total[3]).toBe('at least 9,164')
         expect(sum(3, parseNumber)).toBe(9164)
       }
       expect((await rowsOf(owners)).find(([name]) => name === 'emil')).toEqual([
         'emil',
-        'at least 1:10:01',
+        'at least 1 h 10 min',
         '2',
         ...Array.from({ length: 4 }, () => 'unknown'),
       ])
@@ -80,9 +85,9 @@ needing(['chromium'], 'broadcasts and room lists in the console', () => {
       expect([params.get('owner'), params.get('by')]).toEqual(['maya', 'room'])
       const totals = await rowsOf(rooms)
       expect(totals.map((row) => row.slice(0, 4))).toEqual([
-        ['maya-live', '11:35:00', '6', '7,322'],
-        ['open-stage', '0:40:00', '1', '–'],
-        ['Total', '12:15:00', '7', '7,322'],
+        ['maya-live', '11 h 35 min', '6', '7,322'],
+        ['open-stage', '40 min', '1', '–'],
+        ['Total', '12 h 15 min', '7', '7,322'],
       ])
       const csv = await page.getByRole('region', { name: 'Broadcasts' }).getByRole('link', { name: 'Download CSV' }).getAttribute('href')
       expect((await setup.world.api('get', csv!)).text.trim().split('\r\n')).toHaveLength(1 + 7)
@@ -99,10 +104,22 @@ needing(['chromium'], 'broadcasts and room lists in the console', () => {
       )
       await page.getByRole('region', { name: 'Summary' }).getByText('Rooms2').waitFor()
       expect(owned.map(([room, , , time]) => [room, time])).toEqual([
-        ['Maya live maya-live', '1:34:00'],
-        ['Open stage open-stage', '0:40:00of\u00A01:30:00'],
-        ['Maya live maya-live', '2:14:00'],
+        ['Maya live maya-live', '1 h 34 min'],
+        ['Open stage open-stage', '40 minof\u00A01 h 30 min'],
+        ['Maya live maya-live', '2 h 14 min'],
       ])
+    })
+
+    it('offers the last 7 days and names calendar periods', async () => {
+      await page.goto(`${setup.world.url}/broadcasts`)
+      await page.getByLabel('Period').selectOption('Last 7 days')
+      await page.getByRole('region', { name: 'Last 7 days' }).getByText('Show as table').click()
+      expect(await rowsOf(page.getByRole('table', { name: 'Open time per day' }))).toHaveLength(7 + 1)
+      await page.getByLabel('Period').selectOption('Calendar month')
+      await page.getByLabel('Date', { exact: true }).fill('2025-02-12')
+      await page.getByRole('region', { name: 'February 2025' }).getByText('1 Feb 2025 – 28 Feb 2025').waitFor()
+      await page.getByLabel('Period').selectOption('Calendar week')
+      await page.getByRole('heading', { name: 'Week of 10 Feb 2025' }).waitFor()
     })
 
     describe('with more than one page of rooms', () => {
@@ -171,6 +188,20 @@ needing(['chromium'], 'broadcasts and room lists in the console', () => {
         const table = page.getByRole('table', { name: 'Broadcasts' })
         await table.getByRole('link', { name: idOf(rooms - 1) }).waitFor()
         expect(await table.locator('tbody tr:not(.gap)').count()).toBe(1)
+      })
+
+      it('prints every loaded row, and says so if more rows exist', async () => {
+        await page.setViewportSize({ width: 1440, height: 900 })
+        await page.goto(`${setup.world.url}/rooms?q=many-`)
+        await first().getByRole('link').first().waitFor()
+        const countRows = `document.querySelectorAll('tbody tr:not(.gap)').length`
+        expect(await page.evaluate(countRows)).toBeLessThan(100)
+        await page.evaluate(`addEventListener('beforeprint', () => { globalThis.printedRows = ${countRows} })`)
+        await page.pdf()
+        expect(await page.evaluate('globalThis.printedRows')).toBe(100)
+        await page.emulateMedia({ media: 'print' })
+        await page.getByText('This printout has only the first 100 rows.').waitFor()
+        await page.emulateMedia({ media: null })
       })
 
       it('reserves scroll space for off-screen rows on a phone-sized screen', async () => {

@@ -19,19 +19,23 @@ needing(['chromium'], "the console's initial download", () => {
   describe("the console's initial download", () => {
     const setup = setUpBrowserAndService()
 
-    it('stays under 250 KB gzipped for the room list with an empty cache', async () => {
+    it.each([
+      ['/', 'No room is live.'],
+      ['/rooms', 'No rooms yet'],
+    ])('stays under 300 KB gzipped, including the font, for %s with an empty cache', async (path, text) => {
       const page = await openConsole(setup.browser, setup.world, '/health')
       // Force gzip, because the browser also accepts Brotli on localhost.
       await page.setExtraHTTPHeaders({ 'Accept-Encoding': 'gzip' })
       await (await page.context().newCDPSession(page)).send('Network.setCacheDisabled', { cacheDisabled: true })
       const finished: Request[] = []
       page.on('requestfinished', (request) => void finished.push(request))
-      await page.goto(`${setup.world.url}/rooms`)
-      await page.getByRole('button', { name: 'Create room' }).waitFor()
-      const files = finished.filter((request) => /^\/(rooms|assets\/.*)$/.test(new URL(request.url()).pathname))
+      await page.goto(`${setup.world.url}${path}`)
+      await page.getByText(text).waitFor()
+      await page.evaluate('document.fonts.ready.then(() => undefined)')
+      const files = finished.filter((request) => /^\/(|rooms|assets\/.*)$/.test(new URL(request.url()).pathname))
       const sizes = await Promise.all(files.map(async (request) => (await request.sizes()).responseBodySize))
-      expect(files.map((request) => request.resourceType())).toEqual(expect.arrayContaining(['document', 'stylesheet', 'script']))
-      expect(kilobytes(sizes.reduce((sum, size) => sum + size))).toBeLessThan(250)
+      expect(files.map((request) => request.resourceType())).toEqual(expect.arrayContaining(['document', 'stylesheet', 'script', 'font']))
+      expect(kilobytes(sizes.reduce((sum, size) => sum + size))).toBeLessThan(300)
       await page.close()
     })
   })

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import type { AxeResults } from 'axe-core'
-import type { Page } from 'playwright-core'
+import type { Locator, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect } from 'vitest'
 import { pathOf } from '../support/needing.js'
 import { createWorld, type World } from '../support/world.js'
@@ -37,6 +37,9 @@ export const openConsole = async (browser: TestBrowser, { url, secret }: Pick<Wo
   await page.getByRole('navigation').waitFor()
   return page
 }
+
+/** Returns the submit button of the open dialog. */
+export const getSubmitButton = (page: Page): Locator => page.getByRole('dialog').locator('[type=submit]')
 
 const axe = readFile('node_modules/axe-core/axe.min.js', 'utf8')
 

@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { needing } from '../support/needing.js'
 import { eventually } from '../support/eventually.js'
 import { stepsIn } from '../support/steps.js'
-import { expectAccessible, openConsole, setUpBrowserAndService } from './console.js'
+import { expectAccessible, getSubmitButton, openConsole, setUpBrowserAndService } from './console.js'
 
 needing(['chromium'], 'console dialogs', () => {
   describe('console dialogs', () => {
@@ -13,7 +13,6 @@ needing(['chromium'], 'console dialogs', () => {
     })
 
     const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true })
-    const submitButton = (page: Page) => page.getByRole('dialog').getByRole('button', { name: 'Send' })
     const expectFocus = (page: Page, name: string) =>
       page
         .locator(':focus')
@@ -59,39 +58,21 @@ needing(['chromium'], 'console dialogs', () => {
       await page.close()
     })
 
-    it('previews an erasure and performs it after the user enters a reason', async () => {
-      const { create, room } = stepsIn(setup.world)
-      await create('gone', { owner: 'frank' }).set('Prefer', 'wait=10').expect(200)
-      await setup.world.api('delete', '/v1/rooms/gone').set('Prefer', 'wait=10').expect(200)
-      const page = await openConsole(setup.browser, setup.world, '/accounts/frank')
-      await button(page, 'Erase this account').click()
-      const dialog = page.getByRole('dialog')
-      await dialog.getByText(/appears in \d+ events in 1 room\./).waitFor()
-      await dialog.getByText(/Backups made before/).waitFor()
-      expect((await room('gone')).owner).toBe('frank')
-      await expectAccessible(page)
-      await page.getByLabel(/^Reason/).fill('A request')
-      await submitButton(page).click()
-      await dialog.getByText('Account erased. A pseudonym now appears in its place.').waitFor()
-      expect((await room('gone')).owner).toBe('erased:1')
-      await page.close()
-    })
-
     it('requires confirmation if the room changed while the dialog was open', async () => {
       const { giveTo, room } = stepsIn(setup.world)
       const page = await openConsole(setup.browser, setup.world, '/rooms/asked')
       await button(page, 'Change owner').click()
       await page.getByLabel('New owner').fill('carla')
       await giveTo('asked', 'ben').set('Prefer', 'wait=10').expect(200)
-      await submitButton(page).click()
+      await getSubmitButton(page).click()
       await page.getByText('The room changed while you were editing').waitFor()
       await page.getByText('Its owner is now ben').waitFor()
       expect((await room('asked')).owner).toBe('ben')
       await button(page, 'Continue anyway').click()
-      await submitButton(page).click()
+      await getSubmitButton(page).click()
       await page.getByText('The owner is carla.').waitFor()
       await button(page, 'Transfer back to ben').click()
-      await submitButton(page).click()
+      await getSubmitButton(page).click()
       await page.getByText('The owner is ben.').waitFor()
       await page.close()
     })
@@ -105,10 +86,10 @@ needing(['chromium'], 'console dialogs', () => {
         await route.fetch()
         await route.abort()
       })
-      await submitButton(page).click()
+      await getSubmitButton(page).click()
       await page.getByRole('dialog').getByText('The service is unreachable').waitFor()
       await page.unroute('**/owner')
-      await submitButton(page).click()
+      await getSubmitButton(page).click()
       await page.getByText('The owner is dora.').waitFor()
       const { items } = (await setup.world.api('get', '/v1/rooms/asked/operations')).body
       expect(items.filter(({ parameters }: { parameters: { newOwner?: string } }) => parameters.newOwner === 'dora')).toHaveLength(1)
@@ -134,7 +115,7 @@ needing(['chromium'], 'console dialogs', () => {
       await button(page, 'Transfer 3 rooms').click()
       await page.getByLabel('New owner').fill('anna')
       await page.getByLabel('Reason').fill('end of the shift')
-      await page.getByRole('dialog').getByRole('button', { name: 'Send' }).click()
+      await getSubmitButton(page).click()
       const progress = (roomId: string, end: string) =>
         owned.getByRole('status').getByRole('paragraph').filter({ hasText: roomId }).getByText(end, { exact: true })
       await progress('shift-1', 'confirmed').waitFor()

@@ -35,9 +35,9 @@ needing(['chromium'], 'a room with a long history', () => {
       expect(await page.locator('*').count()).toBeLessThan(3_000)
     }
 
-    it('merges short timeline segments and initially lists only the most recent owners', async () => {
+    it('gives earlier owners one timeline lane and initially lists only the most recent owners', async () => {
       await page.getByRole('button', { name: `Show all ${entries.toLocaleString('en')}` }).waitFor()
-      expect(await page.getByRole('list', { name: 'Owners over time' }).getByRole('listitem').count()).toBeLessThan(210)
+      expect(await page.getByRole('list', { name: 'Owners over time' }).getByRole('listitem').count()).toBe(7)
       await table('Owner trail')
         .getByRole('link', { name: `owner-${entries - 1}` })
         .waitFor()

@@ -49,10 +49,14 @@ await page.getByRole('navigation').waitFor()
 for (const colorScheme of ['light', 'dark'] as const) {
   await page.emulateMedia({ colorScheme, reducedMotion: 'reduce' })
   const takeScreenshot = async (name: string, height: number): Promise<void> => {
-    await page.setViewportSize({ width: 1200, height })
+    await page.setViewportSize({ width: 1360, height })
     await page.locator('.loading').first().waitFor({ state: 'detached' })
     await page.screenshot({ path: `${outputDirectory}/${name}-${colorScheme}.png` })
   }
+
+  await page.goto(`${url}/overview`)
+  await page.getByRole('region', { name: 'Open anomalies' }).getByRole('listitem').first().waitFor()
+  await takeScreenshot('overview', 800)
 
   await page.goto(`${url}/rooms/${room}`)
   await page.getByRole('region', { name: 'Owner trail' }).getByRole('table').waitFor()
@@ -67,7 +71,7 @@ for (const colorScheme of ['light', 'dark'] as const) {
   await page.getByLabel('Date and time').fill(lookupTime)
   await page.getByRole('button', { name: 'Find' }).click()
   await page.getByText('The owner of room').first().waitFor()
-  await takeScreenshot('audit', 700)
+  await takeScreenshot('audit', 820)
 }
 
 await browser.close()

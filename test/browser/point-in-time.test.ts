@@ -1,6 +1,5 @@
 import type { Locator } from 'playwright-core'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { eventually } from '../support/eventually.js'
 import { needing } from '../support/needing.js'
 import { stepsIn } from '../support/steps.js'
 import { openConsole, setUpBrowserAndService } from './console.js'
@@ -39,17 +38,32 @@ needing(['chromium'], 'the point-in-time view', () => {
       await page.close()
     })
 
-    it("shows a single error for a time before the room's first event", async () => {
-      const page = await open('?at=2020-01-01')
-      await page.getByText('Room not known at that time').waitFor()
-      await page.getByRole('alert').first().waitFor()
-      await page.waitForLoadState('networkidle')
-      // The room is refetched once when the page connects to the feed.
-      await eventually(
-        () => page.getByRole('alert').count(),
-        (count) => count === 1,
-      )
-      await page.close()
+    it.each(['at', 'knownAt'])('explains that the room was not yet known if %s is before its first event', async (name) => {
+      const page = await open(`?${name}=2020-01-01`)
+      await page.getByText('This room was not yet known at that time').waitFor()
+      await page.getByRole('button', { name: 'Back to now' }).click()
+      await page.getByText('Its last owner was carla.').waitFor()
+    })
+
+    it('accepts a time in the format that the page prints', async () => {
+      const page = await open()
+      const printed = await page.getByRole('table', { name: 'Owner trail' }).locator('time').first().innerText()
+      await page.getByLabel('At', { exact: true }).fill(printed)
+      await page.getByRole('button', { name: 'Show', exact: true }).click()
+      await page.waitForURL((url) => Date.parse(url.searchParams.get('at') ?? '') === Date.parse(printed))
+    })
+
+    it('keeps an ownership of one second visible on a timeline of one day', async () => {
+      const startedAt = Date.now() - 86_400_000
+      const report = (command: string, after: number, body: object) =>
+        setup.world.callback({ CallbackCommand: `Live.CallbackAfter${command}`, EventTime: startedAt + after, ...body }).expect(200)
+      await report('CreateRoom', 0, { RoomInfo: { RoomId: 'brief', Owner_Account: 'maya' } })
+      await report('ChangeOwner', 60_000, { RoomId: 'brief', OriginalOwner_Account: 'maya', CurrentOwner_Account: 'mallory' })
+      await report('ChangeOwner', 61_000, { RoomId: 'brief', OriginalOwner_Account: 'mallory', CurrentOwner_Account: 'maya' })
+      const page = await openConsole(setup.browser, setup.world, '/rooms/brief')
+      const lane = page.getByRole('list', { name: 'Owners over time' }).getByRole('listitem').filter({ hasText: 'mallory' })
+      await lane.getByText('1 s').waitFor()
+      expect((await lane.locator('i').boundingBox())!.width).toBeGreaterThanOrEqual(6)
     })
 
     it('shows a time range for a change that was found by reconciliation', async () => {
@@ -87,13 +101,13 @@ needing(['chromium'], 'the point-in-time view', () => {
       expect(await stylesOf(late, 'text-decoration-line')).toEqual(['none'])
       const segments = page.getByRole('list', { name: 'Owners over time' }).getByRole('listitem')
       await segments.nth(1).waitFor()
-      expect(await segments.allTextContents()).toEqual(['maya', 'ana'])
-      expect(new Set(await stylesOf(segments, 'background-color')).size).toBe(2)
+      expect(await segments.locator('.cut').allTextContents()).toEqual(['maya', 'ana'])
+      expect(new Set(await stylesOf(segments.locator('i'), 'background-color')).size).toBe(2)
       await page.close()
     })
 
     it('reports an invalid time in the URL and shows the current state', async () => {
-      const page = await open('?at=yesterday')
+      const page = await open('?at=soon')
       await page.getByText('Enter a time such as').waitFor()
       await page.getByText('Its last owner was carla.').waitFor()
       await page.close()

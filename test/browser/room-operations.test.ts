@@ -26,14 +26,14 @@ needing(['chromium'], 'room operations in the console', () => {
         await create(roomId, { roomName: `Evening ${name}` })
           .set('Prefer', 'wait=10')
           .expect(200)
-        const page = await openConsole(setup.browser, setup.world)
+        const page = await openConsole(setup.browser, setup.world, '/rooms')
         const driver: InputDriver = createDriver(page)
         const send = async (action: string, fields: Readonly<Record<string, string>>) => {
           await driver.press(button(page, action))
           for (const [label, text] of Object.entries(fields)) {
             await driver.type(page.getByRole('dialog').getByLabel(label), text)
           }
-          const submitButton = page.getByRole('dialog').getByRole('button', { name: 'Send' })
+          const submitButton = page.getByRole('dialog').getByRole('button', { name: action, exact: true })
           expect(await submitButton.innerText()).toBe(action)
           await driver.press(submitButton)
         }

@@ -12,6 +12,7 @@ import { expectAccessible, openConsole } from './console.js'
 const screenshotDirectory = 'test-results'
 const roomId = 'evening-show'
 const screens = {
+  overview: '/overview',
   rooms: '/rooms',
   'rooms-none': '/rooms?q=nothing+has+this+name',
   room: `/rooms/${roomId}`,
@@ -22,7 +23,10 @@ const screens = {
   callbacks: '/callbacks',
   webhooks: '/webhooks',
   feed: '/feed',
-  audit: '/audit',
+  audit: `/audit?room=${roomId}&at=2099-01-01`,
+  anomalies: '/audit/anomalies',
+  integrity: '/audit/integrity',
+  'access-log': '/audit/access-log',
   health: '/health',
   production: '/health/production',
   account: '/accounts/anna',
@@ -80,11 +84,12 @@ needing(['chromium'], 'console pages', () => {
         await page.setViewportSize({ width, height: 900 })
         await page.emulateMedia({ colorScheme: scheme, reducedMotion: 'reduce' })
         await page.evaluate((chosen) => localStorage.setItem('preferences', chosen), JSON.stringify({ language, zone: 'utc' }))
-        for (const [name, path] of Object.entries(screens)) {
+        const [event] = (await world.api('get', '/v1/events?types=OwnerChanged')).body.events
+        for (const [name, path] of Object.entries({ ...screens, event: `/events/${event.id}` })) {
           await page.goto(`${world.url}${path}`)
           await page.getByRole('heading', { level: 1 }).waitFor()
           await eventually(
-            () => page.locator('.loading:not(.waiting)').count(),
+            () => page.locator('.loading').count(),
             (count) => count === 0,
           )
           if (isAll) {
@@ -92,6 +97,8 @@ needing(['chromium'], 'console pages', () => {
           }
           await expectAccessible(page)
           expect([name, await page.evaluate('document.documentElement.scrollWidth')]).toEqual([name, width])
+          const relabeledButtons = page.locator('button[aria-label]').filter({ hasText: /\S/ })
+          expect([name, await relabeledButtons.allTextContents()]).toEqual([name, []])
           // The whole menu must be visible without scrolling.
           expect([name, await page.getByRole('navigation').evaluate((menu) => menu.scrollWidth - menu.clientWidth)]).toEqual([name, 0])
           // On the Chinese page, only the names of settings may be in English.

@@ -140,11 +140,10 @@ needing(['chromium'], 'common console tasks', () => {
         },
       ],
       'review an anomaly': [
-        4,
+        3,
         17,
         async ({ click, type, see }) => {
-          const { open } = (await setup.world.api('get', '/v1/audit/anomalies/open')).body
-          await click(link('Audit'))
+          const { open } = (await setup.world.api('get', '/v1/audit/anomalies/open?routine=false')).body
           await click(link(/to review$/))
           await click(page.getByRole('table', { name: 'Anomalies' }).getByRole('checkbox').first())
           await click(page.getByLabel('Review note'))

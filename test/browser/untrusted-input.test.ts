@@ -75,10 +75,10 @@ needing(['chromium'], 'untrusted input in the console', () => {
       const page = await openConsole(setup.browser, setup.world)
       const violations = await recordViolations(page)
       const about = ['/rooms/names', '/rooms/names?at=2026-01-01T00:00:00Z', `/accounts/${encodeURIComponent(evil)}`]
-      for (const path of ['/rooms', ...about, '/operations', '/callbacks', '/feed', '/audit', '/health', '/keys']) {
+      for (const path of ['/overview', '/rooms', ...about, '/operations', '/callbacks', '/feed', '/audit/anomalies', '/health', '/keys']) {
         await page.goto(`${setup.world.url}${path}`)
         await page.getByRole('heading', { level: 1 }).waitFor()
-        await page.locator('.loading:not(.waiting)').first().waitFor({ state: 'detached' })
+        await page.locator('.loading').first().waitFor({ state: 'detached' })
         for (const summary of await page.locator('main summary').all()) {
           await summary.click()
         }
@@ -92,7 +92,7 @@ needing(['chromium'], 'untrusted input in the console', () => {
       const page = await openConsole(setup.browser, setup.world, '/rooms')
       // The list renders only the visible rows, so make the viewport tall enough for all of them.
       await page.setViewportSize({ width: 1280, height: 3_000 })
-      const roomId = page.getByRole('region', { name: 'Current state' }).locator('code')
+      const roomId = page.locator('main > header code')
       const sampledIds = roomIds.filter((_, index) => isAll || index % 3 === 0)
       const urls: string[] = []
       const idsAfterClick: (string | null)[] = []

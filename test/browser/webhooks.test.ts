@@ -29,8 +29,9 @@ needing(['chromium'], 'webhooks and status pages', () => {
       await page.getByLabel('Name').fill('warehouse')
       await page.getByLabel('Endpoint URL').fill(receiver.url)
       await expectAccessible(page)
-      await press('Create webhook, Send')
+      await press('Create webhook')
       expect(await page.getByText(/^whsec_/).textContent()).toMatch(/^whsec_\S{40,}$/)
+      expect(await page.getByText('previous secret').count()).toBe(0)
       await press('Send test event')
       await page.getByRole('status').getByText('Delivered').waitFor()
       await page.screenshot({ path: 'test-results/webhook-made.png' })
@@ -44,7 +45,7 @@ needing(['chromium'], 'webhooks and status pages', () => {
         .getByText(/^Working, but webhook warehouse has been failing since [0-2]\d:[0-5]\d UTC$/)
         .waitFor()
       await page.getByRole('link', { name: /^webhook warehouse has been failing/ }).click()
-      await press('Manage warehouse')
+      await page.getByRole('row', { name: 'warehouse' }).getByRole('button', { name: 'Manage', exact: true }).click()
       await press('Send test event')
       await page.getByRole('status').getByText('Delivered').waitFor()
       await expectAccessible(page)
@@ -61,12 +62,12 @@ needing(['chromium'], 'webhooks and status pages', () => {
       await page.close()
     })
 
-    it('counts and lists recent callbacks', async () => {
+    it('counts recent callbacks and lists them with their room', async () => {
       await stepsIn(world).create('reported').set('Prefer', 'wait=10').expect(200)
       const page = await openConsole(browser, world, '/callbacks')
       await page.getByText(/^[1-9]\d* in the last 5 minutes, [1-9]\d* in the last hour\.$/).waitFor()
       const [, newest] = await page.getByRole('table', { name: 'Last received' }).getByRole('row').allTextContents()
-      expect(newest).toMatch(/Live\.CallbackAfterCreateRoom.*Recorded.*\d\.\d s/)
+      expect(newest).toMatch(/Live\.CallbackAfterCreateRoom.*reported.*Recorded.*\d\.\d s/)
       await page.close()
     })
 

@@ -1,4 +1,4 @@
-import { createRootRoute, createRoute, createRouter, lazyRouteComponent } from '@tanstack/react-router'
+import { createRootRoute, createRoute, createRouter, lazyRouteComponent, redirect } from '@tanstack/react-router'
 import { basePath } from './api/client.js'
 import { AppLayout, HomeRedirect } from './layout/app-layout.js'
 import type { SearchParams } from './components/filters.js'
@@ -17,8 +17,21 @@ const lazyRoute = <Path extends string, Name extends string>(
   name: Name,
 ) => createRoute({ getParentRoute: () => root, path, component: lazyRouteComponent(load, name) })
 
+const auditRoute = createRoute({
+  getParentRoute: () => root,
+  path: '/audit',
+  component: lazyRouteComponent(() => import('./audit/audit.js'), 'AuditPage'),
+  // Bookmarks can have anomaly filters or `#anomalies` on this path.
+  beforeLoad: ({ search: { room, kind, roomId, reviewed }, location }): void => {
+    if (location.hash === 'anomalies' || (!room && (kind ?? roomId ?? reviewed))) {
+      throw redirect({ to: '/audit/anomalies', search: { kind, roomId, reviewed }, replace: true })
+    }
+  },
+})
+
 const routeTree = root.addChildren([
   createRoute({ getParentRoute: () => root, path: '/', component: HomeRedirect }),
+  lazyRoute('/overview', () => import('./overview/overview.js'), 'OverviewPage'),
   lazyRoute('/rooms', () => import('./rooms/rooms.js'), 'RoomsPage'),
   lazyRoute('/rooms/$roomId', () => import('./room/room.js'), 'RoomPage'),
   lazyRoute('/broadcasts', () => import('./broadcasts/broadcasts.js'), 'BroadcastsPage'),
@@ -26,11 +39,14 @@ const routeTree = root.addChildren([
   lazyRoute('/callbacks', () => import('./callbacks/callbacks.js'), 'CallbacksPage'),
   lazyRoute('/webhooks', () => import('./webhooks/webhooks.js'), 'WebhooksPage'),
   lazyRoute('/feed', () => import('./feed/feed.js'), 'FeedPage'),
-  lazyRoute('/audit', () => import('./audit/audit.js'), 'AuditPage'),
+  auditRoute,
+  lazyRoute('/audit/anomalies', () => import('./audit/anomalies.js'), 'AnomaliesPage'),
+  lazyRoute('/audit/integrity', () => import('./audit/ledger-integrity.js'), 'IntegrityPage'),
+  lazyRoute('/audit/access-log', () => import('./audit/access-log.js'), 'AccessLogPage'),
   lazyRoute('/health', () => import('./health/health.js'), 'HealthPage'),
   lazyRoute('/health/production', () => import('./health/health.js'), 'ProductionChecklistPage'),
   lazyRoute('/accounts/$account', () => import('./account/account.js'), 'AccountPage'),
-  lazyRoute('/events/$eventId', () => import('./room/evidence.js'), 'EventPage'),
+  lazyRoute('/events/$eventId', () => import('./events/event.js'), 'EventPage'),
   lazyRoute('/keys', () => import('./keys/keys.js'), 'KeysPage'),
 ])
 

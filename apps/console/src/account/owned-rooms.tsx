@@ -43,13 +43,14 @@ export const OwnedRooms = ({ account }: { readonly account: string }) => {
         </span>
       ),
     },
-    { title: texts.ownerSince, cell: ({ owners }) => <Time at={owners.at(-1)!.since} isRelative /> },
+    { title: texts.ownerSince, className: 'when', cell: ({ owners }) => <Time at={owners.at(-1)!.since} isRelative /> },
   ]
   return (
     <Section
       title={texts.ownedNow}
       actions={
-        canCommand && (
+        canCommand &&
+        owned.length > 0 && (
           <>
             <Button kind="plain" label={texts.selectAll} onClick={() => setSelectedIds(owned.map(({ roomId }) => roomId))} />
             <Button
@@ -77,6 +78,7 @@ export const OwnedRooms = ({ account }: { readonly account: string }) => {
             keyOf={({ roomId }) => roomId}
             emptyText={texts.ownsNone}
             onEnd={loadMore}
+            hasMore={query.hasNextPage}
           />
         )}
       </QueryResult>

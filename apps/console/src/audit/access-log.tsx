@@ -1,11 +1,13 @@
+import { ScrollText } from 'lucide-react'
 import { useState } from 'react'
 import { withBasePath, api, type Schemas } from '../api/client.js'
 import { paginationOptions, type PagedQuery } from '../api/pagination.js'
 import { Field, Form } from '../components/form.js'
-import { TextLines, Section } from '../components/page.js'
+import { DownloadLink, EmptyState, TextLines, Section } from '../components/page.js'
 import { Badge } from '../components/inline.js'
 import { PagedTable, type TableColumn } from '../components/table.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
+import { AuditLayout } from './audit-layout.js'
 
 type Page = Schemas['AccessPage']
 type AccessEntry = Page['items'][number]
@@ -16,28 +18,31 @@ const options = { ...paginationOptions, getNextPageParam: (page: Page | string) 
 const filters = ['by', 'onBehalfOf', 'roomId'] as const
 
 /** Lists who read audit data and who acted as an administrator. The list loads only on request, because viewing it is also logged. */
-export const AccessLog = () => {
-  const { audit: texts, fields } = useUiStrings()
+export const AccessLogPage = () => {
+  const { audit: texts, fields, downloadCsv } = useUiStrings()
   const [query, setQuery] = useState<Readonly<Record<string, string>>>()
   return (
-    <Section title={texts.accessLog}>
-      <p className="quiet">{texts.accessLogDetail}</p>
-      <Form
-        className="fields"
-        onSubmit={(read) => setQuery(Object.fromEntries(filters.map((name) => [name, read(name)]).filter(([, value]) => value)))}
-      >
-        {filters.map((name) => (
-          <Field key={name} label={fields[name]} name={name} />
-        ))}
-        <button type="submit">{texts.show}</button>
-        {query && (
-          <a href={withBasePath(`/v1/audit/access-log?${new URLSearchParams({ ...query, format: 'csv' })}`)} download="access-log.csv">
-            CSV
-          </a>
-        )}
-      </Form>
-      {query && <AccessTable query={query} />}
-    </Section>
+    <AuditLayout>
+      <Section title={texts.accessLog} description={texts.accessLogDetail}>
+        <Form
+          className="fields"
+          onSubmit={(read) => setQuery(Object.fromEntries(filters.map((name) => [name, read(name)]).filter(([, value]) => value)))}
+        >
+          {filters.map((name) => (
+            <Field key={name} label={fields[name]} name={name} />
+          ))}
+          <button type="submit">{texts.show}</button>
+          {query && (
+            <DownloadLink
+              label={downloadCsv}
+              href={withBasePath(`/v1/audit/access-log?${new URLSearchParams({ ...query, format: 'csv' })}`)}
+              fileName="access-log.csv"
+            />
+          )}
+        </Form>
+        {query ? <AccessTable query={query} /> : <EmptyState icon={ScrollText} title={texts.accessLogHint} />}
+      </Section>
+    </AuditLayout>
   )
 }
 
@@ -46,9 +51,10 @@ const AccessTable = ({ query }: { readonly query: Readonly<Record<string, string
   const entries = api.useInfiniteQuery('get', '/v1/audit/access-log', { params: { query } }, options) as unknown as PagedQuery<AccessEntry>
   const columns: readonly TableColumn<AccessEntry>[] = [
     { title: history.time, className: 'when', cell: ({ at }) => <Time at={at} /> },
-    { title: history.actor, cell: ({ by }) => (by.onBehalfOf ? `${by.onBehalfOf} (${by.id})` : by.id) },
+    { title: history.actor, className: 'when', cell: ({ by }) => (by.onBehalfOf ? `${by.onBehalfOf} (${by.id})` : by.id) },
     {
       title: texts.request,
+      className: 'text',
       cell: ({ call, filter, status }) => (
         <>
           {call} {status === 403 && <Badge tone="warn">{texts.denied}</Badge>}
@@ -57,5 +63,7 @@ const AccessTable = ({ query }: { readonly query: Readonly<Record<string, string
       ),
     },
   ]
-  return <PagedTable label={texts.accessLog} columns={columns} query={entries} keyOf={({ eventId }) => eventId} />
+  return (
+    <PagedTable label={texts.accessLog} columns={columns} query={entries} keyOf={({ eventId }) => eventId} emptyText={texts.noAccesses} />
+  )
 }

@@ -1,39 +1,50 @@
 import { useQueryClient } from '@tanstack/react-query'
-import { Link } from '@tanstack/react-router'
+import { CircleCheck } from 'lucide-react'
 import { useState } from 'react'
-import { api, toProblem, type Schemas } from '../api/client.js'
+import { api, toProblem } from '../api/client.js'
 import { flattenPages, paginationOptions, useLoadMore } from '../api/pagination.js'
+import { useHasScope } from '../api/session.js'
 import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/filters.js'
 import { Checkbox, Field, Form, type FieldReader } from '../components/form.js'
-import { ErrorNotice, QueryResult, Section } from '../components/page.js'
-import { RoomLink } from '../components/inline.js'
+import { EmptyState, ErrorNotice, QueryResult } from '../components/page.js'
+import { Badge, EventLink, RoomLink } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
-
-type Anomaly = Schemas['AnomaliesItem']
-
-const keyOf = ({ kind, eventIds }: Anomaly): string => `${kind} ${eventIds.join(' ')}`
+import { AuditLayout } from './audit-layout.js'
+import { getAnomalyKey, useAnomalySummary, type Anomaly } from './open-anomalies.js'
 
 /** The maximum number of anomalies that one review note can cover. */
 const maxSelected = 100
 
 /** An inbox of anomalies, newest first. By default, it lists those that have not been reviewed. One note can cover several anomalies. */
-export const AnomalyInbox = () => {
+export const AnomaliesPage = () => (
+  <AuditLayout>
+    <AnomalyInbox />
+  </AuditLayout>
+)
+
+const AnomalyInbox = () => {
   const { anomalies, audit: texts, any, rooms, history, fields } = useUiStrings()
-  const [{ kind, roomId, reviewed }] = useFilters()
+  const canReadRooms = useHasScope()('rooms:read')
+  const summarize = useAnomalySummary()
+  const [search, setFilters] = useFilters()
+  const { kind, roomId, reviewed } = search
+  const showsRoutine = search['routine'] === 'show'
   const filter = { ...(kind && { kind }), ...(roomId && { roomId }), ...(reviewed !== 'any' && { reviewed: reviewed === 'true' }) }
   const query = api.useInfiniteQuery(
     'get',
     '/v1/audit/anomalies',
-    { params: { query: { ...filter, limit: maxSelected } } },
+    { params: { query: { ...filter, routine: showsRoutine ? undefined : false, limit: maxSelected } } },
     paginationOptions,
   )
   const loadMore = useLoadMore(query)
   const [selected, setSelected] = useState<readonly Anomaly[]>([])
-  const isSelected = (anomaly: Anomaly) => selected.some((item) => keyOf(item) === keyOf(anomaly))
+  const isSelected = (anomaly: Anomaly) => selected.some((item) => getAnomalyKey(item) === getAnomalyKey(anomaly))
   const toggle = (anomaly: Anomaly) =>
     setSelected(
-      isSelected(anomaly) ? selected.filter((item) => keyOf(item) !== keyOf(anomaly)) : [...selected, anomaly].slice(-maxSelected),
+      isSelected(anomaly)
+        ? selected.filter((item) => getAnomalyKey(item) !== getAnomalyKey(anomaly))
+        : [...selected, anomaly].slice(-maxSelected),
     )
   const titles = Object.fromEntries(Object.entries(anomalies).map(([name, { title }]) => [name, title]))
   const columns: readonly TableColumn<Anomaly>[] = [
@@ -43,31 +54,19 @@ export const AnomalyInbox = () => {
       cell: (anomaly) => (
         <input
           type="checkbox"
-          aria-label={`${titles[anomaly.kind]}, ${anomaly.roomId}`}
+          aria-label={`${anomaly.roomId}: ${summarize(anomaly)}`}
           checked={isSelected(anomaly)}
           onChange={() => toggle(anomaly)}
         />
       ),
     },
-    { title: texts.detected, className: 'when', cell: ({ knownAt }) => <Time at={knownAt} /> },
-    { title: rooms.room, cell: ({ roomId }) => <RoomLink roomId={roomId} /> },
-    { title: history.event, cell: (anomaly) => <AnomalyDescription anomaly={anomaly} /> },
-    {
-      title: texts.reviews,
-      cell: ({ reviews }) =>
-        reviews?.map(({ at, by, note }) => (
-          <span key={at} className="line">
-            <q>{note}</q>{' '}
-            <span className="quiet">
-              {by.onBehalfOf ?? by.id}, <Time at={at} />
-            </span>
-          </span>
-        )),
-    },
+    { title: history.event, className: 'wide', cell: (anomaly) => <AnomalyDescription anomaly={anomaly} /> },
+    { title: rooms.room, className: 'narrow', cell: ({ roomId }) => (canReadRooms ? <RoomLink roomId={roomId} /> : roomId) },
+    { title: texts.detected, className: 'recent', cell: ({ knownAt }) => <Time at={knownAt} isRelative /> },
   ]
-  const emptyMessage = <p className="quiet">{kind || roomId || reviewed ? texts.noMatch : texts.noAnomalies}</p>
+  const emptyMessage = <EmptyState icon={CircleCheck} title={kind || roomId || reviewed ? texts.noMatch : texts.noAnomalies} />
   return (
-    <Section title={texts.anomalies}>
+    <section aria-label={texts.anomalies}>
       <FilterBar>
         <SelectFilter name="kind" label={texts.kind} options={titles} />
         <TextFilter name="roomId" label={fields.roomId} suggest="rooms" />
@@ -76,6 +75,11 @@ export const AnomalyInbox = () => {
           label={texts.reviewStatus}
           options={{ true: texts.reviewed.true, any }}
           emptyLabel={texts.reviewed.false}
+        />
+        <Checkbox
+          label={texts.showRoutine}
+          checked={showsRoutine}
+          onChange={({ target }) => setFilters({ ...search, routine: target.checked ? 'show' : undefined })}
         />
       </FilterBar>
       {toProblem(query.error).status === 404 ? (
@@ -90,15 +94,29 @@ export const AnomalyInbox = () => {
             const counts = Object.entries(data.pages[0]?.total ?? {}).map(([name, count]) => `${titles[name]}: ${count}`)
             return (
               <>
-                <p>{counts.join(' · ')}</p>
+                <ul className="row">
+                  {counts.map((count) => (
+                    <li key={count}>
+                      <Badge>{count}</Badge>
+                    </li>
+                  ))}
+                </ul>
                 <ReviewForm selected={selected} onSelect={setSelected} selectable={items.slice(0, maxSelected)} />
-                <Table label={texts.anomalies} columns={columns} rows={items} keyOf={keyOf} onEnd={loadMore} />
+                <Table
+                  label={texts.anomalies}
+                  columns={columns}
+                  rows={items}
+                  keyOf={getAnomalyKey}
+                  onEnd={loadMore}
+                  hasMore={query.hasNextPage}
+                  rowHeight={62}
+                />
               </>
             )
           }}
         </QueryResult>
       )}
-    </Section>
+    </section>
   )
 }
 
@@ -141,17 +159,29 @@ const ReviewForm = ({ selected, onSelect: setSelected, selectable }: ReviewFormP
   )
 }
 
-const AnomalyDescription = ({ anomaly: { kind, eventIds } }: { readonly anomaly: Anomaly }) => {
-  const texts = useUiStrings()
+const AnomalyDescription = ({ anomaly }: { readonly anomaly: Anomaly }) => {
+  const { anomalies, audit: texts, actor } = useUiStrings()
+  const summarize = useAnomalySummary()
+  const { kind, eventIds, reviews = [] } = anomaly
   return (
     <>
-      <strong>{texts.anomalies[kind].title}</strong>
-      <span className="line">{texts.anomalies[kind].detail}</span>
-      {eventIds.map((eventId, index) => (
-        <span key={eventId}>
-          <Link to="/events/$eventId" params={{ eventId }}>
-            {texts.audit.eventNumber(index + 1)}
-          </Link>{' '}
+      <strong>{summarize(anomaly)}</strong>
+      <span className="line quiet">
+        <span title={anomalies[kind].detail}>{anomalies[kind].title}</span>
+        {'namedBefore' in anomaly && anomaly.namedBefore && ` · ${texts.namedBefore}`}
+        {eventIds.toReversed().map((eventId, index) => (
+          <span key={eventId}>
+            {' · '}
+            <EventLink eventId={eventId}>{index === 0 ? texts.viewEvent : texts.earlierEvent}</EventLink>
+          </span>
+        ))}
+      </span>
+      {reviews.map(({ at, by, note }) => (
+        <span key={at} className="line">
+          <Badge tone="good">{texts.reviewed.true}</Badge> {note && <q>{note}</q>}{' '}
+          <span className="quiet small">
+            {actor.requester(by)}, <Time at={at} />
+          </span>
         </span>
       ))}
     </>

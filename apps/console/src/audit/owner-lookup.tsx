@@ -1,15 +1,19 @@
 import { useQuery } from '@tanstack/react-query'
+import { Link } from '@tanstack/react-router'
+import { Printer } from 'lucide-react'
 import { useState } from 'react'
 import { withBasePath, apiClient } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
 import { useFilters } from '../components/filters.js'
 import { Form, type FieldReader } from '../components/form.js'
-import { QueryResult, Section } from '../components/page.js'
+import { DownloadLink, Notice, QueryResult, Section } from '../components/page.js'
 import { IdField, TimeField } from '../components/pickers.js'
-import { RoomLink } from '../components/inline.js'
+import { Avatar, DescriptionItem, RoomLink } from '../components/inline.js'
 import { parseTime } from '../preferences/time-input.js'
-import { usePreferences, useUiStrings, useTimeZoneName } from '../preferences/preferences.js'
+import { parseTypedTime } from '../preferences/typed-time.js'
+import { usePreferences, useTimeFormat, useUiStrings, useTimeZoneName } from '../preferences/preferences.js'
 import { OwnersTable } from '../room/owner-trail.js'
+import { TimeOrRange } from '../room/shared.js'
 
 interface OwnerQuery {
   readonly roomId: string
@@ -28,83 +32,142 @@ export const OwnerLookup = () => {
   /** The ID of the lookup whose result is hidden because the user has started entering a new lookup. */
   const [hiddenQueryId, setHiddenQueryId] = useState<string>()
   const find = (read: FieldReader) => {
-    const next = { room: read('roomId'), at: parseTime(read('at'), zone) }
+    const next = { room: read('roomId'), at: parseTypedTime(read('at'), zone) }
     setFilters({ ...otherFilters, ...next })
     setHiddenQueryId(`${next.room} ${next.at}` === queryId ? undefined : queryId)
   }
   return (
-    <Section title={texts.ownerLookup}>
+    <Section title={texts.ownerLookup} description={texts.timeZoneHint(zoneName)} isCard>
       <Form className="fields" onSubmit={find} onInput={() => setHiddenQueryId(queryId)}>
         <IdField suggest="rooms" label={rooms.room} name="roomId" value={roomId} required />
         <TimeField label={texts.dateAndTime} name="at" value={at} required />
         <button type="submit">{texts.find}</button>
-        <span className="quiet">{texts.timeZoneHint(zoneName)}</span>
       </Form>
       {hiddenQueryId !== queryId && roomId && at && <LookupResult roomId={roomId} at={at} />}
     </Section>
   )
 }
 
-const fetchOwner = async ({ roomId, at }: OwnerQuery, zone: string, language: string, canReadRooms: boolean) => {
+/** Finds the room that the user means. The text is a room ID, or a name that only one room has. */
+const findRoom = async (text: string) => {
+  const { data } = await apiClient.GET('/v1/search', { params: { query: { q: text } } })
+  const rooms = data?.rooms ?? []
+  const named = rooms.filter(({ roomName }) => roomName?.toLowerCase() === text.toLowerCase())
+  return rooms.find(({ roomId }) => roomId === text) ?? (named.length === 1 ? named[0] : undefined)
+}
+
+const fetchOwner = async ({ roomId: roomText, at }: OwnerQuery, zone: string, language: string, canReadRooms: boolean) => {
+  const room = canReadRooms ? await findRoom(roomText) : undefined
+  const roomId = room?.roomId ?? roomText
   const params = { query: { roomId, at, zone }, header: { 'Accept-Language': language } }
   const { data, error } = await apiClient.GET('/v1/audit/owner', { params })
   if (!data) {
     throw error
   }
   // If the ledger does not know the room, there is no owner trail to fetch.
-  if (!canReadRooms || data.evidence.length === 0) {
-    return { ...data, owners: [], roomName: undefined }
-  }
-  const [trail, searchResults] = await Promise.all([
-    apiClient.GET('/v1/rooms/{roomId}/owners', { params: { path: { roomId }, query: { limit: 500 } } }),
-    apiClient.GET('/v1/search', { params: { query: { q: roomId } } }),
-  ])
+  const trail =
+    canReadRooms && data.evidence.length > 0
+      ? await apiClient.GET('/v1/rooms/{roomId}/owners', { params: { path: { roomId }, query: { limit: 500 } } })
+      : undefined
   return {
     ...data,
-    owners: trail.data?.items.filter(({ eventId }) => data.evidence.includes(eventId)) ?? [],
-    roomName: searchResults.data?.rooms.find((room) => room.roomId === roomId)?.roomName,
+    owners: trail?.data?.items.filter(({ eventId }) => data.evidence.includes(eventId)) ?? [],
+    roomName: room?.roomName,
   }
 }
 
-/**
- * Shows who owned the room at the given time, with the supporting events. Also shows the owner according to the events that had been
- * received by then, which can differ if a callback arrived late.
- */
+type Lookup = Awaited<ReturnType<typeof fetchOwner>>
+
 const LookupResult = ({ roomId, at }: OwnerQuery) => {
-  const texts = useUiStrings().audit
   const { language } = usePreferences()
   const zone = useTimeZoneName()
   const canReadRooms = useHasScope()('rooms:read')
-  const lookup = useQuery({
+  const query = useQuery({
     queryKey: ['owned', roomId, at, zone, language],
     queryFn: () => fetchOwner({ roomId, at }, zone, language, canReadRooms),
   })
-  const report = new URLSearchParams({ roomId, at, zone })
   return (
-    <QueryResult query={lookup}>
-      {({ sentence, knownThen, owners, roomName }) => (
+    <QueryResult query={query}>
+      {(lookup) => (
         <>
-          {roomName && (
-            <h3>
-              <RoomLink roomId={roomId}>{roomName}</RoomLink> <span className="quiet">{roomId}</span>
-            </h3>
-          )}
-          <p className="answer" role="status">
-            {sentence}
-          </p>
-          <p>{knownThen.sentence}</p>
-          {owners.length > 0 && <OwnersTable owners={owners} />}
-          <p className="row">
-            {canReadRooms && <RoomLink roomId={roomId}>{texts.viewRoom}</RoomLink>}
-            <a href={withBasePath(`/v1/audit/report?${report}`)} target="_blank" rel="noreferrer">
-              {texts.printableReport}
-            </a>
-            <a href={withBasePath(`/v1/audit/export?${new URLSearchParams({ roomId })}`)} download={`${roomId}.ndjson`}>
-              {texts.exportWithProof}
-            </a>
-          </p>
+          <Answer lookup={lookup} />
+          {lookup.evidence.length > 0 && <Evidence lookup={lookup} />}
         </>
       )}
     </QueryResult>
+  )
+}
+
+/** Leads with the owner and the period of ownership. The sentence below them is the one that the API and the report use. */
+const Answer = ({ lookup }: { readonly lookup: Lookup }) => {
+  const { audit: texts, trail } = useUiStrings()
+  const formatTime = useTimeFormat()
+  const { owner, candidates, roomId, roomName, at, since, sinceWithin, until, untilWithin, sentence } = lookup
+  return (
+    <div role="status" className="stack divided">
+      <div className="lead">
+        {owner !== null && <Avatar account={owner} />}
+        <div>
+          <h3 className="answer">{owner ?? (candidates ? texts.ownerUnknown : texts.noOwner)}</h3>
+          <p className="quiet">
+            {roomName ? <RoomLink roomId={roomId}>{roomName}</RoomLink> : roomId} {texts.ownerOn(formatTime(at))}
+          </p>
+        </div>
+      </div>
+      <dl className="pairs">
+        {owner !== null && (
+          <>
+            <DescriptionItem name={texts.ownerFrom} value={<TimeOrRange at={since} within={sinceWithin} />} />
+            <DescriptionItem name={texts.ownerUntil} value={<TimeOrRange at={until} within={untilWithin} openLabel={trail.ongoing} />} />
+          </>
+        )}
+        <DescriptionItem name={texts.candidates} value={candidates?.join(', ')} />
+      </dl>
+      <p className="quiet small">{sentence}</p>
+    </div>
+  )
+}
+
+/** Matches the timestamps in a sentence from the API. They are in UTC or have an offset. */
+const sentenceTimePattern = /\d{4}-\d\d-\d\d[T\s][\d:.]+(Z|\s(GMT|[+−-]\d\d?(:\d\d)?))/g
+
+/** Shows the supporting events, and what the ledger knew at the time, which can differ if a callback arrived late. */
+const Evidence = ({ lookup: { roomId, at, owner, knownThen, owners } }: { readonly lookup: Lookup }) => {
+  const texts = useUiStrings().audit
+  const zone = useTimeZoneName()
+  const canReadRooms = useHasScope()('rooms:read')
+  const formatTime = useTimeFormat()
+  const formatSentenceTime = (text: string): string => {
+    const instant = parseTypedTime(text, 'utc')
+    return instant ? formatTime(instant) : text
+  }
+  return (
+    <>
+      <Notice title={texts.knownThen} tone={knownThen.owner === owner ? 'info' : 'warn'}>
+        {knownThen.sentence.replace(sentenceTimePattern, formatSentenceTime)}
+      </Notice>
+      {owners.length > 0 && <OwnersTable owners={owners} />}
+      <p className="row">
+        {canReadRooms && (
+          <Link className="button" to="/rooms/$roomId" params={{ roomId }}>
+            {texts.viewRoom}
+          </Link>
+        )}
+        <a
+          className="button"
+          href={withBasePath(`/v1/audit/report?${new URLSearchParams({ roomId, at, zone })}`)}
+          target="_blank"
+          rel="noreferrer"
+        >
+          <Printer />
+          {texts.printableReport}
+        </a>
+        <DownloadLink
+          label={texts.exportWithProof}
+          href={withBasePath(`/v1/audit/export?${new URLSearchParams({ roomId })}`)}
+          fileName={`${roomId}.ndjson`}
+        />
+      </p>
+    </>
   )
 }

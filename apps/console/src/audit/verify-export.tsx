@@ -38,8 +38,7 @@ export const ExportVerifier = () => {
   })
   const verify = (form: FormData) => (form.get('file') as File).name && mutate(form)
   return (
-    <Section title={texts.verify}>
-      <p className="quiet">{texts.verifyDetail}</p>
+    <Section title={texts.verify} description={texts.verifyDetail}>
       <Form onChange={({ currentTarget }) => verify(new FormData(currentTarget))} className="stack">
         <Field label={texts.exportToVerify} type="file" name="file" accept=".ndjson,.csv,.txt,.json" />
         <details>

@@ -3,12 +3,12 @@ import { getKnownOwnerPeriods, findLongestServingOwner } from '#room'
 import { withBasePath, api, type Schemas } from '../api/client.js'
 import { paginationOptions } from '../api/pagination.js'
 import { useFilters } from '../components/filters.js'
-import { Section } from '../components/page.js'
+import { DownloadLink, Section } from '../components/page.js'
 import { Badge, RoomLink } from '../components/inline.js'
 import { PagedTable, type TableColumn } from '../components/table.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import { TimeOrRange } from '../room/shared.js'
-import { formatDuration, Quantity, OwnerLink, type BroadcastFilter } from './totals.js'
+import { Quantity, OwnerLink, type BroadcastFilter } from './totals.js'
 
 type Broadcast = Schemas['Broadcast']
 
@@ -25,7 +25,7 @@ const keyOf = ({ roomId, life }: Broadcast) => `${roomId} ${life}`
 
 /** Lists the broadcasts that match the filter, showing how much each adds to the totals on the page. */
 export const BroadcastsTable = ({ title, selection }: { readonly title: string; readonly selection: BroadcastFilter }) => {
-  const { broadcasts: texts, rooms, trail, fields, downloadCsv } = useUiStrings()
+  const { broadcasts: texts, rooms, trail, fields, downloadCsv, duration } = useUiStrings()
   const { to, owner } = selection
   const [{ sort }] = useFilters()
   const params = Object.fromEntries(Object.entries({ ...selection, sort }).flatMap(([name, value]) => (value ? [[name, value]] : [])))
@@ -78,11 +78,11 @@ export const BroadcastsTable = ({ title, selection }: { readonly title: string; 
         const counted = secondsInSelection(broadcast, selection)
         const isLowerBound = status === 'ended' && seconds === null
         const isPartlyCounted = status === 'ended' && Math.round(secondsAtLeast) !== Math.round(counted)
-        const length = formatDuration(Math.round(secondsAtLeast))
+        const length = duration(secondsAtLeast)
         return (
           <>
-            <Quantity value={Math.round(counted)} isLowerBound={isLowerBound} isDuration />
-            {isPartlyCounted && <span className="line quiet">{texts.ofTotal(isLowerBound ? texts.atLeast(length) : length)}</span>}
+            <Quantity value={counted} isLowerBound={isLowerBound} isDuration />
+            {isPartlyCounted && <span className="line quiet">{texts.ofTotal(isLowerBound ? `${texts.atLeast} ${length}` : length)}</span>}
           </>
         )
       },
@@ -96,7 +96,7 @@ export const BroadcastsTable = ({ title, selection }: { readonly title: string; 
           owners.map(({ account, since, seconds }) => (
             <span key={`${since} ${account}`} className="line">
               <OwnerLink account={account} />
-              {owners.length > 1 && seconds !== null && <span className="quiet"> {formatDuration(Math.round(seconds))}</span>}
+              {owners.length > 1 && seconds !== null && <span className="quiet small"> {duration(seconds)}</span>}
             </span>
           ))
         ),
@@ -110,12 +110,12 @@ export const BroadcastsTable = ({ title, selection }: { readonly title: string; 
     <Section
       title={title}
       actions={
-        <a
+        <DownloadLink
+          kind="plain"
+          label={downloadCsv}
           href={withBasePath(`/v1/broadcasts?${new URLSearchParams({ ...params, format: 'csv', bom: 'true' })}`)}
-          download="broadcasts.csv"
-        >
-          {downloadCsv}
-        </a>
+          fileName="broadcasts.csv"
+        />
       }
     >
       <PagedTable label={title} columns={columns} query={query} keyOf={keyOf} sort="-startedAt" emptyText={texts.empty} />

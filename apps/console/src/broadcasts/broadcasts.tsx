@@ -1,12 +1,14 @@
+import { Download } from 'lucide-react'
 import { flattenPages } from '../api/pagination.js'
+import { BarChart, type Bar } from '../components/bar-chart.js'
 import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/filters.js'
 import { Field } from '../components/form.js'
 import { Button, QueryResult, Page, Section } from '../components/page.js'
-import { usePreferences, useUiStrings, useTimeZoneName } from '../preferences/preferences.js'
+import { toLocale, usePreferences, useUiStrings, useTimeZoneName } from '../preferences/preferences.js'
 import { BroadcastsTable } from './broadcasts-table.js'
 import {
-  formatDuration,
-  roundPreservingTotal,
+  computeGrandTotal,
+  KeyFigures,
   downloadTotals,
   TotalsSection,
   TotalsTable,
@@ -14,21 +16,27 @@ import {
   type BroadcastFilter,
   type Totals,
 } from './totals.js'
-import { usePeriod } from './period.js'
+import { usePeriod, usePeriodName, type Period } from './period.js'
 
 /** Shows the broadcasts of a period as totals per day, totals per owner or room, and a list. */
 export const BroadcastsPage = () => {
-  const { layout, broadcasts: texts, room, rooms, fields } = useUiStrings()
+  const { layout, broadcasts: texts, rooms, fields } = useUiStrings()
   const [search, setFilters] = useFilters()
-  const { from, to, dates, today, previousDate, nextDate } = usePeriod(search)
+  const period = usePeriod(search)
+  const { from, to, today, previousDate, nextDate } = period
   const by = search['by'] === 'room' ? 'room' : 'owner'
   const selection = { from, to, owner: search['owner'], roomId: search['roomId'] }
   const setDate = (date: string | undefined) => setFilters({ ...search, date })
   return (
-    <Page title={layout.broadcasts}>
+    <Page title={layout.broadcasts} description={texts.description}>
       <FilterBar>
-        <SelectFilter name="period" label={texts.period} options={texts.periods} emptyLabel={texts.last30Days} />
-        {search['period'] && (
+        <SelectFilter
+          name="period"
+          label={texts.period}
+          options={{ '7d': texts.last7Days, ...texts.periods }}
+          emptyLabel={texts.last30Days}
+        />
+        {previousDate && (
           <>
             <Field
               label={texts.date}
@@ -45,12 +53,10 @@ export const BroadcastsPage = () => {
         <TextFilter name="roomId" label={fields.roomId} suggest="rooms" />
         <SelectFilter name="by" label={texts.groupBy} options={{ room: rooms.room }} emptyLabel={fields.owner} />
       </FilterBar>
-      <p className="quiet">
-        {room.timeZoneHint(useTimeZoneName())}. {texts.statisticsNote}
-      </p>
-      {dates.length > 1 && <DailyTotals dates={dates} selection={selection} />}
+      <PeriodSummary period={period} selection={selection} />
       <TotalsSection by={by} title={by === 'room' ? texts.byRoom : texts.byOwner} selection={selection} />
       <BroadcastsTable title={layout.broadcasts} selection={selection} />
+      <p className="quiet small">{texts.statisticsNote}</p>
     </Page>
   )
 }
@@ -58,54 +64,48 @@ export const BroadcastsPage = () => {
 const zeroStatistics = { broadcasts: 0, seconds: 0, viewers: 0, giftsSent: 0, giftCoins: 0, giftSenders: 0, likes: 0 } as const
 const emptyTotals = { ...zeroStatistics, withoutStatistics: 0, uncertain: 0, withIdleTime: 0, onAirSeconds: 0, withoutOnAir: 0 } as const
 
-/** Shows the broadcast time per day as a chart and as an equivalent table. */
-const DailyTotals = ({ dates, selection }: { readonly dates: readonly string[]; readonly selection: BroadcastFilter }) => {
-  const { broadcasts: texts, downloadCsv, showAsTable } = useUiStrings()
-  const { language } = usePreferences()
+/** Shows the period's key figures, and the open time per day as a chart and as an equivalent table. */
+const PeriodSummary = ({ period, selection }: { readonly period: Period; readonly selection: BroadcastFilter }) => {
+  const { broadcasts: texts, downloadCsv, showAsTable, duration, room } = useUiStrings()
+  const locale = toLocale(usePreferences().language)
+  const zoneName = useTimeZoneName()
+  const { name, range } = usePeriodName(period)
   const query = useBroadcastTotals('day', selection)
-  const format = new Intl.DateTimeFormat(language === 'en' ? 'en-GB' : 'zh-CN', { dateStyle: 'full', timeZone: 'UTC' })
-  const formatLabel = (date: string | null) => format.format(new Date(date!))
+  const longFormat = new Intl.DateTimeFormat(locale, { dateStyle: 'full', timeZone: 'UTC' })
+  const shortFormat = new Intl.DateTimeFormat(locale, { month: 'short', day: 'numeric', timeZone: 'UTC' })
+  const formatDate = (date: string | null) => longFormat.format(new Date(date!))
+  const toBar = ({ key, seconds }: Totals): Bar => ({
+    key: key!,
+    value: seconds / 3600,
+    label: shortFormat.format(new Date(key!)),
+    tooltip: `${formatDate(key)}: ${duration(seconds)}`,
+  })
   return (
     <QueryResult query={query}>
       {(data) => {
         const totalsByDate = new Map(flattenPages(data).map((row) => [row.key, row]))
-        const totals = dates.map((key): Totals => totalsByDate.get(key) ?? { ...emptyTotals, key })
+        const totals = period.dates.map((key): Totals => totalsByDate.get(key) ?? { ...emptyTotals, key })
+        const grandTotal = computeGrandTotal(totals)
         return (
           <Section
-            title={texts.perDay}
-            actions={<Button kind="plain" label={downloadCsv} onClick={() => downloadTotals('days', totals)} />}
+            title={name}
+            description={`${range} · ${room.timeZoneHint(zoneName)}`}
+            actions={<Button kind="plain" icon={Download} label={downloadCsv} onClick={() => downloadTotals('days', totals)} />}
+            isCard
           >
-            <DailyChart totals={totals} formatLabel={formatLabel} />
-            <details>
-              <summary>{showAsTable}</summary>
-              <TotalsTable label={texts.perDay} keyTitle={texts.day} totals={totals} renderKey={formatLabel} isComplete />
-            </details>
+            <KeyFigures totals={grandTotal} />
+            {totals.length > 1 && (
+              <>
+                <BarChart bars={totals.map(toBar)} formatTick={texts.hours} />
+                <details>
+                  <summary>{showAsTable}</summary>
+                  <TotalsTable label={texts.perDay} keyTitle={texts.day} totals={totals} renderKey={formatDate} isComplete />
+                </details>
+              </>
+            )}
           </Section>
         )
       }}
     </QueryResult>
-  )
-}
-
-/** A chart of the broadcast time per day. It is hidden from screen readers, which get the same data as a table. */
-const DailyChart = ({
-  totals,
-  formatLabel,
-}: {
-  readonly totals: readonly Totals[]
-  readonly formatLabel: (date: string | null) => string
-}) => {
-  const longest = Math.max(...totals.map(({ seconds }) => seconds)) || 1
-  const seconds = roundPreservingTotal(totals.map((row) => row.seconds))
-  return (
-    <ol className={totals.length > 7 ? 'days many' : 'days'} aria-hidden="true">
-      {totals.map(({ key }, index) => (
-        <li key={key} title={`${formatLabel(key)}: ${formatDuration(seconds[index]!)}`}>
-          <span>{seconds[index]! > 0 && formatDuration(seconds[index]!).slice(0, -3)}</span>
-          <i style={{ height: `${(100 * seconds[index]!) / longest}%` }} />
-          <span>{Number(key!.slice(-2))}</span>
-        </li>
-      ))}
-    </ol>
   )
 }

@@ -1,7 +1,7 @@
 import { useMemo, useState } from 'react'
 import type { SearchParams } from '../components/filters.js'
 import { parseTime, formatForDateTimeInput } from '../preferences/time-input.js'
-import { usePreferences, type TimeZoneChoice } from '../preferences/preferences.js'
+import { toLocale, usePreferences, useUiStrings, type TimeZoneChoice } from '../preferences/preferences.js'
 
 /** A range of days and its start and end times. */
 export interface Period {
@@ -15,6 +15,9 @@ export interface Period {
    */
   readonly to: string
   readonly today: string
+  /** The last date of the period, which can be in the future. */
+  readonly lastDate: string
+  readonly kind: 'last7Days' | 'last30Days' | 'day' | 'week' | 'month' | 'range'
   /** A date in the previous period. It is set only when the period is a day, a week, or a month. */
   readonly previousDate?: string
   /** A date in the next period, if that period has started. */
@@ -42,20 +45,22 @@ const isDate = (text = ''): boolean => /^20\d\d-\d\d-\d\d$/.test(text) && !Numbe
 
 /**
  * Derives the period from the query string. `from` and `to` give the first and last day. Without them, `period` (day, week, or
- * month) selects the period that contains `date` (default: today). The fallback is the last 30 days.
+ * month) selects the period that contains `date` (default: today). `period=7d` is the last 7 days, and the fallback is the last 30 days.
  */
 const resolvePeriod = ({ period = '', date, from, to }: SearchParams, zone: TimeZoneChoice, now: Date): Period => {
   const today = formatForDateTimeInput(now.toISOString(), zone).slice(0, 10)
   const span = spans.get(period)
+  const hasDateRange = isDate(from) && isDate(to) && from! <= to! && from! <= today
+  const defaultKind = period === '7d' ? 'last7Days' : 'last30Days'
+  const namedKind = span ? (period as Period['kind']) : defaultKind
   const resolveRange = (): readonly [first: string, days: number] => {
-    const hasDateRange = isDate(from) && isDate(to) && from! <= to! && from! <= today
     if (hasDateRange) {
       return [from!, (Date.parse(to!) - Date.parse(from!)) / dayMs + 1]
     }
     if (span) {
       return span(isDate(date) && date! < today ? date! : today)
     }
-    return [addDays(today, -29), 30]
+    return period === '7d' ? [addDays(today, -6), 7] : [addDays(today, -29), 30]
   }
   const [first, days] = resolveRange()
   const next = addDays(first, days)
@@ -65,6 +70,8 @@ const resolvePeriod = ({ period = '', date, from, to }: SearchParams, zone: Time
     from: parseTime(first, zone)!,
     to: end < now.toISOString() ? end : now.toISOString(),
     today,
+    lastDate: addDays(next, -1),
+    kind: hasDateRange ? 'range' : namedKind,
     ...(span && { previousDate: addDays(first, -1) }),
     ...(span && next <= today && { nextDate: next }),
   }
@@ -77,3 +84,22 @@ export const usePeriod = (search: SearchParams = noFilters): Period => {
   return useMemo(() => resolvePeriod(search, zone, now), [search, zone, now])
 }
 const noFilters = {}
+
+/** Returns the name of a period, such as `Last 7 days` or `December 2026`, and the dates that it covers. */
+export const usePeriodName = ({ kind, dates, lastDate }: Period): { readonly name: string; readonly range: string } => {
+  const texts = useUiStrings().broadcasts
+  const locale = toLocale(usePreferences().language)
+  const first = new Date(dates[0]!)
+  const createFormat = (options: Intl.DateTimeFormatOptions) => new Intl.DateTimeFormat(locale, { ...options, timeZone: 'UTC' })
+  const dateFormat = createFormat({ dateStyle: 'medium' })
+  const range = [...new Set([first, new Date(lastDate)].map((date) => dateFormat.format(date)))].join(' – ')
+  const names = {
+    last7Days: texts.last7Days,
+    last30Days: texts.last30Days,
+    day: createFormat({ dateStyle: 'full' }).format(first),
+    week: texts.weekOf(dateFormat.format(first)),
+    month: createFormat({ year: 'numeric', month: 'long' }).format(first),
+    range,
+  }
+  return { name: names[kind], range }
+}

@@ -1,11 +1,13 @@
 import { keepPreviousData } from '@tanstack/react-query'
+import { Download } from 'lucide-react'
 import { useMemo, type ReactNode } from 'react'
 import { api, type Schemas } from '../api/client.js'
 import { flattenPages, paginationOptions, loadAllPages, useLoadMore } from '../api/pagination.js'
 import { downloadCsv } from '../components/download.js'
+import { Duration } from '../components/duration.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { Button, QueryResult, Section } from '../components/page.js'
-import { AccountLink, RoomLink } from '../components/inline.js'
+import { AccountWithAvatar, DescriptionItem, RoomLink } from '../components/inline.js'
 import { usePreferences, useUiStrings, useTimeZoneName } from '../preferences/preferences.js'
 import type { Period } from './period.js'
 
@@ -49,7 +51,7 @@ export const TotalsSection = ({ by, title, selection }: TotalsSectionProps) => {
     <QueryResult query={query}>
       {(data) =>
         flattenPages(data).length > 0 && (
-          <Section title={title} actions={<Button kind="plain" label={csvLabel} onClick={() => void save()} />}>
+          <Section title={title} actions={<Button kind="plain" icon={Download} label={csvLabel} onClick={() => void save()} />}>
             <TotalsTable
               label={title}
               keyTitle={by === 'room' ? rooms.room : fields.owner}
@@ -84,7 +86,7 @@ const summedFields = ['broadcasts', 'seconds', ...statisticFields, 'withoutStati
 
 type Row = Totals & { readonly isTotal?: boolean }
 
-const computeGrandTotal = (totals: readonly Totals[]): Row => {
+export const computeGrandTotal = (totals: readonly Totals[]): Row => {
   const total = Object.fromEntries(summedFields.map((name) => [name, totals.reduce((sum, row) => sum + row[name], 0)]))
   return { ...totals[0]!, ...total, isTotal: true }
 }
@@ -97,14 +99,13 @@ const hasStatistics = (sum: Totals): boolean => sum.withoutStatistics > 0 || sta
 
 const keyOf = ({ key, isTotal }: Row): string => (isTotal ? 'total' : `of ${key}`)
 
-/** A table of totals with a grand total row. Durations are rounded so that the column adds up exactly. */
+/** A table of totals with a grand total row. */
 export const TotalsTable = ({ label, keyTitle, totals, renderKey, isComplete, onEnd, isDisjoint }: TotalsTableProps) => {
   const { broadcasts: texts, fields } = useUiStrings()
-  const rows = useMemo(() => {
-    const seconds = roundPreservingTotal(totals.map((sum) => sum.seconds))
-    const rounded = totals.map((sum, index): Row => ({ ...sum, seconds: seconds[index]! }))
-    return isComplete && rounded.length > 1 ? [...rounded, computeGrandTotal(rounded)] : rounded
-  }, [totals, isComplete])
+  const rows = useMemo(
+    (): readonly Row[] => (isComplete && totals.length > 1 ? [...totals, computeGrandTotal(totals)] : totals),
+    [totals, isComplete],
+  )
   const longest = Math.max(...totals.map(({ seconds }) => seconds))
   const statisticColumn = (title: string, name: (typeof statisticFields)[number]): TableColumn<Row> => ({
     title,
@@ -134,28 +135,26 @@ export const TotalsTable = ({ label, keyTitle, totals, renderKey, isComplete, on
     statisticColumn(fields.totalGiftCoins, 'giftCoins'),
     statisticColumn(fields.totalLikesReceived, 'likes'),
   ]
-  return <Table label={label} columns={columns} rows={rows} keyOf={keyOf} onEnd={onEnd} />
+  return <Table label={label} columns={columns} rows={rows} keyOf={keyOf} onEnd={onEnd} hasMore={!isComplete} />
+}
+
+/** The key figures of a period. `children` adds more `DescriptionItem` elements. */
+export const KeyFigures = ({ totals, children }: { readonly totals: Totals; readonly children?: ReactNode }) => {
+  const { broadcasts: texts, fields } = useUiStrings()
+  const isPartial = totals.withoutStatistics > 0
+  return (
+    <dl className="pairs figures">
+      <DescriptionItem name={texts.duration} value={<Quantity value={totals.seconds} isLowerBound={totals.uncertain > 0} isDuration />} />
+      {children}
+      <DescriptionItem name={fields.totalViewers} value={<Quantity value={totals.viewers} isLowerBound={isPartial} />} />
+      <DescriptionItem name={fields.totalGiftCoins} value={<Quantity value={totals.giftCoins} isLowerBound={isPartial} />} />
+    </dl>
+  )
 }
 
 /** Downloads the totals as CSV, without rounding. Unknown values become empty cells. */
 export const downloadTotals = (name: string, totals: readonly Totals[]): void =>
   downloadCsv(`${name}.csv`, ['key', 'broadcasts', 'seconds', ...statisticFields, 'giftSenders', 'withoutStatistics', 'uncertain'], totals)
-
-/** Rounds each duration to whole seconds so that the results add up to the rounded total. */
-export const roundPreservingTotal = (durations: readonly number[]): readonly number[] => {
-  let sum = 0
-  return durations.map((seconds) => {
-    const before = Math.round(sum)
-    sum += seconds
-    return Math.round(sum) - before
-  })
-}
-
-const twoDigits = (value: number): string => String(value).padStart(2, '0')
-
-/** Formats seconds as hours, minutes, and seconds, such as `37:05:00`. */
-export const formatDuration = (seconds: number): string =>
-  `${Math.floor(seconds / 3600)}:${twoDigits(Math.floor(seconds / 60) % 60)}:${twoDigits(seconds % 60)}`
 
 interface QuantityProps {
   readonly value: number | null | undefined
@@ -164,18 +163,24 @@ interface QuantityProps {
   readonly isDuration?: boolean
 }
 
-/** Displays a number or a duration in whole seconds. An unknown value is shown as unknown, never as 0. */
+/** Displays a number or a duration in seconds. An unknown value is shown as unknown, never as 0. */
 export const Quantity = ({ value, isLowerBound = false, isDuration = false }: QuantityProps) => {
   const texts = useUiStrings().broadcasts
   const { language } = usePreferences()
   if (value === null || value === undefined || (isLowerBound && value === 0)) {
     return <span className="unsure">{texts.unknown}</span>
   }
-  const text = isDuration ? formatDuration(value) : value.toLocaleString(language)
-  return isLowerBound ? <span className="unsure">{texts.atLeast(text)}</span> : text
+  const figure = isDuration ? <Duration seconds={value} /> : value.toLocaleString(language)
+  return isLowerBound ? (
+    <span>
+      <span className="unsure small">{texts.atLeast}</span> {figure}
+    </span>
+  ) : (
+    figure
+  )
 }
 
 export const OwnerLink = ({ account }: { readonly account: string | null }) => {
   const texts = useUiStrings().broadcasts
-  return account === null ? <span className="unsure">{texts.unknown}</span> : <AccountLink account={account} />
+  return account === null ? <span className="unsure">{texts.unknown}</span> : <AccountWithAvatar account={account} />
 }

@@ -1,8 +1,10 @@
 import { useQueryClient } from '@tanstack/react-query'
+import { ArrowDownToLine } from 'lucide-react'
 import { api, type Schemas } from '../api/client.js'
 import { paginationOptions } from '../api/pagination.js'
-import { Button, CopyButton, ErrorNotice, JsonBlock, QueryResult, Notice, Page, Section } from '../components/page.js'
-import { Badge, RoomLink } from '../components/inline.js'
+import { useHasScope } from '../api/session.js'
+import { Button, Copyable, EmptyState, ErrorNotice, JsonBlock, QueryResult, Notice, Page, Section } from '../components/page.js'
+import { Badge, FieldValue, RoomLink, type StatusTone } from '../components/inline.js'
 import { PagedTable, Table, type TableColumn } from '../components/table.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import { CallbackActivity, callbackResultLabel } from './last-hour.js'
@@ -15,7 +17,7 @@ export const CallbacksPage = () => {
   const report = api.useQuery('get', '/v1/callbacks', {}, { refetchInterval: 2_000 })
   const { unreportedChanges: missing, recent = [] } = report.data ?? {}
   return (
-    <Page title={texts.layout.callbacks}>
+    <Page title={texts.layout.callbacks} description={texts.callbacks.description}>
       <QueryResult query={report}>
         {(data) => (
           <>
@@ -23,10 +25,10 @@ export const CallbacksPage = () => {
             {recent.length > 0 ? (
               <CallbackActivity report={data} fetchedAt={report.dataUpdatedAt} />
             ) : (
-              <Notice title={texts.callbacks.waiting}>
+              <EmptyState icon={ArrowDownToLine} title={texts.callbacks.waiting}>
                 {texts.callbacks.waitingDetail}
                 <CallbackUrl address={data.address} />
-              </Notice>
+              </EmptyState>
             )}
             <RejectedCallbacks refusals={data.refusals} />
           </>
@@ -35,8 +37,8 @@ export const CallbacksPage = () => {
       <Quarantine />
       {report.data && recent.length > 0 && (
         <>
-          <VendorSetup report={report.data} />
           <RecentCallbacks arrivals={recent} />
+          <VendorSetup report={report.data} />
         </>
       )}
     </Page>
@@ -61,20 +63,26 @@ const MissingCallbacksNotice = ({ changes: { lastHour, lastFoundAt } }: { readon
 
 const CallbackUrl = ({ address }: Pick<Report, 'address'>) => (
   <span className="row">
-    <code>{address}</code>
-    <CopyButton text={address} />
+    <Copyable text={address} />
   </span>
 )
 
+const resultTones: Readonly<Record<string, StatusTone>> = { recorded: 'good', quarantined: 'warn', refused: 'bad', failed: 'bad' }
+
 /** Lists the most recent callbacks and the delay of each. */
 const RecentCallbacks = ({ arrivals }: { readonly arrivals: Report['recent'] }) => {
-  const { callbacks: texts, history, sources } = useUiStrings()
+  const { callbacks: texts, history, rooms } = useUiStrings()
+  const canReadRooms = useHasScope()('rooms:read')
   const columns: readonly TableColumn<Report['recent'][number]>[] = [
-    { title: history.time, className: 'when', cell: ({ at }) => <Time at={at} /> },
-    { title: sources.command, cell: ({ command }) => command },
-    { title: texts.result, cell: ({ result }) => callbackResultLabel(texts.resultNames, result) },
+    { title: texts.callback, className: 'command', cell: ({ command }) => <code>{command}</code> },
+    { title: rooms.room, cell: ({ roomId }) => (roomId && canReadRooms ? <RoomLink roomId={roomId} /> : <FieldValue value={roomId} />) },
+    {
+      title: texts.result,
+      cell: ({ result }) => <Badge tone={resultTones[result]}>{callbackResultLabel(texts.resultNames, result)}</Badge>,
+    },
     { title: texts.delay, className: 'number', cell: ({ delayMs }) => (delayMs === null ? '–' : texts.seconds(delayMs / 1000)) },
     { title: texts.sender, cell: ({ sender }) => sender },
+    { title: history.time, className: 'recent', cell: ({ at }) => <Time at={at} isRelative /> },
   ]
   return (
     <Section title={texts.recent(arrivals.length)}>
@@ -111,12 +119,12 @@ const VendorSetup = ({ report: { address, neverReceived } }: { readonly report: 
 }
 
 const RejectedCallbacks = ({ refusals }: Pick<Report, 'refusals'>) => {
-  const { callbacks: texts, fields, history, sources } = useUiStrings()
+  const { callbacks: texts, fields, history } = useUiStrings()
   const columns: readonly TableColumn<Report['refusals'][number]>[] = [
-    { title: history.time, cell: ({ at }) => <Time at={at} /> },
-    { title: fields.reason, cell: ({ reason }) => reason },
-    { title: sources.command, cell: ({ command }) => command },
-    { title: texts.sender, cell: ({ sender }) => sender },
+    { title: history.time, className: 'recent', cell: ({ at }) => <Time at={at} isRelative /> },
+    { title: fields.reason, className: 'text', cell: ({ reason }) => reason },
+    { title: texts.callback, className: 'command', cell: ({ command }) => <code>{command}</code> },
+    { title: texts.sender, className: 'narrow', cell: ({ sender }) => sender },
   ]
   return (
     <Section title={texts.rejections}>
@@ -127,12 +135,13 @@ const RejectedCallbacks = ({ refusals }: Pick<Report, 'refusals'>) => {
 
 /** Lists the callbacks that could not be parsed, each with the reason, the body, and a replay button. */
 const Quarantine = () => {
-  const { callbacks: texts, history, sources } = useUiStrings()
+  const { callbacks: texts, history } = useUiStrings()
   const query = api.useInfiniteQuery('get', '/v1/quarantine', {}, paginationOptions)
   const columns: readonly TableColumn<Schemas['QuarantinedCallback']>[] = [
-    { title: history.time, cell: ({ recordedAt }) => <Time at={recordedAt} /> },
+    { title: history.time, className: 'recent', cell: ({ recordedAt }) => <Time at={recordedAt} isRelative /> },
     {
       title: texts.quarantineReason,
+      className: 'text',
       cell: ({ why, callback }) => (
         <>
           {why}
@@ -143,13 +152,12 @@ const Quarantine = () => {
         </>
       ),
     },
-    { title: sources.command, cell: ({ command }) => command },
-    { title: texts.sender, cell: ({ callback }) => callback.receivedFrom },
-    { title: texts.replay, cell: ({ eventId }) => <ReplayButton eventId={eventId} /> },
+    { title: texts.callback, className: 'command', cell: ({ command }) => <code>{command}</code> },
+    { title: texts.sender, className: 'narrow', cell: ({ callback }) => callback.receivedFrom },
+    { title: texts.replay, className: 'narrow', cell: ({ eventId }) => <ReplayButton eventId={eventId} /> },
   ]
   return (
-    <Section title={texts.quarantine}>
-      <p className="quiet">{texts.quarantineDetail}</p>
+    <Section title={texts.quarantine} description={texts.quarantineDetail}>
       <PagedTable
         label={texts.quarantine}
         columns={columns}

@@ -1,4 +1,5 @@
 import type { Schemas } from '../api/client.js'
+import { BarChart } from '../components/bar-chart.js'
 import { Section } from '../components/page.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { Time, useShortTimeFormat, useUiStrings } from '../preferences/preferences.js'
@@ -32,12 +33,18 @@ export const CallbackActivity = ({ report: { minutes, recent }, fetchedAt }: Cal
     const start = (current - 59 + index) * minuteMs
     return minutesByTime.get(start) ?? { at: new Date(start).toISOString(), results: {}, maxDelayMs: null }
   })
-  const highest = Math.max(1, ...lastHour.map(countCallbacks))
   const formatResults = ({ results }: Minute) =>
     Object.entries(results)
       .map(([result, count]) => `${callbackResultLabel(texts.resultNames, result)}: ${count}`)
       .join(', ')
   const formatDelay = ({ maxDelayMs }: Minute) => (maxDelayMs === null ? '–' : texts.seconds(maxDelayMs / 1000))
+  const bars = lastHour.map((minute) => ({
+    key: minute.at,
+    value: countCallbacks(minute),
+    label: formatMinute(minute.at).replace(' UTC', ''),
+    tooltip: `${formatMinute(minute.at)}: ${countCallbacks(minute)}. ${texts.maxDelay}: ${formatDelay(minute)}`,
+    isHighlighted: isSlow(minute),
+  }))
   const columns: readonly TableColumn<Minute>[] = [
     { title: texts.minute, cell: ({ at }) => formatMinute(at) },
     { title: texts.count, className: 'number', cell: countCallbacks },
@@ -45,24 +52,15 @@ export const CallbackActivity = ({ report: { minutes, recent }, fetchedAt }: Cal
     { title: texts.maxDelay, className: 'number', cell: formatDelay },
   ]
   return (
-    <Section title={texts.lastHour}>
-      <p className="answer">{texts.recentCounts(sumCallbacks(lastHour.slice(-5)), sumCallbacks(lastHour))}</p>
-      <p className="quiet">
-        {texts.lastReceived}: <Time at={recent[0]?.at} /> {recent[0]?.command}
-      </p>
-      {/* The chart is hidden from screen readers, which use the table instead. */}
-      <ol className="minutes" aria-hidden="true">
-        {lastHour.map((minute) => (
-          <li key={minute.at} title={`${formatMinute(minute.at)}: ${countCallbacks(minute)}. ${texts.maxDelay}: ${formatDelay(minute)}`}>
-            <i style={{ height: `${(100 * countCallbacks(minute)) / highest}%` }} className={isSlow(minute) ? 'warn' : ''} />
-          </li>
-        ))}
-      </ol>
-      <p className="apart quiet small" aria-hidden="true">
-        <span>{formatMinute(lastHour[0]!.at)}</span>
-        <span>{formatMinute(lastHour.at(-1)!.at)}</span>
-      </p>
-      {lastHour.some(isSlow) && <p className="unsure">{texts.slowLegend(slowMs / 1000)}</p>}
+    <Section title={texts.lastHour} isCard>
+      <div>
+        <p className="answer">{texts.recentCounts(sumCallbacks(lastHour.slice(-5)), sumCallbacks(lastHour))}</p>
+        <p className="quiet">
+          {texts.lastReceived}: <Time at={recent[0]?.at} />
+        </p>
+      </div>
+      <BarChart bars={bars} formatTick={String} />
+      {lastHour.some(isSlow) && <p className="unsure small">{texts.slowLegend(slowMs / 1000)}</p>}
       <details>
         <summary>{showAsTable}</summary>
         <Table label={texts.lastHour} columns={columns} rows={minutes.toReversed()} keyOf={({ at }) => at} />

@@ -67,7 +67,7 @@ export const OperationProgress = ({
     return null
   }
   return (
-    <p>
+    <p className="progress">
       {withRoom && <RoomLink roomId={roomId} />} {texts.kinds[data.kind]}{' '}
       <Badge tone={toneByStatus[data.status]}>{texts.statuses[data.status]}</Badge>{' '}
       <span className="quiet">{(data.status === 'rejected' && texts.causes[data.cause ?? '']) || texts.statusDetails[data.status]}</span>{' '}

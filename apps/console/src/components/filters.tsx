@@ -1,6 +1,6 @@
 import { useNavigate, useSearch } from '@tanstack/react-router'
-import { useEffect, useState, type ReactNode } from 'react'
-import { parseTime } from '../preferences/time-input.js'
+import { useEffect, useMemo, useState, type ReactNode } from 'react'
+import { parseTypedTime } from '../preferences/typed-time.js'
 import { usePreferences, useUiStrings } from '../preferences/preferences.js'
 import { Field, Form, Select } from './form.js'
 import { Button } from './page.js'
@@ -40,26 +40,25 @@ export const TextFilter = ({ name, label, type = 'text', suggest }: TextFilterPr
   const [search, setFilters] = useFilters()
   const { zone } = usePreferences()
   const value = search[name] ?? ''
-  /** Converts the input to its value in the URL. An incomplete date yields no filter. */
-  const toFilterValue = (text: string): string => (type === 'time' ? (parseTime(text, zone) ?? '') : text.trim())
   const [input, setInput] = useState(value)
+  // An incomplete date yields no filter. The value is memoized, because a relative time would otherwise change on every render.
+  const filterValue = useMemo(() => (type === 'time' ? (parseTypedTime(input, zone) ?? '') : input.trim()), [type, input, zone])
   const [lastValue, setLastValue] = useState(value)
   if (lastValue !== value) {
     setLastValue(value)
     // The URL was changed from outside this field, for example by the "Clear filters" button.
-    if (toFilterValue(input) !== value) {
+    if (filterValue !== value) {
       setInput(value)
     }
   }
   useEffect(() => {
-    const filterValue = toFilterValue(input)
     if (filterValue === value) {
       return
     }
     const timer = setTimeout(() => setFilters({ ...search, [name]: filterValue || undefined }), 250)
     return () => clearTimeout(timer)
   })
-  const inputProps = type === 'time' ? { placeholder: '2026-03-26 17:29' } : { type }
+  const inputProps = type === 'time' ? { placeholder: 'YYYY-MM-DD hh:mm' } : { type }
   const field = <Field label={label} value={input} onChange={({ target }) => setInput(target.value)} {...inputProps} />
   if (!suggest) {
     return field

@@ -1,3 +1,4 @@
+import { X } from 'lucide-react'
 import { useId, useLayoutEffect, useRef, type ComponentProps, type ReactNode } from 'react'
 import { createPortal } from 'react-dom'
 import { useUiStrings } from '../preferences/preferences.js'
@@ -88,7 +89,7 @@ export const Dialog = ({ title, onClose, children }: DialogProps) => {
     <dialog ref={dialog} aria-labelledby={id} onCancel={onClose}>
       <header>
         <h2 id={id}>{title}</h2>
-        <Button kind="plain" label="×" aria-label={close} onClick={onClose} />
+        <Button kind="plain" icon={X} aria-label={close} onClick={onClose} />
       </header>
       {children}
     </dialog>,
@@ -102,9 +103,9 @@ interface SubmitButtonProps extends ComponentProps<'button'> {
   readonly isDangerous?: boolean | undefined
 }
 
-/** A dialog's submit button, labeled with the name of the action. Screen readers announce the label followed by "Send". */
+/** A dialog's submit button, labeled with the name of the action. */
 export const SubmitButton = ({ label, isDangerous, ...props }: SubmitButtonProps) => (
-  <button type="submit" autoFocus className={isDangerous ? 'danger' : ''} aria-label={`${label}, ${useUiStrings().send}`} {...props}>
+  <button type="submit" autoFocus className={isDangerous ? 'danger' : ''} {...props}>
     {label}
   </button>
 )

@@ -1,7 +1,7 @@
 import { Link } from '@tanstack/react-router'
-import type { ReactNode } from 'react'
+import type { CSSProperties, ReactNode } from 'react'
 import { useUiStrings } from '../preferences/preferences.js'
-import { CopyButton } from './page.js'
+import { Copyable } from './page.js'
 
 export type StatusTone = 'good' | 'warn' | 'bad' | 'busy' | 'quiet'
 
@@ -29,7 +29,7 @@ interface RoomLinkProps {
 export const RoomLink = ({ roomId, name, life, children = roomId }: RoomLinkProps) => (
   <Link to="/rooms/$roomId" params={{ roomId }} search={{ life: life?.toString() }}>
     {name === undefined ? children : <strong>{name || roomId}</strong>}
-    {name && <span className="quiet"> {roomId}</span>}
+    {name && <span className="quiet room-id"> {roomId}</span>}
   </Link>
 )
 
@@ -41,6 +41,40 @@ export const AccountLink = ({ account }: { readonly account: string | null | und
   ) : (
     <span className="quiet">–</span>
   )
+
+/** Returns a style that gives an account the same color wherever it appears. */
+export const getAccountColorStyle = (account: string): CSSProperties => {
+  let hash = 0
+  for (const character of account) {
+    hash = (hash * 131 + character.codePointAt(0)!) % 1_000_003
+  }
+  // Multiplying by the golden angle gives similar IDs, such as consecutive numbers, very different hues.
+  return { '--hue': Math.round(hash * 137.508) % 360 } as CSSProperties
+}
+
+/** A decorative circle with the first letter of an account. */
+export const Avatar = ({ account }: { readonly account: string }) => (
+  <span className="avatar" aria-hidden="true" data-initial={Array.from(account)[0]?.toUpperCase()} style={getAccountColorStyle(account)} />
+)
+
+export const AccountWithAvatar = ({ account }: { readonly account: string | null | undefined }) => (
+  <span className="with-avatar">
+    {account && <Avatar account={account} />}
+    <AccountLink account={account} />
+  </span>
+)
+
+export const EventLink = ({ eventId, children }: { readonly eventId: string; readonly children: ReactNode }) => (
+  <Link to="/events/$eventId" params={{ eventId }}>
+    {children}
+  </Link>
+)
+
+export const OperationLink = ({ operationId, children }: { readonly operationId: string; readonly children: ReactNode }) => (
+  <Link to="/operations" search={{ operationId }}>
+    {children}
+  </Link>
+)
 
 /** Returns whether a value is null, undefined, an empty string, or an empty array. */
 export const isEmptyValue = (value: unknown): boolean =>
@@ -75,8 +109,6 @@ export const DescriptionItem = ({ name, value }: { readonly name: string; readon
 export const SecretValue = ({ secret }: { readonly secret: string }) => (
   <>
     <h3>{useUiStrings().keys.secret}</h3>
-    <p className="row">
-      <code>{secret}</code> <CopyButton text={secret} />
-    </p>
+    <Copyable text={secret} />
   </>
 )

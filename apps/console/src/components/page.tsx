@@ -1,17 +1,20 @@
 import { Link } from '@tanstack/react-router'
+import { Check, CircleAlert, CircleCheck, Compass, Copy, Download, Info, TriangleAlert, type LucideIcon } from 'lucide-react'
 import { useEffect, useRef, useState, type ComponentProps, type ReactNode } from 'react'
 import { canRetry, toProblem } from '../api/client.js'
 import { useUiStrings, useTimeFormat } from '../preferences/preferences.js'
 
 interface PageProps {
   readonly title: string
+  /** Shown below the title. */
+  readonly description?: ReactNode
   /** Controls shown next to the title. */
   readonly actions?: ReactNode
   readonly children: ReactNode
 }
 
 /** A page with a title, which appears in the browser tab and is announced by screen readers when the page opens. */
-export const Page = ({ title, actions, children }: PageProps) => {
+export const Page = ({ title, description, actions, children }: PageProps) => {
   const heading = useRef<HTMLHeadingElement>(null)
   useEffect(() => {
     document.title = `${title} · Room Ledger`
@@ -26,9 +29,12 @@ export const Page = ({ title, actions, children }: PageProps) => {
   return (
     <>
       <header>
-        <h1 ref={heading} tabIndex={-1}>
-          {title}
-        </h1>
+        <div className="heading">
+          <h1 ref={heading} tabIndex={-1}>
+            {title}
+          </h1>
+          {description && <div className="quiet">{description}</div>}
+        </div>
         {actions && <div className="row">{actions}</div>}
       </header>
       {children}
@@ -36,11 +42,19 @@ export const Page = ({ title, actions, children }: PageProps) => {
   )
 }
 
-/** A card with a heading, exposed to screen readers as a named region. */
-export const Section = ({ title, actions, children }: PageProps) => (
-  <section aria-label={title} className="card">
+interface SectionProps extends PageProps {
+  /** Draws a frame around the section. Use it only for the primary element of a page. */
+  readonly isCard?: boolean
+}
+
+/** A part of a page with a heading, exposed to screen readers as a named region. */
+export const Section = ({ title, description, actions, isCard, children }: SectionProps) => (
+  <section aria-label={title} className={isCard ? 'card' : undefined}>
     <header>
-      <h2>{title}</h2>
+      <div className="heading">
+        <h2>{title}</h2>
+        {description && <p className="quiet small">{description}</p>}
+      </div>
       {actions && <div className="row">{actions}</div>}
     </header>
     {children}
@@ -48,30 +62,68 @@ export const Section = ({ title, actions, children }: PageProps) => (
 )
 
 interface ButtonProps extends Omit<ComponentProps<'button'>, 'children'> {
-  readonly label: ReactNode
-  /** The button's visual style. `plain` makes it look like a link. */
+  /** Omit the label only for a button that has an icon and an `aria-label`. */
+  readonly label?: ReactNode
+  readonly icon?: LucideIcon | undefined
+  /** The button's visual style. `plain` has no border. */
   readonly kind?: 'main' | 'second' | 'danger' | 'plain'
 }
 
 /** A button that never submits a form. Use `SubmitButton` for that. */
-export const Button = ({ label, kind = 'second', ...props }: ButtonProps) => (
+export const Button = ({ label, icon: Icon, kind = 'second', ...props }: ButtonProps) => (
   <button type="button" className={kind} {...props}>
+    {Icon && <Icon />}
     {label}
   </button>
 )
+
+interface DownloadLinkProps extends Pick<ButtonProps, 'label' | 'kind'> {
+  readonly href: string
+  readonly fileName: string
+}
+
+/** A link that downloads a file and looks like a button. */
+export const DownloadLink = ({ label, href, fileName, kind = 'second' }: DownloadLinkProps) => (
+  <a className={`button ${kind}`} href={href} download={fileName}>
+    <Download />
+    {label}
+  </a>
+)
+
+export const noticeIcons = { good: CircleCheck, warn: TriangleAlert, bad: CircleAlert, info: Info }
 
 interface NoticeProps {
   readonly title: string
   readonly children?: ReactNode
   /** Set to `alert` to make screen readers announce the notice immediately. */
   readonly role?: 'alert'
-  readonly tone?: 'good' | 'bad' | undefined
+  readonly tone?: keyof typeof noticeIcons
 }
 
-/** A message box with a title and optional details, typically shown in place of data. */
-export const Notice = ({ title, children, role, tone = role && 'bad' }: NoticeProps) => (
-  <div className={`notice ${tone ?? ''}`} role={role}>
-    <strong>{title}</strong>
+/** A message box with a title and optional details. */
+export const Notice = ({ title, children, role, tone = role ? 'bad' : 'info' }: NoticeProps) => {
+  const Icon = noticeIcons[tone]
+  return (
+    <div className={`notice ${tone}`} role={role}>
+      <Icon />
+      <strong>{title}</strong>
+      {children && <p>{children}</p>}
+    </div>
+  )
+}
+
+interface EmptyStateProps {
+  readonly title: string
+  /** An icon makes the message prominent. Use one if the page has nothing else to show. */
+  readonly icon?: LucideIcon | undefined
+  readonly children?: ReactNode
+}
+
+/** Shown in place of data that does not exist. */
+export const EmptyState = ({ title, icon: Icon, children }: EmptyStateProps) => (
+  <div className="empty">
+    {Icon && <Icon />}
+    <p>{title}</p>
     {children && <p>{children}</p>}
   </div>
 )
@@ -93,7 +145,7 @@ export const ErrorNotice = ({ error, onRetry }: { readonly error: unknown; reado
       {status === 0 ? texts.unreachableDetail : fieldErrors.length === 0 && detail}
       <TextLines lines={fieldErrors} />
       {requestId && <span className="line quiet">{texts.requestId(requestId)}</span>}
-      {onRetry && canRetry(error) && <Button kind="main" label={texts.retry} onClick={() => void onRetry()} />}
+      {onRetry && canRetry(error) && <Button label={texts.retry} onClick={() => void onRetry()} />}
     </Notice>
   )
 }
@@ -128,14 +180,14 @@ export const QueryResult = <Data,>({ query, children }: { readonly query: Query<
   )
 }
 
-export const LoadingIndicator = ({ text }: { readonly text?: string }) => {
-  const { loading } = useUiStrings().states
-  return (
-    <p className={`quiet loading ${text ? 'waiting' : ''}`} aria-busy="true">
-      {text ?? loading}
-    </p>
-  )
-}
+export const LoadingIndicator = () => (
+  <p className="loading" aria-busy="true">
+    <span className="visually-hidden">{useUiStrings().states.loading}</span>
+    <i />
+    <i />
+    <i />
+  </p>
+)
 
 /** A button that copies text to the clipboard and briefly confirms it. */
 export const CopyButton = ({ text }: { readonly text: string }) => {
@@ -150,8 +202,23 @@ export const CopyButton = ({ text }: { readonly text: string }) => {
   if (!isSecureContext) {
     return null
   }
-  return <Button kind="plain" label={<span aria-live="polite">{copied ? texts.copied : texts.copy}</span>} onClick={() => void copy()} />
+  return (
+    <Button
+      kind="plain"
+      icon={copied ? Check : Copy}
+      label={<span aria-live="polite">{copied ? texts.copied : texts.copy}</span>}
+      onClick={() => void copy()}
+    />
+  )
 }
+
+/** Shows an ID or a URL with a copy button. */
+export const Copyable = ({ text }: { readonly text: string }) => (
+  <span className="copyable">
+    <code>{text}</code>
+    <CopyButton text={text} />
+  </span>
+)
 
 /** A code block. It is focusable so that keyboard users can scroll long content. */
 export const CodeBlock = ({ children }: { readonly children: string }) => (
@@ -178,9 +245,9 @@ export const NotFoundPage = () => {
   const texts = useUiStrings().states
   return (
     <Page title={texts.pageNotFound}>
-      <p>
+      <EmptyState icon={Compass} title={texts.pageNotFoundDetail}>
         <Link to="/">{texts.goHome}</Link>
-      </p>
+      </EmptyState>
     </Page>
   )
 }

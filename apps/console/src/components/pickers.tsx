@@ -1,8 +1,10 @@
 import { keepPreviousData } from '@tanstack/react-query'
+import { CalendarDays } from 'lucide-react'
 import { useEffect, useRef, useState, type ReactNode } from 'react'
 import { api } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
 import { parseTime, parseTimeCandidates, formatForDateTimeInput, appendUtcOffset } from '../preferences/time-input.js'
+import { normalizeTypedTime } from '../preferences/typed-time.js'
 import { usePreferences, useUiStrings } from '../preferences/preferences.js'
 import { Field } from './form.js'
 import { Button } from './page.js'
@@ -117,7 +119,7 @@ export const IdField = ({ suggest, value = '', ...field }: PickerProps & Pick<Su
 
 /**
  * An input for a date and time, which can be picked from the browser's calendar, typed in the displayed time zone, or pasted in
- * RFC 3339 format. If the time occurs twice because clocks were set back, the field asks which one the user means.
+ * any format that the console prints. If the time occurs twice because clocks were set back, the field asks which one the user means.
  *
  * @param props.value The initial value, in RFC 3339 format.
  */
@@ -127,7 +129,8 @@ export const TimeField = ({ value, ...field }: PickerProps) => {
   const textInput = useRef<HTMLInputElement>(null)
   const calendarInput = useRef<HTMLInputElement>(null)
   const [choices, setChoices] = useState<readonly (readonly [string])[]>([])
-  const validate = (text: string) => {
+  const validate = (typed: string) => {
+    const text = normalizeTypedTime(typed, zone)
     const instants = parseTimeCandidates(text, zone)
     const isSkipped = instants.length === 0 && parseTime(text, 'utc') !== undefined
     const unparsedMessage = isSkipped ? texts.nonexistent : texts.invalid
@@ -146,16 +149,16 @@ export const TimeField = ({ value, ...field }: PickerProps) => {
         {...field}
         ref={textInput}
         key={`${value} ${zone}`}
-        defaultValue={value && formatForDateTimeInput(value, zone).replace('T', ' ')}
-        placeholder="2026-03-26 17:29"
+        defaultValue={
+          value &&
+          formatForDateTimeInput(value, zone)
+            .replace('T', ' ')
+            .replace(/\.000$/, '')
+        }
+        placeholder="YYYY-MM-DD hh:mm"
         onInput={({ currentTarget }) => validate(currentTarget.value)}
       />
-      <Button
-        kind="plain"
-        label={<span aria-hidden="true">▾</span>}
-        aria-label={texts.pick}
-        onClick={() => calendarInput.current?.showPicker()}
-      />
+      <Button kind="plain" icon={CalendarDays} aria-label={texts.pick} onClick={() => calendarInput.current?.showPicker()} />
       <input
         ref={calendarInput}
         type="datetime-local"

@@ -1,14 +1,16 @@
 import { useWindowVirtualizer } from '@tanstack/react-virtual'
+import { ArrowDown, ArrowUp, ChevronsUpDown, type LucideIcon } from 'lucide-react'
 import { useCallback, useEffect, useLayoutEffect, useMemo, useRef, useState, type ReactNode } from 'react'
 import { flattenPages, useLoadMore, type PagedQuery } from '../api/pagination.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import { useFilters } from './filters.js'
-import { Button, QueryResult } from './page.js'
+import { Button, EmptyState, QueryResult } from './page.js'
+import { useIsPrinting } from './use-is-printing.js'
 
 export interface TableColumn<Row> {
   readonly title: string
   readonly cell: (row: Row) => ReactNode
-  /** The column's CSS class: `when` sizes it for a timestamp, `recent` sizes it for a relative time, and `number` right-aligns it. */
+  /** The column's CSS class: `wide`, `when`, `number`, and others. See `styles/tables.css`. */
   readonly className?: string
   /** The API sort order that a click on the header applies, such as `-updatedAt`. A second click reverses it. */
   readonly sort?: string
@@ -22,6 +24,9 @@ interface TableProps<Row> {
   readonly keyOf: (row: Row) => string
   /** The text shown instead of the table if there are no rows. */
   readonly emptyText?: string
+  readonly emptyIcon?: LucideIcon
+  /** Whether there are more rows that have not been loaded. A printout says so. */
+  readonly hasMore?: boolean
   /** Called when the last rows scroll into view. */
   readonly onEnd?: (() => void) | undefined
   /** The typical row height on a wide screen, in pixels. A row of a different height shifts the rows below it when it renders. */
@@ -35,7 +40,10 @@ interface TableProps<Row> {
 }
 
 /** Tables with at least this many rows get a search box, because the browser's Find command sees only rendered rows. */
-const minRowsForSearch = 30
+const minRowsForSearch = 31
+
+/** Tables with at most this many rows render all of them. */
+const maxRowsWithoutVirtualization = 30
 
 /** Joins all values nested in an object or array into one string, leaving out the keys. */
 export const toSearchText = (value: unknown): string =>
@@ -56,17 +64,21 @@ const useMatchingRows = <Row,>(rows: readonly Row[], getSearchText: (row: Row) =
 
 /** A virtualized table that can display any number of rows. */
 export const Table = <Row,>(props: TableProps<Row>) =>
-  props.emptyText && props.rows.length === 0 ? <p className="quiet">{props.emptyText}</p> : <VirtualTable {...props} />
+  props.emptyText && props.rows.length === 0 ? <EmptyState title={props.emptyText} icon={props.emptyIcon} /> : <VirtualTable {...props} />
 
 /** A table for a paginated query. It loads the next page when the last rows scroll into view. */
 export const PagedTable = <Row,>({ query, ...table }: Omit<TableProps<Row>, 'rows' | 'onEnd'> & { readonly query: PagedQuery<Row> }) => {
   const loadMore = useLoadMore(query)
-  return <QueryResult query={query}>{(data) => <Table {...table} rows={flattenPages(data)} onEnd={loadMore} />}</QueryResult>
+  return (
+    <QueryResult query={query}>
+      {(data) => <Table {...table} rows={flattenPages(data)} onEnd={loadMore} hasMore={query.hasNextPage} />}
+    </QueryResult>
+  )
 }
 
-/** Renders only the visible rows. Spacers above and below them stand in for the rows that are off screen. */
+/** Renders only the visible rows. Spacers above and below them stand in for the others. A printout has every loaded row. */
 const VirtualTable = <Row,>(props: TableProps<Row>) => {
-  const { label, columns, rows: allRows, keyOf, onEnd, rowHeight = 40, sort, getSearchText = toSearchText, hasExternalSearch } = props
+  const { label, columns, rows: allRows, keyOf, onEnd, rowHeight = 42, sort, getSearchText = toSearchText, hasExternalSearch } = props
   const texts = useUiStrings()
   const [searchText, setSearchText] = useState('')
   const rows = useMatchingRows(allRows, getSearchText, searchText)
@@ -94,12 +106,17 @@ const VirtualTable = <Row,>(props: TableProps<Row>) => {
   })
   const visibleRows = virtualizer.getVirtualItems()
   const last = visibleRows.at(-1)
-  const isAtEnd = last !== undefined && last.index >= rows.length - 20
+  const isShort = rows.length <= maxRowsWithoutVirtualization
+  // A search with few matches makes the table short, so it keeps loading pages.
+  const isAtEnd = isShort || (last !== undefined && last.index >= rows.length - 20)
   useEffect(() => {
     if (isAtEnd) {
       onEnd?.()
     }
   }, [isAtEnd, onEnd])
+
+  const rendersAll = useIsPrinting() || isShort
+  const renderedRows = rendersAll ? rows.map((row, index) => ({ index, key: keyOf(row) })) : visibleRows
 
   const table = (
     <table aria-label={label} aria-rowcount={rows.length + 1}>
@@ -110,15 +127,15 @@ const VirtualTable = <Row,>(props: TableProps<Row>) => {
               <SortableHeader key={column.title} {...column} sort={column.sort} defaultSort={sort} />
             ) : (
               <th key={column.title} scope="col" className={column.className}>
-                {column.title}
+                <span className={column.className === 'check' ? 'visually-hidden' : undefined}>{column.title}</span>
               </th>
             ),
           )}
         </tr>
       </thead>
       <tbody ref={body}>
-        <SpacerRow columns={columns.length} height={(visibleRows[0]?.start ?? scrollMargin) - scrollMargin} />
-        {visibleRows.map(({ index, key }) => (
+        <SpacerRow columns={columns.length} height={rendersAll ? 0 : (visibleRows[0]?.start ?? scrollMargin) - scrollMargin} />
+        {renderedRows.map(({ index, key }) => (
           <tr key={key} data-index={index} aria-rowindex={index + 2} ref={virtualizer.measureElement}>
             {columns.map(({ title, cell, className }) => (
               <td key={title} className={className} data-title={title}>
@@ -127,24 +144,26 @@ const VirtualTable = <Row,>(props: TableProps<Row>) => {
             ))}
           </tr>
         ))}
-        <SpacerRow columns={columns.length} height={last ? virtualizer.getTotalSize() + scrollMargin - last.end : 0} />
+        <SpacerRow columns={columns.length} height={last && !rendersAll ? virtualizer.getTotalSize() + scrollMargin - last.end : 0} />
       </tbody>
     </table>
   )
-  if (hasExternalSearch || allRows.length < minRowsForSearch) {
-    return table
-  }
+  const hasSearch = !hasExternalSearch && allRows.length >= minRowsForSearch
   return (
     <>
-      <p className="apart quiet">
-        <input
-          type="search"
-          aria-label={texts.searchTable(label)}
-          placeholder={texts.searchTable(label)}
-          onChange={({ target }) => setSearchText(target.value)}
-        />
-        {searchText && <span aria-live="polite">{texts.rowCount(rows.length)}</span>}
-      </p>
+      {props.hasMore && <p className="print-only unsure">{texts.printIncomplete(allRows.length)}</p>}
+      {hasSearch && (
+        <p className="apart quiet">
+          <input
+            className="table-search"
+            type="search"
+            aria-label={texts.searchTable(label)}
+            placeholder={texts.searchTable(label)}
+            onChange={({ target }) => setSearchText(target.value)}
+          />
+          {searchText && <span aria-live="polite">{texts.rowCount(rows.length)}</span>}
+        </p>
+      )}
       {table}
     </>
   )
@@ -154,6 +173,8 @@ interface SortableHeaderProps extends Pick<TableColumn<never>, 'title' | 'classN
   readonly sort: string
   readonly defaultSort: string | undefined
 }
+
+const sortIcons = { ascending: ArrowUp, descending: ArrowDown, none: ChevronsUpDown }
 
 const reverseSort = (sort: string): string => (sort.startsWith('-') ? sort.slice(1) : `-${sort}`)
 
@@ -166,7 +187,12 @@ const SortableHeader = ({ title, className, sort, defaultSort }: SortableHeaderP
   const order = isSorted ? direction : 'none'
   return (
     <th scope="col" className={className} aria-sort={order}>
-      <Button kind="plain" label={title} onClick={() => setFilters({ ...search, sort: current === sort ? reverseSort(sort) : sort })} />
+      <Button
+        kind="plain"
+        icon={sortIcons[order]}
+        label={title}
+        onClick={() => setFilters({ ...search, sort: current === sort ? reverseSort(sort) : sort })}
+      />
     </th>
   )
 }

@@ -1,13 +1,15 @@
 import { useQueryClient } from '@tanstack/react-query'
-import { useRef, useState } from 'react'
+import { Braces, Pause, Play, Rss } from 'lucide-react'
+import { useState } from 'react'
 import { withBasePath, api, serviceUrl, type Schemas } from '../api/client.js'
-import { useLiveEvents } from '../api/live-events.js'
-import { matchesFilter } from '../api/event-stream.js'
+import { useHasScope } from '../api/session.js'
 import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/filters.js'
 import { Dialog, Field, Form } from '../components/form.js'
-import { Button, CodeBlock, CopyButton, ErrorNotice, JsonBlock, QueryResult, LoadingIndicator, Page, Section } from '../components/page.js'
-import { Badge, RoomLink } from '../components/inline.js'
+import { Button, CodeBlock, CopyButton, ErrorNotice, JsonBlock, QueryResult, Page, Section } from '../components/page.js'
+import { Badge, EventLink, RoomLink } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
+import { fromFeedEvent, useEventDescriptions } from '../events/describe-event.js'
+import { useRecentEvents } from '../events/recent-events.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 
 type FeedEvent = Schemas['CloudEvent']
@@ -18,12 +20,12 @@ export const FeedPage = () => {
   const [{ types, roomId }] = useFilters()
   const filter = new URLSearchParams({ ...(types && { types }), ...(roomId && { roomId }) }).toString()
   return (
-    <Page title={layout.feed}>
+    <Page title={layout.feed} description={texts.description}>
       <FilterBar>
         <SelectFilter name="types" label={texts.type} options={eventTypes} />
-        <TextFilter name="roomId" label={fields.roomId} />
+        <TextFilter name="roomId" label={fields.roomId} suggest="rooms" />
       </FilterBar>
-      <LiveEvents filter={filter} />
+      <LiveEvents key={filter} filter={filter} />
       <Consumers />
       <Snippets filter={filter} />
     </Page>
@@ -38,63 +40,80 @@ interface FilterProps {
 /** The maximum number of events kept on the page. Older events remain available in each room's history. */
 const maxShownEvents = 500
 
-/** Shows events as they arrive, newest first. While the view is paused, new events are buffered. */
+/** Shows recent events, newest first, and adds new events as they arrive. Pausing freezes the list. */
 const LiveEvents = ({ filter }: FilterProps) => {
-  const { feed: texts, eventTypes, rooms } = useUiStrings()
-  const [events, setEvents] = useState<readonly FeedEvent[]>([])
-  const [paused, setPaused] = useState<readonly FeedEvent[]>()
-  const isPaused = useRef(false)
-  const handleEvent = (event: FeedEvent) => {
-    const add = (events: readonly FeedEvent[] = []) => [event, ...events].slice(0, maxShownEvents)
-    if (isPaused.current) {
-      setPaused(add)
-    } else {
-      setEvents(add)
-    }
-  }
-  useLiveEvents({ onEvent: handleEvent, filter })
-  // Events that arrived before the filter changed may not match it.
-  const shown = events.filter((event) => matchesFilter(filter, event))
-  const toggle = () => {
-    isPaused.current = !isPaused.current
-    if (!isPaused.current) {
-      setEvents((events) => [...(paused ?? []), ...events].slice(0, maxShownEvents))
-    }
-    setPaused(isPaused.current ? [] : undefined)
-  }
+  const { feed: texts, rooms, history } = useUiStrings()
+  const { query, events } = useRecentEvents({ filter, initialCount: 20, maxCount: maxShownEvents })
+  const [frozenEvents, setFrozenEvents] = useState<readonly FeedEvent[]>()
+  const frozenIds = new Set(frozenEvents?.map(({ id }) => id))
   const columns: readonly TableColumn<FeedEvent>[] = [
-    { title: texts.recorded, cell: ({ recordedtime }) => <Time at={recordedtime} precise /> },
-    {
-      title: texts.type,
-      cell: (event) => {
-        const type = event.type.replace('room-ledger.', '')
-        return (
-          <details>
-            <summary>{eventTypes[type as keyof typeof eventTypes] ?? type}</summary>
-            <a href={withBasePath(event.dataschema.replace(/^.*(?=\/schemas\/)/, ''))}>{texts.schema}</a>
-            <JsonBlock value={event} />
-          </details>
-        )
-      },
-    },
-    { title: rooms.room, cell: ({ subject }) => <RoomLink roomId={subject} /> },
+    { title: history.event, cell: (event) => <EventCell event={event} /> },
+    { title: rooms.room, className: 'when', cell: ({ subject }) => <RoomLink roomId={subject} /> },
+    { title: texts.recorded, className: 'when', cell: ({ recordedtime }) => <Time at={recordedtime} /> },
   ]
   return (
     <Section
       title={texts.live}
       actions={
         <>
-          {paused && <span className="quiet">{texts.paused(paused.length)}</span>}
-          <Button label={paused ? texts.resume : texts.pause} onClick={toggle} />
+          {frozenEvents && <span className="quiet">{texts.paused(events.filter(({ id }) => !frozenIds.has(id)).length)}</span>}
+          <Button
+            icon={frozenEvents ? Play : Pause}
+            label={frozenEvents ? texts.resume : texts.pause}
+            onClick={() => setFrozenEvents(frozenEvents ? undefined : events)}
+          />
         </>
       }
     >
-      {shown.length === 0 ? (
-        <LoadingIndicator text={texts.waiting} />
-      ) : (
-        <Table label={texts.live} columns={columns} rows={shown} keyOf={({ id }) => id} />
-      )}
+      <QueryResult query={query}>
+        {() => (
+          <Table
+            label={texts.live}
+            columns={columns}
+            rows={frozenEvents ?? events}
+            keyOf={({ id }) => id}
+            rowHeight={66}
+            emptyText={texts.waiting}
+            emptyIcon={Rss}
+            hasExternalSearch
+          />
+        )}
+      </QueryResult>
     </Section>
+  )
+}
+
+/** Summarizes an event. Expanding it shows the JSON that other programs receive. */
+const EventCell = ({ event }: { readonly event: FeedEvent }) => {
+  const { feed: texts, event: eventTexts } = useUiStrings()
+  const { getTitle, summarize } = useEventDescriptions()
+  const canAudit = useHasScope()('audit:read')
+  const [isExpanded, setExpanded] = useState(false)
+  const described = fromFeedEvent(event)
+  const title = <strong>{getTitle(described.type)}</strong>
+  return (
+    <div className="stack">
+      <div className="apart nowrap">
+        <div>
+          {canAudit ? <EventLink eventId={event.id}>{title}</EventLink> : title}
+          <span className="line quiet">{summarize(described)}</span>
+        </div>
+        <Button
+          kind="plain"
+          icon={Braces}
+          label="JSON"
+          aria-expanded={isExpanded}
+          title={eventTexts.showJson}
+          onClick={() => setExpanded(!isExpanded)}
+        />
+      </div>
+      {isExpanded && (
+        <>
+          <JsonBlock value={event} />
+          <a href={withBasePath(event.dataschema.replace(/^.*(?=\/schemas\/)/, ''))}>{texts.schema}</a>
+        </>
+      )}
+    </div>
   )
 }
 
@@ -116,8 +135,7 @@ const Snippets = ({ filter }: FilterProps) => {
   const texts = useUiStrings().feed
   const url = serviceUrl(`/v1/events/stream?after=now${filter && `&${filter}`}`)
   return (
-    <Section title={texts.snippets}>
-      <p className="quiet">{texts.snippetsDetail}</p>
+    <Section title={texts.snippets} description={texts.snippetsDetail}>
       {Object.entries(buildSnippets(url)).map(([language, code]) => (
         <details key={language} open={language === 'curl'}>
           <summary>{language}</summary>
@@ -184,14 +202,16 @@ const useRefetchAndClose = (onClose: () => void) => {
 }
 
 const SeekDialog = ({ name, onClose }: ConsumerDialogProps) => {
-  const { feed, send } = useUiStrings()
+  const { feed } = useUiStrings()
   const { mutate, error } = api.useMutation('post', '/v1/consumers/{name}/seek', useRefetchAndClose(onClose))
   return (
     <Dialog title={`${feed.seek}: ${name}`} onClose={onClose}>
       <Form onSubmit={(read) => mutate({ params: { path: { name } }, body: { to: read('to') } })}>
         <Field label={feed.seekTo} name="to" required placeholder={feed.seekDetail} />
         <ErrorNotice error={error} />
-        <button type="submit">{send}</button>
+        <div className="row">
+          <button type="submit">{feed.seek}</button>
+        </div>
       </Form>
     </Dialog>
   )

@@ -1,7 +1,9 @@
 import { useQueryClient } from '@tanstack/react-query'
 import { Link, type LinkProps } from '@tanstack/react-router'
+import { ClipboardCheck } from 'lucide-react'
 import { api, type Schemas } from '../api/client.js'
-import { Button, ErrorNotice, QueryResult, Page, Section } from '../components/page.js'
+import { SigningStoppedAlert } from '../audit/restores.js'
+import { Button, ErrorNotice, noticeIcons, QueryResult, Page, Section } from '../components/page.js'
 import { Badge, DescriptionItem, RoomLink } from '../components/inline.js'
 import { Time, useShortTimeFormat, useUiStrings } from '../preferences/preferences.js'
 
@@ -11,14 +13,24 @@ interface StatusProps {
 
 /** Summarizes whether the service is working and what is wrong, followed by the status of each component. */
 export const HealthPage = () => {
-  const { layout, production } = useUiStrings()
+  const { layout, health, production } = useUiStrings()
   const status = api.useQuery('get', '/v1/status', {}, { refetchInterval: 5_000 })
   return (
-    <Page title={layout.health} actions={<Link to="/health/production">{production.title}</Link>}>
+    <Page
+      title={layout.health}
+      description={health.description}
+      actions={
+        <Link to="/health/production" className="button">
+          <ClipboardCheck />
+          {production.title}
+        </Link>
+      }
+    >
       <QueryResult query={status}>
         {(data) => (
           <>
             <HealthSummary status={data} />
+            <SigningStoppedAlert />
             {data.drift !== 'running' && <MissingRooms />}
             <ComponentStatus status={data} />
           </>
@@ -58,7 +70,8 @@ const useProblems = (status: Schemas['ServiceStatus']): readonly HealthProblem[]
       to: '/webhooks' as const,
     })),
     forwards.behind > 0 && { text: texts.forwards(forwards.behind) },
-    checkpoint.refused !== null && { text: texts.checkpoint(checkpoint.refused), to: '/audit' },
+    checkpoint.refused !== null && { text: texts.checkpoint(checkpoint.refused), to: '/audit/integrity' },
+    ...status.streamProblems.map(({ message }) => ({ text: texts.stream(message) })),
     sink.failure !== null && { text: texts.sink(sink.failure) },
     Math.max(directory.lag, tree.lag) > maxNormalLag && { text: texts.index },
     consumers.greatestLag > maxNormalLag && { text: texts.consumer, to: '/feed' },
@@ -69,11 +82,15 @@ const useProblems = (status: Schemas['ServiceStatus']): readonly HealthProblem[]
 const HealthSummary = ({ status }: StatusProps) => {
   const texts = useUiStrings().health
   const problems = useProblems(status)
+  const problemTone = problems.some(({ isFatal }) => isFatal) ? 'bad' : 'warn'
+  const tone = problems.length > 0 ? problemTone : 'good'
+  const Icon = noticeIcons[tone]
   return (
-    <div role="status" className={`notice ${problems.length > 0 ? 'bad' : 'good'}`}>
-      {problems.length === 0 && <strong className="answer">{texts.working}</strong>}
+    <div role="status" className={`notice verdict ${tone}`}>
+      <Icon />
+      {problems.length === 0 && <strong>{texts.working}</strong>}
       {problems.map(({ text, to, isFatal }, index) => (
-        <p key={text} className={index === 0 ? 'answer' : ''}>
+        <p key={text}>
           {index === 0 && <strong>{isFatal ? texts.notWorking : texts.working}</strong>}
           {index === 0 && (isFatal ? texts.fatalSeparator : texts.warningSeparator)}
           {to ? <Link to={to}>{text}</Link> : <span>{text}</span>}
@@ -96,12 +113,17 @@ const ComponentStatus = ({ status }: StatusProps) => {
   const withTime = (state: string, time: string | null | undefined) => (
     <>
       {state}
-      <span className="line">{time && <Time at={time} />}</span>
+      {time && (
+        <span className="quiet">
+          {' '}
+          <Time at={time} />
+        </span>
+      )}
     </>
   )
   return (
     <Section title={texts.components}>
-      <dl className="pairs">
+      <dl className="properties">
         <DescriptionItem name={texts.store} value={store.size === null ? kind : `${kind}, ${texts.megabytes(store.size / 1e6)}`} />
         {projections.map(({ name, ...progress }) => (
           <DescriptionItem key={name} name={name} value={formatProgress(progress)} />
@@ -155,7 +177,7 @@ const MissingRoomsPrompt = ({ hold: { since, looked, roomIds } }: { readonly hol
   const links = roomIds.map((roomId) => <RoomLink key={roomId} roomId={roomId} />)
   const decide = (decision: 'accept' | 'discard') => () => mutate({ body: { decision, since } })
   return (
-    <Section title={texts.missingRoomsTitle(count)}>
+    <Section title={texts.missingRoomsTitle(count)} isCard>
       <p>{texts.missingRoomsDetail(count, looked)}</p>
       <p className="row">{links.slice(0, maxShownRooms)}</p>
       {count > maxShownRooms && (
@@ -194,13 +216,16 @@ export const ProductionChecklistPage = () => {
       <QueryResult query={status}>
         {({ checklist }) => (
           <Section title={texts.remaining(checklist.filter(({ ok }) => !ok).length)}>
-            <ul className="stack">
+            <ul className="items">
               {checklist
                 .toSorted((a, b) => Number(a.ok) - Number(b.ok))
                 .map(({ id, ok, detail }) => (
                   <li key={id}>
-                    <Badge tone={ok ? 'good' : 'warn'}>{ok ? texts.done : texts.todo}</Badge> <span>{texts.checks[id] ?? id}</span>
-                    {!ok && <span className="line quiet">{texts.details[id] ?? detail}</span>}
+                    <p>
+                      <strong>{texts.checks[id] ?? id}</strong>
+                      {!ok && <span className="line quiet">{texts.details[id] ?? detail}</span>}
+                    </p>
+                    <Badge tone={ok ? 'good' : 'warn'}>{ok ? texts.done : texts.todo}</Badge>
                   </li>
                 ))}
             </ul>

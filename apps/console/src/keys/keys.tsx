@@ -16,6 +16,7 @@ export const KeysPage = () => {
     { title: texts.id, cell: ({ id }) => <strong>{id}</strong> },
     {
       title: texts.scopes,
+      className: 'wide',
       cell: ({ scopes, mayActFor }) => (
         <span className="row">
           {scopes.map((scope) => (
@@ -25,17 +26,17 @@ export const KeysPage = () => {
         </span>
       ),
     },
-    { title: texts.lastUsed, cell: ({ lastUsedAt }) => <Time at={lastUsedAt} /> },
+    { title: texts.lastUsed, cell: ({ lastUsedAt }) => <Time at={lastUsedAt} isRelative /> },
   ]
   return (
-    <Page title={layout.keys}>
-      <Section title={texts.list}>
-        <QueryResult query={api.useQuery('get', '/v1/keys')}>
-          {({ items }) => <Table label={texts.list} columns={columns} rows={items} keyOf={({ id }) => id} emptyText={texts.empty} />}
-        </QueryResult>
-      </Section>
-      <KeyGenerator />
-      <CredentialTester />
+    <Page title={layout.keys} description={texts.description}>
+      <QueryResult query={api.useQuery('get', '/v1/keys')}>
+        {({ items }) => <Table label={texts.list} columns={columns} rows={items} keyOf={({ id }) => id} emptyText={texts.empty} />}
+      </QueryResult>
+      <div className="columns">
+        <KeyGenerator />
+        <CredentialTester />
+      </div>
     </Page>
   )
 }
@@ -61,12 +62,14 @@ const CredentialTester = () => {
   const texts = useUiStrings().keys
   const { mutate, data, error } = useMutation({ mutationFn: testCredential, gcTime: 0 })
   return (
-    <Section title={texts.testTitle}>
+    <Section title={texts.testTitle} description={texts.testDetail}>
       <Form onSubmit={(read) => mutate(read('token'))} className="fields">
         <Field label={texts.token} name="token" type="password" required />
-        <button type="submit">{texts.test}</button>
+        <button type="submit" className="second">
+          {texts.test}
+        </button>
       </Form>
-      {data && <Notice title={texts[data]} />}
+      {data && <Notice tone="good" title={texts[data]} />}
       <ErrorNotice error={error} />
     </Section>
   )
@@ -89,16 +92,15 @@ const KeyGenerator = () => {
   const texts = useUiStrings().keys
   const [generated, setGenerated] = useState<ReturnType<typeof generateKey>>()
   const labelWithDetail = (name: string, detail: string) => (
-    <>
+    <span>
       {name} <span className="quiet">{detail}</span>
-    </>
+    </span>
   )
   return (
-    <Section title={texts.generate}>
-      <p className="quiet">{texts.generateDetail}</p>
+    <Section title={texts.generate} description={texts.generateDetail}>
       <Form onSubmit={(_, form) => setGenerated(generateKey(new FormData(form)))} className="stack">
         <Field label={texts.id} name="id" required placeholder="dashboard" />
-        <fieldset className="card">
+        <fieldset>
           <legend>{texts.scopes}</legend>
           {scopes.map((scope) => (
             <Checkbox

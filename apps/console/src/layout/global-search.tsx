@@ -1,4 +1,5 @@
 import { Link, useLocation, useNavigate } from '@tanstack/react-router'
+import { Search } from 'lucide-react'
 import { useEffect, useRef, useState } from 'react'
 import { apiClient, type Schemas } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
@@ -59,6 +60,7 @@ export const GlobalSearch = () => {
   return (
     <search className="picker">
       <Form onSubmit={() => find(text.trim())}>
+        <Search />
         <input
           ref={field}
           type="search"

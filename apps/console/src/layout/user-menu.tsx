@@ -1,8 +1,9 @@
-import { withBasePath, basePath } from '../api/client.js'
-import { useSession, useSignIn, useSignOut, type Session } from '../api/session.js'
-import { Field, Form, Select } from '../components/form.js'
-import { Button, ErrorNotice } from '../components/page.js'
-import { Badge } from '../components/inline.js'
+import { BookOpen, ChevronDown, LogOut } from 'lucide-react'
+import { withBasePath } from '../api/client.js'
+import { useSession, useSignOut } from '../api/session.js'
+import { Select } from '../components/form.js'
+import { Button } from '../components/page.js'
+import { Avatar, Badge } from '../components/inline.js'
 import { Time, usePreferences, useUiStrings, type Language, type TimeZoneChoice } from '../preferences/preferences.js'
 
 /** The menu that shows the signed-in user, their scopes, and the language and time zone settings. */
@@ -15,22 +16,38 @@ export const UserMenu = () => {
   }
   return (
     <>
-      <Button className="plain cut" label={user.id} popoverTarget="viewer" aria-label={texts.title(user.id)} />
+      <button type="button" className="plain user" popoverTarget="viewer">
+        <Avatar account={user.id} />
+        <span className="cut">
+          <small>{texts.signedInAs}</small> <strong className="cut">{user.id}</strong>
+        </span>
+        <ChevronDown />
+      </button>
       <div id="viewer" popover="auto">
-        <p>
-          {texts.kinds[user.kind]} <strong>{user.id}</strong>
-        </p>
-        <p className="row">
-          {keys.scopes}:
-          {user.scopes.map((scope) => (
-            <Badge key={scope}>{scope}</Badge>
-          ))}
-        </p>
-        <p className="quiet">
-          {texts.sessionExpires} <Time at={user.expiresAt} />
-        </p>
+        <div className="stack">
+          <p>
+            <strong className="line">{user.id}</strong>
+            <span className="quiet small">
+              <span className="line">{texts.kinds[user.kind]}</span>
+              {texts.sessionExpires} <Time at={user.expiresAt} />
+            </span>
+          </p>
+          <ul className="row" aria-label={keys.scopes}>
+            {user.scopes.map((scope) => (
+              <li key={scope}>
+                <Badge>{scope}</Badge>
+              </li>
+            ))}
+          </ul>
+        </div>
         <PreferenceFields />
-        <Button kind="main" label={texts.signOut} onClick={() => void signOut()} />
+        <div className="menu">
+          <a className="button plain" href={withBasePath('/docs')} target="_blank" rel="noreferrer">
+            <BookOpen />
+            {texts.apiDocs}
+          </a>
+          <Button kind="plain" icon={LogOut} label={texts.signOut} onClick={() => void signOut()} />
+        </div>
       </div>
     </>
   )
@@ -52,28 +69,5 @@ export const PreferenceFields = () => {
         <Select value={zone} options={zones} onChange={({ target }) => change({ zone: target.value as TimeZoneChoice })} />
       </label>
     </div>
-  )
-}
-
-export const SignInPage = ({ session }: { readonly session: Session }) => {
-  const texts = useUiStrings().signIn
-  const { mutate, error, isPending } = useSignIn()
-  // The path to return to after signing in. It excludes the base path, because the service does not see the proxy's prefix.
-  const returnPath = location.pathname.slice(basePath.length) + location.search
-  return (
-    <main className="sign-in">
-      <h1>Room Ledger</h1>
-      <p>{texts.about}</p>
-      <Form onSubmit={(read) => mutate({ body: { apiKey: read('apiKey') } })}>
-        <Field label={texts.apiKey} name="apiKey" type="password" autoComplete="current-password" required autoFocus />
-        <button type="submit" disabled={isPending}>
-          {texts.signIn}
-        </button>
-      </Form>
-      {session.oidc && <a href={withBasePath(`/session/oidc?to=${encodeURIComponent(returnPath)}`)}>{texts.withOidc}</a>}
-      <ErrorNotice error={error} />
-      <p className="quiet">{session.sandbox ? texts.sandboxHint : texts.hint}</p>
-      <PreferenceFields />
-    </main>
   )
 }

@@ -1,3 +1,4 @@
+import { ListChecks, type LucideIcon } from 'lucide-react'
 import { OperationParameters, toneByStatus, RetryButton } from '../commands/progress.js'
 import { api, type Schemas } from '../api/client.js'
 import { flattenPages, paginationOptions, useLoadMore } from '../api/pagination.js'
@@ -15,7 +16,7 @@ export const OperationsPage = () => {
   const operations = api.useInfiniteQuery('get', '/v1/operations', { params: { query } }, { ...paginationOptions, refetchInterval: 10_000 })
   const loadMore = useLoadMore(operations)
   return (
-    <Page title={layout.operations}>
+    <Page title={layout.operations} description={texts.description}>
       {operationId && <SingleOperation operationId={operationId} />}
       <FilterBar>
         <SelectFilter name="status" label={fields.status} options={texts.statuses} />
@@ -26,22 +27,34 @@ export const OperationsPage = () => {
       {!search['status'] && <PendingOperations />}
       <Section title={texts.all}>
         <QueryResult query={operations}>
-          {(data) => <OperationsTable operations={flattenPages(data)} withRoom emptyText={texts.noMatch} onEnd={loadMore} />}
+          {(data) => (
+            <OperationsTable
+              operations={flattenPages(data)}
+              withRoom
+              emptyText={Object.keys(search).length > 0 ? texts.noMatch : texts.emptyForRoom}
+              emptyIcon={ListChecks}
+              onEnd={loadMore}
+              hasMore={operations.hasNextPage}
+            />
+          )}
         </QueryResult>
       </Section>
     </Page>
   )
 }
 
-const SingleOperation = ({ operationId }: { readonly operationId: string }) => (
-  <QueryResult query={api.useQuery('get', '/v1/operations/{operationId}', { params: { path: { operationId } } })}>
-    {(operation) => (
-      <Section title={operationId}>
-        <OperationsTable operations={[operation]} withRoom />
-      </Section>
-    )}
-  </QueryResult>
-)
+const SingleOperation = ({ operationId }: { readonly operationId: string }) => {
+  const texts = useUiStrings().operations
+  return (
+    <QueryResult query={api.useQuery('get', '/v1/operations/{operationId}', { params: { path: { operationId } } })}>
+      {(operation) => (
+        <Section title={texts.selected} description={<code>{operationId}</code>} isCard>
+          <OperationsTable operations={[operation]} withRoom />
+        </Section>
+      )}
+    </QueryResult>
+  )
+}
 
 /** Lists pending operations. Renders nothing if there are none. */
 const PendingOperations = () => {
@@ -52,8 +65,7 @@ const PendingOperations = () => {
     return null
   }
   return (
-    <Section title={texts.pending}>
-      <p className="quiet">{texts.pendingDetail}</p>
+    <Section title={texts.pending} description={texts.pendingDetail} isCard>
       <OperationsTable operations={data.items.toReversed()} withRoom />
     </Section>
   )
@@ -67,7 +79,9 @@ export const RoomOperations = ({ roomId }: { readonly roomId: string }) => {
   return (
     <Section title={layout.operations}>
       <QueryResult query={query}>
-        {(data) => <OperationsTable operations={flattenPages(data)} emptyText={texts.emptyForRoom} onEnd={loadMore} />}
+        {(data) => (
+          <OperationsTable operations={flattenPages(data)} emptyText={texts.emptyForRoom} onEnd={loadMore} hasMore={query.hasNextPage} />
+        )}
       </QueryResult>
     </Section>
   )
@@ -80,6 +94,8 @@ interface OperationsTableProps {
   /** Whether to show the room column, which a room's own page omits. */
   readonly withRoom?: boolean
   readonly emptyText?: string
+  readonly emptyIcon?: LucideIcon
+  readonly hasMore?: boolean
   readonly onEnd?: () => void
 }
 
@@ -101,8 +117,7 @@ const OperationsTable = ({ operations, withRoom, ...table }: OperationsTableProp
       title: fields.status,
       cell: (operation) => (
         <>
-          <Outcome operation={operation} />
-          <RetryButton operation={operation} />
+          <Outcome operation={operation} /> <RetryButton operation={operation} />
         </>
       ),
     },
@@ -111,7 +126,7 @@ const OperationsTable = ({ operations, withRoom, ...table }: OperationsTableProp
       cell: ({ requestedBy, reason, requestedAt }) => (
         <>
           <Time at={requestedAt} isRelative />
-          <span className="line">{actor.requestedBy(requestedBy.id, requestedBy.onBehalfOf)}</span>
+          <span className="line quiet">{actor.requestedBy(requestedBy.id, requestedBy.onBehalfOf)}</span>
           {reason && <q className="line">{reason}</q>}
         </>
       ),

@@ -64,7 +64,8 @@ const useFormat = (options: Intl.DateTimeFormatOptions): Intl.DateTimeFormat => 
   formats.set(key, format)
   return format
 }
-const toLocale = (language: Language): string => (language === 'en' ? 'en-GB' : 'zh-CN')
+
+export const toLocale = (language: Language): string => (language === 'en' ? 'en-GB' : 'zh-CN')
 
 const dateOptions = { month: 'short', day: 'numeric' } as const
 const timeOptions = { hour: '2-digit', minute: '2-digit' } as const

@@ -1,5 +1,6 @@
 import { useState } from 'react'
 import { useQueryClient } from '@tanstack/react-query'
+import { RefreshCw } from 'lucide-react'
 import { ChangeOwnerDialog, DestroyRoomDialog, EditRoomDialog } from '../commands/dialogs.js'
 import { api, toProblem, type Schemas } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
@@ -7,6 +8,7 @@ import { Button } from '../components/page.js'
 import { useUiStrings } from '../preferences/preferences.js'
 
 const dialogs = { 'change-owner': ChangeOwnerDialog, 'update-room': EditRoomDialog, 'destroy-room': DestroyRoomDialog }
+const buttonKinds = { 'change-owner': 'main', 'update-room': 'second', 'destroy-room': 'danger' } as const
 const names = Object.keys(dialogs) as readonly (keyof typeof dialogs)[]
 
 interface ReconcileButtonProps {
@@ -24,9 +26,7 @@ export const RoomActions = ({ room, onChecked }: Pick<ReconcileButtonProps, 'onC
   return (
     <>
       {canCommand &&
-        names.map((name) => (
-          <Button key={name} kind={name === 'destroy-room' ? 'danger' : 'second'} label={kinds[name]} onClick={() => setOpenDialog(name)} />
-        ))}
+        names.map((name) => <Button key={name} kind={buttonKinds[name]} label={kinds[name]} onClick={() => setOpenDialog(name)} />)}
       <ReconcileButton roomId={room.roomId} onChecked={onChecked} />
       {OpenDialog && <OpenDialog room={room} onClose={() => setOpenDialog(undefined)} />}
     </>
@@ -46,6 +46,8 @@ export const ReconcileButton = ({ roomId, onChecked }: ReconcileButtonProps) => 
     onError: (error) => onChecked(toProblem(error).detail || states.unreachable),
   })
   return (
-    hasScope('admin') && <Button label={texts.reconcile} disabled={isPending} onClick={() => mutate({ params: { path: { roomId } } })} />
+    hasScope('admin') && (
+      <Button icon={RefreshCw} label={texts.reconcile} disabled={isPending} onClick={() => mutate({ params: { path: { roomId } } })} />
+    )
   )
 }

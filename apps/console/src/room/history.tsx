@@ -37,7 +37,7 @@ export const RoomHistory = ({ roomId, position }: RoomSectionProps) => {
       }
     >
       <QueryResult query={history}>
-        {(data) => <HistoryTable entries={flattenPages<HistoryEntry>(data as never)} onEnd={loadMore} />}
+        {(data) => <HistoryTable entries={flattenPages<HistoryEntry>(data as never)} onEnd={loadMore} hasMore={history.hasNextPage} />}
       </QueryResult>
     </Section>
   )
@@ -45,19 +45,25 @@ export const RoomHistory = ({ roomId, position }: RoomSectionProps) => {
 
 const keyOf = ({ key }: Group): string => key
 
-const HistoryTable = ({ entries, onEnd }: { readonly entries: readonly HistoryEntry[]; readonly onEnd: () => void }) => {
+interface HistoryTableProps {
+  readonly entries: readonly HistoryEntry[]
+  readonly hasMore: boolean
+  readonly onEnd: () => void
+}
+
+const HistoryTable = ({ entries, ...paging }: HistoryTableProps) => {
   const { history: texts, eventTypes } = useUiStrings()
   const groups = useMemo(() => groupByOperation(entries), [entries])
   const columns: readonly TableColumn<Group>[] = [
     { title: texts.time, className: 'when', cell: (group) => <TimeCell entry={summarizeGroup(group).main} /> },
-    { title: texts.event, cell: (group) => <EventCell group={group} /> },
+    { title: texts.event, className: 'wide', cell: (group) => <EventCell group={group} /> },
     { title: texts.actor, cell: (group) => <ActorLabel {...summarizeGroup(group).main} /> },
   ]
   const wordsOf = useCallback(
     ({ entries }: Group) => toSearchText([entries, entries.map(({ type }) => eventTypes[type as keyof typeof eventTypes])]),
     [eventTypes],
   )
-  return <Table label={texts.title} columns={columns} rows={groups} keyOf={keyOf} onEnd={onEnd} rowHeight={85} getSearchText={wordsOf} />
+  return <Table label={texts.title} columns={columns} rows={groups} keyOf={keyOf} {...paging} rowHeight={85} getSearchText={wordsOf} />
 }
 
 const EventCell = ({ group }: { readonly group: Group }) => {
@@ -105,7 +111,7 @@ const TimeCell = ({ entry }: { readonly entry: HistoryEntry }) => {
       <Time at={occurredAt} />
       {(late || wasRecordedLate(occurredAt, recordedAt)) && (
         <span className="line quiet">
-          {texts.recorded} <Time at={recordedAt} />
+          {texts.recorded} <Time at={recordedAt} isRelative />
         </span>
       )}
     </>

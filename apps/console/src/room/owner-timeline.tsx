@@ -1,21 +1,11 @@
 import type { Schemas } from '../api/client.js'
-import { Time, useUiStrings, useTimeFormat } from '../preferences/preferences.js'
+import { Duration } from '../components/duration.js'
+import { Timeline, type TimelineLane } from '../components/timeline.js'
+import { useUiStrings } from '../preferences/preferences.js'
 
-/**
- * Derives a stable color from the account ID. The lightness alternates so that adjacent segments differ. All of the colors are dark
- * enough for white text.
- */
-const ownerColor = (account: string, index: number): string => {
-  let hue = 0
-  for (const character of account) {
-    hue = (hue * 31 + character.codePointAt(0)!) % 360
-  }
-  return `oklch(${index % 2 === 0 ? 0.38 : 0.5} 0.09 ${hue})`
-}
-
-/** A neutral gray for segments that merge several owners. */
-const mixedOwnersColor = 'oklch(0.44 0 0)'
-/** The maximum number of possible owners to list in a timeline segment whose owner is unknown. */
+/** The number of owners that get their own lane. Earlier owners share one. */
+const maxOwnerLanes = 6
+/** The maximum number of possible owners to list for the periods whose owner is unknown. */
 const maxNamedCandidates = 5
 
 interface OwnerTimelineProps {
@@ -24,48 +14,54 @@ interface OwnerTimelineProps {
   readonly fetchedAt: number
 }
 
-/** Draws a room's owners on a timeline. Periods with an unknown owner are hatched and list the possible owners. */
+/** Draws one lane for each of a room's owners. Periods with an unknown owner are hatched and list the possible owners. */
 export const OwnerTimeline = ({ owners, fetchedAt }: OwnerTimelineProps) => {
   const texts = useUiStrings().trail
-  const formatTime = useTimeFormat()
   // Use the latest known time as "now", because the service's clock may be ahead of the browser's.
   const now = [new Date(fetchedAt).toISOString(), ...owners.flatMap(({ since }) => since ?? [])].toSorted().at(-1)!
-  const segments = mergeNarrowSegments(toSegments(owners, now))
+  const segments = toSegments(owners, now)
   const [start, end] = [segments[0]?.from, segments.at(-1)?.to]
-  if (!start || !end || start >= end) {
+  if (!start || !end) {
     return null
   }
-  const toPercent = (at: string) => ((Date.parse(at) - Date.parse(start)) / (Date.parse(end) - Date.parse(start))) * 100
-  const formatLabel = ({ owners, isKnown }: Segment) => {
-    if (owners.length > (isKnown ? 1 : maxNamedCandidates)) {
-      return texts.ownerCount(owners.length)
-    }
-    return isKnown ? owners[0]! : texts.unknownOwner(owners)
-  }
-  return (
-    <figure>
-      <ol className="band" aria-label={texts.timeline}>
-        {segments.map((segment, index) => (
-          <li
-            key={`${segment.from} ${segment.to}`}
-            className={segment.isKnown ? '' : 'unknown'}
-            title={`${formatLabel(segment)}: ${formatTime(segment.from)} – ${formatTime(segment.to)}`}
-            style={{
-              left: `${toPercent(segment.from)}%`,
-              width: `${toPercent(segment.to) - toPercent(segment.from)}%`,
-              ...(segment.isKnown && { background: segment.owners.length > 1 ? mixedOwnersColor : ownerColor(segment.owners[0]!, index) }),
-            }}
-          >
-            <span className="line cut">{formatLabel(segment)}</span>
-          </li>
-        ))}
-      </ol>
-      <figcaption className="apart quiet small">
-        <Time at={start} />
-        <Time at={end} />
-      </figcaption>
-    </figure>
+
+  const knownSegments = Map.groupBy(
+    segments.filter(({ isKnown }) => isKnown),
+    (segment) => segment.owners[0]!,
   )
+  const accounts = [...new Set(owners.map(({ to }) => to))]
+  const recentAccounts = new Set([...new Set(owners.map(({ to }) => to).toReversed())].slice(0, maxOwnerLanes))
+  const lanes = accounts
+    .filter((account) => recentAccounts.has(account))
+    .map((account): TimelineLane => {
+      const spans = knownSegments.get(account) ?? []
+      const seconds = spans.reduce((sum, { from, to }) => sum + Date.parse(to) - Date.parse(from), 0) / 1000
+      // An owner may be known only at one instant. That instant still gets a bar.
+      const instants = owners.flatMap(({ to, since, sinceWithin }) => (to === account ? (since ?? sinceWithin?.by ?? []) : []))
+      return {
+        key: `account ${account}`,
+        label: account,
+        account,
+        note: seconds > 0 && <Duration seconds={seconds} />,
+        spans: spans.length > 0 ? spans : instants.map((at) => ({ from: at, to: at })),
+      }
+    })
+  if (accounts.length > maxOwnerLanes) {
+    const spans = segments.filter((segment) => segment.isKnown && !recentAccounts.has(segment.owners[0]!))
+    lanes.unshift({ key: 'earlier', label: texts.earlierOwners(accounts.length - maxOwnerLanes), spans })
+  }
+  const unknownSegments = segments.filter(({ isKnown }) => !isKnown)
+  if (unknownSegments.length > 0) {
+    const candidates = [...new Set(unknownSegments.flatMap((segment) => segment.owners))]
+    const detail = candidates.length > maxNamedCandidates ? undefined : texts.unknownOwner(candidates)
+    const label = (
+      <span className="unsure" title={detail}>
+        {texts.unknownTime}
+      </span>
+    )
+    lanes.push({ key: 'unknown', label, spans: unknownSegments.map(({ from, to }) => ({ from, to, isUncertain: true })) })
+  }
+  return <Timeline label={texts.timeline} from={start} to={end} lanes={lanes} />
 }
 
 /** A section of the ownership timeline. It has either one known owner or several possible owners. */
@@ -114,30 +110,4 @@ const toSegments = (owners: readonly Owner[], now: string): readonly Segment[] =
       }
     })
     .filter(({ owners }) => owners.length > 0)
-}
-
-/** The number of segments that fit on the timeline. */
-const maxSegments = 100
-
-/** If there are more segments than fit on the timeline, merges adjacent segments that would be too narrow to see. */
-const mergeNarrowSegments = (segments: readonly Segment[]): readonly Segment[] => {
-  if (segments.length <= maxSegments) {
-    return segments
-  }
-  const minDurationMs = (Date.parse(segments.at(-1)!.to) - Date.parse(segments[0]!.from)) / maxSegments
-  const groups: Segment[][] = []
-  for (const segment of segments) {
-    const group = groups.at(-1)
-    if (group && Date.parse(segment.to) - Date.parse(group[0]!.from) < minDurationMs) {
-      group.push(segment)
-    } else {
-      groups.push([segment])
-    }
-  }
-  return groups.map((group) => ({
-    from: group[0]!.from,
-    to: group.at(-1)!.to,
-    isKnown: group.every(({ isKnown }) => isKnown),
-    owners: [...new Set(group.flatMap(({ owners }) => owners))],
-  }))
 }

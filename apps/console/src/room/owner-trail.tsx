@@ -3,9 +3,10 @@ import { api, type Schemas } from '../api/client.js'
 import { livePaginationOptions, flattenPages } from '../api/pagination.js'
 import { useFilters } from '../components/filters.js'
 import { Select } from '../components/form.js'
-import { Button, QueryResult, Section } from '../components/page.js'
-import { AccountLink, Badge } from '../components/inline.js'
+import { Button, Notice, QueryResult, Section } from '../components/page.js'
+import { AccountWithAvatar, Badge } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
+import { useIsPrinting } from '../components/use-is-printing.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import { TimeOrRange, wasRecordedLate, usePointInTimeParams, ActorLabel, type RoomSectionProps } from './shared.js'
 import { OwnerTimeline } from './owner-timeline.js'
@@ -65,7 +66,7 @@ export const OwnerTrail = ({ roomId, position, life: latestLife }: RoomSectionPr
           const gaps = data.pages[0]!.gaps.filter((gap) => gap.life === life && events.has(gap.eventId))
           return (
             <>
-              {gaps.length > 0 && <p>{texts.gaps(gaps.length)}</p>}
+              {gaps.length > 0 && <Notice tone="warn" title={texts.gaps(gaps.length)} />}
               <OwnerTimeline owners={owners} fetchedAt={query.dataUpdatedAt} />
               <OwnersTable owners={owners.toReversed()} />
             </>
@@ -83,9 +84,10 @@ const initialRowCount = 20
 export const OwnersTable = ({ owners }: { readonly owners: readonly Owner[] }) => {
   const { rooms, trail: texts, sources, fields } = useUiStrings()
   const [isExpanded, setExpanded] = useState(false)
-  const isTruncated = owners.length > initialRowCount && !isExpanded
+  const isPrinting = useIsPrinting()
+  const isTruncated = owners.length > initialRowCount && !isExpanded && !isPrinting
   const columns: readonly TableColumn<Owner>[] = [
-    { title: fields.owner, cell: ({ to }) => <AccountLink account={to} /> },
+    { title: fields.owner, cell: ({ to }) => <AccountWithAvatar account={to} /> },
     { title: texts.start, className: 'when', cell: ({ since, sinceWithin }) => <TimeOrRange at={since} within={sinceWithin} /> },
     {
       title: texts.end,
@@ -96,20 +98,20 @@ export const OwnersTable = ({ owners }: { readonly owners: readonly Owner[] }) =
     {
       title: texts.evidence,
       cell: ({ link, late, since, recordedAt, source, timeSource }) => (
-        <span className="row">
-          {link === 'gap' && <Badge tone="warn">{rooms.flags.gap}</Badge>}
-          {link === 'inferred' && <Badge tone="warn">{texts.inferred}</Badge>}
-          {late && <Badge tone="warn">{rooms.flags.late}</Badge>}
-          <span>
+        <>
+          <span className="row">
+            {link === 'gap' && <Badge tone="warn">{rooms.flags.gap}</Badge>}
+            {link === 'inferred' && <Badge tone="warn">{texts.inferred}</Badge>}
+            {late && <Badge tone="warn">{rooms.flags.late}</Badge>}
             {sources[source]}
-            {wasRecordedLate(since, recordedAt) && (
-              <>
-                , {texts.recorded} <Time at={recordedAt} />
-              </>
-            )}
-            {timeSource === 'received' && `, ${texts.receiptTime}`}
           </span>
-        </span>
+          {wasRecordedLate(since, recordedAt) && (
+            <span className="line quiet">
+              {texts.recorded} <Time at={recordedAt} isRelative />
+            </span>
+          )}
+          {timeSource === 'received' && <span className="line quiet">{texts.receiptTime}</span>}
+        </>
       ),
     },
   ]

@@ -4,7 +4,7 @@ import { useFilters } from '../components/filters.js'
 import { Form, type FieldReader } from '../components/form.js'
 import { Button, Notice, Section } from '../components/page.js'
 import { TimeField } from '../components/pickers.js'
-import { parseTime } from '../preferences/time-input.js'
+import { parseTypedTime } from '../preferences/typed-time.js'
 import { usePreferences, useUiStrings, useTimeFormat, useTimeZoneName } from '../preferences/preferences.js'
 import { usePointInTimeParams, type PointInTimeParams } from './shared.js'
 
@@ -17,18 +17,23 @@ export const PointInTimeForm = ({ roomId }: { readonly roomId: string }) => {
   const [{ at, knownAt }, setFilters] = useFilters()
   const show = (asOf: PointInTimeParams) => setFilters({ ...asOf }, true)
   const hasInvalidTime = (at && !asOf.at) || (knownAt && !asOf.knownAt)
-  const send = (read: FieldReader) => show({ at: parseTime(read('at'), zone), knownAt: parseTime(read('knownAt'), zone) })
+  const send = (read: FieldReader) => show({ at: parseTypedTime(read('at'), zone), knownAt: parseTypedTime(read('knownAt'), zone) })
   const isNow = !asOf.at && !asOf.knownAt
   return (
-    <Section title={texts.pointInTime} actions={!isNow && <Button kind="plain" label={texts.backToNow} onClick={() => show({})} />}>
-      <Form className="fields" onSubmit={send}>
+    <Section
+      title={texts.pointInTime}
+      description={texts.timeZoneHint(zoneName)}
+      actions={!isNow && <Button kind="plain" label={texts.backToNow} onClick={() => show({})} />}
+    >
+      <Form className="time-form" onSubmit={send}>
         <TimeField label={texts.at} name="at" value={asOf.at} />
         <TimeField label={texts.knownAt} name="knownAt" value={asOf.knownAt} />
-        <button type="submit">{texts.show}</button>
-        <span className="quiet">{texts.timeZoneHint(zoneName)}</span>
+        <Slider roomId={roomId} at={asOf.at} onChange={(at) => show({ ...asOf, at })} />
+        <button type="submit" className="second">
+          {texts.show}
+        </button>
       </Form>
       {hasInvalidTime && <Notice role="alert" title={timeInput.invalid} />}
-      <Slider roomId={roomId} at={asOf.at} onChange={(at) => show({ ...asOf, at })} />
     </Section>
   )
 }

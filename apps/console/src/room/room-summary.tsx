@@ -1,9 +1,10 @@
+import { Undo2 } from 'lucide-react'
 import { useState } from 'react'
 import { ChangeOwnerDialog } from '../commands/dialogs.js'
 import type { Schemas } from '../api/client.js'
 import { useHasScope } from '../api/session.js'
-import { Button, CopyButton, Section } from '../components/page.js'
-import { AccountLink, Badge, fieldLabel, isEmptyValue, DescriptionItem, FieldValue } from '../components/inline.js'
+import { Button, Section } from '../components/page.js'
+import { AccountLink, Avatar, Badge, fieldLabel, isEmptyValue, DescriptionItem, FieldValue } from '../components/inline.js'
 import { Time, useUiStrings, useTimeFormat } from '../preferences/preferences.js'
 import { TimeOrRange, usePointInTimeParams } from './shared.js'
 import { selectBroadcastOwners, useOwnerTrail } from './owner-trail.js'
@@ -24,16 +25,16 @@ export const RoomSummary = ({ room, isNow }: RoomSummaryProps) => {
   return (
     <Section
       title={isNow ? texts.currentState : texts.pastState}
-      actions={
-        <>
-          <code className="id">{room.roomId}</code>
-          <CopyButton text={room.roomId} />
-          {status && <Badge tone={status === 'active' ? 'good' : 'quiet'}>{rooms.statuses[status]}</Badge>}
-        </>
-      }
+      actions={status && <Badge tone={status === 'active' ? 'good' : 'quiet'}>{rooms.statuses[status]}</Badge>}
+      isCard
     >
       <OwnerHeadline room={room} isNow={isNow} />
       <UncertaintyNotes room={room} isNow={isNow} />
+      <dl className="pairs divided">
+        <DescriptionItem name={rooms.created} value={<Time at={createdAt} />} />
+        <DescriptionItem name={rooms.updated} value={<Time at={updatedAt} />} />
+        <DescriptionItem name={texts.lastReported} value={isNow && <Time at={room.vendorHeardAt} />} />
+      </dl>
       <details>
         <summary>{texts.details}</summary>
         <dl className="pairs">
@@ -43,8 +44,6 @@ export const RoomSummary = ({ room, isNow }: RoomSummaryProps) => {
               <AccountLink key={account} account={account} />
             ))}
           />
-          <DescriptionItem name={rooms.created} value={<Time at={createdAt} />} />
-          <DescriptionItem name={rooms.updated} value={<Time at={updatedAt} />} />
           <DescriptionItem name={texts.destroyed} value={destroyedAt && <Time at={destroyedAt} />} />
           <DescriptionItem name={texts.cause} value={destroyCause} />
           {/* The key includes the index, because a metadata key can match a field name. */}
@@ -83,14 +82,17 @@ const OwnerHeadline = ({ room, isNow }: RoomSummaryProps) => {
   )
   return (
     <div className="lead">
-      <p>{texts.ownerSentence(when, links, isDestroyed)}</p>
-      {since && (
-        <span>
-          {isDestroyed ? texts.destroyedPrefix : texts.becameOwnerPrefix} {since}
-        </span>
-      )}
+      {accounts.length === 1 && !ownerUncertainty && <Avatar account={accounts[0]!} />}
+      <div>
+        <p className="answer">{texts.ownerSentence(when, links, isDestroyed)}</p>
+        {since && (
+          <p className="quiet">
+            {isDestroyed ? texts.destroyedPrefix : texts.becameOwnerPrefix} {since}
+          </p>
+        )}
+      </div>
       {isNow && canCommand && status === 'active' && previousOwner && previousOwner !== owner && (
-        <Button label={commands.transferBack(previousOwner)} onClick={() => setTransferringBack(true)} />
+        <Button icon={Undo2} label={commands.transferBack(previousOwner)} onClick={() => setTransferringBack(true)} />
       )}
       {isTransferringBack && (
         <ChangeOwnerDialog key={roomId} room={room} newOwner={previousOwner} onClose={() => setTransferringBack(false)} />
@@ -99,14 +101,11 @@ const OwnerHeadline = ({ room, isNow }: RoomSummaryProps) => {
   )
 }
 
-/**
- * Lists the room fields whose values are uncertain. When the current state is shown and no field is uncertain, shows the time of the
- * vendor's last report instead.
- */
+/** Lists the room fields whose values are uncertain, and warns if an operation is pending. */
 const UncertaintyNotes = ({ room, isNow }: RoomSummaryProps) => {
   const { room: texts, rooms, fields } = useUiStrings()
   const formatTime = useTimeFormat()
-  const { uncertain = [], vendorHeardAt, pendingOperations } = room
+  const { uncertain = [], pendingOperations } = room
   return (
     <ul className="stack">
       {uncertain.map(({ field, candidates, after, by }) => (
@@ -120,7 +119,6 @@ const UncertaintyNotes = ({ room, isNow }: RoomSummaryProps) => {
           )}
         </li>
       ))}
-      {uncertain.length === 0 && isNow && <li>{texts.lastReported(formatTime(vendorHeardAt))}</li>}
       {isNow && pendingOperations.length > 0 && <li>{texts.mayChange}</li>}
     </ul>
   )

@@ -1,10 +1,11 @@
 import { useParams } from '@tanstack/react-router'
+import { History, SearchX } from 'lucide-react'
 import { useState } from 'react'
 import { RoomOperationsProgress } from '../commands/progress.js'
 import { api, toProblem } from '../api/client.js'
 import { useLiveRoom } from '../api/live-events.js'
 import { RoomOperations } from '../operations/operations.js'
-import { ErrorNotice, QueryResult, LoadingIndicator, Notice, Page } from '../components/page.js'
+import { Copyable, EmptyState, ErrorNotice, QueryResult, LoadingIndicator, Page } from '../components/page.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import { RoomActions, ReconcileButton } from './actions.js'
 import { usePointInTimeParams } from './shared.js'
@@ -31,6 +32,7 @@ export const RoomPage = () => {
   return (
     <Page
       title={data?.info.roomName || roomId}
+      description={<Copyable text={roomId} />}
       actions={
         data ? (
           <RoomActions room={data} onChecked={setReconcileMessage} />
@@ -40,17 +42,31 @@ export const RoomPage = () => {
       }
     >
       <RoomOperationsProgress roomId={roomId} pending={data?.pendingOperations ?? []}>
-        {reconcileMessage && <p>{reconcileMessage}</p>}
+        {reconcileMessage && <p className="progress">{reconcileMessage}</p>}
       </RoomOperationsProgress>
       {!data && room.isPending && <LoadingIndicator />}
-      {!data && isNotFound && <Notice title={texts.notFound}>{texts.notFoundDetail}</Notice>}
+      {!data && isNotFound && (
+        <EmptyState icon={SearchX} title={texts.notFound}>
+          {texts.notFoundDetail}
+        </EmptyState>
+      )}
       {!data && !isNotFound && <ErrorNotice error={room.error} />}
       {data && (
         <>
-          <QueryResult query={shown}>{(room) => <RoomSummary room={room} isNow={isNow} />}</QueryResult>
-          {/* Before the room's first event, there is no trail or history, and the error above says so. */}
+          <div className="columns with-aside">
+            <div className="stack fill">
+              {toProblem(shown.error).status === 404 ? (
+                <EmptyState icon={History} title={texts.notYetKnown}>
+                  {texts.notYetKnownDetail}
+                </EmptyState>
+              ) : (
+                <QueryResult query={shown}>{(room) => <RoomSummary room={room} isNow={isNow} />}</QueryResult>
+              )}
+            </div>
+            <PointInTimeForm roomId={roomId} />
+          </div>
+          {/* Before the room's first event, there is no trail or history. */}
           {hasState && <OwnerTrail roomId={roomId} position={data.position} life={(shown.data ?? data).life} />}
-          <PointInTimeForm roomId={roomId} />
           {hasState && <RoomHistory roomId={roomId} position={data.position} />}
         </>
       )}

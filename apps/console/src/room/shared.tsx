@@ -24,7 +24,7 @@ export const TimeOrRange = ({ at, within, openLabel, isRelative = false }: TimeO
     return <Time at={at} isRelative={isRelative} />
   }
   if (within) {
-    return <span className="unsure">{texts.timeRange(within.after && formatTime(within.after), formatTime(within.by))}</span>
+    return <span className="unsure range">{texts.timeRange(within.after && formatTime(within.after), formatTime(within.by))}</span>
   }
   return <span className="quiet">{openLabel ?? texts.unknownTime}</span>
 }

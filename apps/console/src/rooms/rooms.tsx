@@ -1,3 +1,4 @@
+import { DoorOpen, Download, Plus, SearchX } from 'lucide-react'
 import { useState } from 'react'
 import { CreateRoomDialog } from '../commands/dialogs.js'
 import type { Schemas } from '../api/client.js'
@@ -6,8 +7,8 @@ import { useHasScope } from '../api/session.js'
 import { downloadCsv } from '../components/download.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/filters.js'
-import { Button, QueryResult, Notice, Page } from '../components/page.js'
-import { AccountLink, Badge, RoomLink } from '../components/inline.js'
+import { Button, EmptyState, QueryResult, Notice, Page } from '../components/page.js'
+import { AccountWithAvatar, Badge, RoomLink } from '../components/inline.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import { useRooms } from './use-rooms.js'
 
@@ -31,7 +32,8 @@ export const RoomsPage = () => {
   return (
     <Page
       title={layout.rooms}
-      actions={canCommand && <Button kind="main" label={operations.kinds['create-room']} onClick={() => setCreating(true)} />}
+      description={texts.description}
+      actions={canCommand && <Button kind="main" icon={Plus} label={operations.kinds['create-room']} onClick={() => setCreating(true)} />}
     >
       {isCreating && <CreateRoomDialog onClose={() => setCreating(false)} />}
       <RoomFilters />
@@ -39,20 +41,26 @@ export const RoomsPage = () => {
         {(data) => {
           const items = flattenPages(data)
           if (items.length === 0) {
-            return isFiltered ? <Notice title={texts.noMatch} /> : <Notice title={texts.empty}>{texts.emptyDetail}</Notice>
+            return isFiltered ? (
+              <EmptyState icon={SearchX} title={texts.noMatch} />
+            ) : (
+              <EmptyState icon={DoorOpen} title={texts.empty}>
+                {texts.emptyDetail}
+              </EmptyState>
+            )
           }
           return (
-            <>
+            <div className="stack">
               {data.pages[0]?.indexLag !== undefined && <Notice title={texts.indexBehind} />}
-              <p className="apart quiet">
+              <p className="apart quiet small">
                 <span aria-live="polite">{texts.roomCount(items.length, rooms.hasNextPage)}</span>
                 {changed > 0 && <Button label={texts.refreshList(changed)} onClick={update} />}
-                <Button kind="plain" label={csvLabel} onClick={() => void save()} />
+                <Button kind="plain" icon={Download} label={csvLabel} onClick={() => void save()} />
               </p>
               <div onPointerLeave={changed > 0 && data.pages.length === 1 ? update : undefined}>
-                <RoomsTable rooms={items} onEnd={loadMore} />
+                <RoomsTable rooms={items} onEnd={loadMore} hasMore={rooms.hasNextPage} />
               </div>
-            </>
+            </div>
           )
         }}
       </QueryResult>
@@ -86,13 +94,18 @@ const RoomFilters = () => {
 
 const keyOf = ({ roomId }: Room): string => roomId
 
-const RoomsTable = ({ rooms, onEnd }: { readonly rooms: readonly Room[]; readonly onEnd: () => void }) => {
+const RoomsTable = ({ rooms, ...paging }: { readonly rooms: readonly Room[]; readonly hasMore: boolean; readonly onEnd: () => void }) => {
   const { layout, rooms: texts, fields } = useUiStrings()
   const columns: readonly TableColumn<Room>[] = [
-    { title: texts.room, sort: 'roomId', cell: ({ roomId, info }) => <RoomLink roomId={roomId} name={info.roomName ?? ''} /> },
-    { title: fields.owner, cell: ({ owner }) => <AccountLink account={owner} /> },
+    {
+      title: texts.room,
+      sort: 'roomId',
+      cell: ({ roomId, info }) => <RoomLink roomId={roomId} name={info.roomName ?? ''} />,
+    },
+    { title: fields.owner, className: 'when', cell: ({ owner }) => <AccountWithAvatar account={owner} /> },
     {
       title: fields.status,
+      className: 'status',
       cell: ({ status, flags, pendingOperations }) => (
         <span className="row">
           <Badge tone={status === 'active' ? 'good' : 'quiet'}>{texts.statuses[status]}</Badge>
@@ -109,5 +122,5 @@ const RoomsTable = ({ rooms, onEnd }: { readonly rooms: readonly Room[]; readonl
     { title: texts.created, className: 'recent', sort: '-createdAt', cell: ({ createdAt }) => <Time at={createdAt} isRelative /> },
     { title: texts.updated, className: 'recent', sort: '-updatedAt', cell: ({ updatedAt }) => <Time at={updatedAt} isRelative /> },
   ]
-  return <Table label={layout.rooms} columns={columns} rows={rooms} keyOf={keyOf} onEnd={onEnd} sort="-updatedAt" hasExternalSearch />
+  return <Table label={layout.rooms} columns={columns} rows={rooms} keyOf={keyOf} {...paging} sort="-updatedAt" hasExternalSearch />
 }

@@ -25,7 +25,32 @@ export const accountTexts = {
       `仅显示前 ${formatNumber(count)} 个，导出文件中有全部。`,
     ],
     export: (format: string) => [`Export as ${format}`, `导出为 ${format}`],
+    personalData: ['Personal data', '个人数据'],
+    accessRequest: ['Data access request', '数据查阅请求'],
+    accessRequestDetail: ['Download every event that an erasure of this account would change.', '下载抹除此账号时会改动的所有事件。'],
+    exportAll: (format: string) => [`Export all data (${format})`, `导出全部数据（${format}）`],
     erasure: {
+      request: ['Erasure request', '抹除请求'],
+      requestDetail: [
+        'Replace the account with a pseudonym everywhere. You see a preview first.',
+        '在所有地方用化名替换此账号。执行前会先显示预览。',
+      ],
+      dialogTitle: (account: string) => [`Erase ${account}`, `抹除 ${account}`],
+      blocked: ['This account cannot be erased now', '现在无法抹除此账号'],
+      blockers: {
+        'owns-active-room': ['It owns an active room. Transfer or destroy the room:', '它拥有进行中的房间，请先转让或解散：'],
+        'renames-active-room': ['An active room would be renamed. Wait until the room is destroyed:', '进行中的房间会被改名，请等它解散：'],
+        'open-operation': ['A pending operation names it. Wait until the operation ends:', '有未完成的操作涉及它，请等操作结束：'],
+        'admin-account': ['It is the account that this service uses to call the vendor.', '它是本服务调用服务商时使用的账号。'],
+      },
+      mentionCount: (count: number) => [
+        `${pluralize(count, 'mention', 'mentions')} in other text`,
+        `其他文本中有 ${formatNumber(count)} 处提及`,
+      ],
+      mentionsDetail: ['These matches may be coincidences. Check them before you replace them.', '这些匹配可能只是巧合，替换前请先核对。'],
+      replaceMentions: ['Replace these mentions too', '同时替换这些提及'],
+      remaining: ['What the erasure does not cover', '抹除不包括的内容'],
+      running: ['The erasure has started and will finish by itself.', '抹除已开始，将自动完成。'],
       title: ['Erase this account', '抹除此账号'],
       preview: (events: number, rooms: number) => [
         `This account appears in ${pluralize(events, 'event', 'events')} in ${pluralize(rooms, 'room', 'rooms')}. Erasing it cannot be undone.`,

@@ -1,7 +1,11 @@
 export const broadcastsTexts = {
   broadcasts: {
     period: ['Period', '时段'],
-    periods: { day: ['Day', '日'], week: ['Week', '周'], month: ['Month', '月'] },
+    description: ['How long rooms were open, who owned them, and what they earned.', '房间开放了多久、房主是谁、收获了多少。'],
+    periods: { day: ['Calendar day', '自然日'], week: ['Calendar week', '自然周'], month: ['Calendar month', '自然月'] },
+    weekOf: (monday: string) => [`Week of ${monday}`, `${monday}起的一周`],
+    hours: (count: number) => [`${count} h`, `${count} 小时`],
+    last7Days: ['Last 7 days', '最近 7 天'],
     last30Days: ['Last 30 days', '最近 30 天'],
     date: ['Date', '日期'],
     previous: ['Previous', '上一时段'],
@@ -13,15 +17,15 @@ export const broadcastsTexts = {
       'The vendor reports viewers, gifts, and likes when a broadcast ends. These numbers are attributed to the day it ended and to the account that owned the room the longest.',
       '观看人数、礼物和点赞由服务商在直播结束时上报，计入结束当天，并归于拥有房间时间最长的账号。',
     ],
-    perDay: ['Broadcast time per day', '每日直播时长'],
+    perDay: ['Open time per day', '每日开放时长'],
     day: ['Day', '日期'],
-    duration: ['Duration', '时长'],
+    duration: ['Open time', '开放时长'],
     count: ['Broadcasts', '场次'],
     total: ['Total', '合计'],
     live: ['Live', '直播中'],
     unknown: ['unknown', '未知'],
-    atLeast: (figure: string) => [`at least ${figure}`, `至少 ${figure}`],
-    /** The suffix in "10:00 of 25:00", shown if only part of a broadcast is counted. `total` is the broadcast's full duration. */
+    atLeast: ['at least', '至少'],
+    /** The suffix in "10 min of 25 min", shown if only part of a broadcast is counted. `total` is the broadcast's full duration. */
     ofTotal: (total: string) => [`of\u00A0${total}`, `全程\u00A0${total}`],
     countsToward: (owner: string | null) => [
       `counts toward ${owner ?? 'an unknown owner'}`,

@@ -2,6 +2,8 @@ import { formatNumber } from './format.js'
 
 export const callbacksTexts = {
   callbacks: {
+    description: ['The vendor’s reports about rooms. The ledger is built from them.', '服务商对房间的上报，账本由此构成。'],
+    callback: ['Callback', '回调'],
     waiting: ['Waiting for the first callback', '正在等待第一个回调'],
     waitingDetail: [
       'Callbacks appear here as they arrive. Configure this callback URL at the vendor:',

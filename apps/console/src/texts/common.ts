@@ -1,11 +1,11 @@
-import { formatNumber, pluralize } from './format.js'
+import { chineseUnits, englishUnits, formatDuration, formatNumber, pluralize } from './format.js'
 
 export const commonTexts = {
   close: ['Close', '关闭'],
   cancel: ['Cancel', '取消'],
   copy: ['Copy', '复制'],
   copied: ['Copied', '已复制'],
-  send: ['Send', '发送'],
+  viewAll: ['View all', '查看全部'],
   yes: ['Yes', '是'],
   no: ['No', '否'],
   more: ['More', '更多'],
@@ -16,7 +16,15 @@ export const commonTexts = {
   suggestions: ['Suggestions', '建议'],
   searchTable: (table: string) => [`Search ${table}`, `在“${table}”中搜索`],
   rowCount: (rows: number) => [`${pluralize(rows, 'row', 'rows')}`, `${formatNumber(rows)} 行`],
+  printIncomplete: (rows: number) => [
+    `This printout has only the first ${formatNumber(rows)} rows. To print all of them, scroll to the end of the table first.`,
+    `此打印件只包含前 ${formatNumber(rows)} 行。如需打印全部，请先滚动到表格末尾。`,
+  ],
+  /** Whole minutes, or seconds for a duration of less than a minute. */
+  duration: (seconds: number) => [formatDuration(seconds, englishUnits), formatDuration(seconds, chineseUnits)],
+  exactDuration: (seconds: number) => [formatDuration(seconds, englishUnits, true), formatDuration(seconds, chineseUnits, true)],
   states: {
+    pageNotFoundDetail: ['There is no page at this URL', '此 URL 没有对应的页面'],
     loading: ['Loading…', '正在加载…'],
     retry: ['Try again', '重试'],
     unreachable: ['The service is unreachable', '无法连接服务'],
@@ -69,8 +77,8 @@ export const commonTexts = {
   justNow: ['just now', '刚刚'],
   timeInput: {
     invalid: [
-      'Enter a time such as 2026-03-26 17:29 or 2026-03-26T17:29:16Z.',
-      '请输入时间，例如 2026-03-26 17:29 或 2026-03-26T17:29:16Z。',
+      'Enter a time such as 2026-03-26 17:29, 26 Mar 2026, 17:29, or yesterday 17:29.',
+      '请输入时间，例如 2026-03-26 17:29、2026年3月26日 17:29 或昨天 17:29。',
     ],
     ambiguous: ['This time occurred twice because clocks were set back. Choose one.', '由于时钟回拨，此时间出现过两次，请选择其一。'],
     nonexistent: ['This time does not exist because clocks were set forward.', '由于时钟拨快，此时间不存在。'],

@@ -2,11 +2,15 @@ import { formatNumber, pluralize } from './format.js'
 
 export const feedTexts = {
   feed: {
-    live: ['Live', '实时'],
+    description: [
+      'Events in the order in which they were recorded, as other programs receive them.',
+      '按记录顺序排列的事件，与其他程序收到的内容相同。',
+    ],
+    live: ['Recent events', '最近的事件'],
     pause: ['Pause', '暂停'],
     resume: ['Resume', '继续'],
     paused: (count: number) => [`Paused, ${pluralize(count, 'event', 'events')} waiting`, `已暂停，${formatNumber(count)} 个事件等待显示`],
-    waiting: ['Waiting for the next event', '等待下一个事件'],
+    waiting: ['No events yet. New events appear here as they are recorded.', '还没有事件。新事件记录后会显示在这里。'],
     recorded: ['Recorded', '记录时间'],
     type: ['Type', '类型'],
     schema: ['Schema', '数据格式'],

@@ -2,6 +2,7 @@ import { formatNumber, pluralize } from './format.js'
 
 export const healthTexts = {
   health: {
+    description: ['The state of this service and of everything that it depends on.', '本服务及其所依赖组件的状态。'],
     working: ['Working', '运行正常'],
     notWorking: ['Not working', '无法工作'],
     warningSeparator: [', but ', '，但'],
@@ -26,6 +27,7 @@ export const healthTexts = {
       ],
       checkpoint: (reason: string) => [`checkpoints are not being signed: ${reason}`, `检查点没有签名：${reason}`],
       sink: (reason: string) => [`checkpoints are not being copied: ${reason}`, `检查点没有复制：${reason}`],
+      stream: (message: string) => [`a stream has a problem: ${message}`, `有事件流出现问题：${message}`],
       index: ['the search index is behind', '搜索索引落后'],
       consumer: ['a feed consumer is behind', '事件流的一个消费者落后'],
     },
@@ -109,7 +111,7 @@ export const healthTexts = {
       'reason-required': ['Commands require a reason', '命令必须说明原因'],
       'callbacks-signed': ['Callbacks are signed', '回调带有签名'],
       'callback-path-secret': ['The callback URL contains a secret', '回调 URL 包含密钥'],
-      'callback-senders': ['Callbacks are accepted only from the vendor', '只接受服务商发来的回调'],
+      'callback-senders': ['Callbacks are restricted by IP address', '回调按 IP 地址限制'],
       'public-url-https': ['Served over HTTPS', '通过 HTTPS 访问'],
       'trusted-proxies': ['Trusted proxies are configured', '已配置可信代理'],
       'metrics-closed': ['Metrics are not public', '指标不对所有人开放'],
@@ -120,14 +122,14 @@ export const healthTexts = {
     /** The descriptions of the checklist items. Only the Chinese text is needed here, because the service provides the English text. */
     details: {
       'real-vendor': [undefined, 'LIVE_BASE_URL 没有指向服务商：由沙箱代替，其中的房间均为虚构。'],
-      'api-keys': [undefined, '没有设置 API_KEYS_FILE：没有程序拥有自己的密钥。'],
+      'api-keys': [undefined, '正在使用试用密钥：请在 API_KEYS_FILE 中为每个客户端设置自己的密钥。'],
       'ledger-origin': [
         undefined,
         'LEDGER_ORIGIN 仍是默认值：其他账本的检查点也使用这个名称。请在首次启动前选定自己的名称，之后不再更改。',
       ],
       'checkpoint-sink': [
         undefined,
-        '没有设置 AUDIT_CHECKPOINT_SINK：能恢复或改动存储的人，也能改动其中的检查点。请把检查点复制到他们无法触及的地方。',
+        'AUDIT_CHECKPOINT_SINK 没有设置，或位于数据目录中：能恢复或改动存储的人，也能改动其中的检查点。请把检查点复制到他们无法触及的地方。',
       ],
       'reason-required': [undefined, 'REQUIRE_REASON 为 false：没有原因的命令也会被接受，而审计员会问起原因。'],
       'callbacks-signed': [undefined, '没有设置 LIVE_CALLBACK_TOKEN：回调没有签名，任何知道地址的人都能发送虚假的事实。'],

@@ -1,5 +1,7 @@
 export const keysTexts = {
   keys: {
+    description: ['The API keys that can call this service.', '可以调用本服务的 API 密钥。'],
+    testDetail: ['Find out whether the service accepts a credential, and if not, why.', '查看服务是否接受某个凭证；如不接受，原因是什么。'],
     list: ['API keys', 'API 密钥'],
     empty: [
       'No API keys are configured. If OIDC is set up, users can still sign in with a company account.',
@@ -12,8 +14,8 @@ export const keysTexts = {
     lastUsed: ['Last used', '最近使用'],
     generate: ['Generate a key', '生成密钥'],
     generateDetail: [
-      'The secret is generated in your browser. Give it to the client that will use it. The service needs only the hash: add the generated line to API_KEYS_FILE, then send SIGHUP to the service.',
-      '密钥在本浏览器中生成，交给程序使用。服务只得到其哈希值：请把这一行加入 API_KEYS_FILE，并向服务发送 SIGHUP 信号。',
+      'The secret is generated in your browser. Give it to the client that will use it. The service needs only the hash: add the generated line to API_KEYS_FILE, which the service reloads by itself. On the server, “room-ledger keys add” does all of this in one step.',
+      '密钥在本浏览器中生成，交给程序使用。服务只得到其哈希值：请把这一行加入 API_KEYS_FILE，服务会自动重新加载。在服务器上，也可以用 room-ledger keys add 一步完成。',
     ],
     scopeDetails: {
       'rooms:read': ['rooms, histories, operations', '房间、历史、操作'],

@@ -16,6 +16,8 @@ export const operationsTexts = {
     initialOwner: ['Owner (default: the admin account)', '房主（不填则为管理账号）'],
   },
   operations: {
+    description: ['Commands sent through this service, and what became of them.', '通过本服务发送的命令及其结果。'],
+    selected: ['Selected operation', '所选操作'],
     operation: ['Operation', '操作'],
     requested: ['Requested', '请求'],
     vendorResponse: ['Vendor response', '服务商响应'],

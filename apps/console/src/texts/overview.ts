@@ -1,1 +1,22 @@
-export const overviewTexts = {}
+export const overviewTexts = {
+  overview: {
+    description: ['What is happening now, and what needs your attention.', '当前的动态，以及需要您关注的事项。'],
+    liveNow: ['Live now', '正在直播'],
+    liveDetail: ['Open at this moment', '此刻开放的房间'],
+    noneLive: ['No room is live.', '没有正在直播的房间。'],
+    liveSince: ['Started', '开始于'],
+    ownerChanges: ['Recent owner changes', '最近的房主变更'],
+    noOwnerChanges: ['No recent owner changes.', '最近没有房主变更。'],
+    openAnomalies: ['Open anomalies', '待审核的异常'],
+    needReview: ['Not reviewed yet', '尚未审核'],
+    failedOperations: ['Failed operations', '失败的操作'],
+    noFailures: ['No operation failed in the last 7 days.', '最近 7 天没有失败的操作。'],
+    callbackStates: {
+      arriving: ['Arriving', '正常到达'],
+      quiet: ['Quiet', '暂无回调'],
+      missing: ['Missing', '有缺失'],
+      none: ['None yet', '还没有'],
+    },
+    checkSetup: ['Check the vendor’s settings', '请检查服务商处的设置'],
+  },
+}

@@ -2,6 +2,7 @@ import { formatNumber, pluralize } from './format.js'
 
 export const roomsTexts = {
   rooms: {
+    description: ['Every room that the vendor has reported, live or ended.', '服务商上报过的所有房间，包括进行中和已解散的。'],
     search: ['Search rooms', '搜索房间'],
     statuses: { active: ['Active', '进行中'], destroyed: ['Destroyed', '已解散'] },
     category: ['Category', '分类'],
@@ -10,7 +11,7 @@ export const roomsTexts = {
     updatedSince: ['Updated since', '更新时间不早于'],
     moreFilters: ['More filters', '更多筛选'],
     room: ['Room', '房间'],
-    broadcastNumber: ['Broadcast no.', '第几次开播'],
+    broadcastNumber: ['Broadcasts', '开播次数'],
     created: ['Created', '创建时间'],
     updated: ['Updated', '更新时间'],
     pendingCount: (count: number) => [pluralize(count, 'operation', 'operations'), `${formatNumber(count)} 个操作`],
@@ -19,7 +20,7 @@ export const roomsTexts = {
       gap: ['An owner change is missing from the owner trail.', '房主记录中缺少一次变更。'],
       late: ['A callback arrived out of order.', '有回调未按顺序到达。'],
       uncertain: ['The exact time of a change is unknown.', '某次变更的时间只知道大致范围。'],
-      anomaly: ['See Anomalies on the Audit page.', '请查看“审计”页面中的“异常”。'],
+      anomaly: ['See Anomalies under Audit.', '请查看“审计”页面中的“异常”。'],
     },
     roomCount: (count: number, hasMore: boolean) => [
       `${pluralize(count, 'room', 'rooms')}${hasMore ? ' loaded, scroll for more' : ''}`,

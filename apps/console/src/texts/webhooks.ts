@@ -1,5 +1,6 @@
 export const webhooksTexts = {
   webhooks: {
+    description: ['Send signed events to your own systems as they are recorded.', '在事件记录后，把带签名的事件发送到您自己的系统。'],
     empty: ['No webhooks yet.', '还没有 Webhook。'],
     newWebhook: ['New webhook', '新建 Webhook'],
     create: ['Create webhook', '创建 Webhook'],
@@ -28,10 +29,8 @@ export const webhooksTexts = {
     delivered: ['Delivered', '已送达'],
     deliveryFailed: ['Delivery failed', '投递失败'],
     rotateSecret: ['Rotate secret', '轮换密钥'],
-    secretDetail: [
-      'Use this secret to verify signatures at your endpoint. When you rotate a secret, the previous one stays valid for 24 hours.',
-      '请在接收端用此密钥验证签名。轮换密钥后，旧密钥在 24 小时内仍然有效。',
-    ],
+    secretDetail: ['Use this secret to verify signatures at your endpoint.', '请在接收端用此密钥验证签名。'],
+    previousSecret: ['The previous secret stays valid for 24 hours.', '旧密钥在 24 小时内仍然有效。'],
     bodyDetail: [
       "The content type is application/cloudevents+json. In Express, read the body with express.raw({ type: '*/*' }) instead of express.json().",
       "请求体的类型是 application/cloudevents+json。Express 须用 express.raw({ type: '*/*' }) 读取，express.json() 读不到。",

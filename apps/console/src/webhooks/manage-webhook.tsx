@@ -55,13 +55,15 @@ export const ManageWebhookDialog = ({ webhook: { name, state, types, lastAnswers
         <Button label={isActive ? feed.pause : feed.resume} onClick={() => (isActive ? pause : resume).mutate({ params })} />
         <Button label={texts.rotateSecret} onClick={() => secret.mutate({ params, body: {} })} />
       </div>
-      <div role="status">{secret.data && <WebhookSecret secret={secret.data.secret} />}</div>
+      <div role="status">{secret.data && <WebhookSecret secret={secret.data.secret} isRotated />}</div>
       <ErrorNotice error={[pause, resume, seek, skip, secret, remove].find(({ error }) => error)?.error} />
       <Form onSubmit={(read) => seek.mutate({ params, body: { to: read('to') } })}>
         <Field label={feed.seekTo} name="to" required placeholder={feed.seekDetail} />
-        <button type="submit" className="second">
-          {feed.seek}
-        </button>
+        <div className="row">
+          <button type="submit" className="second">
+            {feed.seek}
+          </button>
+        </div>
       </Form>
       {waitingRooms.map((room) => (
         <p key={room.roomId} className="row">
@@ -88,12 +90,17 @@ export const ManageWebhookDialog = ({ webhook: { name, state, types, lastAnswers
   )
 }
 
-export const WebhookSecret = ({ secret }: { readonly secret: string }) => (
-  <>
-    <SecretValue secret={secret} />
-    <p className="quiet">{useUiStrings().webhooks.secretDetail}</p>
-  </>
-)
+export const WebhookSecret = ({ secret, isRotated }: { readonly secret: string; readonly isRotated?: boolean }) => {
+  const texts = useUiStrings().webhooks
+  return (
+    <>
+      <SecretValue secret={secret} />
+      <p className="quiet">
+        {texts.secretDetail} {isRotated && texts.previousSecret}
+      </p>
+    </>
+  )
+}
 
 /** A button that sends a test event to the webhook and shows whether the endpoint accepted it. */
 export const SendTestButton = ({ name }: { readonly name: string }) => {
@@ -114,8 +121,8 @@ export const SendTestButton = ({ name }: { readonly name: string }) => {
 export const DeliveryAttemptResult = ({ attempt: { ok, answer, at } }: { readonly attempt: Schemas['Attempt'] }) => (
   <>
     <Badge tone={ok ? 'good' : 'bad'}>{answer}</Badge>{' '}
-    <span className="quiet">
-      <Time at={at} />
+    <span className="quiet small">
+      <Time at={at} isRelative />
     </span>
   </>
 )

@@ -1,3 +1,4 @@
+import { Plus, Webhook as WebhookIcon } from 'lucide-react'
 import { useState } from 'react'
 import { api, type Schemas } from '../api/client.js'
 import { Dialog, Field, Form, Select, SubmitButton, type FieldReader } from '../components/form.js'
@@ -24,6 +25,7 @@ export const WebhooksPage = () => {
   const columns: readonly TableColumn<Webhook>[] = [
     {
       title: feed.name,
+      className: 'wide',
       cell: ({ name, url }) => (
         <>
           <strong>{name}</strong>
@@ -36,18 +38,28 @@ export const WebhooksPage = () => {
     { title: texts.lastResponse, cell: ({ lastAnswers: [last] }) => (last ? <DeliveryAttemptResult attempt={last} /> : '–') },
     {
       title: feed.actions,
-      cell: ({ name }) => <Button label={texts.manage} aria-label={`${texts.manage} ${name}`} onClick={() => setManagedName(name)} />,
+      className: 'number',
+      cell: ({ name }) => <Button label={texts.manage} onClick={() => setManagedName(name)} />,
     },
   ]
   return (
-    <Page title={layout.webhooks} actions={<Button kind="main" label={texts.newWebhook} onClick={() => setCreating(true)} />}>
-      <Section title={layout.webhooks}>
-        <QueryResult query={webhooks}>
-          {({ items }) => (
-            <Table label={layout.webhooks} columns={columns} rows={items} keyOf={({ name }) => name} emptyText={texts.empty} />
-          )}
-        </QueryResult>
-      </Section>
+    <Page
+      title={layout.webhooks}
+      description={texts.description}
+      actions={<Button kind="main" icon={Plus} label={texts.newWebhook} onClick={() => setCreating(true)} />}
+    >
+      <QueryResult query={webhooks}>
+        {({ items }) => (
+          <Table
+            label={layout.webhooks}
+            columns={columns}
+            rows={items}
+            keyOf={({ name }) => name}
+            emptyText={texts.empty}
+            emptyIcon={WebhookIcon}
+          />
+        )}
+      </QueryResult>
       <BlockedRooms webhooks={webhooks.data?.items ?? []} />
       {isCreating && <NewWebhookDialog onClose={() => setCreating(false)} />}
       {managedWebhook && <ManageWebhookDialog webhook={managedWebhook} onClose={() => setManagedName(undefined)} />}
@@ -88,8 +100,7 @@ const BlockedRooms = ({ webhooks }: { readonly webhooks: readonly Webhook[] }) =
     return null
   }
   return (
-    <Section title={texts.blockedRooms}>
-      <p className="quiet">{texts.blockedRoomsDetail}</p>
+    <Section title={texts.blockedRooms} description={texts.blockedRoomsDetail}>
       <Table label={texts.blockedRooms} columns={columns} rows={rows} keyOf={({ name, roomId }) => `${name} ${roomId}`} />
     </Section>
   )
@@ -137,7 +148,9 @@ const NewWebhookDialog = ({ onClose }: { readonly onClose: () => void }) => {
           </label>
         </details>
         <ErrorNotice error={error} />
-        <SubmitButton label={texts.create} />
+        <div className="row">
+          <SubmitButton label={texts.create} />
+        </div>
       </Form>
     </Dialog>
   )

@@ -23,6 +23,7 @@ const consolePageRoutes = [
   '/v1/audit/checkpoints',
   '/v1/audit/proofs/consistency',
   '/v1/audit/public-keys',
+  '/v1/audit/restores',
   '/v1/callbacks/missing',
   '/v1/drift',
   '/v1/keys',

@@ -1,0 +1,82 @@
+import { useQuery } from '@tanstack/react-query'
+import { withBasePath } from '../api/client.js'
+import { EventLink, RoomLink } from '../components/inline.js'
+import { DownloadLink, QueryResult, Section } from '../components/page.js'
+import { Table, type TableColumn } from '../components/table.js'
+import { useEventDescriptions, type DescribedEvent } from '../events/describe-event.js'
+import { Time, useUiStrings } from '../preferences/preferences.js'
+
+/** The fields of an exported event that this page uses. */
+interface ExportedEvent {
+  readonly id: string
+  readonly type: string
+  readonly data: DescribedEvent['data']
+  readonly metadata: Pick<DescribedEvent, 'actor' | 'source'> & { readonly occurredAt?: string; readonly recordedAt: string }
+}
+
+/** The maximum number of events shown. The export contains all of them. */
+const maxShownEvents = 200
+
+/** Lists the events that mention the account as an owner, an admin, or the actor. */
+export const AccountEvents = ({ account }: { readonly account: string }) => {
+  const { account: texts, history, rooms } = useUiStrings()
+  const { summarize } = useEventDescriptions()
+  const exportUrl = (format: string) => withBasePath(`/v1/audit/export?${new URLSearchParams({ format, account })}`)
+  // Never refetch automatically, because every export request is recorded in the access log.
+  const query = useQuery({
+    queryKey: ['events of', account],
+    queryFn: ({ signal }) => fetchFirstEvents(exportUrl('ndjson'), signal),
+    staleTime: Infinity,
+  })
+  const columns: readonly TableColumn<ExportedEvent>[] = [
+    {
+      title: history.event,
+      cell: ({ id, type, data, metadata: { actor, source } }) => (
+        <EventLink eventId={id}>{summarize({ type, data, actor, source })}</EventLink>
+      ),
+    },
+    { title: rooms.room, className: 'when', cell: ({ data }) => data.roomId && <RoomLink roomId={data.roomId} /> },
+    { title: history.time, className: 'when', cell: ({ metadata }) => <Time at={metadata.occurredAt ?? metadata.recordedAt} /> },
+  ]
+  return (
+    <Section
+      title={texts.events}
+      actions={['ndjson', 'csv'].map((format) => (
+        <DownloadLink
+          key={format}
+          kind="plain"
+          label={texts.export(format.toUpperCase())}
+          href={exportUrl(format)}
+          fileName={`${account}.${format}`}
+        />
+      ))}
+    >
+      <QueryResult query={query}>
+        {(events) => (
+          <>
+            {events.length === maxShownEvents && <p className="quiet">{texts.truncated(maxShownEvents)}</p>}
+            <Table label={texts.events} columns={columns} rows={events} keyOf={({ id }) => id} emptyText={texts.noEvents} />
+          </>
+        )}
+      </QueryResult>
+    </Section>
+  )
+}
+
+/** Reads the first `maxShownEvents` events of a streaming export, then cancels the download. */
+const fetchFirstEvents = async (url: string, signal: AbortSignal): Promise<readonly ExportedEvent[]> => {
+  const response = await fetch(url, { signal })
+  if (!response.ok) {
+    throw await response.json()
+  }
+  const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader()
+  const events: ExportedEvent[] = []
+  let partialLine = ''
+  for (let chunk = await reader.read(); !chunk.done && events.length < maxShownEvents; chunk = await reader.read()) {
+    const lines = (partialLine + chunk.value).split('\n')
+    partialLine = lines.pop()!
+    events.push(...lines.map((line) => JSON.parse(line).content).filter(Boolean))
+  }
+  await reader.cancel()
+  return events.slice(0, maxShownEvents)
+}

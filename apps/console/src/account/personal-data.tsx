@@ -1,0 +1,50 @@
+import { useState } from 'react'
+import { withBasePath } from '../api/client.js'
+import { useHasScope } from '../api/session.js'
+import { Button, DownloadLink, Section } from '../components/page.js'
+import { useUiStrings } from '../preferences/preferences.js'
+import { EraseDialog } from './erase-dialog.js'
+
+/** The actions for a person's privacy request: export everything about the account, or erase it. */
+export const PersonalData = ({ account }: { readonly account: string }) => {
+  const texts = useUiStrings().account
+  const hasScope = useHasScope()
+  const [isErasing, setErasing] = useState(false)
+  if (!hasScope('audit:read') && !hasScope('admin')) {
+    return null
+  }
+  return (
+    <Section title={texts.personalData}>
+      <ul className="items wraps">
+        {hasScope('audit:read') && (
+          <li>
+            <p>
+              <strong>{texts.accessRequest}</strong>
+              <span className="line quiet">{texts.accessRequestDetail}</span>
+            </p>
+            <div className="row">
+              {['ndjson', 'csv'].map((format) => (
+                <DownloadLink
+                  key={format}
+                  label={texts.exportAll(format.toUpperCase())}
+                  href={withBasePath(`/v1/audit/export?${new URLSearchParams({ subject: account, format })}`)}
+                  fileName={`${account}-personal-data.${format}`}
+                />
+              ))}
+            </div>
+          </li>
+        )}
+        {hasScope('admin') && (
+          <li>
+            <p>
+              <strong>{texts.erasure.request}</strong>
+              <span className="line quiet">{texts.erasure.requestDetail}</span>
+            </p>
+            <Button kind="danger" label={texts.erasure.title} onClick={() => setErasing(true)} />
+          </li>
+        )}
+      </ul>
+      {isErasing && <EraseDialog account={account} onClose={() => setErasing(false)} />}
+    </Section>
+  )
+}

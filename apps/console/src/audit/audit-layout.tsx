@@ -1,0 +1,33 @@
+import { Link } from '@tanstack/react-router'
+import type { ReactNode } from 'react'
+import { Page } from '../components/page.js'
+import { useUiStrings } from '../preferences/preferences.js'
+import { IntegrityAlert } from './integrity-check.js'
+import { SigningStoppedAlert } from './restores.js'
+
+/** The frame of the audit pages. It has a tab for each page, and warns on all of them if the ledger cannot be trusted. */
+export const AuditLayout = ({ children }: { readonly children: ReactNode }) => {
+  const { layout, audit: texts } = useUiStrings()
+  const tabs = [
+    ['/audit', texts.tabs.lookup],
+    ['/audit/anomalies', texts.anomalies],
+    ['/audit/integrity', texts.tabs.integrity],
+    ['/audit/access-log', texts.accessLog],
+  ] as const
+  return (
+    <Page title={layout.audit} description={texts.description}>
+      <ul className="tabs">
+        {tabs.map(([to, label]) => (
+          <li key={to}>
+            <Link to={to} activeOptions={{ exact: true, includeSearch: false }}>
+              {label}
+            </Link>
+          </li>
+        ))}
+      </ul>
+      <SigningStoppedAlert />
+      <IntegrityAlert />
+      {children}
+    </Page>
+  )
+}

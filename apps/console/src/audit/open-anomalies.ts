@@ -1,0 +1,45 @@
+import { api, type Schemas } from '../api/client.js'
+import { useEventDescriptions } from '../events/describe-event.js'
+import { useTimeFormat, useUiStrings } from '../preferences/preferences.js'
+
+export type Anomaly = Schemas['AnomaliesItem']
+
+export const getAnomalyKey = ({ kind, eventIds }: Anomaly): string => `${kind} ${eventIds.join(' ')}`
+
+/** Returns the number of anomalies that need a review. Routine handovers do not count. */
+export const useOpenAnomalyCount = (): number | undefined =>
+  api.useQuery('get', '/v1/audit/anomalies/open', { params: { query: { routine: false } } }, { refetchInterval: 15_000 }).data?.open
+
+/** Returns a function that says in one sentence who did what. */
+export const useAnomalySummary = (): ((anomaly: Anomaly) => string) => {
+  const { anomalySummaries: texts, actor: actorTexts, operations, duration } = useUiStrings()
+  const { getTitle, describeActor } = useEventDescriptions()
+  const formatTime = useTimeFormat()
+  const describeAction = (type: string): string => texts.actions[type] ?? getTitle(type)
+  return (anomaly) => {
+    switch (anomaly.kind) {
+      case 'owner-change-unreported':
+      case 'owner-gap':
+        return texts[anomaly.kind](anomaly.expected, anomaly.found)
+      case 'late-callback':
+        return texts[anomaly.kind](getTitle(anomaly.type), duration(anomaly.delayMs / 1000))
+      case 'changed-after-destroy':
+        return texts[anomaly.kind](describeActor(anomaly.actor), describeAction(anomaly.type), formatTime(anomaly.destroyedAt))
+      case 'confirmed-by-reconciliation':
+      case 'accepted-but-not-done':
+        return texts[anomaly.kind](actorTexts.requester(anomaly.requestedBy), operations.kinds[anomaly.operation])
+      case 'operator-new-to-room': {
+        const { actor, onBehalfOf, type, newOwner, routine } = anomaly
+        const who = onBehalfOf ? actorTexts.requester({ id: actor.id, onBehalfOf }) : describeActor(actor)
+        if (routine) {
+          return texts.handover(who, newOwner!)
+        }
+        return texts[anomaly.kind](who, newOwner === undefined ? describeAction(type) : texts.madeOwner(newOwner))
+      }
+      case 'implausible-time':
+        return texts[anomaly.kind](getTitle(anomaly.type), anomaly.claimedAt)
+      case 'events-missing':
+        return texts[anomaly.kind](anomaly.missing)
+    }
+  }
+}

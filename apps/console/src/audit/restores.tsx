@@ -1,0 +1,86 @@
+import { useQueryClient } from '@tanstack/react-query'
+import { useState } from 'react'
+import { api } from '../api/client.js'
+import { useHasScope } from '../api/session.js'
+import { Dialog, Field, Form, SubmitButton } from '../components/form.js'
+import { Button, ErrorNotice, Notice, Section } from '../components/page.js'
+import { useReadiness } from '../health/readiness.js'
+import { Time, useUiStrings } from '../preferences/preferences.js'
+
+/** Reports that the service no longer signs checkpoints, with the remedy. An administrator can acknowledge a restore here. */
+export const SigningStoppedAlert = () => {
+  const texts = useUiStrings().restores
+  const signingProblem = useReadiness()?.signingProblem
+  const isAdmin = useHasScope()('admin')
+  const [isAcknowledging, setAcknowledging] = useState(false)
+  if (!signingProblem) {
+    return null
+  }
+  const { isAfterRestore, problem, remedy } = signingProblem
+  return (
+    <>
+      <Notice role="alert" title={texts.signingStopped}>
+        {isAfterRestore && <span className="line">{texts.explanation}</span>}
+        <span className="line quiet small" lang="en">
+          {problem}. {remedy}
+        </span>
+        {isAfterRestore && isAdmin && <Button label={texts.acknowledge} onClick={() => setAcknowledging(true)} />}
+      </Notice>
+      {isAcknowledging && <AcknowledgeDialog onClose={() => setAcknowledging(false)} />}
+    </>
+  )
+}
+
+const AcknowledgeDialog = ({ onClose }: { readonly onClose: () => void }) => {
+  const { restores: texts, fields, cancel } = useUiStrings()
+  const queryClient = useQueryClient()
+  const { mutate, error, isPending } = api.useMutation('post', '/v1/audit/restores', {
+    onSuccess: () => {
+      onClose()
+      void queryClient.invalidateQueries()
+    },
+  })
+  return (
+    <Dialog title={texts.acknowledge} onClose={onClose}>
+      <p>{texts.acknowledgeDetail}</p>
+      <Form onSubmit={(read) => mutate({ body: { reason: read('reason') } })}>
+        <Field label={fields.reason} name="reason" required maxLength={500} />
+        <ErrorNotice error={error} />
+        <div className="row">
+          <SubmitButton label={texts.acknowledge} disabled={isPending} />
+          <Button label={cancel} onClick={onClose} />
+        </div>
+      </Form>
+    </Dialog>
+  )
+}
+
+export const useRestores = () => api.useQuery('get', '/v1/audit/restores', {}, { refetchOnWindowFocus: false }).data?.items ?? []
+
+/** Lists the acknowledged restores. Renders nothing if there are none. */
+export const RestoreList = () => {
+  const { restores: texts, actor } = useUiStrings()
+  const restores = useRestores()
+  if (restores.length === 0) {
+    return null
+  }
+  return (
+    <Section title={texts.title} description={texts.description}>
+      <ul className="items">
+        {restores.map(({ eventId, reason, acknowledgedAt, acknowledgedBy, checkpoint }) => (
+          <li key={eventId}>
+            <p>
+              {reason && <q>{reason}</q>}
+              <span className="line quiet">
+                {texts.acknowledgedBy(actor.requester(acknowledgedBy))} {checkpoint && texts.lostCheckpoint(checkpoint.size)}
+              </span>
+            </p>
+            <span className="quiet">
+              <Time at={acknowledgedAt} isRelative />
+            </span>
+          </li>
+        ))}
+      </ul>
+    </Section>
+  )
+}

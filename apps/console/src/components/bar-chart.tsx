@@ -1,0 +1,43 @@
+export interface Bar {
+  readonly key: string
+  readonly value: number
+  /** The label on the horizontal axis. Only some of the labels are shown if there are many bars. */
+  readonly label: string
+  readonly tooltip: string
+  readonly isHighlighted?: boolean
+}
+
+const maxLabels = 4
+
+/** Rounds a value up to an even number with one significant digit, so that the middle of the axis is a whole number too. */
+const roundUpAxis = (value: number): number => {
+  const step = Math.max(2, 10 ** Math.floor(Math.log10(Math.max(1, value))))
+  return Math.max(step, Math.ceil(value / step) * step)
+}
+
+/** A bar chart. It is hidden from screen readers, so offer the same data as a table. */
+export const BarChart = ({ bars, formatTick }: { readonly bars: readonly Bar[]; readonly formatTick: (value: number) => string }) => {
+  const axisMax = roundUpAxis(Math.max(...bars.map(({ value }) => value)))
+  const labelStep = bars.length <= 7 ? 1 : Math.ceil(bars.length / maxLabels)
+  return (
+    <div className="bar-chart" aria-hidden="true">
+      <div className="y-axis">
+        {[axisMax, axisMax / 2, 0].map((tick) => (
+          <span key={tick}>{formatTick(tick)}</span>
+        ))}
+      </div>
+      <ol className="bars">
+        {bars.map(({ key, value, tooltip, isHighlighted }) => (
+          <li key={key} title={tooltip}>
+            {value > 0 && <i className={isHighlighted ? 'warn' : undefined} style={{ height: `max(2px, ${(100 * value) / axisMax}%)` }} />}
+          </li>
+        ))}
+      </ol>
+      <div className="x-axis">
+        {bars.map(({ key, label }, index) => (
+          <span key={key}>{index % labelStep === Math.floor(labelStep / 2) && label}</span>
+        ))}
+      </div>
+    </div>
+  )
+}

@@ -1,0 +1,111 @@
+import type { Schemas } from '../api/client.js'
+import { fieldLabel } from '../components/inline.js'
+import { useUiStrings } from '../preferences/preferences.js'
+
+/** The data fields that a summary uses. Each event type has only some of them. */
+export interface EventData {
+  readonly roomId?: string
+  readonly operationId?: string
+  readonly owner?: string
+  readonly from?: string
+  readonly to?: string
+  readonly info?: object
+  readonly entries?: object
+  readonly keys?: readonly string[]
+  readonly change?: 'add' | 'delete'
+  readonly admins?: readonly string[]
+  readonly exists?: boolean
+  readonly parameters?: { readonly newOwner?: string }
+  readonly requestedBy?: Schemas['Requester']
+  readonly reason?: string
+  readonly vendor?: { readonly errorInfo?: string }
+}
+
+/** The parts that stored events and feed events have in common. */
+export interface DescribedEvent {
+  readonly type: string
+  readonly data: EventData
+  readonly actor?: Schemas['Actor'] | undefined
+  /** Set if the event belongs to a command that was sent through this service. */
+  readonly operationId?: string | undefined
+  readonly source?: 'callback' | 'command' | 'reconciliation' | undefined
+}
+
+const actorKinds = { app_user: 'account', api_key: 'apiClient', system: 'system', unknown: undefined } as const
+
+export const fromFeedEvent = ({ type, data, authtype, authid, origin, operationid }: Schemas['CloudEvent']): DescribedEvent => {
+  const kind = actorKinds[authtype]
+  return {
+    type: type.replace('room-ledger.', ''),
+    data: data as EventData,
+    actor: kind && { kind, id: authid },
+    source: origin,
+    operationId: operationid,
+  }
+}
+
+/** The vendor often repeats every room property in an update. A summary names the properties only if there are at most this many. */
+const maxNamedFields = 3
+
+/** Returns functions that put an event's type, actor, and content into words. */
+export const useEventDescriptions = () => {
+  const { eventTypes, eventSummaries: texts, actor: actorTexts, fields } = useUiStrings()
+
+  const describeActor = (actor: Schemas['Actor'] | undefined): string => {
+    if (!actor) {
+      return actorTexts.unknown
+    }
+    return { account: actor.id, apiClient: actorTexts.apiClient(actor.id), system: actorTexts.system }[actor.kind]
+  }
+
+  const summarizeOwnerChange = ({ data: { from, to = '' }, actor, source }: DescribedEvent, who: string): string => {
+    if (source === 'reconciliation') {
+      return texts.ownerFound(to)
+    }
+    return from !== undefined && actor?.id === from ? texts.handedOver(from, to) : texts.ownerChanged(who, from, to)
+  }
+
+  const summarize = (event: DescribedEvent): string => {
+    const { type, data, actor, source } = event
+    // The vendor attributes every command to this service's admin account, whose name would tell the reader nothing.
+    const reportedActor = event.operationId && actor?.kind === 'apiClient' ? actorTexts.command : describeActor(actor)
+    const who = data.requestedBy ? actorTexts.requester(data.requestedBy) : reportedActor
+    const isFoundByCheck = source === 'reconciliation'
+    switch (type) {
+      case 'RoomCreated':
+        return texts.created(who, data.owner === who ? undefined : data.owner)
+      case 'RoomUpdated': {
+        const names = Object.keys(data.info ?? {}).map((name) => fieldLabel(fields, name))
+        return isFoundByCheck ? texts.updateFound : texts.updated(who, names.length <= maxNamedFields ? names : [])
+      }
+      case 'OwnerChanged':
+        return summarizeOwnerChange(event, who)
+      case 'RoomDestroyed':
+        return isFoundByCheck ? texts.roomGone : texts.destroyed(who)
+      case 'RoomMetadataSet':
+        return texts.metadataSet(who, Object.keys(data.entries ?? {}))
+      case 'RoomMetadataDeleted':
+        return texts.metadataDeleted(who, data.keys ?? [])
+      case 'RoomAdminsChanged':
+        return (data.change === 'add' ? texts.adminsAdded : texts.adminsRemoved)(who, data.admins ?? [])
+      case 'RoomObserved':
+        return data.exists ? texts.roomFound(data.owner) : texts.roomGone
+      case 'RoomCreationRequested':
+      case 'RoomUpdateRequested':
+      case 'RoomDestructionRequested':
+        return texts[type](who)
+      case 'OwnerChangeRequested':
+        return texts[type](who, data.parameters?.newOwner ?? '–')
+      case 'RequestRejected':
+        return texts[type](data.vendor?.errorInfo)
+      case 'RequestAccepted':
+      case 'RequestUnresolved':
+      case 'SubjectErased':
+        return texts[type]
+      default:
+        return texts.other(type)
+    }
+  }
+
+  return { getTitle: (type: string): string => fieldLabel(eventTypes, type), describeActor, summarize }
+}

@@ -1,0 +1,65 @@
+import { useParams } from '@tanstack/react-router'
+import { parseRoomStreamName, roomStreamPrefix } from '#room'
+import type { Schemas } from '../api/client.js'
+import { useHasScope } from '../api/session.js'
+import { AccountWithAvatar, DescriptionItem, OperationLink, RoomLink } from '../components/inline.js'
+import { Copyable, Page, QueryResult, Section } from '../components/page.js'
+import { Time, useUiStrings } from '../preferences/preferences.js'
+import { TimeOrRange } from '../room/shared.js'
+import { useEventDescriptions, type DescribedEvent, type EventData } from './describe-event.js'
+import { StoredEventJson, useStoredEvent } from './stored-event.js'
+
+interface EventMetadata extends Pick<DescribedEvent, 'actor' | 'source' | 'operationId'> {
+  readonly occurredAt?: string
+  readonly occurredAfter?: string
+}
+
+/** Explains one stored event and links to its room and operation. */
+export const EventPage = () => {
+  const { eventId } = useParams({ from: '/events/$eventId' })
+  const texts = useUiStrings().audit
+  const { getTitle } = useEventDescriptions()
+  const query = useStoredEvent(eventId)
+  return (
+    <Page title={query.data ? getTitle(query.data.content.type) : texts.event} description={<Copyable text={eventId} />}>
+      <QueryResult query={query}>{(event) => <EventDetails event={event} />}</QueryResult>
+    </Page>
+  )
+}
+
+const EventDetails = ({ event }: { readonly event: Schemas['KeptEvent'] }) => {
+  const { event: texts, rooms, operations, history, fields, sources } = useUiStrings()
+  const { summarize, describeActor } = useEventDescriptions()
+  const canReadRooms = useHasScope()('rooms:read')
+  const { content, recordedAt, callback } = event
+  const data = content.data as EventData
+  const { actor, source, occurredAt, occurredAfter, operationId = data.operationId } = content.metadata as EventMetadata
+  const roomId = content.stream.startsWith(roomStreamPrefix) ? parseRoomStreamName(content.stream) : undefined
+  const within = occurredAt && occurredAfter ? { after: occurredAfter, by: occurredAt } : undefined
+  const actorLabel = actor?.kind === 'account' && canReadRooms ? <AccountWithAvatar account={actor.id} /> : describeActor(actor)
+  return (
+    <>
+      <div className="card">
+        <p className="answer">{summarize({ type: content.type, data, actor, source, operationId })}</p>
+        <dl className="properties">
+          <DescriptionItem name={rooms.room} value={roomId && (canReadRooms ? <RoomLink roomId={roomId} /> : roomId)} />
+          <DescriptionItem
+            name={operations.operation}
+            value={operationId && (canReadRooms ? <OperationLink operationId={operationId}>{operationId}</OperationLink> : operationId)}
+          />
+          <DescriptionItem name={history.actor} value={actor && actorLabel} />
+          <DescriptionItem name={fields.reason} value={data.reason} />
+          <DescriptionItem name={texts.occurred} value={occurredAt && <TimeOrRange at={within ? null : occurredAt} within={within} />} />
+          <DescriptionItem name={texts.recorded} value={<Time at={recordedAt} precise />} />
+          <DescriptionItem
+            name={texts.source}
+            value={callback ? history.sender(callback.receivedFrom, callback.command) : source && sources[source]}
+          />
+        </dl>
+      </div>
+      <Section title={texts.stored}>
+        <StoredEventJson event={event} />
+      </Section>
+    </>
+  )
+}

@@ -1,0 +1,37 @@
+import { useQuery } from '@tanstack/react-query'
+import { apiClient } from '../api/client.js'
+
+/** Why the service has stopped signing checkpoints, and what to do about it. The sentences are in English. */
+export interface SigningProblem {
+  readonly isAfterRestore: boolean
+  readonly problem: string
+  readonly remedy: string
+}
+
+type ReadinessState = 'ready' | 'notReady' | 'held' | 'signingStopped' | 'callbacksMissing' | 'webhooksFailing'
+
+const fetchReadiness = async (): Promise<{ readonly state: ReadinessState; readonly signingProblem?: SigningProblem }> => {
+  const { data } = await apiClient.GET('/health/ready')
+  if (!data) {
+    return { state: 'notReady' }
+  }
+  const audit: Readonly<Record<string, unknown>> = data.details['audit'] ?? {}
+  const { signing, problem, remedy } = audit
+  // The other reasons for not signing are temporary and need no action.
+  if (signing === 'inconsistent' || signing === 'key-replaced') {
+    return {
+      state: 'signingStopped',
+      signingProblem: { isAfterRestore: signing === 'inconsistent', problem: String(problem), remedy: String(remedy) },
+    }
+  }
+  if (data.drift === 'held') {
+    return { state: 'held' }
+  }
+  if (data.callbacks === 'callbacks-missing') {
+    return { state: 'callbacksMissing' }
+  }
+  return { state: data.details['deliveries']?.['reachable'] === false ? 'webhooksFailing' : 'ready' }
+}
+
+/** Polls the service's readiness check, which needs no scope, and returns its most important finding. */
+export const useReadiness = () => useQuery({ queryKey: ['health'], queryFn: fetchReadiness, refetchInterval: 15_000 }).data

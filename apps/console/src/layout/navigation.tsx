@@ -1,0 +1,67 @@
+import { Link } from '@tanstack/react-router'
+import {
+  Activity,
+  ArrowDownToLine,
+  DoorOpen,
+  KeyRound,
+  LayoutDashboard,
+  ListChecks,
+  Radio,
+  Rss,
+  ShieldCheck,
+  Webhook,
+  type LucideIcon,
+} from 'lucide-react'
+import { useHasScope, type Scope } from '../api/session.js'
+import { useOpenAnomalyCount } from '../audit/open-anomalies.js'
+import { useUiStrings } from '../preferences/preferences.js'
+
+/** The pages in the navigation menu, each with the scope that it requires. */
+export const menuPages = [
+  { name: 'overview', scope: 'rooms:read', icon: LayoutDashboard, group: 'rooms' },
+  { name: 'rooms', scope: 'rooms:read', icon: DoorOpen, group: 'rooms' },
+  { name: 'broadcasts', scope: 'rooms:read', icon: Radio, group: 'rooms' },
+  { name: 'operations', scope: 'rooms:read', icon: ListChecks, group: 'rooms' },
+  { name: 'callbacks', scope: 'admin', icon: ArrowDownToLine, group: 'integrations' },
+  { name: 'webhooks', scope: 'events:read', icon: Webhook, group: 'integrations' },
+  { name: 'feed', scope: 'events:read', icon: Rss, group: 'integrations' },
+  { name: 'audit', scope: 'audit:read', icon: ShieldCheck, group: 'administration' },
+  { name: 'health', scope: 'admin', icon: Activity, group: 'administration' },
+  { name: 'keys', scope: 'admin', icon: KeyRound, group: 'administration' },
+] as const satisfies readonly { name: string; scope: Scope; icon: LucideIcon; group: string }[]
+
+export const Navigation = () => {
+  const texts = useUiStrings().layout
+  const hasScope = useHasScope()
+  const pages = menuPages.filter(({ scope }) => hasScope(scope))
+  return (
+    <nav aria-label={texts.mainMenu}>
+      <ul>
+        {pages.map(({ name, icon: Icon, group }, index) => (
+          <li key={name} className={group === pages[index - 1]?.group ? undefined : 'starts-group'}>
+            {/* Preload each page's code, so that it still opens while the service is down or after a deployment replaces the files. */}
+            <Link to={`/${name}`} className="page-link" preload="render">
+              <Icon />
+              {texts[name]}
+            </Link>
+            {name === 'audit' && <AnomalyBadge />}
+          </li>
+        ))}
+      </ul>
+    </nav>
+  )
+}
+
+/** Shows the number of anomalies that need a review, and links to them. */
+const AnomalyBadge = () => {
+  const texts = useUiStrings().audit
+  const count = useOpenAnomalyCount()
+  if (!count) {
+    return null
+  }
+  return (
+    <Link to="/audit/anomalies" className="badge warn" title={texts.unreviewedCount(count)} aria-label={texts.unreviewedCount(count)}>
+      {count > 999 ? '999+' : count}
+    </Link>
+  )
+}

@@ -1,0 +1,57 @@
+import { Link, type LinkProps } from '@tanstack/react-router'
+import type { ReactNode } from 'react'
+import { api, type Schemas } from '../api/client.js'
+import { useOpenAnomalyCount } from '../audit/open-anomalies.js'
+import { Time, useUiStrings } from '../preferences/preferences.js'
+
+interface StatProps extends Pick<LinkProps, 'to' | 'search'> {
+  readonly label: string
+  /** Undefined while the value is loading or unavailable. */
+  readonly value: ReactNode
+  readonly detail: ReactNode
+}
+
+/** A key figure that links to its details. */
+export const Stat = ({ label, value = '–', detail, ...link }: StatProps) => (
+  <li>
+    <Link {...link}>
+      {label} <strong>{value}</strong> <small>{detail}</small>
+    </Link>
+  </li>
+)
+
+export const AnomaliesStat = () => {
+  const texts = useUiStrings().overview
+  return (
+    <Stat to="/audit/anomalies" label={texts.openAnomalies} value={useOpenAnomalyCount()?.toLocaleString('en')} detail={texts.needReview} />
+  )
+}
+
+const callbackTones = { arriving: 'good', quiet: 'quiet', missing: 'bad', none: 'warn' }
+
+/** Silence alone is not a problem, because the vendor sends nothing while no room changes. */
+const getCallbackState = ({ unreportedChanges, recent, minutes }: Schemas['CallbackReport']): keyof typeof callbackTones => {
+  if (unreportedChanges.callbacksMissing) {
+    return 'missing'
+  }
+  if (recent.length === 0) {
+    return 'none'
+  }
+  return minutes.length > 0 ? 'arriving' : 'quiet'
+}
+
+export const CallbacksStat = () => {
+  const { overview: texts, layout, callbacks } = useUiStrings()
+  const { data } = api.useQuery('get', '/v1/callbacks', {}, { refetchInterval: 5_000 })
+  const state = data && getCallbackState(data)
+  const lastArrival = data?.recent[0]
+  const detail = lastArrival ? (
+    <>
+      {callbacks.lastReceived} <Time at={lastArrival.at} isRelative />
+    </>
+  ) : (
+    data && texts.checkSetup
+  )
+  const value = state && <span className={`dot ${callbackTones[state]}`}>{texts.callbackStates[state]}</span>
+  return <Stat to="/callbacks" label={layout.callbacks} value={value} detail={detail} />
+}

@@ -1,0 +1,87 @@
+import type { TimeZoneChoice } from './preferences.js'
+import { formatForDateTimeInput, parseTime } from './time-input.js'
+
+const monthNames = 'january february march april may june july august september october november december'.split(' ')
+const dayMs = 86_400_000
+const daysAgoByWord = new Map([
+  ['', 0],
+  ['today', 0],
+  ['今天', 0],
+  ['yesterday', 1],
+  ['昨天', 1],
+])
+
+const twoDigits = (value: number | string): string => String(value).padStart(2, '0')
+
+/** Parses a relative time such as `3 min ago`, `2小时前`, or `just now`. Returns how long ago it was, in milliseconds. */
+const parseElapsedMs = (text: string): number | undefined => {
+  if (/^((just )?now|刚刚|现在)$/.test(text)) {
+    return 0
+  }
+  const [, count, unit] = /^(\d{1,6}) ?(min|hr|h|分钟|小时)(?:ute|our)?s?\.? ?(?:ago|前)$/.exec(text) ?? []
+  if (unit === undefined) {
+    return undefined
+  }
+  return Number(count) * (unit === 'min' || unit === '分钟' ? 60_000 : 3_600_000)
+}
+
+/** Converts a date to the form `2026-12-25`. A date without a year is its most recent occurrence. */
+const normalizeDate = (text: string, today: string): string | undefined => {
+  const daysAgo = daysAgoByWord.get(text)
+  if (daysAgo !== undefined) {
+    return new Date(Date.parse(today) - daysAgo * dayMs).toISOString().slice(0, 10)
+  }
+  const match =
+    /^(?<year>\d{4})[-/](?<month>\d\d?)[-/](?<day>\d\d?)$/.exec(text) ??
+    /^(?:(?<year>\d{4})年)?(?<month>\d\d?)月(?<day>\d\d?)日 ?(?:星期.|周.)?$/.exec(text) ??
+    /^(?:[a-z]+ )?(?<day>\d\d?) (?<month>[a-z]{3,})(?: (?<year>\d{4}))?$/.exec(text)
+  if (!match) {
+    return undefined
+  }
+  const { year, month, day } = match.groups!
+  const monthNumber = Number(month) || monthNames.findIndex((name) => name.startsWith(month!)) + 1
+  const monthAndDay = `${twoDigits(monthNumber)}-${twoDigits(day!)}`
+  const latestYear = Number(today.slice(0, 4)) - (monthAndDay > today.slice(5) ? 1 : 0)
+  return `${year ?? latestYear}-${monthAndDay}`
+}
+
+/** Matches an optional date, an optional time of day, and an optional time zone, such as `UTC`, `+8`, or `+05:30`. */
+const dateAndTimePattern =
+  /^(?<date>.*?) ?(?:(?:at )?(?<hours>\d\d?)(?<rest>:\d\d(?::\d\d(?:\.\d+)?)?) ?(?<zone>utc|gmt|z)?(?<offset>[+-]\d\d?(?::?\d\d)?)?)?$/
+
+const formatOffset = (offset: string): string => {
+  const [, sign, hours, minutes = '00'] = /^(.)(\d\d?):?(\d\d)?$/.exec(offset)!
+  return `${sign}${twoDigits(hours!)}:${minutes}`
+}
+
+/**
+ * Converts any time that the console prints, in either language, to a form that `parseTime` accepts. It also understands `today` and
+ * `yesterday`. A time without a date is today. Text that is not recognized is returned unchanged.
+ */
+export const normalizeTypedTime = (typed: string, zone: TimeZoneChoice, now = new Date()): string => {
+  const text = typed
+    .normalize('NFKC')
+    .toLowerCase()
+    .replaceAll('−', '-')
+    .replaceAll(/[\s,]+/g, ' ')
+    .trim()
+  const elapsedMs = parseElapsedMs(text)
+  if (elapsedMs !== undefined) {
+    return new Date(now.getTime() - elapsedMs).toISOString()
+  }
+  const { date: dateText = '', hours, rest, zone: zoneName, offset } = dateAndTimePattern.exec(text)?.groups ?? {}
+  const today = formatForDateTimeInput(now.toISOString(), zoneName ? 'utc' : zone).slice(0, 10)
+  const date = text === '' ? undefined : normalizeDate(dateText, today)
+  if (date === undefined) {
+    return typed
+  }
+  if (hours === undefined) {
+    return date
+  }
+  const utcSuffix = zoneName ? 'Z' : ''
+  return `${date} ${twoDigits(hours)}${rest}${offset ? formatOffset(offset) : utcSuffix}`
+}
+
+/** Returns the instant that the user typed or pasted, in RFC 3339 format, or undefined if the text is invalid or ambiguous. */
+export const parseTypedTime = (typed: string, zone: TimeZoneChoice, now = new Date()): string | undefined =>
+  parseTime(normalizeTypedTime(typed, zone, now), zone)

@@ -1,0 +1,81 @@
+import type { Page } from 'playwright-core'
+import { beforeAll, describe, expect, it } from 'vitest'
+import { eventually } from '../support/eventually.js'
+import { needing } from '../support/needing.js'
+import { stepsIn } from '../support/steps.js'
+import { openConsole, setUpBrowserAndService } from './console.js'
+
+needing(['chromium'], 'the overview, feed, and event pages', () => {
+  describe('the overview, feed, and event pages', () => {
+    const setup = setUpBrowserAndService()
+    const region = (page: Page, name: string) => page.getByRole('region', { name })
+    beforeAll(async () => {
+      const { create, giveTo, faults, act, reconcile } = stepsIn(setup.world)
+      await create('stage', { roomName: 'Main stage' }).set('Prefer', 'wait=10').expect(200)
+      await giveTo('stage', 'ben').set('Prefer', 'wait=10').expect(200)
+      await faults({ drop: 1 })
+      await act('transferOwner', 'stage', { account: 'ben', newOwner: 'carla' })
+      await reconcile('stage').expect(200)
+      await faults({ failWith: 100002, commands: ['change_room_owner'] })
+      await giveTo('stage', 'dora').expect(422)
+      await faults()
+      await eventually(async () => (await setup.world.api('get', '/v1/operations?status=rejected')).body.items.length === 1)
+    })
+
+    it('starts on the overview, where every item links to its details', async () => {
+      const page = await openConsole(setup.browser, setup.world)
+      const links = [
+        [region(page, 'Live now').getByRole('link', { name: 'Main stage' }), '/rooms/stage'],
+        [region(page, 'Recent owner changes').getByRole('link', { name: 'changed the owner from anna to ben' }), '/events/'],
+        [
+          region(page, 'Open anomalies').getByRole('link', { name: 'from ben to carla without a callback' }),
+          '/audit/anomalies?roomId=stage',
+        ],
+        [region(page, 'Failed operations').getByRole('link', { name: 'Change owner' }), '/operations?operationId='],
+        [page.getByRole('link', { name: /^Callbacks Missing Last received/ }), '/callbacks'],
+      ] as const
+      for (const [link, path] of links) {
+        expect(await link.getAttribute('href')).toContain(path)
+      }
+      await stepsIn(setup.world).create('second').set('Prefer', 'wait=10').expect(200)
+      await page.getByRole('link', { name: /^Live now 2 / }).waitFor()
+      await page.getByRole('link', { name: /^Failed operations 1 / }).click()
+      await page.getByRole('row', { name: /dora.*rejected/ }).waitFor()
+    })
+
+    it('uses its own font, and links to the API documentation from the user menu', async () => {
+      const page = await openConsole(setup.browser, setup.world)
+      await page.getByRole('button', { name: 'Signed in as all', exact: true }).click()
+      expect(await page.getByRole('link', { name: 'API documentation' }).getAttribute('href')).toBe('/docs')
+      const loadedFonts = `document.fonts.ready.then((fonts) => [...fonts].filter(({ status }) => status === 'loaded').map(({ family }) => family))`
+      expect(await page.evaluate(loadedFonts)).toEqual(['Inter Variable'])
+    })
+
+    it('opens the feed with recent events, and holds back new ones while it is paused', async () => {
+      const page = await openConsole(setup.browser, setup.world, '/feed?types=OwnerChanged')
+      await page.getByText('A check with the vendor found that carla had become the owner.').waitFor()
+      await page.getByRole('button', { name: 'Pause' }).click()
+      await stepsIn(setup.world).act('transferOwner', 'stage', { account: 'carla', newOwner: 'emil' })
+      await page.getByText('Paused, 1 event waiting').waitFor()
+      const rows = page.getByRole('table', { name: 'Recent events' }).locator('tbody tr')
+      expect(await rows.count()).toBe(2)
+      await page.getByRole('button', { name: 'Resume' }).click()
+      await rows.first().getByText('carla handed the room over to emil.').waitFor()
+      expect(await rows.count()).toBe(3)
+    })
+
+    it('summarizes an event, links to its room and operation, and shows JSON on demand', async () => {
+      const [event] = (await setup.world.api('get', '/v1/events?types=OwnerChanged')).body.events
+      const page = await openConsole(setup.browser, setup.world, `/events/${event.id}`)
+      await page.getByRole('heading', { name: 'Owner changed', level: 1 }).waitFor()
+      await page.getByText('A command changed the owner from anna to ben.').waitFor()
+      expect(await page.getByRole('link', { name: 'stage' }).getAttribute('href')).toBe('/rooms/stage')
+      const json = page.getByText('"revision"')
+      expect(await json.isVisible()).toBe(false)
+      await page.getByText('Show JSON').click()
+      await json.waitFor()
+      await page.getByRole('link', { name: event.operationid }).click()
+      await region(page, 'Selected operation').getByText('confirmed').waitFor()
+    })
+  })
+})

@@ -1,0 +1,66 @@
+import { readFile } from 'node:fs/promises'
+import { beforeAll, describe, expect, it } from 'vitest'
+import { needing } from '../support/needing.js'
+import { stepsIn } from '../support/steps.js'
+import { expectAccessible, getSubmitButton, openConsole, setUpBrowserAndService } from './console.js'
+
+needing(['chromium'], 'personal data in the console', () => {
+  describe('personal data in the console', () => {
+    const setup = setUpBrowserAndService()
+    beforeAll(async () => {
+      const { create, destroy } = stepsIn(setup.world)
+      await create('gone', { owner: 'frank' }).set('Prefer', 'wait=10').expect(200)
+      await destroy('gone').set('Prefer', 'wait=10').expect(200)
+      await create('talk', { owner: 'gina', roomName: 'A frank talk' }).set('Prefer', 'wait=10').expect(200)
+    })
+
+    const openDialog = async (account: string) => {
+      const page = await openConsole(setup.browser, setup.world, `/accounts/${account}`)
+      await page.getByRole('button', { name: 'Erase this account' }).click()
+      return { page, dialog: page.getByRole('dialog', { name: `Erase ${account}` }) }
+    }
+
+    it('downloads every event about an account', async () => {
+      const page = await openConsole(setup.browser, setup.world, '/accounts/frank')
+      const [download] = await Promise.all([
+        page.waitForEvent('download'),
+        page.getByRole('link', { name: 'Export all data (NDJSON)' }).click(),
+      ])
+      const lines = (await readFile(await download.path(), 'utf8')).trim().split('\n')
+      expect(JSON.parse(lines[0]!).filter).toMatchObject({ subject: 'frank' })
+      expect(lines.join()).toContain('"type":"RoomCreated"')
+    })
+
+    it('names what blocks an erasure and does not let the user start it', async () => {
+      const { page, dialog } = await openDialog('gina')
+      await dialog.getByRole('alert').getByRole('link', { name: 'talk' }).waitFor()
+      await page.getByLabel(/^Reason/).fill('A request')
+      await page.getByLabel('Type gina to confirm').fill('gina')
+      expect(await getSubmitButton(page).isDisabled()).toBe(true)
+    })
+
+    it('previews the mentions, and erases only after the user has typed the account and submitted', async () => {
+      const { room } = stepsIn(setup.world)
+      const { page, dialog } = await openDialog('frank')
+      const erasures: string[] = []
+      page.on('request', (request) => request.url().endsWith('/v1/erasures') && erasures.push(request.postData()!))
+      await dialog.getByText(/appears in \d+ events in \d rooms?\./).waitFor()
+      await dialog.getByText('A frank talk').first().waitFor()
+      await dialog.getByText(/Backups made before/).waitFor()
+      expect(await dialog.getByLabel('Replace these mentions too').isChecked()).toBe(false)
+      await expectAccessible(page)
+
+      const reason = page.getByLabel(/^Reason/)
+      await reason.fill('A request')
+      await page.getByLabel('Type frank to confirm').fill('fran')
+      await page.keyboard.press('Enter')
+      await page.getByLabel('Type frank to confirm').fill('frank')
+      await reason.press('Enter')
+      await reason.fill('The final reason')
+      await getSubmitButton(page).click()
+      await dialog.getByText('Account erased. A pseudonym now appears in its place.').waitFor()
+      expect(erasures.map((body) => JSON.parse(body))).toEqual([{ account: 'frank', reason: 'The final reason' }])
+      expect([(await room('gone')).owner, (await room('talk')).info.roomName]).toEqual(['erased:1', 'A frank talk'])
+    })
+  })
+})
