@@ -56,6 +56,8 @@ export interface Double {
   readonly calls: CallCounts
   /** The number of records that reads of the whole log have scanned, including records that a filter excluded. */
   readonly looked: number
+  /** Returns how many times a stream of the category was read. */
+  countStreamReads(category: string): number
   /** Ends all live subscriptions with the error that the server sends to slow subscribers. */
   dropSubscriptions(): void
   /** Destroys every connection. New connections are still accepted. */
@@ -103,6 +105,7 @@ export const startDouble = async (options: DoubleOptions = {}): Promise<Double> 
     liveBuffer,
     live: new Set(),
     looked: 0,
+    streamReads: new Map(),
     cut: (peer) => listener.cut(peer),
   }
   const calls = createCallCounter()
@@ -137,6 +140,7 @@ export const startDouble = async (options: DoubleOptions = {}): Promise<Double> 
     log,
     faults,
     calls,
+    countStreamReads: (category) => node.streamReads.get(category) ?? 0,
     get looked() {
       return node.looked
     },

@@ -4,6 +4,7 @@ import { toRoomStreamName } from '#room'
 import type { RoomStateBuilderOptions } from './room-state-builder.js'
 import { createIndexer, indexedStreamPrefixes } from './indexer.js'
 import { createIndexQueries, type IndexQueries } from './queries.js'
+import { needsSnapshotOfEveryRoom } from './room-snapshots.js'
 import { roomIndexSchema } from './schema.js'
 import { markErrorAsSensitive } from '#store'
 
@@ -55,6 +56,7 @@ export const openIndexReader = (projector: Projector, options: ReadModelFileOpti
       .catch((error: unknown) => logger?.warn({ err: markErrorAsSensitive(error) }, 'Could not rebuild the snapshot of a room'))
       .finally(() => repairing.delete(roomId))
   }
+  const readSnapshot = (roomId: string) => tryRead((reader) => reader.loadSnapshot(roomId, () => repairRoom(roomId)))
   return {
     ...lifecycle,
     listAnomalies: query('listAnomalies'),
@@ -105,6 +107,16 @@ export const openIndexReader = (projector: Projector, options: ReadModelFileOpti
     /**
      * Returns the stored snapshot of a room with a long history. Apply the events after the snapshot's revision to get the current state.
      */
-    loadSnapshot: (roomId: string) => tryRead((reader) => reader.loadSnapshot(roomId, () => repairRoom(roomId))),
+    loadSnapshot: (roomId: string) => {
+      const snapshot = readSnapshot(roomId)
+      return snapshot?.state.snapshot && snapshot
+    },
+    /** Returns the room as it was last indexed, or `empty` if the index has not seen it. Returns undefined if the index cannot tell. */
+    guessRoom: (roomId: string) => {
+      if (!needsSnapshotOfEveryRoom(options.store) || !lifecycle.status().caughtUp) {
+        return undefined
+      }
+      return readSnapshot(roomId) ?? ('empty' as const)
+    },
   }
 }

@@ -1,11 +1,14 @@
 import { hash } from 'node:crypto'
 import type { DatabaseSync } from 'node:sqlite'
-import type { VersionedState } from '#store'
+import type { EventLog, VersionedState } from '#store'
 import type { RoomState } from '#room'
 
+/** Reading a stream from a server costs more than appending to it, so every room then gets a snapshot, however short its history. */
+export const needsSnapshotOfEveryRoom = ({ engine }: Pick<EventLog, 'engine'>): boolean => engine === 'eventstoredb'
+
 /**
- * Stores the compacted state of rooms with long histories, so that loading a room does not have to replay its whole stream. A snapshot is
- * only a cache. If its checksum does not match, it is treated as missing.
+ * Stores the compacted state of rooms, so that loading a room does not have to replay its whole stream. A snapshot is only a cache. If its
+ * checksum does not match, it is treated as missing.
  */
 export const createRoomSnapshotStore = (db: DatabaseSync) => {
   const upsertSnapshot = db.prepare('INSERT OR REPLACE INTO room_states VALUES (?, ?, ?, ?, ?)')

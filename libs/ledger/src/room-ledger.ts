@@ -35,6 +35,8 @@ export type OperationConfirmedListener = (operation: Operation, confirmation: No
 export interface RoomLedgerOptions extends Pick<AggregateStoreOptions<RoomState>, 'cacheEpoch' | 'onTruncated'> {
   /** Returns the stored snapshot of a room's state, if there is one. */
   readonly loadSnapshot?: (roomId: string) => VersionedState<RoomState> | undefined
+  /** Returns a recent state of a room without reading its stream. See `AggregateStoreOptions.guessState`. */
+  readonly guessRoom?: ((roomId: string) => VersionedState<RoomState> | 'empty' | undefined) | undefined
   /** Called when a room's snapshot does not match the state computed from its full history. */
   readonly onSnapshotMismatch?: (roomId: string) => void
   /** The minimum number of facts in a segment of a room's timeline. */
@@ -202,13 +204,17 @@ const matchesCurrentState = async ({ roomId, room, segments, reader }: RoomTimel
 }
 
 /** Connects the room domain to the generic aggregate store. */
-const createRoomAggregates = (store: EventStore, { loadSnapshot, ...storeOptions }: RoomLedgerOptions): AggregateStore<RoomState> =>
+const createRoomAggregates = (
+  store: EventStore,
+  { loadSnapshot, guessRoom, ...storeOptions }: RoomLedgerOptions,
+): AggregateStore<RoomState> =>
   new AggregateStore<RoomState>({
     store,
     initialState: () => initialRoomState,
     evolve: (state, events) => evolveRoom(state, readRoomEvents(events, isRoomNotFound)),
     weigh: ({ facts, operations, calls }) => 1 + facts.length + operations.length + calls.length,
     maxWeight: maxCachedItems,
+    guessState: (stream) => guessRoom?.(parseRoomStreamName(stream)),
     compaction: {
       compact: compactRoom,
       isCompacted,

@@ -40,6 +40,8 @@ export interface CommandOptions {
   readonly verifyAuthor?: boolean
   /** A hint that the stream is probably empty. On a cache miss, the stream is then read only if the append conflicts. Default: false. */
   readonly isNew?: boolean
+  /** On a cache miss, tries the state from `guessState`. The stream is then read only if the append conflicts. Default: false. */
+  readonly mayGuess?: boolean
   /**
    * Called before the whole stream is read for a decision that needs the full state. Return true if the missing information was found in a
    * cheaper way. The decision is then retried once with the compacted state.
@@ -50,12 +52,19 @@ export interface CommandOptions {
 export interface AggregateStoreOptions<State> extends AggregateLoaderOptions<State>, AggregateCacheOptions<State> {
   /** How many times a command tries to append before it gives up. Default: 20. */
   readonly maxAttempts?: number
+  /**
+   * Returns a state that the stream had at some point, without reading the stream. It may be outdated. Returns `empty` if the stream is
+   * probably empty, and undefined if there is no good guess.
+   */
+  readonly guessState?: (stream: string) => VersionedState<State> | 'empty' | undefined
 }
 
 /** A command's decision, together with the state that it was based on. */
 interface Proposal<State, Result> {
   readonly basis: VersionedState<State>
   readonly decision: Decision<Result>
+  /** True if the basis came from `guessState`. */
+  readonly isGuess?: boolean
 }
 
 type AppendSuccess = Extract<AppendResult, { readonly ok: true }>
@@ -74,6 +83,7 @@ export class AggregateStore<State> {
   readonly #cache: AggregateCache<State>
   readonly #loader: AggregateLoader<State>
   readonly #maxAttempts: number
+  readonly #guessState: AggregateStoreOptions<State>['guessState']
   /** Serializes the commands on each stream, so that only other processes can cause a conflict. */
   readonly #commandMutex = new KeyedMutex()
 
@@ -83,6 +93,7 @@ export class AggregateStore<State> {
     this.#cache = new AggregateCache(this.#compaction, options)
     this.#loader = new AggregateLoader(this.#cache, this.#compaction, options)
     this.#maxAttempts = options.maxAttempts ?? 20
+    this.#guessState = options.guessState
   }
 
   /** Returns the current state, which includes every acknowledged append. It may be compacted. */
@@ -114,12 +125,12 @@ export class AggregateStore<State> {
   async #runCommand<Result>(
     stream: string,
     decide: Decide<State, Result>,
-    { verifyAuthor = true, isNew = false, beforeFullLoad }: CommandOptions,
+    { verifyAuthor = true, isNew = false, mayGuess = false, beforeFullLoad }: CommandOptions,
   ): Promise<CommandOutcome<State, Result>> {
     const cacheGeneration = this.#cache.clearIfEpochChanged()
 
-    // 1. Try the command against the cached state. Most commands then need no read at all.
-    let proposal = this.#decideOnCachedState(stream, decide, isNew)
+    // 1. Try the command against the cached or guessed state. Most commands then need no read at all.
+    let proposal = this.#decideOnCachedState(stream, decide, { isNew, mayGuess })
 
     // 2. Otherwise, load the current state and run the command against it.
     if (!proposal) {
@@ -153,22 +164,28 @@ export class AggregateStore<State> {
   }
 
   /**
-   * Runs `decide` on the cached state, which may be stale. That is safe if the decision has events, because the append checks the
-   * revision. A decision without events is discarded, because there is no append to detect a stale state.
+   * Runs `decide` on the cached or guessed state, which may be stale. That is safe if the decision has events, because the append checks
+   * the revision. A decision without events is discarded, because there is no append to detect a stale state.
    *
    * @returns undefined if the stream has to be loaded first
    */
-  #decideOnCachedState<Result>(stream: string, decide: Decide<State, Result>, isNew: boolean): Proposal<State, Result> | undefined {
+  #decideOnCachedState<Result>(
+    stream: string,
+    decide: Decide<State, Result>,
+    { isNew, mayGuess }: CommandOptions,
+  ): Proposal<State, Result> | undefined {
     const entry = this.#cache.get(stream)
-    if (!entry && !isNew) {
+    const guess = !entry && mayGuess ? this.#guessState?.(stream) : undefined
+    if (!entry && !guess && !isNew) {
       return undefined
     }
     if (entry && entry.latest.revision - entry.confirmed.revision > maxUnconfirmedEvents) {
       return undefined
     }
-    const basis = entry?.latest ?? this.#loader.empty
+    const isGuess = typeof guess === 'object'
+    const basis = entry?.latest ?? (isGuess ? guess : this.#loader.empty)
     const decision = this.#unlessFullStateNeeded(() => decide(basis.state, basis.revision))
-    return decision && decision.events.length > 0 ? { basis, decision } : undefined
+    return decision && decision.events.length > 0 ? { basis, decision, isGuess } : undefined
   }
 
   /** Runs `decide` on a freshly loaded state. Falls back to the full state if the compacted state lacks the required history. */
@@ -193,7 +210,7 @@ export class AggregateStore<State> {
   /** Computes the state after a successful append, without reading the stream if possible. */
   async #completeAppend<Result>(
     stream: string,
-    { basis, decision: { events, result } }: Proposal<State, Result>,
+    { basis, isGuess, decision: { events, result } }: Proposal<State, Result>,
     { revision, position, idempotent }: AppendSuccess,
     verifyAuthor: boolean,
     cacheGeneration: number,
@@ -214,7 +231,10 @@ export class AggregateStore<State> {
       return { ...(await this.#loader.loadFullForCommand(stream)), result, appended }
     }
     // EventStoreDB does not report whether it deduplicated the append, so the new state stays unconfirmed until the stream is read again.
-    const confirmed = idempotent === false ? latest : (this.#cache.get(stream)?.confirmed ?? basis)
+    // A guess may predate an erasure by another instance, so queries use it only if reading the whole stream would take long.
+    const isBasisConfirmed = !isGuess || this.#compaction.isCompacted(basis.state)
+    const confirmed =
+      idempotent === false ? latest : (this.#cache.get(stream)?.confirmed ?? (isBasisConfirmed ? basis : this.#loader.empty))
     this.#cache.set(stream, cacheGeneration, latest, confirmed)
     return { ...latest, result, appended }
   }

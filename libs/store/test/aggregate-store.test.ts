@@ -8,6 +8,7 @@ import {
   type EventStore,
   type EventToAppend,
   type RecordedEvent,
+  type VersionedState,
 } from '../src/index.js'
 import { createMemoryStore } from './memory-store.js'
 import { appendOk, collect, numberedEvent, numberedEvents, getEventNumbers } from './store-fixture.js'
@@ -469,5 +470,28 @@ describe('the aggregate cache when events are rewritten', () => {
     during.hook = rewrite
     await handler.handle('sum-a', () => ({ events: [numberedEvent(2)], result: undefined }))
     expect(await total()).toBe(12)
+  })
+})
+
+describe('a command that starts from a guessed state', () => {
+  it('stores each event once and loads the true state, however outdated the guess is', async () => {
+    const steps = fc.array(fc.record({ event: fc.nat(7), guess: fc.nat() }), { maxLength: 20 })
+    const property = fc.asyncProperty(steps, async (commands) => {
+      const store = hidingDuplicates(createMemoryStore())
+      const ids = Array.from({ length: 8 }, () => randomUUID())
+      const pastStates: (VersionedState<Sum> | 'empty')[] = ['empty']
+      for (const { event, guess } of commands) {
+        const guessState = () => pastStates[guess % pastStates.length]
+        const uncached = new AggregateStore<Sum>({ store, initialState: () => ({ total: 0, ids: [] }), evolve, guessState })
+        await uncached.handle('sum', addOne(ids[event]), { mayGuess: true, verifyAuthor: false })
+        pastStates.push(await uncached.load('sum'))
+      }
+      const expectedIds = [...new Set(commands.map(({ event }) => ids[event]))]
+      expect((await collect(store.readStream('sum'))).map(({ id }) => id)).toEqual(expectedIds)
+      expect(pastStates.at(-1)).toEqual(
+        commands.length === 0 ? 'empty' : expect.objectContaining({ state: { total: expectedIds.length, ids: expectedIds } }),
+      )
+    })
+    await fc.assert(property, { numRuns: casesOf(500) })
   })
 })

@@ -18,6 +18,8 @@ export interface ServerNode {
   readonly live: Set<(why: Failure) => void>
   /** The number of records that reads of the whole log have scanned, including records that a filter excluded. */
   looked: number
+  /** The number of reads of single streams, by category. */
+  readonly streamReads: Map<string | undefined, number>
   /** Destroys the connection to a client. */
   cut(peer: string): void
 }

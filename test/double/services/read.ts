@@ -1,4 +1,5 @@
 import { setImmediate as breathe } from 'node:timers/promises'
+import { categoryOf } from '../log/by-category.js'
 import type { LogRecord } from '../log/record.js'
 import { indexAt, resolveLink, viewStream } from '../log/read-log.js'
 import { failures } from '../wire/failures.js'
@@ -40,6 +41,7 @@ export const read = (node: ServerNode) => async (call: ReadCall) => {
 }
 
 const readStream = async (node: ServerNode, outlet: ResponseWriter, request: ReadRequest, stream: string): Promise<void> => {
+  node.streamReads.set(categoryOf(stream), (node.streamReads.get(categoryOf(stream)) ?? 0) + 1)
   const { backwards, from, limit } = request
   const step = backwards ? -1 : 1
   if (limit === 0 || (from === 'end' && !backwards)) {

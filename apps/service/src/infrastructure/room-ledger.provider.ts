@@ -25,6 +25,7 @@ export const roomLedgerProvider: Provider<RoomLedger> = {
       // An erasure changes `roomIndex.fileId`, which invalidates all cached rooms.
       cacheEpoch: roomIndex.fileId,
       loadSnapshot: roomIndex.loadSnapshot,
+      guessRoom: roomIndex.guessRoom,
       onSnapshotMismatch: roomIndex.repairRoom,
       onTruncated: (stream, revision) =>
         logger.error(

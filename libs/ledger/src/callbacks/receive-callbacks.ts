@@ -174,6 +174,7 @@ const recordFacts = async (
       verifyAuthor: false,
       // A newly created room usually has no stream yet.
       isNew: facts[0]!.fact.type === 'RoomCreated',
+      mayGuess: true,
       beforeFullLoad: async () => {
         duplicates = await findRecentDuplicates(store, toRoomStreamName(roomId), facts)
         return duplicates.size > 0
