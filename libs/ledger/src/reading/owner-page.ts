@@ -4,7 +4,7 @@ import { isCaveatVisibleAt, type OwnerGap, type OwnerTrailEntry, type OwnerTrail
 import { encodeRoomPosition } from '../envelope.js'
 import type { Refusal } from '../refusal.js'
 import { readOwnerships, type OwnerTrailOptions } from './ownerships.js'
-import { readProjectedEntries, refuseIfProjectionIsBehind, type ProjectionReader } from './projected-entries.js'
+import { readProjectedEntries, type ProjectionReader } from './projected-entries.js'
 import type { RequestAttribution } from './timeline/operation-index.js'
 import { getTimelineKnownAt, hasFactsAt, type RoomTimeline } from './timeline/room-timeline.js'
 
@@ -44,7 +44,7 @@ export const readOwnerPage = async (
       readEntries: (facts) => readProjectedEntries<OwnerTrailEntry>(projections, { emitted: 'ownerTrail', roomId }, facts),
     }),
   }
-  return buildPage(timeline, query, options).catch(refuseIfProjectionIsBehind)
+  return buildPage(timeline, query, options)
 }
 
 const buildPage = async (

@@ -12,8 +12,8 @@ import {
   type PointInTimeFilter,
 } from '#room'
 import { encodeRoomPosition } from '../envelope.js'
-import { isRefusal, type Refusal } from '../refusal.js'
-import { readProjectedEntries, refuseIfProjectionIsBehind, type ProjectionReader } from './projected-entries.js'
+import type { Refusal } from '../refusal.js'
+import { readProjectedEntries, type ProjectionReader } from './projected-entries.js'
 import { getTimelineKnownAt, hasFactsAt, type RoomTimeline } from './timeline/room-timeline.js'
 
 /** The cursor contains the room stream revision of the last returned entry, so it stays valid when the projection is rebuilt. */
@@ -40,10 +40,7 @@ export const readHistoryPage = async (current: RoomTimeline, query: HistoryQuery
   if (cursor !== undefined && !cursorKey) {
     return { refused: 'bad-cursor' } satisfies Refusal
   }
-  const entries = await readEntriesAfter(timeline, query, cursorKey?.[0], projections).catch(refuseIfProjectionIsBehind)
-  if (isRefusal(entries)) {
-    return entries
-  }
+  const entries = await readEntriesAfter(timeline, query, cursorKey?.[0], projections)
   await yieldIfBusy()
   const items = entries
     .slice(0, limit)
