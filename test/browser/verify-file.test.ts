@@ -132,9 +132,14 @@ needing(['chromium'], 'verifying an export in a browser', () => {
     })
 
     it('warns that a filtered export does not prove completeness', async () => {
-      const { is, english } = await verifyText(await ledger.export({ roomId: 'r1' }), { checkpoint: ledger.checkpoint(4) })
+      const { is, english } = await verifyText(await ledger.export({ roomId: 'r1' }))
       expect(is).toBe('verified')
       expect(english.join('\n')).toContain('but there is no proof that all matching events are included')
+    })
+
+    it('does not verify a filtered export against an earlier checkpoint without a consistency proof', async () => {
+      const { is } = await verifyText(await ledger.export({ roomId: 'r1' }), { checkpoint: ledger.checkpoint(4) })
+      expect(is).toBe('not-verified')
     })
 
     it('rejects an export without a closing signature unless allowUnsealed is set', async () => {
