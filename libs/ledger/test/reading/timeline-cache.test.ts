@@ -55,7 +55,7 @@ describe('the cost of a query after a new fact', () => {
     const timeline = await timelines.query(roomId, async (current) => current)
     expect(stream.readCount).toBeLessThanOrEqual(100)
     for (const [name, query] of Object.entries(queries)) {
-      expect(await countUsedEvents(timeline, query), name).toBeLessThanOrEqual(200)
+      expect(await countUsedEvents(timeline, query), name).toBeLessThanOrEqual(300)
     }
   })
 })

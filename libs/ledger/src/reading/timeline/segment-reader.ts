@@ -20,9 +20,9 @@ const eventsPerRead = 100
 /** Skipping up to this many events is cheaper than starting another read. */
 const maxSkippedEvents = 50
 
-/** The cache limits, in items of about half a kilobyte. */
-const maxCachedEvents = 8_000
-const maxCachedOwnerships = 20_000
+/** The cache limits, in items of up to a kilobyte. */
+const maxCachedEvents = 3_000
+const maxCachedOwnerships = 8_000
 
 /** Thrown when the stream no longer has an event that a segment refers to, because the stream was rewritten, truncated, or deleted. */
 export class OutdatedSegmentError extends StoreUnavailableError {

@@ -16,12 +16,12 @@ export interface TimelineCacheOptions {
   readonly cacheEpoch?: (() => unknown) | undefined
   /** Called after a timeline was built from the first event of its stream. */
   readonly onBuilt?: (timeline: RoomTimeline) => Promise<void>
-  /** A segment ends at the first safe point after this many facts. Default: 50. */
+  /** A segment ends at the first safe point after this many facts. Default: 80. */
   readonly factsPerSegment?: number | undefined
 }
 
 /** Limits the approximate size of all cached timelines, in bytes. It is enough for about half a million facts. */
-const maxCachedBytes = 32 * 1024 * 1024
+const maxCachedBytes = 24 * 1024 * 1024
 const bytesPerOperation = 400
 
 /** A query is repeated if events are rewritten while it runs. */
@@ -102,7 +102,7 @@ export class TimelineCache {
 
   #createEmptyTimeline(roomId: string, room: RoomState, reader: SegmentReader): RoomTimeline {
     const segments = [createSegment(createFirstSnapshot(room.emptied ?? initialLifecycle), [], [])]
-    const minFacts = this.#options.factsPerSegment ?? 50
+    const minFacts = this.#options.factsPerSegment ?? 80
     return { roomId, room, revision: -1, segments, operations: new OperationIndex(), reader, minFacts }
   }
 }
