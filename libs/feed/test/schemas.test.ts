@@ -3,8 +3,8 @@ import { readFile } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import { Ajv } from 'ajv'
 import { describe, expect, it } from 'vitest'
-import { roomEventTypes } from '#room'
 import { generateSchemaFiles } from '../generate/files.js'
+import { feedEventTypes } from '../src/filter.js'
 import { findEventSchema, eventSchemas } from '../src/index.js'
 
 /** The severity of a warning from the AsyncAPI parser. Higher values are only informational. */
@@ -23,7 +23,7 @@ describe('the published event schemas', () => {
   })
 
   it('include a strict, self-contained schema for each event type', () => {
-    expect(eventSchemas.map(({ type }) => type).toSorted()).toEqual(roomEventTypes.toSorted())
+    expect(eventSchemas.map(({ type }) => type).toSorted()).toEqual(feedEventTypes.toSorted())
     for (const { type, version, id } of eventSchemas) {
       const schema = findEventSchema(type, version)!
       expect(schema).toMatchObject({ $id: id, title: type, additionalProperties: false, description: expect.stringMatching(/\S/) })
@@ -50,6 +50,6 @@ describe('the published event schemas', () => {
     expect(diagnostics.filter(({ severity }) => severity <= warning)).toEqual([])
     expect(version).toBe('3.0.0')
     expect(Object.keys(messages)).toEqual(['/v1/events', '/v1/events/stream', '/v1/consumers/{name}/events', 'null'])
-    expect(messages['/v1/events/stream']!.toSorted()).toEqual(roomEventTypes.map((type) => `room-ledger.${type}`).toSorted())
+    expect(messages['/v1/events/stream']!.toSorted()).toEqual(feedEventTypes.map((type) => `room-ledger.${type}`).toSorted())
   })
 })

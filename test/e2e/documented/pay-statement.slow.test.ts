@@ -10,7 +10,7 @@ const page = 'docs/how-to/produce-a-pay-statement.md'
 const inJakarta = (time: string): number => Date.parse(`2026-${time}:00+07:00`)
 
 needing(['curl'], 'the pay statement guide', () => {
-  describe(page, () => {
+  describe('the pay statement guide', () => {
     let world: World
     /** Runs the page's command that downloads the file, and returns the file's rows. */
     const download = async (file: string, edit = (command: string) => command): Promise<Record<string, string>[]> => {

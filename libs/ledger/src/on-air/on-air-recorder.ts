@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import { createKeyedBatcher, forEachConcurrent, PeriodicTask } from '#async'
 import {
   memberStateChangedCommand,
@@ -19,6 +20,9 @@ import { PresenceBuffer } from './presence-buffer.js'
 
 /** How often to look for buffered reports whose accounts have become participants on another instance. */
 const sweepIntervalMs = 250
+/** The vendor waits only 2 s for a response, and a viewer's callback must succeed even if the store is unavailable. */
+const storeLookupTimeoutMs = 1_000
+const maxStoreLookups = 1_000
 
 type ValidCallback = SeatsCallback | PresenceCallback
 
@@ -43,6 +47,8 @@ export class OnAirRecorder implements CallbackExtension {
   private readonly participants: Participants
   private readonly quarantine: OnAirQuarantine
   private readonly sweepTask: PeriodicTask
+  /** The number of participant lookups in flight. */
+  private storeLookups = 0
   private readonly recordBatched = createKeyedBatcher((roomId: string, callbacks: readonly ValidCallback[]) =>
     this.record(roomId, callbacks),
   )
@@ -133,16 +139,23 @@ export class OnAirRecorder implements CallbackExtension {
 
   private async receivePresence(callback: PresenceCallback): Promise<CallbackReceipt> {
     const { roomId, accounts } = callback.data
-    if (!this.participants.isIndexCurrent) {
-      // If the store fails, the report is buffered, and the sweep records it once the index has caught up.
-      const participants = await this.participants.findInStore(roomId, accounts).catch((error: unknown) => {
-        this.deps.onError(error)
-        return []
-      })
-      this.participants.add(roomId, participants)
+    if (!this.participants.isIndexCurrent && this.storeLookups < maxStoreLookups) {
+      await Promise.race([this.lookUpInStore(roomId, accounts), delay(storeLookupTimeoutMs, undefined, { ref: false })])
     }
     const report = this.bufferViewers(callback, (account) => this.participants.isKnown(roomId, account))
     return report.data.accounts.length > 0 ? this.recordBatched(roomId, report) : { kind: 'ignored' }
+  }
+
+  /** Stands in for the index while it catches up. If the lookup fails, the report stays buffered for the sweep. */
+  private async lookUpInStore(roomId: string, accounts: readonly string[]): Promise<void> {
+    this.storeLookups += 1
+    try {
+      await this.addParticipants(roomId, await this.participants.findInStore(roomId, accounts))
+    } catch (error) {
+      this.deps.onError(error)
+    } finally {
+      this.storeLookups -= 1
+    }
   }
 
   /** An import can be far ahead of the index, so it looks up participants in the store and in the batch itself. */

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import type { PresenceCallback } from '#live-engine'
-import type { EventStore } from '#store'
+import { StoreUnavailableError, type EventStore } from '#store'
 import { OnAirRecorder, OnAirStreams } from '../../src/on-air/index.js'
 import type { ParticipantIndex } from '../../src/on-air/participants.js'
 import { PresenceBuffer } from '../../src/on-air/presence-buffer.js'
@@ -15,22 +15,33 @@ const report: PresenceCallback = {
   ignored: [],
 }
 
+const receiveReport = (storeMethods: Partial<EventStore>, caughtUp: boolean) => {
+  const store = storeMethods as EventStore
+  const stamp = { sdkAppId: 1, now: () => report.occurredAt }
+  const ledger = createRoomLedger(store, stamp)
+  const roomIndex = { status: () => ({ caughtUp }), isParticipant: () => false } as unknown as ParticipantIndex
+  const streams = new OnAirStreams(store, ledger, stamp)
+  const recorder = new OnAirRecorder({ store, ledger, streams, stamp, roomIndex, onError: () => undefined })
+  return recorder.afterReceive({ callback: { kind: 'ignored', command: '', onAir: report }, receipt: { kind: 'ignored' } })
+}
+
 describe('reports about viewers', () => {
   afterEach(() => vi.useRealTimers())
 
   it('ignores a report without using the store', async () => {
     const useStore = vi.fn<() => never>()
-    const store = { readStream: useStore, append: useStore, head: useStore } as unknown as EventStore
-    const stamp = { sdkAppId: 1, now: () => report.occurredAt }
-    const ledger = createRoomLedger(store, stamp)
-    const roomIndex = { status: () => ({ caughtUp: true }), isParticipant: () => false } as unknown as ParticipantIndex
-    const streams = new OnAirStreams(store, ledger, stamp)
-    const recorder = new OnAirRecorder({ store, ledger, streams, stamp, roomIndex, onError: () => undefined })
 
-    const receipt = await recorder.afterReceive({ callback: { kind: 'ignored', command: '', onAir: report }, receipt: { kind: 'ignored' } })
-
-    expect(receipt).toEqual({ kind: 'ignored' })
+    expect(await receiveReport({ readStream: useStore, append: useStore, head: useStore }, true)).toEqual({ kind: 'ignored' })
     expect(useStore).not.toHaveBeenCalled()
+  })
+
+  it('looks in the store while the index catches up, and still ignores the report if the store fails', async () => {
+    const readStream = vi.fn<() => never>(() => {
+      throw new StoreUnavailableError('The store is down')
+    })
+
+    expect(await receiveReport({ readStream }, false)).toEqual({ kind: 'ignored' })
+    expect(readStream).toHaveBeenCalled()
   })
 
   it('drops a report after 60 seconds', () => {
