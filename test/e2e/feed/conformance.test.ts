@@ -2,7 +2,7 @@ import { Ajv } from 'ajv'
 import { CloudEvent } from 'cloudevents'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
-import { roomEventTypes } from '#room'
+import { onAirEventTypes, roomEventTypes } from '#room'
 import { readFeedSchemas } from '../../support/feed-schemas.js'
 import { stepsIn, vendorApi } from '../../support/steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
@@ -181,7 +181,7 @@ describe('the events in the feed', () => {
       ])
     }
     const { body } = await world.anonymous.get('/schemas').expect(200)
-    expect(body.items.map(({ type }: { type: string }) => type).toSorted()).toEqual(roomEventTypes.toSorted())
+    expect(body.items.map(({ type }: { type: string }) => type).toSorted()).toEqual([...roomEventTypes, ...onAirEventTypes].toSorted())
   })
 
   it('use PUBLIC_URL in their schema URLs, as do the schema list and the OpenAPI and AsyncAPI documents', async () => {
