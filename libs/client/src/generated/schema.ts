@@ -1519,7 +1519,7 @@ export interface components {
         | 'SeatsChanged'
         | 'PresenceChanged'
       )[]
-      /** @description Send only events for this room. At most 48 bytes. */
+      /** @description Send only events for this room. At most 48 bytes, unless an erasure has renamed the room. */
       roomId?: string
       /** @description Where to begin delivering events: `start`, `now`, a cursor (exclusive), or a timestamp. */
       from: string | number

@@ -11,7 +11,7 @@ export const int32Range = { minimum: -(2 ** 31), maximum: 2 ** 31 - 1 }
 const maxListLength = 100
 
 /** The OpenAPI equivalent of the `NoControlCharacters` rule. */
-const noControlCharactersPattern = '^[^\\u0000-\\u001F\\u007F-\\u009F]*$'
+export const noControlCharactersPattern = '^[^\\u0000-\\u001F\\u007F-\\u009F]*$'
 
 const byteStringSchema = (maxBytes: number, description: string, minLength = 0) => ({
   type: String,

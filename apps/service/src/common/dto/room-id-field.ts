@@ -1,7 +1,9 @@
 import { applyDecorators } from '@nestjs/common'
 import { ApiProperty } from '@nestjs/swagger'
-import { IsString, ValidateBy } from 'class-validator'
+import { IsNotEmpty, IsString, ValidateBy } from 'class-validator'
+import { NoControlCharacters } from '#platform'
 import { collapseAliases, maxRoomIdBytes } from '../path-parameter.js'
+import { noControlCharactersPattern } from './body-fields.js'
 import { OptionalField } from './optional-field.js'
 
 const HasRoomIdLength = (): PropertyDecorator =>
@@ -13,6 +15,15 @@ const HasRoomIdLength = (): PropertyDecorator =>
     },
   })
 
+const HasRoomIdByteLength = (): PropertyDecorator =>
+  ValidateBy({
+    name: 'maxBytes',
+    validator: {
+      validate: (value) => typeof value === 'string' && Buffer.byteLength(collapseAliases(value)) <= maxRoomIdBytes,
+      defaultMessage: () => `$property must be at most ${maxRoomIdBytes} bytes of UTF-8`,
+    },
+  })
+
 /** The ID of an existing room. It can exceed the vendor's limit if an erasure has renamed the room. */
 export const OptionalRoomId = (description: string): PropertyDecorator =>
   OptionalField({ type: String, description }, IsString(), HasRoomIdLength())
@@ -20,3 +31,18 @@ export const OptionalRoomId = (description: string): PropertyDecorator =>
 /** Like `OptionalRoomId`, for a required parameter. */
 export const RequiredRoomId = (description: string): PropertyDecorator =>
   applyDecorators(ApiProperty({ type: String, description }), IsString(), HasRoomIdLength())
+
+/** Like `OptionalRoomId`, for a body field that is stored. It also rejects IDs that no room can have. */
+export const OptionalStoredRoomId = (description: string): PropertyDecorator =>
+  OptionalField(
+    {
+      type: String,
+      minLength: 1,
+      pattern: noControlCharactersPattern,
+      description: `${description}. At most ${maxRoomIdBytes} bytes, unless an erasure has renamed the room.`,
+    },
+    IsString(),
+    IsNotEmpty(),
+    NoControlCharacters(),
+    HasRoomIdByteLength(),
+  )

@@ -1,7 +1,8 @@
 import { ApiSchema } from '@nestjs/swagger'
 import { feedEventTypes } from '#feed'
-import { OptionalEnumArray, OptionalIdentifier, OptionalInteger, RequiredString } from '../../common/dto/body-fields.js'
+import { OptionalEnumArray, OptionalInteger, RequiredString } from '../../common/dto/body-fields.js'
 import { OptionalString } from '../../common/dto/query-fields.js'
+import { OptionalStoredRoomId } from '../../common/dto/room-id-field.js'
 import { RequiredFeedPosition } from '../../feed/dto/feed-position.js'
 
 @ApiSchema({ name: 'WebhookBody' })
@@ -12,7 +13,7 @@ export class SetWebhookDto {
   @OptionalEnumArray(feedEventTypes, 'Event types to send. Default: all except `SeatsChanged` and `PresenceChanged`.')
   types?: string[]
 
-  @OptionalIdentifier(48, 'Send only events for this room')
+  @OptionalStoredRoomId('Send only events for this room')
   roomId?: string
 
   @RequiredFeedPosition('Where to begin delivering events: `start`, `now`, a cursor (exclusive), or a timestamp.')
