@@ -1,6 +1,7 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import { LRUCache } from 'lru-cache'
 import type { ParsedCallback } from '#live-engine'
+import type { CallbackEvidence } from '#room'
 import type { EventStore, RecordedEvent } from '#store'
 import { readBodyValues, readRoomAndTime } from '../erasure/rules/callback-body.js'
 import { getCallback } from '../erasure/rules/stored-callback.js'
@@ -46,16 +47,22 @@ const identifyOnAirEvent = (parsed: ParsedCallback): CallbackIdentity | undefine
   return { command: onAir.type, time: onAir.claimedAt ?? onAir.occurredAt, roomId: onAir.data.roomId }
 }
 
-const identifyCallback = (parsed: ParsedCallback): CallbackIdentity | undefined => {
+const identifyStoredCallback = (command: string, { body, receivedAt }: CallbackEvidence): CallbackIdentity => {
+  const { roomId, eventTime } = readRoomAndTime(readBodyValues(body))
+  return { command, time: eventTime ?? receivedAt, roomId }
+}
+
+/** Lists the identities under which the ledger may have stored a callback. */
+const identifyCallback = (parsed: ParsedCallback): readonly CallbackIdentity[] => {
   if (parsed.kind === 'fact') {
-    const { fact, claimedAt, occurredAt } = parsed.fact
-    return { command: fact.type, time: claimedAt ?? occurredAt, roomId: fact.data.roomId }
+    const { fact, claimedAt, occurredAt, callback } = parsed.fact
+    // Even a valid callback is quarantined if the room's stream is deleted or protected, or if an earlier release could not parse it.
+    return [
+      { command: fact.type, time: claimedAt ?? occurredAt, roomId: fact.data.roomId },
+      identifyStoredCallback(callback.command, callback),
+    ]
   }
-  if (!isPassthroughCallback(parsed)) {
-    return undefined
-  }
-  const { roomId, eventTime } = readRoomAndTime(readBodyValues(parsed.callback.body))
-  return { command: parsed.command, time: eventTime ?? parsed.callback.receivedAt, roomId }
+  return isPassthroughCallback(parsed) ? [identifyStoredCallback(parsed.command, parsed.callback)] : []
 }
 
 /** Compares room IDs. An alias such as `erased:7` in the erased ID matches any text. */
@@ -103,6 +110,6 @@ export const createErasedCallbackFinder = (store: EventStore) => {
       const erasedRoomIds = identity && erasedCallbacks.get(toKey(identity))
       return erasedRoomIds?.some((erasedRoomId) => matchesRoomId(erasedRoomId, identity?.roomId ?? '')) ?? false
     }
-    return new Set(callbacks.filter((callback) => isErased(identifyCallback(callback)) || isErased(identifyOnAirEvent(callback))))
+    return new Set(callbacks.filter((callback) => identifyCallback(callback).some(isErased) || isErased(identifyOnAirEvent(callback))))
   }
 }
