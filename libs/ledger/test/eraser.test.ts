@@ -236,7 +236,7 @@ describe('a room', () => {
 
 describe('an access log entry', () => {
   const access = (route: string, path: string, query: JsonObject): RecordedEvent => ({
-    ...fact(9, { route, path, query }, { source: 'command' }, 'auditAccess'),
+    ...fact(9, { route, path, query, requestedBy: { kind: 'apiKey', id: '1' } }, { source: 'command' }, 'auditAccess'),
     type: 'AuditAccessed',
   })
 
@@ -291,6 +291,17 @@ describe('an erased event', () => {
     expect(second!.after.id).toBe(second!.before.id)
   })
 
+  it('cannot be guessed from the ID of a replay, which is derived from it', () => {
+    const stream = 'callbackQuarantine-Live.Unknown'
+    const callback = { command: 'Live.Unknown', receivedFrom: '::1', bodySha256: '', body: '{"Operator_Account":"ann"}' }
+    const [quarantined, replay] = eraseIn([
+      { ...fact(0, { command: 'Live.Unknown' }, { callback }, stream), type: 'CallbackQuarantined' },
+      { ...fact(1, { eventId: derivedId(0) }, { occurredAt: '2026-03-27T00:00:00.000Z' }, stream), type: 'CallbackReplayed' },
+    ])
+    expect(replay!.after.data).toEqual({ eventId: quarantined!.after.id })
+    expect(replay!.after.id).not.toBe(replay!.before.id)
+  })
+
   it('is referenced by its new ID in the stored delivery progress', () => {
     const eraser = createEraser(erasure)
     const [erased] = eraser.eraseIn([fact(0, { to: 'ann' })])
@@ -308,5 +319,21 @@ describe('an erased event', () => {
         expect(order((event) => changed.get(event) ?? event.id)).toEqual(order(({ id }) => id))
       }),
     )
+  })
+})
+
+describe('erasing an account from the `by` filter in the access log', () => {
+  const search = (credentialId: string): RecordedEvent => {
+    const route = '/v1/audit/access-log'
+    const data = { route, path: route, query: { by: 'ann' }, requestedBy: { kind: 'apiKey', id: credentialId } }
+    return { ...fact(0, data, { source: 'command' }, 'auditAccess'), type: 'AuditAccessed' }
+  }
+
+  it('treats the value as a mention if no credential in the log has that ID', () => {
+    expect(eraseEvent(search('auditor'))?.data['query']).toEqual({ by: 'erased:7' })
+  })
+
+  it('keeps the ID of a credential', () => {
+    expect(eraseEvent(search('ann'))).toBeUndefined()
   })
 })

@@ -1,4 +1,8 @@
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import { callProgram } from '../../support/call-program.js'
 import { startReceiver } from '../../support/receiver.js'
 import { verifyExportOf } from '../../support/verify-export-of.js'
 import { adminAccount, createWorld, eventually, type World } from '../../support/world.js'
@@ -20,7 +24,7 @@ const get = async (path: string) => (await world.api('get', path).expect(200)).b
 
 beforeAll(async () => {
   backend = await startReceiver(({ body }) => (body.includes(hookCommand) ? hookResponse : 200))
-  world = await createWorld({ LIVE_CALLBACK_FORWARD_URL: backend.url, LIVE_CALLBACK_KEEP: hookCommand })
+  world = await createWorld({ LIVE_CALLBACK_FORWARD_URL: backend.url, LIVE_CALLBACK_KEEP: hookCommand, DELIVERY_ALLOW: '127.0.0.1' })
 })
 afterAll(async () => {
   await world.close()
@@ -90,6 +94,52 @@ it('serves a room whose new ID is longer than the vendor allows', async () => {
   expect(await get(`/v1/rooms/${roomId}`)).toMatchObject({ roomId: expect.stringMatching(/^erased:\d+_x/) })
   expect((await get(`/v1/events?roomId=${roomId}`)).events).toHaveLength(3)
   expect(await verifyExportOf(world, `?roomId=${roomId}`)).toMatchObject({ ok: true })
+
+  const setWebhook = (id: string) => world.api('put', '/v1/webhooks/long-id').send({ url: backend.url, from: 'now', roomId: id })
+  expect((await setWebhook(roomId).expect(201)).body.roomId).toBe(roomId)
+  await world.api('delete', '/v1/webhooks/long-id')
+  for (const invalidId of ['', 'a\tb', 'x'.repeat(49), '张'.repeat(17)]) {
+    expect((await setWebhook(invalidId).expect(400)).body.errors).toHaveProperty('roomId')
+  }
+})
+
+it("does not log a search for an erased account that equals the ID of someone else's room", async () => {
+  await create('10086', 'ben')
+  await create('hosted', '10086')
+  await destroy('hosted')
+  await erase('10086').expect(202)
+  await world.api('get', '/v1/audit/export?format=csv&account=10086&roomId=10086').expect(200)
+  expect((await get('/v1/audit/access-log?limit=1')).items[0].filter).toEqual({ format: 'csv', account: '[unknown]', roomId: '10086' })
+})
+
+it('still logs the options of a request after an erasure', async () => {
+  await erase('nobody').expect(202)
+  await get('/v1/audit/anomalies?routine=true')
+  expect((await get('/v1/audit/access-log?limit=1')).items[0].filter).toEqual({ routine: 'true' })
+})
+
+it('exports the events of a subject with the CLI, and skips them when the CLI imports them through the service', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'room-ledger-subject-'))
+  onTestFinished(() => rmSync(directory, { recursive: true }))
+  writeFileSync(join(directory, 'secret'), world.secret)
+  const run = (...args: string[]) => callProgram([...args, '--key-file', 'secret'], {}, directory)
+  const account = '+8613800138000'
+  const bodies = [
+    { CallbackCommand: 'Live.CallbackAfterCreateRoom', RoomInfo: { RoomId: `live_${account}`, Owner_Account: account } },
+    { CallbackCommand: 'Live.CallbackAfterDestroyRoom', RoomId: `live_${account}`, EventType: 'DestroyBySystem' },
+    { CallbackCommand: hookCommand, RoomId: 'gifts', Operator_Account: account },
+    { CallbackCommand: 'Live.CallbackAfterCreateRoom', RoomInfo: { RoomId: 'gifts', Owner_Account: 'ben' } },
+  ]
+  const lines = bodies.map((body) => JSON.stringify({ body: { ...body, EventTime: (eventTime += 1_000) } }))
+  writeFileSync(join(directory, 'past.ndjson'), lines.join('\n'))
+  expect((await run('import', 'past.ndjson', '--service', world.url)).stdout).toMatch(/^3 recorded, .* 1 stored/)
+
+  const exported = await run('export', '--url', world.url, '--subject', account, '--out', 'subject.ndjson')
+  expect(exported).toMatchObject({ code: 0, stdout: expect.stringContaining(': 3 events.') })
+
+  await erase(account).expect(202)
+  expect((await run('import', 'past.ndjson', '--service', world.url)).stdout).toMatch(/^0 recorded, 1 duplicate, .* 0 stored, .* 3 erased/)
+  expect(await preview(account)).toMatchObject({ events: 0, mentions: { total: 0 } })
 })
 
 it('includes a before-hook that was received but not yet stored', async () => {

@@ -33,11 +33,15 @@ export class ErasedIdentifierDetector {
       const page = await accessLog.list({ [parameter]: value, automatic: true, limit: 1 })
       return !('items' in page) || page.items.length === 0
     }
-    if (getParameterKind(parameter) === 'other') {
+    const kind = getParameterKind(parameter)
+    if (kind === 'other') {
       return false
     }
     // An exact match is always the first search result.
     const { rooms, accounts } = this.roomIndex.search(value, 1)
-    return rooms[0]?.roomId !== value && accounts[0]?.account !== value
+    // An erased account can equal the ID of someone else's room, and the old ID of a renamed room can equal someone else's account.
+    const isKnownRoom = kind !== 'account' && rooms[0]?.roomId === value
+    const isKnownAccount = kind !== 'room' && accounts[0]?.account === value
+    return !isKnownRoom && !isKnownAccount
   }
 }

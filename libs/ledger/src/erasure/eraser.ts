@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { isAuditedStream } from '#audit'
 import { getRoomIdOfStream, isFact, roomStreamPrefix } from '#room'
-import type { EventReplacement, RecordedEvent } from '#store'
+import type { EventReplacement, JsonObject, RecordedEvent } from '#store'
 import { merkleTreeStreams } from '../streams.js'
 import { createErasureMetadata } from './erasure-recorder.js'
 import { isAccountValue, isRoomIdValue, isTextValue, readRoomAndTime, type BodyValue } from './rules/callback-body.js'
@@ -48,6 +48,9 @@ const appearanceFieldsInBody = new Set(['RoomName', 'CoverURL', 'Notice'])
 
 const hasSameContent = (a: RecordedEvent, b: RecordedEvent): boolean =>
   a.stream === b.stream && isDeepStrictEqual(a.data, b.data) && isDeepStrictEqual(a.metadata, b.metadata)
+
+const getCredentialId = ({ data, foreign }: RecordedEvent): unknown =>
+  foreign === undefined ? (data['requestedBy'] as JsonObject | undefined)?.['id'] : undefined
 
 /**
  * Applies the rules of an erasure to events (docs/how-to/erase-a-person.md). An eraser remembers the rooms that it has renamed and the
@@ -107,8 +110,11 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
     return matches.length === 0 && stream === event.stream ? event : { ...emptyForeignEvent(event), stream }
   }
 
-  /** Returns the event without the person's data, or the same object if it has none. The event's ID and references stay unchanged. */
-  const redact = (event: RecordedEvent, isInSoleOwnerLife: boolean): RecordedEvent => {
+  /**
+   * Returns the event without the person's data, or the same object if it has none. The event's ID and references stay unchanged.
+   * @param credentialIds the credentials that made the requests in the event's stream
+   */
+  const redact = (event: RecordedEvent, isInSoleOwnerLife: boolean, credentialIds: ReadonlySet<unknown>): RecordedEvent => {
     if (event.foreign !== undefined) {
       return redactForeign(event)
     }
@@ -129,6 +135,8 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
           return handleRoomId(value)
         case 'stream':
           return renameStream(value, handleRoomId)
+        case 'credential-filter':
+          return credentialIds.has(value) ? value : handleMentions(value, field, roomId)
         case 'other':
           return value
         default:
@@ -181,8 +189,16 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
       if (ownership?.hasOwnedRoom) {
         namesakeRooms.add(replaceInRoomId(getRoomIdOfStream(stream)!))
       }
-      const redactedEvents = events.map((event) => redact(event, ownership?.soleOwnerEventIds.has(event.id) ?? false))
+      const credentialIds = new Set(events.map(getCredentialId))
+      const redactedEvents = events.map((event) => redact(event, ownership?.soleOwnerEventIds.has(event.id) ?? false, credentialIds))
       const changedEvents = new Set(events.filter((event, index) => redactedEvents[index] !== event))
+      // The ID of a replay is derived from the ID of the quarantined callback, so it could be used to guess the account too.
+      const changedIds = new Set<unknown>([...changedEvents].map(({ id }) => id))
+      for (const event of events) {
+        if (event.type === 'CallbackReplayed' && event.foreign === undefined && changedIds.has(event.data['eventId'])) {
+          changedEvents.add(event)
+        }
+      }
       // An ID is assigned only once, because other streams may already refer to it.
       for (const [oldId, newId] of assignNewIds(events, changedEvents)) {
         newIds.set(oldId, newIds.get(oldId) ?? newId)

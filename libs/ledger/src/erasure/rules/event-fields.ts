@@ -10,9 +10,10 @@ import { accessEventType } from '../../streams.js'
  * - `appearance`: the room name, cover URL, or notice.
  * - `free-text`: other text that can identify a person without containing the account.
  * - `text`: text that can mention an account but is never removed as a whole, such as a metadata key.
+ * - `credential-filter`: a search for a credential ID. Someone may have entered an account instead.
  * - `other`: a fixed value, a credential ID, an event ID, or a cursor.
  */
-export type FieldKind = 'account' | 'room' | 'stream' | 'appearance' | 'free-text' | 'text' | 'other'
+export type FieldKind = 'account' | 'room' | 'stream' | 'appearance' | 'free-text' | 'text' | 'credential-filter' | 'other'
 
 /** Returns the new value of a field. The result for a key or a part of a path must not be null. */
 export type FieldMapper = (value: string, kind: FieldKind, field: string) => string | null
@@ -33,8 +34,9 @@ const eventFieldKinds = toKindMap({
 const parameterKinds = toKindMap({
   account: ['account', 'subject', 'owner', 'onBehalfOf'],
   room: ['roomId'],
-  other: `by requestedBy name eventId erasureId operationId cursor after minPosition limit size consistentWith from to at knownAt since zone
-    format bom types kind reviewed lateMs automatic dryRun status sort order`.split(/\s+/),
+  'credential-filter': ['by'],
+  other: `requestedBy name eventId erasureId operationId cursor after minPosition limit size consistentWith from to at knownAt since zone
+    format bom types kind reviewed routine lateMs automatic dryRun status sort order`.split(/\s+/),
 })
 
 /** Returns the kind of a path or query parameter in the access log. An unknown parameter can contain any text. */
