@@ -11,6 +11,8 @@ export const verifyExportOf = async ({ url, secret, api }: World, query = '', ol
   if (!trust.ok) {
     throw new Error('The public key cannot be read.')
   }
-  const response = await fetch(`${url}/v1/audit/export${query}`, { headers: { authorization: `Bearer ${secret}` } })
+  // A filtered export needs a consistency proof for the earlier checkpoint, whose second line is its size.
+  const proofParameter = old !== undefined && query !== '' ? `&consistentWith=${old.split('\n')[1]}` : ''
+  const response = await fetch(`${url}/v1/audit/export${query}${proofParameter}`, { headers: { authorization: `Bearer ${secret}` } })
   return verifyExport(readExportLines(response.body!), { ...trust, old })
 }
