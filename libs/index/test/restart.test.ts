@@ -1,7 +1,7 @@
 import { readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import type { EventStore } from '#store'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { openRoomIndex, type RoomIndex } from '../src/index.js'
@@ -65,6 +65,23 @@ describe('reopening the index', () => {
     expect(itemsOf(roomIndex.listRooms({ limit: 1 }))).toMatchObject([{ roomId: 'r1', owner: 'anna', info: { roomName: 'new' } }])
     expect(startPositions).toEqual([3n])
     expect(messages).toEqual([])
+    await roomIndex.stop()
+  })
+
+  it('opens without reading the log if the server hides the last indexed event', async () => {
+    const { store, file } = await buildIndex()
+    const readAll = vi.fn<EventStore['readAll']>(store.readAll)
+    const restricted: EventStore = {
+      ...store,
+      readAll,
+      readStream: (stream, options) => store.readStream(stream === 'room-r3' ? 'room-none' : stream, options),
+      inspectStream: async () => ({ restriction: 'deleted', firstRevision: -1 }),
+    }
+
+    const roomIndex = await openRoomIndex({ file, store: restricted, logger: collectMessages([]) })
+
+    expect(idsOf(roomIndex)).toEqual(['r1', 'r2', 'r3'])
+    expect(readAll).not.toHaveBeenCalled()
     await roomIndex.stop()
   })
 

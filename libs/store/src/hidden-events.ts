@@ -20,6 +20,31 @@ export async function* readStreamFromLog(store: EventLog, stream: string, after 
 }
 
 /**
+ * Reads the event with the given revision from its stream. It never searches the log.
+ *
+ * @returns `hidden` if the stream is restricted and does not show the event, or undefined if the event does not exist
+ * @throws StoreUnavailableError
+ */
+export const readVisibleEventAt = async (
+  store: EventLog,
+  stream: string,
+  revision: number,
+): Promise<RecordedEvent | 'hidden' | undefined> => {
+  try {
+    const [event] = await Array.fromAsync(store.readStream(stream, { from: revision, limit: 1 }))
+    if (event?.revision === revision) {
+      return event
+    }
+  } catch (error) {
+    if (!(error instanceof StreamAccessDeniedError)) {
+      throw error
+    }
+  }
+  const inspection = await store.inspectStream?.(stream)
+  return inspection?.restriction === undefined ? undefined : 'hidden'
+}
+
+/**
  * Reads the event with the given revision, even if the server hides it from reads of its stream.
  *
  * @param findSearchStart returns a log position before the event, to shorten the search for a hidden event
@@ -32,19 +57,9 @@ export const readEventAt = async (
   revision: number,
   findSearchStart: () => Promise<bigint> = async () => -1n,
 ): Promise<RecordedEvent | 'scavenged' | undefined> => {
-  try {
-    const [event] = await Array.fromAsync(store.readStream(stream, { from: revision, limit: 1 }))
-    if (event?.revision === revision) {
-      return event
-    }
-  } catch (error) {
-    if (!(error instanceof StreamAccessDeniedError)) {
-      throw error
-    }
-  }
-  const inspection = await store.inspectStream?.(stream)
-  if (inspection?.restriction === undefined) {
-    return undefined
+  const visibleEvent = await readVisibleEventAt(store, stream, revision)
+  if (visibleEvent !== 'hidden') {
+    return visibleEvent
   }
   for await (const event of readStreamFromLog(store, stream, await findSearchStart())) {
     if (event.revision >= revision) {

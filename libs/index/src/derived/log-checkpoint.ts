@@ -1,5 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { readEventAt, type EventLog, type RecordedEvent } from '#store'
+import { readVisibleEventAt, type EventLog, type RecordedEvent } from '#store'
 
 /** The last event that has been applied to a read-model database. */
 export type LogCheckpoint = Pick<RecordedEvent, 'position' | 'stream' | 'revision' | 'id'>
@@ -35,8 +35,9 @@ export const isBuiltFromStore = async (store: EventLog, db: DatabaseSync): Promi
     return true
   }
   const { stream, revision, id, position } = checkpoint
-  const event = await readEventAt(store, stream, revision)
-  if (event === 'scavenged') {
+  const event = await readVisibleEventAt(store, stream, revision)
+  // Finding a hidden event takes a read of the whole log, and startup must not wait for that.
+  if (event === 'hidden') {
     return (await store.head()) >= position
   }
   return event?.id === id && event.position === position
