@@ -16,7 +16,10 @@ export const hasStrayQuote = (value: string): boolean => /^["'`“‘]|["”]$/.
 /** Checks for `${NAME}`, and for the `$(NAME)` that Kubernetes leaves in place if the variable is undefined. */
 export const hasPlaceholder = (value: string): boolean => /\$\{[^}]*\}|\$\([A-Za-z_]\w*\)/.test(value)
 
-/** Checks for other shell syntax in a path: `$HOME/ledger`, `%APPDATA%\ledger`, `~user/ledger`, or a trailing comment. */
-export const hasShellSyntax = (path: string): boolean => /(^|[/\\])(\$[A-Za-z_{(]|%\w+%)|^~[^/\\]|\s#/.test(path)
+/**
+ * Checks for other syntax that nothing has expanded in a path: `$HOME/ledger`, `%APPDATA%\ledger`, `{DATA_DIR}/ledger.db`, `~user/ledger`,
+ * `./~/ledger`, or a trailing comment.
+ */
+export const hasShellSyntax = (path: string): boolean => /\$[A-Za-z_{(]|\{[A-Z_]+\}|(^|[/\\])%\w+%|^~[^/\\]|[/\\]~[/\\]|\s#/.test(path)
 
 export const expandHomeDirectory = (path: string): string => (/^~($|[/\\])/.test(path) ? join(homedir(), path.slice(1)) : path)
