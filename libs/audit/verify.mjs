@@ -1620,6 +1620,22 @@ var addRestoreAsCause = (problem, olderSize, restores) => {
 	};
 };
 /**
+* Adds the restore that may have lost an older checkpoint that could not be compared. That is certain only for the checkpoint that the
+* record names, because another checkpoint of a similar size may have been signed after the restore.
+*/
+var addRestoreAsPossibleCause = (problem, older, restores) => {
+	const cause = restores.find(({ checkpoint }) => checkpoint?.root === toBase64(older.root));
+	const restore = cause ?? restores.find(({ intactSize, checkpoint }) => intactSize < older.size && older.size <= (checkpoint?.size ?? Infinity));
+	if (!restore) return problem;
+	return {
+		code: cause ? "lost-in-restore" : "maybe-lost-in-restore",
+		values: {
+			problem,
+			restore: describeRestore(restore)
+		}
+	};
+};
+/**
 * Reports every restore, and the events that are permanently missing.
 * @param roomStream The stream of the exported room, if there is one. Its missing events are named first.
 */
@@ -1974,8 +1990,7 @@ var checkContinuation = (findings, scan, current, older) => {
 			code: "not-compared",
 			values: { older: size }
 		};
-		const lostIn = scan.restores.filter(({ checkpoint }) => checkpoint?.root === toBase64(older.root));
-		findings.add("not-compared", addRestoreAsCause(problem, size, lostIn));
+		findings.add("not-compared", addRestoreAsPossibleCause(problem, older, scan.restores));
 	} else if (!isConsistent) findings.add("inconsistent", addRestoreAsCause({
 		code: "events-rewritten",
 		values: { older: size }

@@ -101,6 +101,21 @@ describe('a restored backup that is older than the last checkpoint in the sink',
     await world.api('get', `/v1/audit/export?size=${beforeBackup.size}`).expect(400)
   })
 
+  it('names the restore if a filtered export has no proof for a checkpoint from the middle of the lost part', async () => {
+    const { steps, audit, afterBackup, restore } = await setUp()
+    await steps.giveTo('show', 'carla').set('Prefer', 'wait=10').expect(200)
+    await audit.signCheckpoint()
+    await restore('--reason', 'disk failure')
+    for (const roomName of ['Second', 'Third', 'Fourth']) {
+      await steps.update('show', { roomName }).set('Prefer', 'wait=10').expect(200)
+    }
+
+    expect(await audit.verify('roomId=show', afterBackup)).toMatchObject({
+      code: 1,
+      stdout: expect.stringMatching(/did not compare.*lost in a restore.*disk failure/),
+    })
+  })
+
   it('overwrites no checkpoint in the sink, even if the same backup is restored twice', async () => {
     const { audit, restore, readSink } = await setUp()
     for (const number of [1, 2]) {

@@ -1,4 +1,5 @@
-import { listsMissingRange, type MissingEventRange, type RestoreRecord } from '#audit/verify'
+import { toBase64 } from '#audit/crypto'
+import { listsMissingRange, type Checkpoint, type MissingEventRange, type RestoreRecord } from '#audit/verify'
 import type { VerifierMessage } from './messages.js'
 
 /** At most this many ranges of missing events are named in the notes. */
@@ -27,6 +28,24 @@ export const addRestoreAsCause = (problem: VerifierMessage, olderSize: number, r
   const candidates = restores.filter(({ intactSize }) => intactSize < olderSize)
   const cause = candidates.find(({ checkpoint }) => olderSize <= (checkpoint?.size ?? Infinity))
   const restore = cause ?? candidates.at(-1)
+  if (!restore) {
+    return problem
+  }
+  return { code: cause ? 'lost-in-restore' : 'maybe-lost-in-restore', values: { problem, restore: describeRestore(restore) } }
+}
+
+/**
+ * Adds the restore that may have lost an older checkpoint that could not be compared. That is certain only for the checkpoint that the
+ * record names, because another checkpoint of a similar size may have been signed after the restore.
+ */
+export const addRestoreAsPossibleCause = (
+  problem: VerifierMessage,
+  older: Checkpoint,
+  restores: readonly RestoreRecord[],
+): VerifierMessage => {
+  const cause = restores.find(({ checkpoint }) => checkpoint?.root === toBase64(older.root))
+  const restore =
+    cause ?? restores.find(({ intactSize, checkpoint }) => intactSize < older.size && older.size <= (checkpoint?.size ?? Infinity))
   if (!restore) {
     return problem
   }

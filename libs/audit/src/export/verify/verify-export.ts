@@ -5,7 +5,7 @@ import type { ExportHeader } from '../format.js'
 import { checkExportFooter } from './check-footer.js'
 import { createFindingCollector, type FindingCollector } from './findings.js'
 import type { RawLine } from './lines.js'
-import { addRestoreAsCause, buildRestoreNotes, describeRange } from './restores.js'
+import { addRestoreAsCause, addRestoreAsPossibleCause, buildRestoreNotes, describeRange } from './restores.js'
 import { getRoomStream, scanExport, type ScannedExport } from './scan-export.js'
 import { verifyTrustedCheckpoint, type TrustedKeyLookup } from './trust.js'
 import type { VerifierMessage } from './messages.js'
@@ -71,8 +71,7 @@ const checkContinuation = (findings: FindingCollector, scan: ScannedExport, curr
   const isConsistent = extendsCheckpoint(scan, current, older)
   if (isConsistent === undefined) {
     const problem = { code: 'not-compared', values: { older: size } } as const
-    const lostIn = scan.restores.filter(({ checkpoint }) => checkpoint?.root === toBase64(older.root))
-    findings.add('not-compared', addRestoreAsCause(problem, size, lostIn))
+    findings.add('not-compared', addRestoreAsPossibleCause(problem, older, scan.restores))
   } else if (!isConsistent) {
     findings.add('inconsistent', addRestoreAsCause({ code: 'events-rewritten', values: { older: size } }, size, scan.restores))
   }
