@@ -1,4 +1,15 @@
-import { chownSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import {
+  chownSync,
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
@@ -59,6 +70,40 @@ describe('backup and restore', () => {
     const result = await run([command, 'backup'], { EVENT_STORE_URL: 'esdb://127.0.0.1:9?tls=false' })
 
     expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining('room-ledger migrate') })
+  })
+
+  it.each(['backup', 'restore'])('points to migrate when %s is run with EventStoreDB and no other setting', async (command) => {
+    const result = await callProgram([command, 'backup'], { EVENT_STORE_URL: 'esdb://127.0.0.1:9?tls=false' }, directory)
+
+    expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining('room-ledger migrate') })
+  })
+
+  it('does not start an empty ledger after an interrupted restore', async () => {
+    rmSync(pathTo('data'), { recursive: true })
+    mkdirSync(pathTo('data'), { mode: 0o700 })
+    copyFileSync(pathTo('backup', 'room-ledger.db'), pathTo('data', 'room-ledger.db-restoring'))
+
+    await expect(start().then((service) => service.stop())).rejects.toThrow(/restore was interrupted/)
+
+    expect(await run(['restore', 'backup'])).toMatchObject({ code: 0 })
+    await (await start()).stop()
+  })
+
+  it('deletes the copy that an interrupted restore left next to the ledger, because erasures do not reach it', async () => {
+    copyFileSync(pathTo('backup', 'room-ledger.db'), pathTo('data', 'room-ledger.db-restoring'))
+
+    await (await start()).stop()
+
+    expect(existsSync(pathTo('data', 'room-ledger.db-restoring'))).toBe(false)
+  })
+
+  it('compares the erasures before the step that can fail after the existing ledger has moved', async () => {
+    rmSync(pathTo('data', 'audit-key.pem'))
+    mkdirSync(pathTo('keys', 'audit-key.pem.rotation'), { recursive: true })
+
+    const result = await run(['restore', 'backup'], { AUDIT_SIGNING_KEY_FILE: pathTo('keys', 'audit-key.pem') })
+
+    expect(result).toMatchObject({ code: 1, stdout: expect.stringContaining('every erasure') })
   })
 
   it('moves the existing data out of DATA_DIR, to a directory that can be restored in turn', async () => {

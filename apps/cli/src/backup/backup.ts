@@ -4,9 +4,8 @@ import { inspectAuditLog, readRegisteredSigningKeys } from '#audit'
 import { merkleTreeStreams } from '#ledger'
 import { createVerifiedCopy, syncDirectory } from '#store/sqlite'
 import { formatCount, print, printError, UserError } from '../run-command.js'
-import { loadServeSettings } from '../settings.js'
 import { checkStoreExists, readLedgerFile } from '../stores.js'
-import { createPrivateDirectory, getBackupFiles, giveToOwner, requireSqlitePath } from './backup-directory.js'
+import { createPrivateDirectory, getBackupFiles, giveToOwner, loadSqliteSettings } from './backup-directory.js'
 import { checkSigningKey, copySigningKey } from './signing-key.js'
 
 /**
@@ -14,8 +13,7 @@ import { checkSigningKey, copySigningKey } from './signing-key.js'
  * @throws UserError
  */
 export const backUpLedger = async (directoryArgument: string): Promise<void> => {
-  const settings = loadServeSettings()
-  const ledgerFile = requireSqlitePath(settings, 'backup')
+  const { settings, ledgerPath: ledgerFile } = loadSqliteSettings('backup')
   const storeProblem = checkStoreExists(settings.eventStore)
   if (storeProblem) {
     throw new UserError(storeProblem)

@@ -17,6 +17,9 @@ const listExistingData = (dataDir: string, ledgerFile: string) => ({
   derived: readdirSync(dataDir).filter((name) => derivedNames.test(name) && !name.startsWith(basename(ledgerFile))),
 })
 
+/** The parent of a volume may be a container's own file system, which is deleted with the container. */
+const isVolume = (directory: string): boolean => statSync(directory).dev !== statSync(dirname(directory)).dev
+
 /**
  * Chooses the directory for the replaced data. It must be outside `DATA_DIR`, because erasures do not reach it.
  * @param requested the value of `--move-to`
@@ -24,9 +27,13 @@ const listExistingData = (dataDir: string, ledgerFile: string) => ({
  */
 export const chooseDestination = (dataDir: string, backupDirectory: string, requested: string | undefined): string => {
   const dataPath = realpathSync(dataDir)
-  // If `DATA_DIR` is a volume, its parent may be a container's own file system, which is deleted with the container.
-  const isVolume = statSync(dataPath).dev !== statSync(dirname(dataPath)).dev
-  const parent = isVolume || checkDirectoryWritable(dirname(dataPath)) !== undefined ? dirname(backupDirectory) : dirname(dataPath)
+  const isNextToBackup = isVolume(dataPath) || checkDirectoryWritable(dirname(dataPath)) !== undefined
+  if (requested === undefined && isNextToBackup && isVolume(backupDirectory)) {
+    throw new UserError(
+      'The existing data cannot be moved next to DATA_DIR or the backup. Use --move-to to name a new directory on a volume.',
+    )
+  }
+  const parent = dirname(isNextToBackup ? backupDirectory : dataPath)
   const timestamp = new Date().toISOString().replaceAll(/[-:.]/g, '')
   const destination = resolve(requested ?? join(parent, `${basename(dataPath)}-before-restore-${timestamp}`))
   if ([dataPath, resolve(dataDir)].some((path) => (destination + sep).startsWith(path + sep))) {

@@ -1,15 +1,14 @@
-import { existsSync, mkdirSync, realpathSync, renameSync, rmSync, statSync } from 'node:fs'
+import { existsSync, mkdirSync, realpathSync, renameSync, statSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { maxRestoreReasonBytes, readRegisteredSigningKeys, type NoteVerifier, type RestoreRecord } from '#audit'
 import { readLedgerIdentity } from '#ledger'
 import { checkDirectoryWritable, findVendorAppMismatch, type Settings } from '#platform/settings'
 import type { EventLog } from '#store'
-import { createVerifiedCopy, syncDirectory } from '#store/sqlite'
+import { createVerifiedCopy, getStagedRestorePath, removeStagedRestore, syncDirectory } from '#store/sqlite'
 import { isSqliteBusyError, lockSqliteFile } from '#store/sqlite-file'
 import { formatCount, print, UserError } from '../run-command.js'
-import { loadServeSettings } from '../settings.js'
 import { readLedgerFile } from '../stores.js'
-import { getBackupFiles, giveToOwner, requireSqlitePath } from './backup-directory.js'
+import { getBackupFiles, giveToOwner, loadSqliteSettings } from './backup-directory.js'
 import { chooseDestination, moveDataAside } from './move-aside.js'
 import { recordRestore } from './record-restore.js'
 import { describeLostErasures, readErasures, readReplacedLedger } from './replaced-ledger.js'
@@ -25,8 +24,7 @@ interface RestoreOptions {
  * @throws UserError
  */
 export const restoreLedger = async (directoryArgument: string, { reason, moveTo }: RestoreOptions): Promise<void> => {
-  const settings = loadServeSettings()
-  const configuredPath = requireSqlitePath(settings, 'restore')
+  const { settings, ledgerPath: configuredPath } = loadSqliteSettings('restore')
   assertValidReason(reason)
   const directory = resolve(directoryArgument)
   const backup = getBackupFiles(directory)
@@ -39,9 +37,9 @@ export const restoreLedger = async (directoryArgument: string, { reason, moveTo 
   }
 
   using _lock = lockLedger(ledgerFile)
-  const stagedFile = `${ledgerFile}-restoring`
-  using _cleanup = { [Symbol.dispose]: () => removeStagedFiles(stagedFile) }
-  removeStagedFiles(stagedFile)
+  const stagedFile = getStagedRestorePath(ledgerFile)
+  using _cleanup = { [Symbol.dispose]: () => removeStagedRestore(ledgerFile) }
+  removeStagedRestore(ledgerFile)
   const eventCount = await createVerifiedCopy(backup.ledger, stagedFile).catch((error: Error) => {
     throw new UserError(`Nothing was restored, because ${backup.ledger} could not be copied and verified: ${error.message}`, {
       cause: error,
@@ -53,6 +51,8 @@ export const restoreLedger = async (directoryArgument: string, { reason, moveTo 
   const lostErasures = describeLostErasures(replaced, await readLedgerFile(stagedFile, readErasures))
   const restore = reason === undefined ? undefined : await recordRestore(settings, stagedFile, replaced, reason)
 
+  // Print the comparison now. If a later step is interrupted, a second run no longer has the replaced ledger to compare with.
+  print(`${lostErasures}\n`)
   const movedTo = moveDataAside(settings, ledgerFile, () => chooseDestination(settings.dataDir, directory, moveTo), isKeyReplaced)
   if (movedTo !== undefined) {
     print(`Moved the existing data to ${movedTo}\nErasures do not reach that directory. Delete it when you no longer need it.\n`)
@@ -63,7 +63,7 @@ export const restoreLedger = async (directoryArgument: string, { reason, moveTo 
     mkdirSync(dirname(settings.audit.signingKeyFile), { recursive: true, mode: 0o700 })
     copySigningKey(backup.key, settings.audit.signingKeyFile)
   }
-  print(`Restored ${formatCount(eventCount, 'event')} to ${ledgerFile}\n${lostErasures}\n${describeNextStep(settings, restore)}\n`)
+  print(`Restored ${formatCount(eventCount, 'event')} to ${ledgerFile}\n${describeNextStep(settings, restore)}\n`)
 }
 
 const assertValidReason = (reason: string | undefined): void => {
@@ -96,12 +96,6 @@ const lockLedger = (ledgerFile: string): Disposable => {
     throw isSqliteBusyError(error)
       ? new UserError(`${ledgerFile} is in use by another process. Stop the service first.`, { cause: error })
       : error
-  }
-}
-
-const removeStagedFiles = (stagedFile: string): void => {
-  for (const suffix of ['', '-wal', '-shm', '-journal', '-head', '-seal', '-lock']) {
-    rmSync(stagedFile + suffix, { force: true })
   }
 }
 

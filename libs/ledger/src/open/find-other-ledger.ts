@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { isSqliteEventStore, openSqliteEventLog } from '#store/sqlite'
+import { getStagedRestorePath, isSqliteEventStore, openSqliteEventLog } from '#store/sqlite'
 import { readLedgerIdentity } from '#ledger'
 import { describeEventStore, findVendorAppMismatch, type SettingProblem, type Settings } from '#platform/settings'
 
@@ -16,6 +16,9 @@ const legacyLedgerPath = 'data/room-ledger.db'
  */
 export const detectMisplacedLedger = async (settings: LedgerSettings): Promise<SettingProblem | undefined> => {
   const { dataDir, eventStore } = settings
+  if (eventStore.kind === 'sqlite' && existsSync(getStagedRestorePath(eventStore.path))) {
+    return toSettingProblem(eventStore, 'a restore was interrupted: run room-ledger restore again')
+  }
   const storesInDataDir = (existsSync(dataDir) ? readdirSync(dataDir) : []).map((name) => resolve(dataDir, name)).filter(isSqliteEventStore)
   for (const path of new Set([...storesInDataDir, resolve(legacyLedgerPath)])) {
     const identity = isSqliteEventStore(path) ? await readIdentityAt(path, settings) : undefined

@@ -9,6 +9,7 @@ import { readStoreFormat } from './inspect-file.js'
 import { UnusableStoreFileError } from './errors.js'
 import { markFileAsReplaced } from './replaced-file.js'
 import { storeFormatVersion } from './schema.js'
+import { removeStagedRestore } from './staged-restore.js'
 
 export interface StoreFile {
   readonly db: DatabaseSync
@@ -64,8 +65,9 @@ const lockAndOpen = async (configuredPath: string, limits: IntegrityCheckLimits 
   if (format === 'absent') {
     createStoreFile(path)
   } else {
-    // Delete the temporary copy that an interrupted compaction may have left behind.
+    // Delete the temporary copies that an interrupted compaction or restore may have left behind. Erasures do not reach them.
     rmSync(`${path}-new`, { force: true })
+    removeStagedRestore(path)
   }
 
   const pendingCheck = format === 'absent' ? undefined : await assertStoreIntegrity(path, format, limits)

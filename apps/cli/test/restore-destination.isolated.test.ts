@@ -1,0 +1,40 @@
+import * as fs from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { chooseDestination } from '../src/backup/move-aside.js'
+
+// A test cannot mount volumes, so every directory whose name ends in `-volume` reports a device of its own.
+vi.mock('node:fs', async (importOriginal) => {
+  const original = await importOriginal<typeof fs>()
+  const statSync = (path: string, options?: fs.StatSyncOptions) => {
+    const stats = original.statSync(path, options)
+    return stats && Object.assign(stats, { dev: /[^/]+-volume/.exec(path)?.[0] ?? 'container' })
+  }
+  return { ...original, statSync }
+})
+
+const createDirectories = (backupPath: string) => {
+  const root = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'room-ledger-destination-')))
+  onTestFinished(() => fs.rmSync(root, { recursive: true }))
+  const paths = { dataDir: join(root, 'data-volume'), backup: join(root, backupPath) }
+  for (const path of Object.values(paths)) {
+    fs.mkdirSync(path, { recursive: true })
+  }
+  return paths
+}
+
+describe('the destination of the replaced data, if DATA_DIR is a volume', () => {
+  it('is next to the backup', () => {
+    const { dataDir, backup } = createDirectories('backups-volume/monday')
+
+    expect(dirname(chooseDestination(dataDir, backup, undefined))).toBe(dirname(backup))
+  })
+
+  it("is never the container's own file system, if the backup is a volume too", () => {
+    const { dataDir, backup } = createDirectories('backup-volume')
+
+    expect(() => chooseDestination(dataDir, backup, undefined)).toThrow('--move-to')
+    expect(chooseDestination(dataDir, backup, join(backup, 'replaced'))).toBe(join(backup, 'replaced'))
+  })
+})
