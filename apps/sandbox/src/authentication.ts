@@ -11,10 +11,10 @@ const signatureErrors: Readonly<Record<Exclude<UserSigVerdict, 'ok'>, readonly [
 }
 
 /**
- * Authenticates a REST call. The checks run in this order: the query string format, the application ID, the UserSig, and whether the
- * caller is an App admin.
- * @param query the parameters as received, because their names are case-sensitive (vendor docs: tc 1071/76832)
- * @returns the caller's identifier
+ * Authenticates a REST call. It checks the query string format, the application ID, the UserSig, and the caller's App admin role, in that
+ * order.
+ * @param query The query parameters exactly as received. Their names are case-sensitive (vendor docs: tc 1071/76832).
+ * @returns the caller's account ID
  */
 export function authenticateRestCall({ settings, now }: SandboxContext, query: Readonly<Record<string, unknown>>): string {
   const { sdkappid, identifier, usersig, random, contenttype } = query
@@ -50,7 +50,7 @@ export function authenticateRestCall({ settings, now }: SandboxContext, query: R
 /** `get_room_list` has its own, lower rate limit (vendor docs: trtc 63405). */
 const LIST_CALLS_PER_SECOND = 10
 
-/** Returns a function that counts a call and throws if its API has exceeded the rate limit within the last second. */
+/** Creates a function that counts calls to each API. The function throws if an API exceeds its per-second rate limit. */
 export function createRateLimitCheck({ settings: { rateLimit }, now }: SandboxContext) {
   const callTimes = new Map<string, number[]>()
   return (command: string): void => {

@@ -12,8 +12,8 @@ export const supportedCallbackCommands: readonly string[] = [
 ]
 
 /**
- * An application's callback URL and enabled callback types. The sandbox applies changes immediately, while the real vendor takes 2
- * minutes.
+ * An application's callback URL and enabled callback types. The sandbox applies changes to these settings immediately. The real vendor
+ * takes 2 minutes to apply them.
  */
 export interface CallbackTarget {
   url?: string
@@ -116,7 +116,7 @@ export function createCallbackSender(settings: SandboxSettings, target: Callback
         throw error
       }
     }
-    // If the callback was duplicated, the other copy may already have been delivered.
+    // If fault injection duplicated the callback, the other copy may already have been delivered.
     if (delivery.status === 'pending') {
       delivery.status = signal.aborted ? 'cancelled' : 'failed'
     }

@@ -22,10 +22,10 @@ const shutDown = (): void => {
   isShuttingDown = true
   void listening.then(() => sandbox.close()).then(() => process.exit(0))
 }
-// Register before listening: a supervisor may send a signal as soon as the port is open.
+// Register the signal handlers before listening, because a supervisor may send a signal as soon as the port is open.
 process.on('SIGTERM', shutDown)
 process.on('SIGINT', shutDown)
-// The service survives a SIGHUP to its process group, so a sandbox that it started must survive too.
+// Ignore SIGHUP when running as a child of the service. The signal may reach the whole process group, and the service keeps running.
 if (process.send) {
   process.on('SIGHUP', () => undefined)
 }

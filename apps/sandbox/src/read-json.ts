@@ -7,7 +7,7 @@ export function isStringArray(value: unknown): value is string[] {
   return Array.isArray(value) && value.every((item) => typeof item === 'string')
 }
 
-/** Returns undefined unless `text` is a string that contains a JSON object. */
+/** Parses a JSON object. Returns undefined if `text` is not a string or does not contain a JSON object. */
 export function parseJsonObject(text: unknown): Record<string, unknown> | undefined {
   try {
     const value: unknown = typeof text === 'string' ? JSON.parse(text) : undefined

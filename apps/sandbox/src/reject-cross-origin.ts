@@ -2,9 +2,10 @@ import { isIP } from 'node:net'
 import type { FastifyInstance } from 'fastify'
 
 /**
- * Rejects browser requests from other websites. The sandbox is unauthenticated, so any site that the developer visits could otherwise call
- * it. A cross-site form can post without a preflight, but it always sends `Origin`, so that header is checked. A site can also point its
- * own domain at this machine (DNS rebinding), so `Host` must be an IP address or a local host name.
+ * Rejects browser requests from other websites. The sandbox has no authentication, so any site that the developer visits could otherwise
+ * call it. Two headers are checked:
+ * - `Origin`, because a cross-site form can post without a preflight request but always sends this header.
+ * - `Host`, which must be an IP address or a local host name, because a site can point its own domain at this machine (DNS rebinding).
  */
 export function rejectCrossOriginRequests(app: FastifyInstance): void {
   app.addHook('onRequest', async ({ headers: { origin, host } }, reply) => {

@@ -51,7 +51,7 @@ export function createSandbox({ now = Date.now, ...options }: SandboxOptions = {
   }
   const autoDestroy = createAutoDestroyScheduler(context, timers, () => stateFile?.scheduleWrite())
 
-  // Requests that an injected fault left hanging must not delay shutdown.
+  // Force connections closed on shutdown, because fault injection can leave requests hanging.
   const app = Fastify({ forceCloseConnections: true })
   rejectCrossOriginRequests(app)
   registerVendorRoutes(app, context)
@@ -67,7 +67,7 @@ export function createSandbox({ now = Date.now, ...options }: SandboxOptions = {
       await app.listen({ port, host })
       return app.listeningOrigin
     },
-    /** The base URL. Reading it before `listen` throws. */
+    /** The sandbox's base URL. This getter throws if `listen` has not been called yet. */
     get url() {
       return app.listeningOrigin
     },

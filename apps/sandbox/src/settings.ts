@@ -29,7 +29,7 @@ export interface SandboxSettings extends Readonly<typeof defaultSandboxSettings>
 
 /**
  * Reads the settings from environment variables. An empty variable counts as unset.
- * @returns the settings, or a message for each invalid variable. Messages never include values, because one of them is a secret key.
+ * @returns the settings, or a message for each invalid variable. Messages never include values, because a value may be the secret key.
  */
 export function readSandboxSettings(env: NodeJS.ProcessEnv): { settings: SandboxSettings } | { problems: string[] } {
   const problems: string[] = []
@@ -58,7 +58,7 @@ export function readSandboxSettings(env: NodeJS.ProcessEnv): { settings: Sandbox
     ...defaultSandboxSettings,
     // Hosting platforms set PORT. SANDBOX_PORT takes precedence, because a sandbox started by the service inherits the service's PORT.
     port: readInteger(readString('SANDBOX_PORT') === undefined ? 'PORT' : 'SANDBOX_PORT', defaultSandboxSettings.port, 65535),
-    // HOST is ignored on purpose. It is used to expose the service to the network, which is unsafe for the unauthenticated sandbox.
+    // HOST is deliberately ignored. Operators set it to expose the service to the network, but the sandbox has no authentication.
     host: readString('SANDBOX_HOST') ?? defaultSandboxSettings.host,
     sdkAppId: readInteger('SANDBOX_SDK_APP_ID', defaultSandboxSettings.sdkAppId, 4294967295),
     adminAccounts: readList('SANDBOX_ADMIN_ACCOUNTS') ?? defaultSandboxSettings.adminAccounts,

@@ -27,7 +27,7 @@ export function readStateFile(path: string): SavedState | undefined {
   if (state?.version !== 1 || !Array.isArray(state.rooms)) {
     throw new Error(`${path} is not a sandbox state file`)
   }
-  // A file from an earlier release has no seats.
+  // State files from earlier releases have no `seats` field.
   const rooms = state.rooms.map((room: SandboxRoom) => ({ ...room, seats: room.seats ?? [] }))
   return { ...(state as SavedState), rooms }
 }

@@ -12,7 +12,7 @@ type CommandRoute = { Params: { command: string }; Querystring: Record<string, u
 
 const wrongPathError = new VendorApiError(60009, 'request path is wrong')
 
-/** Registers the vendor's REST routes. Every response is an HTTP 200 with an envelope, unless a network fault is injected. */
+/** Registers the vendor's REST routes. Every response has HTTP status 200 and a JSON envelope, unless a network fault is injected. */
 export function registerVendorRoutes(app: FastifyInstance, context: SandboxContext): void {
   // The vendor parses every body as JSON regardless of its content type, and reports parse errors in the envelope.
   app.removeAllContentTypeParsers()
@@ -112,7 +112,7 @@ function waitForResponse(reply: FastifyReply): Promise<void> {
   return new Promise((resolve) => void reply.raw.once('finish', resolve).once('close', resolve))
 }
 
-/** Withholds the response, whatever the route returns or throws, and closes the connection after `ms` milliseconds. */
+/** Simulates a hanging call. No response is sent, even if the route returns or throws. The connection closes after `ms` milliseconds. */
 function hang(reply: FastifyReply, ms: number): void {
   reply.hijack()
   const timer = setTimeout(() => reply.raw.destroy(), ms).unref()

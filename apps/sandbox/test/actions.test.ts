@@ -93,7 +93,7 @@ describe('simulated client actions', () => {
   })
 
   describe('automatic destruction', () => {
-    it("uses the vendor's default timers and rejects invalid ones", async () => {
+    it("uses the vendor's default delays and rejects invalid timer settings", async () => {
       const defaults = { afterNoUsersMs: 1_800_000, afterOwnerLeaveMs: null, afterOwnerOfflineMs: null }
       expect((await vendor.control('GET', 'timers')).body).toEqual(defaults)
       await setTimers({ afterOwnerLeaveMs: 5 })
@@ -103,7 +103,7 @@ describe('simulated client actions', () => {
       expect((await vendor.control('PUT', 'timers', { afterNoUsersMs: -1 })).status).toBe(400)
     })
 
-    it('destroys a room as @TIM#SYSTEM after its last user leaves', async () => {
+    it('destroys a room after its last user leaves, and attributes this to the @TIM#SYSTEM account', async () => {
       await setTimers({ afterNoUsersMs: 30 })
       expect(await staysActive()).toBe(true)
       await vendor.act('r', 'bob', 'enter')
@@ -152,7 +152,7 @@ describe('simulated client actions', () => {
       expect(await waitForDestroy()).toBe(true)
     })
 
-    it('does not destroy a room after its owner leaves if the owner is a bot or ownership has been transferred', async () => {
+    it('keeps a room alive after its owner leaves if that owner is a bot or has transferred the room', async () => {
       await setTimers({ afterOwnerLeaveMs: 50, afterOwnerOfflineMs: 50 })
       await vendor.act('r', 'bob', 'enter')
       await vendor.act('r', 'alice', 'enter')

@@ -60,7 +60,7 @@ describe('callbacks', () => {
     })
   })
 
-  it('sends all fields except Notice after an update, and no callback if the update changed nothing', async () => {
+  it('sends every field except Notice after an update, and sends no callback if the update changed nothing', async () => {
     await vendor.create('r', { RoomName: 'Before' })
     const update = (info: Record<string, unknown>) => vendor.code('update_room_info', { RoomInfo: { RoomId: 'r', ...info } })
     expect(await update({ RoomName: 'Before', Category: [] })).toBe(0)

@@ -71,7 +71,7 @@ describe('REST authentication and request format', () => {
     ['an unknown command', 'no_such_command', {}],
     ['an unknown service', 'create_room', { service: 'room_engine_http_srv' }],
     ['a GET request', 'create_room', { method: 'GET' }],
-  ])('rejects %s with 60009', async (_what, command, options) => {
+  ])('rejects %s with error code 60009', async (_what, command, options) => {
     expect(await vendor.code(command, {}, options)).toBe(60009)
   })
 
@@ -81,7 +81,7 @@ describe('REST authentication and request format', () => {
 })
 
 describe('the rate limits', () => {
-  it('limits get_room_list to 10 calls per second and each other API to 200', async () => {
+  it('limits get_room_list to 10 calls per second and every other API to 200 calls per second', async () => {
     let at = 1_700_000_000_000
     const { sandbox, vendor } = await startSandbox({ now: () => at })
     const query = { usersig: createUserSig({ issuedAt: at / 1000 }) }

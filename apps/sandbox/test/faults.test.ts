@@ -182,7 +182,7 @@ describe('fault injection', () => {
       expect((await vendor.create('r')).ErrorCode).not.toBe(0)
     })
 
-    it('can be limited to specific commands, and triggers at about the configured rate', async () => {
+    it('can be limited to specific commands, and occurs at about the configured probability', async () => {
       await vendor.create('r')
       await setFaults({ acceptWithoutEffect: 1, commands: ['destroy_room'] })
       await sendUpdates(1)
@@ -208,14 +208,14 @@ describe('fault injection', () => {
     })
   })
 
-  it('can be limited to specific commands', async () => {
+  it('can be limited to specific REST commands', async () => {
     await vendor.create('r')
     await setFaults({ failWith: 100001, rest: { commands: ['destroy_room'] } })
     expect(await vendor.code('destroy_room', { RoomId: 'r' })).toBe(100001)
     expect(await vendor.info('r')).toMatchObject({ RoomId: 'r' })
   })
 
-  it('triggers at about the configured rate', async () => {
+  it('injects a fault at about the configured probability', async () => {
     await vendor.create('r')
     await setFaults({ failWith: { code: 100001, probability: 0.3 } })
     const codes = await Promise.all(Array.from({ length: 400 }, () => vendor.code('get_room_info', { RoomId: 'r' })))

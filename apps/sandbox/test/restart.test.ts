@@ -77,7 +77,7 @@ describe('the state file', () => {
     await second.sandbox.close()
   })
 
-  it('is rejected and left unchanged if it has another format', () => {
+  it('is rejected and left unchanged if it does not contain sandbox state', () => {
     const other = join(directory, 'other.json')
     writeFileSync(other, '{"mine":true}')
     expect(() => createSandbox({ stateFile: other })).toThrow('is not a sandbox state file')

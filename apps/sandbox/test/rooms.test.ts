@@ -70,7 +70,7 @@ describe('the room commands', () => {
       expect(await vendor.info(roomId)).toMatchObject({ RoomId: roomId })
     })
 
-    it('returns error 100010 if the room already belongs to the caller or requested owner, and 100003 if it belongs to someone else', async () => {
+    it('returns error 100010 if the caller or requested owner already owns the room, and 100003 if someone else does', async () => {
       await vendor.create('taken', { Owner_Account: 'alice' })
       expect((await vendor.create('taken', { Owner_Account: 'alice' })).ErrorCode).toBe(100010)
       expect((await vendor.create('taken', { Owner_Account: 'bob' })).ErrorCode).toBe(100003)
@@ -139,7 +139,7 @@ describe('the room commands', () => {
   })
 
   it.each(['get_room_info', 'update_room_info', 'change_room_owner', 'destroy_room', 'get_admin_list'])(
-    '%s returns 100004 for an unknown room',
+    '%s returns error 100004 for an unknown room',
     async (command) => {
       const RoomId = 'nowhere'
       expect(await vendor.code(command, { RoomId, RoomInfo: { RoomId }, NewOwner_Account: 'bob' })).toBe(100004)

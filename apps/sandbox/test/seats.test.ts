@@ -43,7 +43,7 @@ describe('simulated seats', () => {
     expect((await vendor.control('PUT', 'seats', { seatList: 'some' })).status).toBe(400)
   })
 
-  it('frees the seat of a user who leaves or is removed, but not of one who loses the heartbeat', async () => {
+  it('frees a seat when its user leaves or is kicked off, but keeps it when the user goes offline', async () => {
     await vendor.act('r', 'bob', 'takeSeat')
     await vendor.act('r', 'alice', 'loseHeartbeat')
     await vendor.act('r', 'bob', 'leave')
@@ -56,20 +56,20 @@ describe('simulated seats', () => {
     [0, '0:alice 1:bob 2: 3:'],
     [1, '0:bob 1: 2: 3:'],
     [2, '0:bob 1:alice 2: 3:'],
-  ])('applies policy %i when a user is moved to a taken seat', async (Policy, expected) => {
+  ])('resolves a move to an occupied seat according to Policy %i', async (Policy, expected) => {
     await vendor.act('r', 'bob', 'takeSeat')
     await callSeatApi('move_user_to_seat', { Member_Account: 'bob', SeatIndex: 0, Policy })
     expect(await currentSeats()).toBe(expected)
   })
 
-  it('rejects a taken seat, a seat that does not exist, and a user who is not in the room', async () => {
+  it('rejects assigning an occupied or nonexistent seat, or seating a user who is not in the room', async () => {
     const pick = async (Member_Account: string, Index: number) =>
       (await callSeatApi('pick_user_on_seat', { Member_Account, Index })).ErrorCode
     expect([await pick('bob', 0), await pick('bob', 4), await pick('carol', 1)]).toEqual([100002, 100002, 100005])
     expect((await callSeatApi('get_seat_list', { RoomId: 'other' })).ErrorCode).toBe(100004)
   })
 
-  it('rejects an unknown seat template and lists the known ones', async () => {
+  it('rejects an unknown seat template and lists the valid templates', async () => {
     expect(await vendor.create('other', { SeatTemplate: 'Grid9' })).toMatchObject({
       ErrorCode: 100002,
       ErrorInfo: expect.stringContaining('VideoDynamicGrid9Seats'),

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { readSandboxSettings } from '../src/index.js'
 
-it('has a default for every setting', () => {
+it('has a default for every sandbox setting', () => {
   expect(readSandboxSettings({})).toMatchObject({
     settings: {
       port: 3001,

@@ -9,10 +9,10 @@ export interface BackoffPolicy {
 const maxDoublings = 30
 
 /**
- * Returns the delay in milliseconds before the next attempt: `initialMs` after the first failure, doubling with each further failure up to
- * `maxMs`. Callers add their own jitter.
+ * Returns the delay in milliseconds before the next attempt. The delay is `initialMs` after the first failure, and doubles with each
+ * further failure up to `maxMs`. Callers add their own jitter.
  *
- * @param failures the number of consecutive failures. With 0 there is no delay.
+ * @param failures The number of consecutive failures. If it is 0, there is no delay.
  */
 export const backoffDelay = (failures: number, { initialMs, maxMs = Infinity }: BackoffPolicy): number => {
   if (failures < 1) {
@@ -21,7 +21,7 @@ export const backoffDelay = (failures: number, { initialMs, maxMs = Infinity }: 
   return Math.min(maxMs, initialMs * 2 ** Math.min(failures - 1, maxDoublings))
 }
 
-/** Counts consecutive failures for a retry loop and returns the `backoffDelay` for each. */
+/** Counts the consecutive failures of a retry loop and computes the delay before each retry. */
 export class Backoff {
   readonly #policy: BackoffPolicy
   #failures = 0

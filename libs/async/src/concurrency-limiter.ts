@@ -1,4 +1,4 @@
-/** Each limit is optional. */
+/** The limits of a `ConcurrencyLimiter`. An omitted limit is not enforced. */
 export interface ConcurrencyLimits {
   /** The maximum number of slots in use across all keys. */
   readonly maxTotal?: number
@@ -40,7 +40,7 @@ export class ConcurrencyLimiter {
     return this.#inFlight
   }
 
-  /** Acquires a slot, which the caller must release, or reports the limit that prevents it. */
+  /** Acquires a slot, which the caller must release. If no slot is available, returns the limit that was reached instead. */
   tryAcquire({ key = '', weight = 0 }: { readonly key?: string; readonly weight?: number } = {}): ConcurrencySlot | LimitReached {
     const inFlightForKey = this.#inFlightByKey.get(key) ?? 0
     if (inFlightForKey >= this.#limits.maxPerKey) {

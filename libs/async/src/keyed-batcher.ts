@@ -6,10 +6,10 @@ interface Batch<Item, Result> {
 }
 
 /**
- * Batches calls per key. An item for an idle key is processed immediately. Items that arrive while a batch of their key is running form
- * the next batch. This lets many writers to one stream share an append.
+ * Groups calls with the same key into batches, for example so that many writers to one stream can share an append. If no batch is running
+ * for an item's key, the item is processed immediately. Otherwise, it joins the next batch.
  *
- * @param processBatch receives the items in arrival order and returns one result for each. If it fails, every call in the batch fails.
+ * @param processBatch Receives the items in arrival order and returns one result for each. If it fails, every call in the batch fails.
  * @returns a function that submits one item and resolves to that item's result
  */
 export const createKeyedBatcher = <Item, Result>(

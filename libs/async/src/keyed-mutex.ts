@@ -1,4 +1,4 @@
-/** One mutex per key, within this process. It is not reentrant: a task that waits for its own key never finishes. */
+/** Provides one in-process mutex per key. It is not reentrant: a task deadlocks if it awaits another task with the same key. */
 export class KeyedMutex {
   /** The last task in the queue of each locked key. */
   readonly #lastTasks = new Map<string, Promise<unknown>>()
@@ -9,8 +9,8 @@ export class KeyedMutex {
   }
 
   /**
-   * Runs `task` after all earlier tasks with the same key have finished, or synchronously if the key is free. A failure rejects only the
-   * promise of the task that failed.
+   * Runs `task` after all earlier tasks with the same key have finished. If there are none, the task starts synchronously. A failed task
+   * does not affect the other tasks.
    */
   runExclusive<Result>(key: string, task: () => Promise<Result>): Promise<Result> {
     const previous = this.#lastTasks.get(key)

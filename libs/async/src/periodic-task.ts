@@ -33,7 +33,7 @@ export class PeriodicTask {
     const { signal } = this.#controller
     const begin = (): void => (this.#options.runOnStart ? this.#run(signal) : this.#schedule(signal))
     if (this.#currentRun) {
-      // A run from before the last `stop()` is still in progress, so wait for it to finish.
+      // The task was restarted while its previous run was still in progress, so wait for that run to finish.
       void this.#currentRun.then(begin)
     } else {
       begin()

@@ -10,11 +10,11 @@ const startNextSlice = async (): Promise<void> => {
 }
 
 /**
- * Call this between the steps of low-priority work, such as a query. It resolves at once while the current time slice lasts, and
- * otherwise waits for a new slice.
+ * Yields to the event loop if the current time slice is used up, and resolves immediately otherwise. Call it between the steps of
+ * low-priority work, such as a query.
  *
- * All callers in a thread share one queue, and each iteration of the event loop starts only one slice. Other work, such as a callback,
- * therefore waits for at most one slice at each step, however many queries are in flight.
+ * All callers in a thread share one queue, and each iteration of the event loop starts only one slice. Urgent work, such as handling a
+ * vendor callback, is therefore delayed by at most one slice per iteration, no matter how many queries are running.
  */
 export const yieldIfBusy = async (): Promise<void> => {
   if (performance.now() - sliceStartedAt < sliceMs) {
@@ -24,7 +24,7 @@ export const yieldIfBusy = async (): Promise<void> => {
   await lastWaiter
 }
 
-/** The number of items between two checks of the time slice. */
+/** How many items to process before checking whether it is time to yield to the event loop. */
 const itemsPerStep = 20
 
 /** Works like `Array.prototype.map`, but does not block the event loop if the list is long. */

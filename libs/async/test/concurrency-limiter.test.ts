@@ -34,7 +34,7 @@ it('allows a single task to exceed the weight limit when nothing else is running
   expect(limiter.tryAcquire().acquired).toBe(false)
 })
 
-it('frees a slot only once', async () => {
+it('frees a slot only once, even if it is released twice', async () => {
   const limiter = new ConcurrencyLimiter({})
   const slot = acquire(limiter)
   acquire(limiter)

@@ -37,7 +37,7 @@ it('runs once per interval until it is stopped, even if it was started twice', a
   expect(startTimes).toEqual([100, 200])
 })
 
-it('runs immediately with runOnStart', () => {
+it('runs the task immediately if runOnStart is set', () => {
   expect(startTask({ runOnStart: true }).startTimes).toEqual([0])
 })
 
@@ -68,7 +68,7 @@ it('reports each failure as an Error and keeps running', async () => {
   expect(errors.slice(1)).toEqual([new Error('timeout', { cause: 'timeout' })])
 })
 
-it('aborts the signal of the current run on stop, and waits for that run', async () => {
+it('aborts the current run when it is stopped, and waits for that run to finish', async () => {
   const run = vi.fn<PeriodicTaskOptions['run']>(() => sleep(50))
   const { task, startTimes } = startTask({ run, runOnStart: true })
   const stoppedAt = task.stop().then(() => Date.now())
@@ -88,7 +88,7 @@ it('does not overlap runs when it is restarted during a run', async () => {
   expect(startTimes).toEqual([0, 50, 200])
 })
 
-it('does not keep the process alive', () => {
+it('does not keep the process alive while waiting for the next run', () => {
   const setTimer = vi.spyOn(globalThis, 'setTimeout')
   startTask()
   expect((setTimer.mock.results[0]!.value as NodeJS.Timeout).hasRef()).toBe(false)

@@ -3,7 +3,7 @@ import { mapInSlices, yieldIfBusy } from '../src/index.js'
 
 const useUpTimeSlice = (): void => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2)
 
-it('runs only one long step in each iteration of the event loop, however many tasks are waiting', async () => {
+it('resumes only one waiting task per event loop iteration when each task uses up its time slice', async () => {
   let iteration = 0
   let timer = setImmediate(function countIteration() {
     iteration += 1
@@ -22,7 +22,7 @@ it('runs only one long step in each iteration of the event loop, however many ta
   expect(new Set(iterations).size).toBe(9)
 })
 
-it('maps a long list in order, and lets other work run in between', async () => {
+it('maps a long list in order without blocking the event loop', async () => {
   const numbers = Array.from({ length: 100 }, (_, index) => index)
   let hasOtherWorkRun = false
   setImmediate(() => (hasOtherWorkRun = true))

@@ -7,13 +7,13 @@ export type Problem = components['schemas']['Problem']
 /** Returns whether a request that failed with this HTTP status might succeed later. */
 export const isRetryableStatus = (status: number): boolean => status === 408 || status === 429 || status >= 500
 
-/** The service, or a proxy in front of it, responded with an error status. */
+/** Thrown if the service, or a proxy in front of it, responds with an error status. */
 export class LedgerError extends Error {
   override readonly name = 'LedgerError'
   readonly status: number
-  /** The problem type, or `about:blank` if the response has no problem details. A newer service can return other types. */
+  /** The problem type, or `about:blank` if the response has no problem details. A newer version of the service may add more types. */
   readonly type: ProblemType | 'about:blank'
-  /** Undefined if the response has no problem details, as with a proxy's error page. */
+  /** The problem details from the response body. Undefined if the body has none, for example if it is a proxy's error page. */
   readonly problem: Problem | undefined
   /** The value of the `Retry-After` header. */
   readonly retryAfterSeconds: number | undefined
@@ -29,7 +29,7 @@ export class LedgerError extends Error {
   }
 }
 
-/** No complete response arrived. If the request was a command, it may have been recorded. */
+/** Thrown if no complete response arrives. If the request was a command, the service may still have recorded it. */
 export class LedgerConnectionError extends Error {
   override readonly name = 'LedgerConnectionError'
 

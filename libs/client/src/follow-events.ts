@@ -3,13 +3,13 @@ import type { EventType, FeedEvent } from './feed-event.js'
 import type { OperationMethods, OperationParams, OperationResult } from './operation-types.js'
 
 export interface FollowOptions<Type extends EventType = EventType> {
-  /** An event's `cursor`, a time, `now`, or `start` (the default). */
+  /** Where to start reading: after an event's `cursor`, at a timestamp, at `now`, or at `start` (the default). */
   readonly after?: string | undefined
-  /** Follows only events of these types. */
+  /** Returns only events of these types. */
   readonly types?: readonly Type[]
-  /** Follows only the events of this room. */
+  /** Returns only events from this room. */
   readonly roomId?: string
-  /** Ends the iteration without an error. */
+  /** Aborting this signal ends the iteration without an error. */
   readonly signal?: AbortSignal
   /** Called before each retry. Throw an error to stop following the feed. */
   readonly onRetry?: (error: LedgerError | LedgerConnectionError) => void
@@ -18,19 +18,19 @@ export interface FollowOptions<Type extends EventType = EventType> {
 type ListEvents = OperationMethods['listEvents']
 
 const pageSize = 500
-/** How long the service waits for a new event. It is below the idle timeout of common proxies. */
+/** How long each long poll waits for a new event. This is shorter than the idle timeout of common proxies. */
 const waitSeconds = 25
-/** A connection that is silent for this long is considered lost. */
+/** If a request takes longer than this, the connection is considered lost. */
 const requestTimeoutMs = (waitSeconds + 20) * 1000
 const initialRetryDelayMs = 250
 const maxRetryDelayMs = 10_000
 
-/** Long-polls the feed, and resumes after the last event when a request fails temporarily. */
+/** Long-polls the event feed. After a temporary failure, it retries and resumes after the last event that it received. */
 export async function* followEvents<Type extends EventType>(
   listEvents: ListEvents,
   { after = 'start', types, roomId, signal, onRetry }: FollowOptions<Type> = {},
 ): AsyncGenerator<FeedEvent<Type>, void> {
-  // The first request does not wait, so that `now` becomes a cursor at once. Otherwise, a retry could skip events.
+  // The first request uses `wait: 0` to get a cursor immediately. Retrying with `after: 'now'` instead of a cursor could skip events.
   let params: OperationParams<'listEvents'> = { after, types: types?.join(','), roomId, limit: pageSize, wait: 0 }
   let retryDelayMs = initialRetryDelayMs
   const isStopped = (): boolean => signal?.aborted === true

@@ -8,17 +8,17 @@ import { sendRequest, type HttpClient, type Params, type SendOptions } from './s
 export interface LedgerClientOptions {
   /** The service's URL, including any path that a proxy adds, such as `https://example.org/ledger`. */
   readonly url: string | URL
-  /** An API key or an access token. Omit it for public endpoints, or in a page that has the console's session cookie. */
+  /** An API key or an access token. Omit it for public endpoints, or if the browser authenticates with the console's session cookie. */
   readonly apiKey?: string | undefined
-  /** Replaces the global `fetch`, for example to log requests or to add a token that expires. */
+  /** Replaces the global `fetch`, for example to log requests or to add a short-lived token to each request. */
   readonly fetch?: (request: Request) => Promise<Response>
 }
 
-/** Has one method for each operation of the API, named after its OpenAPI operation ID. */
+/** A client with one method for each API endpoint. Each method is named after the endpoint's OpenAPI operation ID. */
 export interface LedgerClient extends OperationMethods {
-  /** Iterates over the items of a list, and requests each page when it is needed. */
+  /** Iterates over all items of a paginated list, and fetches each page on demand. */
   paginate<Id extends ListOperationId>(operationId: Id, ...args: ListArguments<Id>): AsyncGenerator<ListItem<Id>, void>
-  /** Iterates over the pages of a list. Use it to read the fields next to `items`, such as `recordedUntil`. */
+  /** Iterates over the pages of a list. Use it if you need a page's other fields besides `items`, such as `recordedUntil`. */
   pages<Id extends ListOperationId>(operationId: Id, ...args: ListArguments<Id>): AsyncGenerator<OperationResult<Id>, void>
   /** Iterates over the feed and waits for new events. After an outage, it resumes without losing or repeating an event. */
   followEvents<Type extends EventType = EventType>(options?: FollowOptions<Type>): AsyncGenerator<FeedEvent<Type>, void>
@@ -77,9 +77,9 @@ const toAuthHeaders = (apiKey: string | undefined): Record<string, string> => {
   if (apiKey === undefined) {
     return {}
   }
-  // A key that was read from a file ends with a line break.
+  // A key that was read from a file usually ends with a line break.
   const credential = apiKey.trim()
-  // `fetch` would reject such a key too, but its error message would contain the key.
+  // Reject invalid characters here. `fetch` rejects them too, but its error message would reveal the key.
   if (!/^[ -~]+$/.test(credential)) {
     throw new TypeError('apiKey must be one line of ASCII characters, and cannot be empty.')
   }

@@ -8,7 +8,7 @@ export type Schemas = components['schemas']
 
 export type OperationId = keyof operations
 
-/** The generated types use `never` for a part of the request that an operation does not have. */
+/** Replaces `never` with an empty object type. The generated types use `never` if an operation has no path parameters, for example. */
 type OrEmpty<Part> = [NonNullable<Part>] extends [never] ? {} : NonNullable<Part>
 
 type RequestBody<Id extends OperationId> = operations[Id] extends { requestBody: { content: { 'application/json': infer Body } } }
@@ -21,7 +21,7 @@ export type OperationParams<Id extends OperationId> = OrEmpty<operations[Id]['pa
   RequestBody<Id>
 
 export interface RequestOptions<Id extends OperationId = OperationId> {
-  /** A conditional read needs the response's status and `ETag`, so send `If-None-Match` through `http` instead. */
+  /** Additional request headers. To send `If-None-Match`, use `LedgerClient.http`, which exposes the response's status and `ETag`. */
   readonly headers?: Omit<OrEmpty<operations[Id]['parameters']['header']>, 'If-None-Match'>
   readonly signal?: AbortSignal | undefined
 }
@@ -42,7 +42,7 @@ export type OperationResult<Id extends OperationId> =
     ? ReadableStream<Uint8Array>
     : ParsedBody<SuccessResponse<operations[Id]['responses']>>
 
-/** `params` is optional if the operation has no required parameter. */
+/** The arguments of a client method. `params` is optional if the operation has no required parameters. */
 export type OperationArguments<Id extends OperationId, Params = OperationParams<Id>> = {} extends Params
   ? [params?: Params, options?: RequestOptions<Id>]
   : [params: Params, options?: RequestOptions<Id>]
@@ -57,7 +57,7 @@ export type OperationMethods = {
   readonly [Id in OperationId]: operations[Id]['responses'] extends JsonOrCsvResponses ? CsvMethod<Id> & Method<Id> : Method<Id>
 }
 
-/** The operations that return `{items, nextCursor}`. */
+/** The IDs of the paginated API operations, which return `{items, nextCursor}`. */
 export type ListOperationId = {
   [Id in OperationId]: OperationResult<Id> extends { items: unknown[]; nextCursor: string | null } ? Id : never
 }[OperationId]

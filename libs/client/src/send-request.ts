@@ -7,9 +7,9 @@ export type HttpClient = Client<paths, 'application/json'>
 export interface Route {
   readonly method: string
   readonly path: string
-  /** Present if the operation has a request body. `except` lists the parameters that belong to the query instead. */
+  /** Present if the operation has a request body. `except` lists the parameters that go in the query string instead of the body. */
   readonly body?: { readonly except: readonly string[] }
-  /** True if the response is returned as a stream, without being read. */
+  /** True if the response body is returned to the caller as an unread stream. */
   readonly isStream?: boolean
 }
 
@@ -31,7 +31,7 @@ type UntypedRequest = (method: string, path: string, init: object) => Promise<{ 
 export const sendRequest = async (http: HttpClient, route: Route, params: Params = {}, options: SendOptions = {}): Promise<unknown> => {
   const { signal, headers = {} } = options
   const { path, query, body } = splitParams(route, params)
-  // An invalid header throws here, so that it is not mistaken for a network failure below.
+  // Validate the headers before sending, so that an invalid header is not reported as a network failure.
   const validHeaders = new Headers(Object.entries(headers).filter((header): header is [string, string] => header[1] !== undefined))
   const init = { params: { path, query }, body, headers: validHeaders, signal, parseAs: 'stream' }
   const throwConnectionError = (cause: unknown): never => {
@@ -53,7 +53,9 @@ export const sendRequest = async (http: HttpClient, route: Route, params: Params
   return (isJson ? response.json() : response.text()).catch(throwConnectionError)
 }
 
-/** Assigns each parameter to the path, the query, or the body. An unknown parameter is sent too, so that the service reports it. */
+/**
+ * Splits the parameters among the path, the query string, and the body. Unknown parameters are sent too, so the service can reject them.
+ */
 const splitParams = (route: Route, params: Params): { path: Params; query: Params; body: Params | undefined } => {
   const path: Record<string, unknown> = {}
   const query: Record<string, unknown> = {}
@@ -74,7 +76,7 @@ const splitParams = (route: Route, params: Params): { path: Params; query: Param
   return { path, query, body: route.body && body }
 }
 
-/** Rejects the values that would change the path and send the request to a different route. */
+/** Converts a path parameter to a string. Throws if it is empty, `.`, or `..`, because the request would then go to a different route. */
 const toPathSegment = (name: string, value: unknown): string => {
   const segment = String(value ?? '')
   if (['', '.', '..'].includes(segment)) {

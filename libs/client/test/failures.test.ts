@@ -24,7 +24,7 @@ const createScriptedClient = (...steps: Step[]) => {
 }
 
 describe('a client method', () => {
-  it('keeps the path of the URL and sends the key', async () => {
+  it('preserves the path prefix of the base URL and sends the API key', async () => {
     const { ledger, requests } = createScriptedClient(page('c'))
 
     await ledger.listEvents()
@@ -32,7 +32,7 @@ describe('a client method', () => {
     expect([requests[0]!.url, requests[0]!.headers.get('Authorization')]).toEqual(['https://example.org/ledger/v1/events', 'Bearer key'])
   })
 
-  it("reports the status of a proxy's error page", async () => {
+  it('reports the HTTP status when a proxy responds with an error page', async () => {
     const { ledger } = createScriptedClient(status(502, { 'Retry-After': '3' }))
 
     await expect(ledger.listRooms()).rejects.toMatchObject({ status: 502, type: 'about:blank', problem: undefined, retryAfterSeconds: 3 })
@@ -41,16 +41,19 @@ describe('a client method', () => {
   it.each([
     ['a network failure', networkFailure],
     ['a truncated response', truncatedBody],
-  ])('does not repeat a command after %s', async (_name, step) => {
+  ])('does not retry a command after %s', async (_name, step) => {
     const { ledger, requests } = createScriptedClient(step)
 
     await expect(ledger.destroyRoom({ roomId: 'live-42' })).rejects.toBeInstanceOf(LedgerConnectionError)
     expect(requests).toHaveLength(1)
   })
 
-  it.each(['', '.', '..', undefined])('rejects the path parameter %j, which would select another route', async (roomId) => {
-    await expect(createScriptedClient().ledger.getRoom({ roomId: roomId! })).rejects.toThrow('roomId is required')
-  })
+  it.each(['', '.', '..', undefined])(
+    'rejects the path parameter %j, which would send the request to a different route',
+    async (roomId) => {
+      await expect(createScriptedClient().ledger.getRoom({ roomId: roomId! })).rejects.toThrow('roomId is required')
+    },
+  )
 })
 
 describe('creating a client', () => {
@@ -58,16 +61,16 @@ describe('creating a client', () => {
     expect(() => createLedgerClient({ url: url! })).toThrow('url must start with http')
   })
 
-  it('rejects an unusable key without showing it', () => {
+  it('rejects a malformed API key without including it in the error message', () => {
     expect(() => createLedgerClient({ url: 'https://example.org', apiKey: 'top\nsecret' })).toThrow(/^apiKey must(?!.*secret)/s)
   })
 })
 
-describe('following the feed', () => {
+describe('followEvents', () => {
   beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }))
   afterEach(() => void vi.useRealTimers())
 
-  it('resumes at its cursor after each kind of temporary failure, and stops at a permanent one', async () => {
+  it('resumes from the last cursor after a temporary failure, and throws on a permanent failure', async () => {
     const failures = [networkFailure, status(502), status(429), truncatedBody, noResponse]
     const { ledger, sentValues } = createScriptedClient(page('c0'), ...failures, page('c2', 'a', 'b'), status(401))
     const onRetry = vi.fn<() => void>()
@@ -83,7 +86,7 @@ describe('following the feed', () => {
     expect(onRetry).toHaveBeenCalledTimes(failures.length)
   })
 
-  it('waits as long as Retry-After says', async () => {
+  it('waits for the Retry-After delay before retrying', async () => {
     const { ledger, requests } = createScriptedClient(status(503, { 'Retry-After': '30' }), page('c1', 'a'))
 
     const first = ledger.followEvents().next()
@@ -97,7 +100,7 @@ describe('following the feed', () => {
   it.each([
     ['a request', noResponse],
     ['a retry delay', status(503, { 'Retry-After': '30' })],
-  ])('ends without an error or a pending timer when it is aborted during %s', async (_name, step) => {
+  ])('stops cleanly and leaves no timer running when it is aborted during %s', async (_name, step) => {
     const controller = new AbortController()
     const first = createScriptedClient(step).ledger.followEvents({ signal: controller.signal }).next()
     await vi.advanceTimersByTimeAsync(1_000)

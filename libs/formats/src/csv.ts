@@ -12,8 +12,9 @@ const autoConvertedPattern = new RegExp(
 const maxFormulaStringLength = 255
 
 /**
- * Escapes a string for spreadsheets. A string that would be evaluated gets a leading apostrophe. A string that would be converted is
- * wrapped in a formula such as `="0042"`, which is the only form that Excel, LibreOffice, and Gnumeric all display unchanged.
+ * Escapes a string for spreadsheets. If the string looks like a formula, it gets a leading apostrophe. If it looks like a number, date,
+ * time, or boolean, it is wrapped in a formula such as `="0042"`. That is the only form that Excel, LibreOffice, and Gnumeric all display
+ * unchanged.
  */
 const escapeForSpreadsheet = (text: string): string => {
   if (autoConvertedPattern.test(text) && text.length <= maxFormulaStringLength) {
@@ -44,7 +45,7 @@ export class CsvDate {
 
 /**
  * Formats one CSV row, including the line ending. docs/reference/export-format.md explains how a program should read the cells.
- * @param cells strings are escaped for spreadsheets, objects are written as JSON, and `null` and `undefined` become empty cells
+ * @param cells Strings are escaped for spreadsheets, objects are written as JSON, and `null` and `undefined` become empty cells.
  */
 export const formatCsvRow = (cells: readonly unknown[]): string => `${cells.map((cell) => quote(formatCell(cell))).join(',')}\r\n`
 

@@ -1,6 +1,6 @@
 /**
- * Decodes a text file in UTF-8 or UTF-16, and removes its byte order mark. Without a mark, the first character must be ASCII. In UTF-16,
- * one of its two bytes is then 0, and the position of that byte reveals the byte order.
+ * Decodes a UTF-8 or UTF-16 text file and removes its byte order mark. If the file has no byte order mark, its first character must be
+ * ASCII. In UTF-16, an ASCII character contains a zero byte, whose position reveals the byte order.
  */
 export const decodeText = (bytes: Uint8Array): string => {
   const [first, second] = bytes

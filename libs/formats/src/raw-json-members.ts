@@ -3,7 +3,7 @@ import { scanJson } from './scan-json.js'
 /**
  * Returns each top-level key of a JSON object with the source text of its value. Unlike `JSON.parse`, this preserves duplicate keys and
  * every digit of a long number.
- * @param text a valid JSON object
+ * @param text A valid JSON object.
  */
 export const readRawJsonMembers = (text: string): readonly (readonly [name: string, value: string])[] => {
   const members: (readonly [string, string])[] = []

@@ -2,8 +2,8 @@
  * Calls `visit` for each bracket, brace, comma, and colon outside of strings, in order. The text between two such characters is a key, a
  * primitive value, or whitespace.
  *
- * @param text valid JSON. For invalid JSON, the results are meaningless, but the scan still terminates.
- * @param visit receives the character, its index, and its nesting depth. The outermost brackets and their direct contents have depth 1.
+ * @param text Valid JSON. For invalid JSON, the results are meaningless, but the scan still terminates.
+ * @param visit Receives the character, its index, and its nesting depth. The outermost brackets and their direct contents have depth 1.
  */
 export const scanJson = (text: string, visit: (char: string, index: number, depth: number) => void): void => {
   let depth = 0

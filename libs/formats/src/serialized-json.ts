@@ -1,4 +1,4 @@
-/** JSON with at least this many characters is faster to send as a buffer, because a string is copied twice on its way to the socket. */
+/** JSON with at least this many characters is stored as a buffer. That is faster to send, because sending a string copies it twice. */
 const minBufferLength = 8 * 1024
 
 /**
@@ -9,7 +9,7 @@ export class SerializedJson<Value> {
   /** The JSON as a string, or as UTF-8 bytes if it is long. */
   readonly text: string | Uint8Array
 
-  /** @param json the value's JSON, if the caller has already produced it */
+  /** @param json The serialized value, if the caller already has it. */
   constructor(value: Value, json: string | Uint8Array = JSON.stringify(value)) {
     this.text = typeof json === 'string' && json.length >= minBufferLength ? new TextEncoder().encode(json) : json
   }

@@ -8,10 +8,10 @@ import {
 
 /** An application's callback configuration at the vendor. */
 export interface CallbackConfig {
-  /** Undefined if the vendor sends no callbacks. */
+  /** The URL that receives the callbacks. Undefined if callbacks are disabled. */
   readonly url?: string | undefined
   readonly commands: readonly string[]
-  /** Undefined if the vendor does not sign callbacks. */
+  /** The token that the vendor signs callbacks with. Undefined if signing is disabled. */
   readonly token?: string | undefined
 }
 
@@ -37,8 +37,8 @@ export const buildCallbackUrl = (publicUrl: string, pathSecret: string | undefin
   `${publicUrl}${callbackPath}${pathSecret === undefined ? '' : `/${pathSecret}`}`
 
 /**
- * Lists the canonical names of the callback types that must be enabled at the vendor. `nonBlockingHooksFlag` is excluded even if
- * `callbackKeep` lists it, because enabling it changes the vendor's behavior.
+ * Lists the canonical names of the callback types that must be enabled at the vendor. The list never includes `nonBlockingHooksFlag`, even
+ * if `callbackKeep` does. That name is not a real callback type, but an option that changes the vendor's behavior.
  */
 export const listRequiredCommands = ({ callbackKeep, recordOnAir }: CommandRequirements): readonly string[] => {
   const keptCommands = callbackKeep.filter((command) => command !== nonBlockingHooksFlag).map(toCanonicalCommand)
@@ -46,7 +46,7 @@ export const listRequiredCommands = ({ callbackKeep, recordOnAir }: CommandRequi
   return [...new Set([...Object.values(callbackCommands), ...onAirCommands, ...keptCommands])]
 }
 
-/** Lists the required callback types that are not enabled at the vendor. A type that is enabled under an alias is not missing. */
+/** Lists the required callback types that are not enabled at the vendor. A type also counts as enabled if its alias is enabled. */
 export const findMissingCommands = (configured: readonly string[], requirements: CommandRequirements): readonly string[] => {
   const subscribed = new Set(configured.map(toCanonicalCommand))
   return listRequiredCommands(requirements).filter((command) => !subscribed.has(command))

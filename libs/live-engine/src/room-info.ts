@@ -51,11 +51,11 @@ export type UpdatableRoomInfo = Pick<RoomInfo, (typeof settableFields)[number]>
 
 /** The attributes that can be set when a room is created. */
 export interface NewRoomInfo extends Omit<UpdatableRoomInfo, 'notice'> {
-  /** The number of seats for the `AudioSalon` and `Karaoke` templates. A video template may override it. */
+  /** The number of seats for the `AudioSalon` and `Karaoke` seat templates. A video template may use its own seat count instead. */
   readonly maxSeatCount?: number
-  /** Defaults to true, which makes the room eligible for the vendor's automatic recording. */
+  /** If true (the default), the room is eligible for the vendor's automatic recording. */
   readonly isUnlimitedRoomEnabled?: boolean
-  /** Takes effect only with `isUnlimitedRoomEnabled`. If omitted, the recording setting in the vendor's console applies. */
+  /** Whether the vendor records the room. It requires `isUnlimitedRoomEnabled`. If omitted, the setting in the vendor's console applies. */
   readonly isCloudRecordEnabled?: boolean
 }
 
@@ -81,9 +81,9 @@ export interface VendorRoom {
 }
 
 /**
- * Reads a room from a REST response, with the same rules as for callbacks. Unreadable fields are omitted. For example, one version of the
- * documentation shows a numeric `TakeSeatMode` (vendor docs: trtc-zh 63420).
- * @param requestedRoomId used if the response has no room ID
+ * Reads a room from a REST response, with the same rules as for callbacks. Unreadable fields are omitted, such as the numeric
+ * `TakeSeatMode` that one version of the documentation shows (vendor docs: trtc-zh 63420).
+ * @param requestedRoomId The room ID to use if the response has none.
  */
 export const readVendorRoom = (reader: FieldReader, requestedRoomId?: string): VendorRoom | undefined => {
   const roomId = reader.account('RoomId') ?? requestedRoomId

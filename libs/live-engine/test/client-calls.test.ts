@@ -107,7 +107,7 @@ describe('the REST client', () => {
     })
   })
 
-  it('treats a response as unreadable when the room is missing or has a different ID', async () => {
+  it('treats a response as unreadable if it contains no room or a room with a different ID', async () => {
     const { live } = await startClient([ok({ RoomInfo: { RoomId: 'other' } }), ok({}), ok(), ok({ RoomInfo: { RoomName: 'n' } })])
     const unknownOutcome = { outcome: 'unknown', cause: 'unreadable-answer', vendor: vendorOk }
     expect(await live.getRoomInfo({ roomId: 'r' })).toEqual(unknownOutcome)

@@ -71,7 +71,7 @@ describe('writes with an unknown outcome', () => {
   it.each<[string, VendorBehavior]>([
     ['nothing', silent],
     ['only headers', headersOnly],
-  ])('aborts in-flight and subsequent calls on shutdown when the vendor has sent %s so far', async (_what, behavior) => {
+  ])('aborts current and later calls on shutdown (received from the vendor so far: %s)', async (_what, behavior) => {
     const { live, vendor } = await startClient([behavior], { timeoutMs: 60_000 })
     const waiting = live.destroyRoom({ roomId: 'r' })
     while (vendor.calls.length === 0) {
@@ -230,7 +230,7 @@ describe('calls that the vendor did not execute', () => {
     expect(vendor.calls).toHaveLength(1)
   })
 
-  it('allows a retried write the full timeout even if the overall deadline is near', async () => {
+  it('gives a retried write its full timeout, even if the overall deadline is near', async () => {
     const clock = vi.spyOn(performance, 'now').mockReturnValue(0)
     onTestFinished(() => clock.mockRestore())
     const late: VendorBehavior = (response) => {
@@ -242,7 +242,7 @@ describe('calls that the vendor did not execute', () => {
     expect(await live.destroyRoom({ roomId: 'r' })).toMatchObject({ outcome: 'ok' })
   })
 
-  it('reports an unknown outcome if the retry gets no response', async () => {
+  it('reports an unknown outcome if the retry of a throttled write gets no response', async () => {
     const { live } = await startClient([fail(60007), silent], { timeoutMs: 1500 })
     expect(await live.destroyRoom({ roomId: 'r' })).toEqual({ outcome: 'unknown', cause: 'timeout' })
   })
@@ -272,7 +272,7 @@ describe('the UserSig', () => {
     expect(vendor.calls[0]!.query.get('usersig')).not.toBe(vendor.calls[1]!.query.get('usersig'))
   })
 
-  it.each([70001, 60004])('is reported as a configuration error if the vendor still returns error %i after it is renewed', async (code) => {
+  it.each([70001, 60004])('causes a configuration error if the vendor still returns error %i after it is renewed', async (code) => {
     const { live, vendor } = await startClient([fail(code)])
     expect(await live.destroyRoom({ roomId: 'r' })).toMatchObject({ outcome: 'configuration', vendor: { errorCode: code } })
     expect(vendor.calls).toHaveLength(2)

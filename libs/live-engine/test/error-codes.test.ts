@@ -54,7 +54,7 @@ describe('vendor error codes', () => {
     expect(problemTypes[type as ProblemType].status).toBe(status)
   })
 
-  it('has a remedy for every configuration error', () => {
+  it('provides instructions for fixing every configuration error', () => {
     const all = [...Array(11_000).keys()].map((n) => 60_000 + n).concat([...Array(1000).keys()].map((n) => 100_000 + n))
     const faults = all.filter((code) => getProblemTypeForVendorCode(code).type === 'vendor-configuration')
     expect(faults.length).toBeGreaterThan(20)

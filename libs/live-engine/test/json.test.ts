@@ -34,7 +34,7 @@ describe('parseVendorJson', () => {
     )
   })
 
-  it('parses numbers in any format, and returns a string when precision would be lost', () => {
+  it('parses numbers in any notation, and returns a string if precision would be lost', () => {
     const literals = fc.stringMatching(/^-?(0|[1-9]\d{0,18})(\.\d{1,18})?([eE][+-]?\d{1,3})?$/)
     const places = fc.constantFrom('{"a":@}', '{"a": \n@,"b":1}', '{"a":[@]}', '{"a":["x",@]}', '{"a":{"b":[1,{"c":@}]}}')
     fc.assert(

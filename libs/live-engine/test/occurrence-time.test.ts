@@ -110,7 +110,7 @@ describe('CreateTime', () => {
     ['"1703589922"', '2023-12-26T11:25:22.000Z'],
     ['1703589922780', '2023-12-26T11:25:22.780Z'],
     ['"1703589922780"', '2023-12-26T11:25:22.780Z'],
-  ])('uses %s when a room creation callback has no EventTime', (json, occurredAt) => {
+  ])('is used when a room creation callback has no EventTime (CreateTime: %s)', (json, occurredAt) => {
     expect(readTimes(withoutEventTime(json))).toEqual({ occurredAt, timeSource: 'createTime', ignored: [] })
   })
 
@@ -154,7 +154,7 @@ describe('implausible times', () => {
     ['whose offset puts it after the year 9999', '"9999-12-31T23:59:59.999-01:00"', '9999-12-31T23:59:59.999Z'],
     ['that overflows to Infinity', `"${'9'.repeat(400)}"`, '9999-12-31T23:59:59.999Z'],
     ['beyond 2^53, with an exponent', '1e20', '9999-12-31T23:59:59.999Z'],
-  ])('uses the receipt time and stores the reported time in claimedAt when given a timestamp %s', (_what, json, claimedAt) => {
+  ])('falls back to the receipt time for a timestamp %s, and keeps the reported time in claimedAt', (_what, json, claimedAt) => {
     for (const sample of everyCommand) {
       expect(readTimes(withRawJson(withFields(sample, { EventTime: '@' }), json))).toEqual({ ...received, claimedAt, ignored: [] })
     }
@@ -181,7 +181,7 @@ describe('implausible times', () => {
     expect(readTimes(body, '2026-03-26T17:00:00+01:00')).toMatchObject({ occurredAt: '2026-03-26T16:00:00.000Z', claimedAt: receivedAt })
   })
 
-  it('does not fall back to CreateTime after an implausible EventTime, because either could be wrong', () => {
+  it('does not fall back to CreateTime when EventTime is implausible', () => {
     const body = withFields(samples.created, { EventTime: 1 })
     expect(readTimes(body)).toEqual({ ...received, claimedAt: '1970-01-01T00:00:01.000Z', ignored: [] })
   })

@@ -69,7 +69,7 @@ const withInfo = (sample: string, field: string, json: string): string =>
 
 describe('optional fields with an undocumented type', () => {
   it.each(values)(
-    'converts the callback field %s with the value %s to its documented type, or ignores it if ambiguous',
+    'converts the callback field %s to its documented type, or ignores it if the value is ambiguous (value: %s)',
     (field, json, ourName, expected) => {
       for (const sample of [samples.created, samples.updated, destroyed]) {
         const { fact, ignored } = translateToFact(withInfo(sample, field, json))
@@ -83,7 +83,7 @@ describe('optional fields with an undocumented type', () => {
   )
 
   it.each(values)(
-    'parses the field %s with the value %s the same way in get_room_info responses as in callbacks',
+    'parses the field %s identically in get_room_info responses and in callbacks (value: %s)',
     async (field, json, ourName, expected) => {
       const answer = (response: ServerResponse): void =>
         void response.end(
@@ -184,7 +184,7 @@ describe('alternative formats of required fields', () => {
     expect([both.fact.data, both.ignored]).toEqual([expect.objectContaining({ change: 'delete' }), ['opType']])
   })
 
-  it('accepts a single metadata key and numeric keys', () => {
+  it('accepts numeric metadata keys, and a single key that is not in a list', () => {
     const keysOf = (Keys: unknown) =>
       (translateToFact(withFields(samples.metadataDeleted, { Keys })).fact.data as unknown as { keys: string[] }).keys
     expect(keysOf('a')).toEqual(['a'])
@@ -192,7 +192,7 @@ describe('alternative formats of required fields', () => {
     expect(keysOf(['a', 5, ''])).toEqual(['a', '5', ''])
   })
 
-  it('accepts a single metadata entry and non-string values, and reports unreadable entries as ignored', () => {
+  it('accepts a metadata entry that is not in a list, converts non-string values, and reports unreadable entries as ignored', () => {
     const setBy = (Metadata: unknown) => {
       const { fact, ignored } = translateToFact(withFields(samples.metadataSet, { Metadata }))
       return [(fact.data as { entries: object }).entries, ignored.toSorted()]
@@ -237,7 +237,7 @@ describe('alternative formats of required fields', () => {
     expect(ignored).toHaveLength(100)
   })
 
-  it('uses the valid RoomId when the field appears both at the top level and in RoomInfo, and one value is invalid', () => {
+  it('uses the valid RoomId if only one of the top-level and RoomInfo values is valid', () => {
     const inner = translateToFact(withInfoFields(destroyed, { RoomId: {} }))
     expect([inner.roomId, inner.ignored]).toEqual(['436', ['RoomInfo.RoomId']])
     const outer = translateToFact(withFields(samples.created, { RoomId: true }))

@@ -18,7 +18,7 @@ describe('inconsistencies in vendor callbacks', () => {
     expect(translateToFact(neither)).toMatchObject({ occurredAt: receivedAt, timeSource: 'received' })
   })
 
-  it('falls back to the receipt time and keeps the event ID stable when a non-creation callback has no EventTime', () => {
+  it('uses the receipt time and a stable event ID if a callback other than room creation has no EventTime', () => {
     for (const sample of [
       samples.updated,
       samples.ownerChanged,
@@ -91,7 +91,7 @@ describe('inconsistencies in vendor callbacks', () => {
     )
   })
 
-  it('distinguishes metadata set and delete callbacks by their fields, regardless of CallbackCommand', () => {
+  it('tells the set-metadata and delete-metadata callbacks apart by their fields, regardless of CallbackCommand', () => {
     for (const [queryCommand, bodyCommand] of [
       [set, del],
       [del, set],

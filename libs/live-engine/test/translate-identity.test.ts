@@ -120,7 +120,7 @@ describe('the legacy event ID of a callback', () => {
   })
 })
 
-it('computes the content hash from the canonical JSON', () => {
+it("computes a callback's content hash from its canonical JSON", () => {
   const body = '{"b":1,"CallbackCommand":"Live.CallbackAfterChangeOwner","RoomId":"r","CurrentOwner_Account":"é"}'
   const canonical = '{"CallbackCommand":"Live.CallbackAfterChangeOwner","CurrentOwner_Account":"é","RoomId":"r","b":1}'
   expect(translateToFact(body).callback.contentSha256).toBe(createHash('sha256').update(canonical).digest('hex'))

@@ -67,11 +67,11 @@ describe('UserSig', () => {
       'a decompression bomb',
       pack({ 'TLS.ver': '2.0', 'TLS.identifier': 'x'.repeat(1_000_000), 'TLS.sig': '', 'TLS.sdkappid': 1, 'TLS.time': 1, 'TLS.expire': 1 }),
     ],
-  ])('is malformed if it is %s', (_what, userSig) => {
+  ])('is reported as malformed if it is %s', (_what, userSig) => {
     expect(verifyUserSig(userSig, { secretKey, sdkAppId: 1, identifier: 'a', now: 0 })).toBe('malformed')
   })
 
-  it('throws when signing if the expiry is NaN', () => {
+  it('cannot be created with an expiry of NaN', () => {
     expect(() => signUserSig({ ...claims, expire: Number.NaN, secretKey })).toThrow(/expire/)
   })
 })

@@ -13,11 +13,11 @@ interface DispatcherOptions {
   readonly pool?: Pick<Pool.Options, 'connections' | 'headersTimeout' | 'bodyTimeout' | 'maxResponseSize'>
   /** The timeout for each step of opening a connection or a tunnel. Defaults to 10 s. */
   readonly connectTimeoutMs?: number
-  /** The certificate authorities to trust for targets. Defaults to Node's built-in list. */
+  /** The certificate authorities to trust when connecting to the target server. Defaults to Node's built-in list. */
   readonly ca?: Buffer | undefined
   /** Opens direct connections in place of undici's default connector. */
   readonly connectDirectly?: buildConnector.connector
-  /** Runs before each tunnel through the proxy is requested. If it rejects, the connection fails with that error. */
+  /** Called before opening each tunnel through the proxy. If the promise rejects, the connection fails with that error. */
   readonly beforeTunnel?: ((hostname: string) => Promise<void>) | undefined
 }
 
@@ -40,7 +40,7 @@ export const createDispatcher = (proxy: ProxySettings | undefined, options: Disp
     return Object.assign(client, { connect })
   }
   const proxyOptions = { ...directOptions, ...proxy, proxyTls: { timeout }, requestTls: { timeout, ca }, clientFactory: createTunnelClient }
-  // undici has no built-in exception for loopback, and its `noProxy` option cannot express an IP range.
+  // Bypass the proxy for loopback addresses here. undici does not do so by default, and its `noProxy` option does not support IP ranges.
   return new Agent({
     factory: (origin) => (isLoopbackHost(new URL(origin).hostname) ? new Pool(origin, directOptions) : new EnvHttpProxyAgent(proxyOptions)),
   })

@@ -1,6 +1,7 @@
 /**
- * Checks whether a host is this machine. A proxy would connect to itself instead.
- * @param hostname normalized as in `URL.hostname`
+ * Checks whether a host name refers to this machine. Requests to such a host must bypass the proxy, which would otherwise connect to its
+ * own machine.
+ * @param hostname A host name in the normalized form of `URL.hostname`.
  */
 export const isLoopbackHost = (hostname: string): boolean =>
   /^((.+\.)?localhost\.?|127(\.\d+){3}|0\.0\.0\.0|\[::1?\]|\[::ffff:7f[\da-f]{2}:[\da-f]+\])$/.test(hostname)

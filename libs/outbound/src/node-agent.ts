@@ -7,7 +7,7 @@ export const createNodeAgentOptions = (proxy: ProxySettings | undefined, url: st
   if (!proxy || isLoopbackHost(new URL(url).hostname)) {
     return { keepAlive: true }
   }
-  // undici treats each name in NO_PROXY as the host and its subdomains. Node needs a separate entry for each of the two.
+  // In undici, a NO_PROXY entry covers a host and its subdomains. To get the same behavior, Node needs both `host` and `*.host`.
   const bypassedHosts = proxy.noProxy
     .split(/[\s,]+/)
     .filter((host) => host !== '')

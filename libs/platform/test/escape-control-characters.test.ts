@@ -7,11 +7,11 @@ it.each([
   ['a\u202eb\u2066c\u200fd\u061ce\u200bf\ufeffg', 'a\\u202eb\\u2066c\\u200fd\\u061ce\\u200bf\\ufeffg'],
   ['\u2028\u2029\u0085\ud800', '\\u2028\\u2029\\u0085\\ud800'],
   ['\u{e0041}', '\\udb40\\udc41'],
-])('escapes %j as %j', (text, escaped) => {
+])('escapes the control characters in %j as %j', (text, escaped) => {
   expect(escapeControlCharacters(text)).toBe(escaped)
 })
 
-it('produces JSON that still parses to the original value', () => {
+it('escapes control characters in JSON without changing the parsed value', () => {
   const value = { name: 'a\u202e\u{e0041}\u2028' }
   expect(JSON.parse(escapeControlCharacters(JSON.stringify(value)))).toEqual(value)
 })

@@ -11,7 +11,7 @@ describe.runIf(process.platform !== 'win32')('isAccessibleToOthers', () => {
     ['a file that root shares with another group', { mode: 0o440, uid: 0, gid: 50 }, true],
     ['a group-writable file', { mode: 0o460, uid: 0, gid: 1000 }, true],
     ['a world-readable file', { mode: 0o444, uid: 0, gid: 1000 }, true],
-  ])('classifies %s', (_name, stats, expected) => {
+  ])('determines whether other users can access %s', (_name, stats, expected) => {
     vi.spyOn(process, 'getegid').mockReturnValue(1000)
 
     expect(isAccessibleToOthers(stats)).toBe(expected)

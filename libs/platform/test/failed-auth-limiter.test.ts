@@ -69,7 +69,7 @@ describe('the limit on failed authentication attempts', () => {
     ['::ffff:192.0.2.1', '::ffff:192.0.2.2', false],
     ['192.0.2.1', '192.0.2.2', false],
     ['unknown', 'unknown', true],
-  ])('groups IP addresses into clients: %s and %s (same client: %s)', (one, other, same) => {
+  ])('decides whether the IP addresses %s and %s count as the same client (expected: %s)', (one, other, same) => {
     const { fail } = setUp()
     fail(one, 109)
     expect(fail(other).status).toBe(same ? 429 : 401)

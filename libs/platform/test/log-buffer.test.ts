@@ -20,7 +20,7 @@ const createDestination = (code: string, freeBytes: number) => {
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
 
-it('writes a line immediately, even if it is larger than the buffer', () => {
+it('writes a log line immediately, even if it is larger than the buffer', () => {
   const { destination, log } = createDestination('ENOSPC', 100)
 
   log('more than ten bytes')
@@ -28,7 +28,7 @@ it('writes a line immediately, even if it is larger than the buffer', () => {
   expect(destination.content).toBe('more than ten bytes\n')
 })
 
-describe.each(['ENOSPC', 'EAGAIN', 'EPIPE'])('after a write fails with %s', (code) => {
+describe.each(['ENOSPC', 'EAGAIN', 'EPIPE'])('the log buffer after a write fails with %s', (code) => {
   it('counts dropped lines and writes the buffered lines in order once the destination recovers', () => {
     const { destination, buffer, log } = createDestination(code, 6)
 
@@ -43,7 +43,7 @@ describe.each(['ENOSPC', 'EAGAIN', 'EPIPE'])('after a write fails with %s', (cod
     expect(vi.getTimerCount()).toBe(0)
   })
 
-  it('does not drop a new line if the destination has recovered and the retry timer has not fired yet', () => {
+  it('accepts a new line as soon as the destination recovers, without waiting for the retry timer', () => {
     const { destination, log } = createDestination(code, 0)
     log('123456789')
 

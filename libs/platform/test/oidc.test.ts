@@ -178,7 +178,7 @@ describe('OIDC token verification', () => {
     })
 
     // A `kid` only has to be unique within one key set, so a later key may reuse it (RFC 7517, section 4.5).
-    it('picks up a new signing key with the same key ID after 30 seconds, without refetching keys on every invalid signature', async () => {
+    it('picks up a replaced key with an unchanged key ID after 30 seconds, without refetching for every invalid signature', async () => {
       const verifier = oidc()
       const old = await issuer.token({ exp: soon() + 600 })
       expect(await verifier.verify(old)).toMatchObject({ id: 'ann' })

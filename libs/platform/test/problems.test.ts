@@ -104,7 +104,7 @@ describe('problem details', () => {
     expect((await running.http.get('/fail/store')).headers['retry-after']).toBe('1')
   })
 
-  it('says that the outcome is unknown and how to retry when the store is unavailable', async () => {
+  it('tells the client that the outcome is unknown and how to retry when the store is unavailable', async () => {
     const { body } = await running.http.get('/fail/store')
     for (const text of [body.detail, problemTypes['store-unavailable'].meaning]) {
       expect(text).not.toMatch(/nothing was/i)

@@ -39,7 +39,7 @@ describe('docs/reference/settings.md', () => {
     ['AUDIT_CHECKPOINT_SINK', '`https://`'],
     ['AUDIT_SIGNING_KEY_FILE', 'required with EventStoreDB'],
     ['LIVE_CALLBACK_TOKEN', '`LIVE_CALLBACK_UNSIGNED=allow`'],
-  ])('documents the constraint on %s by mentioning %s', (variable, rule) => {
+  ])('documents the restrictions on %s (expected text: %s)', (variable, rule) => {
     expect(findRow(variable)).toContain(rule)
   })
 })

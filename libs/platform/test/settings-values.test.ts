@@ -36,7 +36,7 @@ describe('secrets in files', () => {
     ['OIDC_CLIENT_SECRET', 'a-client-secret'],
     ['EVENT_STORE_URL', 'esdb://user:password@store.test:2113'],
     ['AUDIT_CHECKPOINT_SINK', 'https://user:password@sink.test/'],
-  ])('reads %s from the file that its _FILE form names', (variable, value) => {
+  ])('reads %s from a file if the corresponding _FILE variable is set', (variable, value) => {
     const base = { ...env, AUDIT_SIGNING_KEY_FILE: 'k.pem', OIDC_ISSUER: 'https://id.test', OIDC_AUDIENCE: 'a', OIDC_CLIENT_ID: 'c' }
     const fromFile = loadSettings({ ...base, [variable]: undefined, [`${variable}_FILE`]: writeSecret(`${value}\n`) })
     expect(fromFile).toEqual(loadSettings({ ...base, [variable]: value }))
@@ -46,18 +46,18 @@ describe('secrets in files', () => {
     ['a byte order mark', Buffer.from(`\uFEFF${token}\r\n`)],
     ['UTF-16', Buffer.from(`\uFEFF${token}\r\n`, 'utf16le')],
     ['big-endian UTF-16 without a mark', Buffer.from(token, 'utf16le').swap16()],
-  ])('reads a file with %s', (_, content) => {
+  ])('reads a secret from a file that uses %s', (_, content) => {
     const { live } = loadSettings({ ...env, LIVE_CALLBACK_TOKEN: '', LIVE_CALLBACK_TOKEN_FILE: writeSecret(content) })
     expect(live.callbackTokens).toEqual([token])
   })
 
-  it('rejects a secret that is set in both forms', () => {
+  it('rejects a secret that is set both directly and through its _FILE variable', () => {
     expect(listProblems({ LIVE_SECRET_KEY_FILE: writeSecret('x') })).toEqual([
       'LIVE_SECRET_KEY and LIVE_SECRET_KEY_FILE are both set. Set only one of them',
     ])
   })
 
-  it('reports an empty file once, and does not print a path that may be the secret', () => {
+  it('reports an empty or missing secret file once, and omits a nonexistent path because it may be the secret', () => {
     expect(listProblems({ LIVE_SECRET_KEY: '', LIVE_SECRET_KEY_FILE: writeSecret('\n') })).toEqual([expect.stringContaining('is empty')])
     expect(listProblems({ LIVE_SECRET_KEY: '', LIVE_SECRET_KEY_FILE: 'hunter2' })).toEqual([
       'LIVE_SECRET_KEY_FILE names a file that cannot be found (ENOENT)',
@@ -71,7 +71,7 @@ describe('secrets in files', () => {
   })
 })
 
-describe('values that no shell has processed', () => {
+describe('setting values with unprocessed shell syntax', () => {
   it.each(['"', "'"])('removes surrounding %s quotes from every value', (quote) => {
     const plain = { ...env, PORT: '8080', DATA_DIR: directory, LIVE_CALLBACK_PATH_SECRET: '' }
     const quoted = Object.fromEntries(Object.entries(plain).map(([name, value]) => [name, quote + value + quote]))
@@ -102,11 +102,11 @@ describe('values that no shell has processed', () => {
     ['LIVE_CALLBACK_TOKEN', '${THE_CALLBACK_TOKEN}'],
     ['LIVE_SECRET_KEY', '$(VENDOR_SECRET)'],
     ['LEDGER_ORIGIN', '${DOMAIN}/rooms'],
-  ])('rejects %s=%s by name', (variable, value) => {
+  ])('rejects %s=%s and names the variable in the error', (variable, value) => {
     expect(listProblems({ [variable]: value })).toEqual([expect.stringMatching(`^${variable} `)])
   })
 
-  it('does not start a new ledger if a directory that is literally named ~ holds the data', () => {
+  it('refuses to start a new ledger if the data is in a directory that is literally named "~"', () => {
     const workingDirectory = process.cwd()
     onTestFinished(() => process.chdir(workingDirectory))
     process.chdir(directory)
@@ -129,7 +129,7 @@ describe('proxy settings', () => {
   })
 
   it.each(['socks5://proxy.test', 'http://user:hunter2%@proxy.test', 'http://user:1/hunter2@proxy.test'])(
-    'rejects %s without printing it',
+    'rejects the proxy URL %s without including it in the error',
     (value) => {
       const problems = listProblems({ HTTPS_PROXY: value })
       expect(problems).toEqual([expect.stringMatching(/^HTTPS_PROXY must be/)])
@@ -155,7 +155,7 @@ describe('the production checklist', () => {
     ['checkpoint-sink', 'open', { AUDIT_CHECKPOINT_SINK: 'data/checkpoints' }],
     ['checkpoint-sink', 'done', { AUDIT_CHECKPOINT_SINK: 'https://sink.test' }],
     ['callback-senders', 'open', { LIVE_CALLBACK_ALLOWED_IPS: '0.0.0.0/0' }],
-  ])('reports %s as %s with %j', (id, expected, variables) => {
+  ])('reports the item %s as %s when the settings are %j', (id, expected, variables) => {
     const item = buildProductionChecklist(loadSettings({ ...env, ...variables })).find((candidate) => candidate.id === id)
     expect(item?.ok).toBe({ absent: undefined, open: false, done: true }[expected])
   })

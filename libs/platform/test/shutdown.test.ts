@@ -7,7 +7,7 @@ import { eventually } from '../../../test/support/eventually.js'
 import { startApp } from './support/app.js'
 
 describe('a request that arrives during shutdown', () => {
-  it.each(['/v1/things', '/nowhere'])('gets a 503 with Retry-After on an already open connection (%s)', async (path) => {
+  it.each(['/v1/things', '/nowhere'])('gets a 503 with Retry-After if it uses a connection that is already open (%s)', async (path) => {
     const { app } = await startApp()
     await app.listen(0, '127.0.0.1')
     const { hostname, port } = new URL(await app.getUrl())

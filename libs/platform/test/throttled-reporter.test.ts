@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { createThrottledReporter } from '../src/index.js'
 
-it('reports the first occurrence immediately, and reports the number of repeats a minute later', () => {
+it('reports the first occurrence of a problem immediately, and the number of repeats a minute later', () => {
   let now = 0
   const reports: unknown[] = []
   const record = createThrottledReporter(

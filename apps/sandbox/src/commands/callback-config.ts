@@ -24,7 +24,7 @@ const assertConfigured = ({ url }: CallbackTarget): void => {
 /** The handlers for `v4/live_config/`, keyed by the last path segment. */
 export const configCommandHandlers: ReadonlyMap<string, ConfigHandler> = new Map(
   Object.entries<ConfigHandler>({
-    // This command is only for the initial setup.
+    // The vendor accepts `set_callback` only for the initial setup, when no callback URL is configured yet.
     set_callback: (target, body) => {
       if (target.url !== undefined) {
         throw new VendorApiError(100300, 'callback configuration already exists')
@@ -39,8 +39,8 @@ export const configCommandHandlers: ReadonlyMap<string, ConfigHandler> = new Map
       assertConfigured(target)
       return { Url: target.url, CallbackCommandList: target.commands }
     },
-    // Unlike `set_callback`, this command can be called repeatedly. It replaces the token immediately. `Token` and `IsTokenEnable` are
-    // both required only on the first call (vendor docs: tc 647/69528).
+    // Unlike `set_callback`, this command can be called repeatedly. It replaces the token immediately. The first call must include both
+    // `Token` and `IsTokenEnable`. Later calls may omit either field (vendor docs: tc 647/69528).
     set_callback_token: (target, body) => {
       const current = target.token === undefined ? {} : { Token: target.token, IsTokenEnable: target.tokenEnabled }
       const { Token: token, IsTokenEnable: tokenEnabled } = { ...current, ...body }

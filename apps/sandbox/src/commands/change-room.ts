@@ -8,7 +8,7 @@ import { isJsonObject } from '../read-json.js'
 
 /**
  * `update_room_info`: updates the fields in the request and leaves the others unchanged (vendor docs: tc 1071/76886). The vendor does not
- * document what happens if nothing changes. The sandbox sends no callback in that case, so that clients cannot come to rely on one.
+ * document whether an update that changes nothing triggers a callback. The sandbox sends none, so that clients cannot depend on it.
  */
 export const updateRoom: CommandHandler = (context, actor, { RoomInfo: roomInfo }) => {
   if (!isJsonObject(roomInfo)) {
@@ -18,8 +18,8 @@ export const updateRoom: CommandHandler = (context, actor, { RoomInfo: roomInfo 
 }
 
 /**
- * The vendor does not document whether the callback's RoomInfo contains only the changed fields or a snapshot. Its sample shows every
- * field, so the sandbox sends them all. Notice is omitted, because it can be updated but never appears in the vendor's samples.
+ * The room fields that the update callback includes. The vendor does not document whether it sends all fields or only the changed ones. Its
+ * sample shows all of them, so the sandbox does the same. `Notice` can be updated too, but it is omitted because no sample has it.
  */
 const updateCallbackFields = `RoomId RoomName MaxMemberCount IsMessageDisabled CoverURL Category ActivityStatus IsPublicVisible TakeSeatMode
   CustomInfo`
@@ -34,7 +34,10 @@ const updateInfo = withRoom((context, actor, room, roomInfo) => {
   sendCallback(context, actor, room, callbackCommands.updated, { RoomInfo: toVendorRoomInfo(room, updateCallbackFields) })
 })
 
-/** `change_room_owner` (vendor docs: tc 1071/76884). Assigning the current owner changes nothing and sends no callback. */
+/**
+ * `change_room_owner`: transfers a room to another account (vendor docs: tc 1071/76884). Transferring a room to its current owner changes
+ * nothing and sends no callback.
+ */
 export const changeOwner = withRoom((context, actor, room, body) => {
   const newOwner = readAccount(context, body['NewOwner_Account'], 'NewOwner_Account')
   assertOwnerOrAppAdmin(context, actor, room)

@@ -22,7 +22,7 @@ export const roomCommandHandlers: ReadonlyMap<string, CommandHandler> = new Map(
   [commands.getAdminList, getAdmins],
 ])
 
-/** The handlers for `v4/room_engine_http_mic/`. */
+/** The handlers for the seat API (`v4/room_engine_http_mic/`), keyed by the last path segment. */
 export const seatCommandHandlers: ReadonlyMap<string, CommandHandler> = new Map([
   [getSeatListCommand, getSeatList],
   ['pick_user_on_seat', pickUserOnSeat],

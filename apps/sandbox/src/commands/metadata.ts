@@ -3,7 +3,7 @@ import { invalidParameterError, VendorApiError } from '../vendor-api-error.js'
 import { withRoom, assertOwnerOrAppAdmin, sendCallback } from '../rooms/context.js'
 import { isJsonObject, isStringArray } from '../read-json.js'
 
-/** `set_room_metadata`: atomically replaces existing keys and adds new ones. */
+/** `set_room_metadata`: atomically overwrites the values of existing keys and adds new keys. */
 export const setMetadata = withRoom((context, actor, room, { Metadata: rawEntries }) => {
   if (!Array.isArray(rawEntries) || rawEntries.length === 0) {
     throw invalidParameterError('Metadata must be an array of Key and Value')
@@ -26,7 +26,7 @@ export const setMetadata = withRoom((context, actor, room, { Metadata: rawEntrie
   sendCallback(context, actor, room, callbackCommands.metadataSet, { RoomId: room.roomId, Metadata: entries })
 })
 
-/** `get_room_metadata`: an empty list of keys returns all entries. */
+/** `get_room_metadata`: returns the entries with the requested keys, or all entries if the list of keys is empty. */
 export const getMetadata = withRoom((_context, _actor, room, { Keys: keys }) => {
   if (!isStringArray(keys)) {
     throw invalidParameterError('Keys must be an array of strings')

@@ -12,7 +12,8 @@ export const getRoomInfo = withRoom((_context, _actor, room) => ({ RoomInfo: toV
 
 /**
  * `get_room_list` (vendor docs: tc 1071/76888): lists public rooms, most viewed first, at most 20 per page. The last page has `Next: ""`.
- * As at the vendor, the cursor is an offset, so a room whose rank changes between two calls may be listed twice or skipped.
+ * Like the real vendor, the sandbox uses an offset as the cursor. A room may therefore be listed twice or skipped if its rank changes
+ * between two calls.
  */
 export const getRoomList: CommandHandler = (context, _actor, { Next: next, Count: count }) => {
   if (typeof next !== 'string' || !/^\d{0,9}$/.test(next)) {

@@ -1,4 +1,4 @@
-/** The vendor's seat commands, and the client actions that do the same. The vendor documents no specific error codes for them. */
+/** Handlers for the vendor's seat commands and for users who take or leave a seat. The vendor documents no seat-specific error codes. */
 import { readAccount, withRoom, type SandboxContext } from '../rooms/context.js'
 import type { SandboxActor, SandboxRoom } from '../rooms/room.js'
 import { assignSeats, findHolder, findSeatOf, listSeatIndexes, toVendorSeats, vacateSeat } from '../rooms/seats.js'
@@ -7,23 +7,26 @@ import { invalidParameterError, VendorApiError } from '../vendor-api-error.js'
 /** `get_seat_list`: returns every seat, including the free ones. */
 export const getSeatList = withRoom((_context, _actor, room) => ({ SeatList: toVendorSeats(room, listSeatIndexes(room)) }))
 
-/** `pick_user_on_seat`: puts a member of the room on a free seat. */
+/** `pick_user_on_seat`: assigns a free seat to a member of the room. */
 export const pickUserOnSeat = withRoom((context, actor, room, body) => {
   const account = readAccount(context, body['Member_Account'], 'Member_Account')
   seatAccount(context, actor, room, account, readSeatIndex(room, body['Index'], 'Index'))
 })
 
-/** `kick_user_off_seat` */
+/** `kick_user_off_seat`: removes a user from their seat. */
 export const kickUserOffSeat = withRoom((context, actor, room, body) => {
   const account = readAccount(context, body['Member_Account'], 'Member_Account')
   requireSeatOf(room, account)
   vacateSeat(context, actor, room, account)
 })
 
-/** The values of `Policy` in `move_user_to_seat`, which says what to do if the new seat is taken. Any other value rejects the move. */
+/**
+ * The `Policy` values of `move_user_to_seat`. The policy decides what happens if the target seat is occupied. With any other value, a move
+ * to an occupied seat is rejected.
+ */
 const movePolicies = { removeHolder: 1, swap: 2 }
 
-/** `move_user_to_seat` */
+/** `move_user_to_seat`: moves a seated user to another seat. */
 export const moveUserToSeat = withRoom((context, actor, room, body) => {
   const account = readAccount(context, body['Member_Account'], 'Member_Account')
   const oldIndex = requireSeatOf(room, account)
@@ -39,7 +42,7 @@ export const moveUserToSeat = withRoom((context, actor, room, body) => {
   assignSeats(context, actor, room, new Map([[oldIndex, newHolderOfOldSeat]]).set(newIndex, account))
 })
 
-/** A user takes the given seat, or the first free one. A user who already has a seat moves. */
+/** Simulates a user taking the requested seat, or the first free seat by default. A user who is already seated moves to the new seat. */
 export const takeSeat = withRoom((context, actor, room, body) => {
   const firstFreeSeat = listSeatIndexes(room).find((index) => findHolder(room, index) === undefined)
   seatAccount(context, actor, room, actor.account, readSeatIndex(room, body['Index'] ?? firstFreeSeat ?? 0, 'seat'))

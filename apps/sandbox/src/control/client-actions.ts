@@ -18,7 +18,7 @@ const toCreateBody = (body: Fields): Fields => ({
 })
 const toBotBody = (body: Fields): Fields => ({ Robot_Account: body['bot'] ?? body['account'] })
 
-/** Maps each simulated client action to its handler and an optional function that builds the request fields other than the room ID. */
+/** Maps each simulated client action to its handler. An optional second function builds the handler's request fields, except `RoomId`. */
 const actions = new Map<unknown, readonly [CommandHandler, ((body: Fields) => Fields)?]>([
   ['create', [createRoom, toCreateBody]],
   ['enter', [enterRoom]],

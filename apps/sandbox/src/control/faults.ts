@@ -12,8 +12,8 @@ interface FaultSettings {
     /** Every callback is delayed by this many milliseconds. The order is preserved. */
     readonly delayMs: number
     /**
-     * The probability that a callback is delayed by 500 ms, so that later ones overtake it. A room's delayed callbacks are sent in random
-     * order.
+     * The probability that a callback is delayed by 500 ms, so that later callbacks arrive first. A room's delayed callbacks are sent in
+     * random order.
      */
     readonly shuffle: number
     /** How many times a failed callback is retried. By default, the vendor does not retry. */
@@ -54,7 +54,8 @@ export function createFaultInjector() {
       current = settings
       return current
     },
-    // Always draw a random number for every fault, so that enabling one fault does not change which requests the others affect.
+    // Draw a random number for every fault, even a disabled one. Otherwise, enabling one fault would change which requests get other
+    // faults.
     forCallback(roomId: string) {
       const isTriggered = (fault: 'drop' | 'duplicate' | 'shuffle') => random(`callback:${roomId}`) < current.callbacks[fault]
       return { drop: isTriggered('drop'), duplicate: isTriggered('duplicate'), shuffle: isTriggered('shuffle') }
@@ -117,7 +118,7 @@ function createSeededRandom(seed: number) {
 /** Returns the normalized value, or undefined if the value is invalid. */
 type FieldParser = (value: unknown) => unknown
 
-/** Also accepts `true` for 1 (always) and `false` for 0 (never). */
+/** Parses a probability from 0 to 1. It also accepts `true` for 1 (always) and `false` for 0 (never). */
 const parseProbability: FieldParser = (value) => {
   if (typeof value === 'boolean') {
     return Number(value)

@@ -83,7 +83,7 @@ export function createAutoDestroyScheduler(context: SandboxContext, timers: Auto
   }
 }
 
-/** The vendor does not document ClientIP and OptPlatform for automatic destruction, so use its generic `Unknown` platform. */
+/** The actor for automatic room destruction. The vendor does not document its ClientIP or OptPlatform, so the platform is `Unknown`. */
 const systemActor: SandboxActor = {
   account: vendorSystemAccount,
   platform: 'Unknown',

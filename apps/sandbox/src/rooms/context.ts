@@ -6,7 +6,10 @@ import { readRoomId } from './info-rules.js'
 import type { SandboxActor, SandboxRoom } from './room.js'
 import type { RoomStore } from './room-store.js'
 
-/** The vendor does not document whether a seat callback lists all seats or only the changed ones, so the sandbox can do either. */
+/**
+ * Selects whether a seat callback lists all seats or only the changed ones. The sandbox supports both, because the vendor does not document
+ * its behavior.
+ */
 export interface SeatReportSettings {
   seatList: 'all' | 'changed'
 }
@@ -20,7 +23,9 @@ export interface SandboxContext {
   readonly sender: CallbackSender
   readonly seatReports: SeatReportSettings
   now(): number
-  /** Schedules a state file write and a scan for expired rooms. Both are deferred, so this can be called before making the change. */
+  /**
+   * Schedules a write of the state file and a scan for expired rooms. Both run later, so it is safe to call this before changing a room.
+   */
   markChanged(): void
 }
 
@@ -46,7 +51,7 @@ export const withRoom =
 
 /**
  * Sends the callback for a room event.
- * @param at the EventTime, if it has already been assigned
+ * @param at The event's `EventTime`. If omitted, a new time is assigned.
  */
 export function sendCallback(
   context: SandboxContext,

@@ -28,7 +28,7 @@ const integerRule =
     }
   }
 
-/** The templates that the vendor documents. Its SDK writes `Karaoke`, and its manual also writes `karaoke`. */
+/** The seat templates that the vendor documents. Its SDK uses the spelling `Karaoke`, and its manual also uses `karaoke`. */
 const seatTemplates = [
   'VideoDynamicGrid9Seats',
   'VideoDynamicFloat7Seats',
@@ -41,7 +41,8 @@ const seatTemplates = [
 ]
 
 /**
- * The byte limits come from the vendor's documentation (vendor docs: tc 647/63401, cn 647/110037). It specifies no limit for CustomInfo.
+ * The validation rule for each room field. The byte limits are the vendor's (vendor docs: tc 647/63401, cn 647/110037). The vendor
+ * specifies no limit for `CustomInfo`.
  */
 const rules: Readonly<Record<keyof SandboxRoomInfo, Rule>> = {
   RoomName: stringRule(vendorLimits.roomNameBytes),
@@ -88,7 +89,7 @@ const createOnlyFields: readonly (keyof SandboxRoomInfo)[] = [
 ]
 export const updatableFields = allFields.filter((name) => !createOnlyFields.includes(name))
 
-/** Validates and returns the listed fields that are present. Like the vendor, it ignores all other fields. */
+/** Validates and returns the fields listed in `names`, skipping any that are missing. All other fields are ignored, as the vendor does. */
 export function readRoomInfoFields(source: Record<string, unknown>, names: readonly (keyof SandboxRoomInfo)[]): Partial<SandboxRoomInfo> {
   const presentNames = names.filter((name) => source[name] !== undefined)
   for (const name of presentNames) {

@@ -55,8 +55,8 @@ const createHeartbeatHandler = (isAlive: boolean) =>
   })
 
 /**
- * Simulates the vendor noticing a lost heartbeat. In production, that happens 90 to 110 s after the disconnect (vendor docs: cn
- * 269/125793).
+ * Simulates the vendor detecting that a user's heartbeat has stopped. In production, that happens 90 to 110 s after the user disconnects
+ * (vendor docs: cn 269/125793).
  */
 export const loseHeartbeat = createHeartbeatHandler(false)
 export const resumeHeartbeat = createHeartbeatHandler(true)
@@ -67,12 +67,12 @@ const reportMemberState = (
   room: SandboxRoom,
   cause: 'Enter' | 'Leave' | 'HeartbeatInterrupt' | 'HeartbeatRecover',
 ) => {
-  // A room whose members have all lost their heartbeat counts as empty.
+  // A room counts as empty if all of its members are offline.
   const hasOnlineMember = room.members.some((entry) => entry.online)
   room.emptySince = hasOnlineMember ? null : (room.emptySince ?? context.now())
   const isOnline = cause === 'Enter' || cause === 'HeartbeatRecover'
   sendCallback(context, actor, room, memberStateChangedCommand, {
-    // This callback names no operator account.
+    // Member callbacks do not include an operator account.
     Operator_Account: undefined,
     RoomId: room.roomId,
     EventType: isOnline ? 'Online' : 'Offline',

@@ -1,6 +1,6 @@
 import type { SandboxRoom } from './room.js'
 
-/** The number of destroyed rooms that `GET /_sandbox/rooms` keeps listing. Older ones are dropped. */
+/** The maximum number of destroyed rooms that `GET /_sandbox/rooms` lists. Older rooms are dropped. */
 const MAX_DESTROYED_ROOMS = 10_000
 
 /** Creates the simulated vendor's room store, which holds the active rooms by ID and the recently destroyed rooms. */
@@ -57,7 +57,7 @@ export function createRoomStore(now: () => number, savedRooms: readonly SandboxR
       }
       return at
     },
-    /** Deletes an account as the vendor would: it is removed from all active rooms, and destroyed rooms that mention it are dropped. */
+    /** Simulates deleting an account. The account is removed from all active rooms, and destroyed rooms that mention it are dropped. */
     deleteAccount(account: string): void {
       for (const room of rooms.values()) {
         room.admins = room.admins.filter((admin) => admin !== account)

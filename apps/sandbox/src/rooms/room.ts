@@ -9,7 +9,7 @@ export interface SandboxActor {
   readonly account: string
   readonly platform: string
   readonly clientIp: string
-  /** Resolves once the REST response has been sent. Callbacks wait for it. */
+  /** Resolves once the REST response has been sent. Callbacks are not sent until then. */
   readonly responseSent: Promise<void>
 }
 
@@ -22,7 +22,7 @@ export interface SandboxRoom {
   info: SandboxRoomInfo
   admins: string[]
   metadata: { Key: string; Value: string }[]
-  /** `online` is false from the time the vendor notices a lost heartbeat until the heartbeat resumes. */
+  /** The users in the room. `online` is false while a user's heartbeat is lost. */
   members: { readonly account: string; online: boolean }[]
   bots: string[]
   /** The occupied seats, ordered by index. */
@@ -31,7 +31,7 @@ export interface SandboxRoom {
   entries: number
   /** The EventTime of the room's latest event. */
   lastEventAt: number
-  /** This field and the next two are the start times of the auto-destroy timers. Each is null while its timer is not running. */
+  /** When the room became empty. This field and the next two each start an auto-destroy timer, and are null while it is not running. */
   emptySince: number | null
   ownerLeftAt: number | null
   ownerLostAt: number | null
@@ -45,7 +45,7 @@ export function getRoomStatistics(room: SandboxRoom) {
 
 /**
  * Selects the room fields for a response or callback.
- * @param fields the vendor's field names, separated by whitespace, in the order of the vendor's documentation
+ * @param fields The vendor's field names, separated by whitespace, in the order of the vendor's documentation.
  */
 export function toVendorRoomInfo(room: SandboxRoom, fields: string): VendorRoomInfo {
   const { roomId, info, owner, createdAt, entries } = room
@@ -65,7 +65,7 @@ const toIsoTime = (at: number) => new Date(at).toISOString()
 /** Converts a vendor field name to the ledger's: `CoverURL` becomes `coverUrl`. */
 export const toLedgerFieldName = (name: string): string => name[0]!.toLowerCase() + name.slice(1).replace('URL', 'Url')
 
-/** Returns a room's full state with the ledger's field names, so that it can be compared with the ledger's response. */
+/** Returns a room's full state with the ledger's field names, so that callers can compare it with the room in the ledger. */
 export function describeSandboxRoom(room: SandboxRoom) {
   const { roomId, life, owner, admins, info, metadata, members, bots, seats, entries, destroyed } = room
   return {

@@ -12,7 +12,7 @@ export const toVendorSeats = (room: SandboxRoom, indexes: readonly number[]) =>
     IsAudioDisabled: false,
   }))
 
-/** A real application's package limits the seats. The sandbox accepts any `MaxSeatCount`, but simulates only this many. */
+/** The maximum number of seats that the sandbox simulates, even if `MaxSeatCount` is higher. The real limit depends on the billing plan. */
 const maxSimulatedSeats = 100
 
 export const listSeatIndexes = (room: SandboxRoom): readonly number[] =>
@@ -24,8 +24,8 @@ export const findSeatOf = (room: SandboxRoom, account: string): number | undefin
   room.seats.find((seat) => seat.account === account)?.index
 
 /**
- * Changes the holders of some seats and sends one callback for all of them.
- * @param holders the new holder of each seat, or undefined to free it
+ * Assigns or frees seats, and sends a single callback for all of the changes.
+ * @param holders Maps each seat index to the account that gets the seat, or to undefined to free the seat.
  */
 export const assignSeats = (
   context: SandboxContext,

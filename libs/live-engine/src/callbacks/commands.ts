@@ -14,13 +14,13 @@ export interface UnrecognizedCallback {
   readonly why: string
 }
 
-/** A callback's type. The kind is `room` if it reports a room change, or `other` for any other known or allowlisted type. */
+/** A recognized callback type. `kind` is `room` if the type reports a room change, and `other` for any other known or allowlisted type. */
 type ClassifiedCallback = { readonly kind: 'room'; readonly command: RoomCommand } | { readonly kind: 'other'; readonly command: string }
 
 /**
- * Determines a callback's type from its `CallbackCommand`, which can be in the body, the query string, or both. The body takes
- * precedence. The two values may differ only in the cases that the vendor documents (vendor docs: trtc 64424, 68223).
- * @param keep callback types to accept even if this library does not know them, because the vendor keeps adding new ones
+ * Determines a callback's type from its `CallbackCommand`, which can be in the body, the query string, or both. The body takes precedence.
+ * The two values may differ only in the cases that the vendor documents (vendor docs: trtc 64424, 68223).
+ * @param keep Callback types to accept even if this library does not know them, because the vendor keeps adding new types.
  */
 export const classifyCallback = (
   queryCommand: string | undefined,
@@ -48,14 +48,14 @@ export const classifyCallback = (
 export const includesCommand = (names: readonly string[], command: string): boolean =>
   names.some((name) => toCanonicalCommand(name) === command)
 
-/** Returns the canonical name of a callback type. Resolves aliases, and distinguishes setting metadata from deleting it. */
+/** Returns the canonical name of a callback type. It resolves aliases, and uses the body to tell the two metadata callbacks apart. */
 const resolveCommand = (command: string, bodyCommand: string | undefined, body: VendorObject): string => {
   const { metadataSet, metadataDeleted } = callbackCommands
   if (command !== metadataSet && command !== metadataDeleted) {
     return toCanonicalCommand(command)
   }
-  // The vendor's documentation shows the set-metadata command in the URL of the delete-metadata callback, so use the body to tell the two
-  // callbacks apart.
+  // In the vendor's documentation, the URL of the delete-metadata callback wrongly names the set-metadata command. The body's fields show
+  // which of the two callbacks this is.
   if (isPresent(body['Keys']) !== isPresent(body['Metadata'])) {
     return isPresent(body['Keys']) ? metadataDeleted : metadataSet
   }
@@ -68,7 +68,7 @@ const isRoomCommand = (command: string): command is RoomCommand => Object.hasOwn
 
 const knownOtherCommands: ReadonlySet<string> = new Set(otherCallbackCommands)
 
-/** An unrecognized callback is stored in a stream named after its type, so the type may contain only safe characters. */
+/** Checks that a callback type has only safe characters, because an unrecognized callback is stored in a stream named after its type. */
 const isSafeInStreamName = (command: string): boolean => /^[\w.-]{1,100}$/.test(command)
 
 export const toUnrecognizedCallback = (command: string | undefined, why: string): UnrecognizedCallback => ({
@@ -102,7 +102,7 @@ export const roomEventParsers: Readonly<Record<RoomCommand, FactReader>> = {
     }
     return { type: 'OwnerChanged', data: { roomId, ...(from !== undefined && { from }), to } }
   },
-  // The 2024 API omits RoomInfo, and versions before November 2025 omit Statistic. The callback is valid even if it gives no reason.
+  // All details are optional, including the cause. The 2024 API omits `RoomInfo`, and versions before November 2025 omit `Statistic`.
   [callbackCommands.destroyed]: (body, info, roomId) => {
     const cause = body.text('EventType') || null
     const statistics = readStatistics(body.object('Statistic'))
@@ -125,7 +125,7 @@ export const roomEventParsers: Readonly<Record<RoomCommand, FactReader>> = {
     const keys = body.requiredStrings('Keys')
     return keys && { type: 'RoomMetadataDeleted', data: { roomId, keys } }
   },
-  // The vendor documents `opType` for the callback and `OpType` for the REST command. Accept both, with a value in any letter case.
+  // The vendor spells the field `opType` in the callback and `OpType` in the REST command. Accept both, and ignore the case of the value.
   [callbackCommands.adminsChanged]: (body, _info, roomId) => {
     const admins = body.requiredAccounts('Admin_Account')
     const change = (body.text('opType') ?? body.text('OpType'))?.toLowerCase()

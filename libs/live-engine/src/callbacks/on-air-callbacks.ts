@@ -12,22 +12,25 @@ interface CallbackDetails extends OccurrenceTime {
 export type SeatsCallback = Extract<OnAirReport, { type: 'SeatsChanged' }> &
   CallbackDetails & { readonly id: string; readonly callback: CallbackEvidence }
 
-/** It has no body, because the body may name viewers, who are never stored. */
+/** A callback that reports members going online or offline. It omits the raw body, because viewers' account IDs must never be stored. */
 export type PresenceCallback = Extract<OnAirReport, { type: 'PresenceChanged' }> & CallbackDetails
 
-/** A member callback that cannot be read. Whether its body may be stored depends on the accounts that it names. */
+/** A member callback that cannot be parsed. The caller uses `accounts` to decide whether the raw body may be stored. */
 export interface InvalidPresenceCallback {
   readonly type: 'InvalidPresence'
   readonly why: string
   readonly roomId: string | undefined
-  /** One item for each listed member. It is undefined if the member's account cannot be read. */
+  /** The account ID of each member in the callback. An entry is undefined if the account ID is unreadable. */
   readonly accounts: readonly (string | undefined)[]
   readonly callback: CallbackEvidence
 }
 
 export type OnAirCallback = SeatsCallback | PresenceCallback | InvalidPresenceCallback
 
-/** Returns undefined and records a problem if a seat cannot be read. An unreadable account must not be mistaken for a free seat. */
+/**
+ * Reads `SeatList`. If any seat is unreadable, it records a validation error and returns undefined. Otherwise, a seat with an unreadable
+ * account ID would look free.
+ */
 export const readSeatList = (body: FieldReader): readonly Seat[] | undefined => {
   const seats = body.objects('SeatList')?.map(readSeat)
   if (!seats) {
@@ -45,11 +48,11 @@ const readSeat = (seat: FieldReader): Seat | undefined => {
   return { index, account: account || null }
 }
 
-/** Lists the accounts in `MemberList`. An item is undefined if it cannot be read. */
+/** Lists the account IDs in `MemberList`. An entry is undefined if the account ID is unreadable. */
 export const readMemberAccounts = (body: FieldReader): readonly (string | undefined)[] | undefined =>
   body.objects('MemberList')?.map((member) => member.account('Member_Account'))
 
-/** Returns undefined and records a problem if the body does not say who went online or offline. */
+/** Reads which members went online or offline. If that is missing or invalid, it records a validation error and returns undefined. */
 export const readPresence = (body: FieldReader): Omit<PresenceCallback['data'], 'roomId'> | undefined => {
   const accounts = readMemberAccounts(body)
   if (!accounts) {

@@ -24,7 +24,7 @@ export interface CallbackRoomEvent extends IncomingFact {
 
 export type ParsedCallback =
   | { readonly kind: 'fact'; readonly fact: CallbackRoomEvent }
-  /** A known callback type that does not report a room change. `onAir` is set only if the option `recordOnAir` is on. */
+  /** A known callback type that does not report a room change. `onAir` holds seat or member data, if `recordOnAir` is enabled. */
   | { readonly kind: 'ignored'; readonly command: string; readonly onAir?: OnAirCallback }
   /** A callback that does not report a room change, but whose type is configured to be stored. */
   | { readonly kind: 'kept'; readonly command: string; readonly callback: CallbackEvidence; readonly onAir?: OnAirCallback }
@@ -32,7 +32,7 @@ export type ParsedCallback =
   | (UnrecognizedCallback & { readonly callback: CallbackEvidence })
   | { readonly kind: 'refused'; readonly why: InvalidJson['problem'] | typeof missingTimeReason }
 
-/** Why an imported callback without a usable timestamp is rejected. Using the time of the import instead would misdate the event. */
+/** The error message for an imported callback without a usable timestamp. Using the time of the import would misdate the event. */
 const missingTimeReason =
   'without a time: it needs a plausible EventTime (or CreateTime, for a create callback), or the line needs receivedAt'
 
@@ -105,7 +105,7 @@ export const createCallbackReader = (options: CallbackReaderOptions) => {
 }
 export type CallbackReader = ReturnType<typeof createCallbackReader>
 
-/** Returns undefined for an imported callback whose receipt time is unknown. */
+/** Returns when the callback was received, or undefined for an imported callback whose receipt time is unknown. */
 const getReceivedAt = ({ receivedAt, receivedFrom }: RawCallback, now: string): string | undefined => {
   if (receivedAt !== undefined) {
     return new Date(receivedAt).toISOString()
@@ -122,7 +122,10 @@ interface DecodedCallback {
   readonly now: string
 }
 
-/** Parses a seat or member callback. Most member callbacks are about viewers, so their stored form is built only if it is needed. */
+/**
+ * Parses a seat or member callback. The record for storage is built only when needed, because most member callbacks concern viewers and are
+ * not stored.
+ */
 const readOnAirCallback = (
   { raw, text, command, content, body, now }: DecodedCallback,
   { sdkAppId, adminAccount, keep = [], isPlausible }: CallbackReaderOptions,
@@ -148,14 +151,15 @@ const readOnAirCallback = (
   const actor = readActor(body.account('Operator_Account'), raw.optPlatform, adminAccount)
   const details = { ...occurrence, actor, ignored: [...body.ignored] }
   if ('accounts' in change) {
-    // The operator, if the vendor ever sends one, could be a viewer.
+    // Discard the actor. If the vendor ever sent `Operator_Account` here, it could identify a viewer, and viewers are never stored.
     const onAir = { type: 'PresenceChanged', data: { roomId, ...change }, ...details, actor: unknownActor } as const
     return isKept ? { kind: 'kept', command, callback: toEvidence(), onAir } : { kind: 'ignored', command, onAir }
   }
   const callback = toEvidence()
   const { id } = computeCallbackIds({ sdkAppId, command, roomId, body: content, callback })
   const onAir = { type: 'SeatsChanged', data: { roomId, seats: change }, ...details, id, callback } as const
-  // The callback is forwarded from `SeatsChanged`. The kept copy has no request, so that it is not forwarded a second time.
+  // A callback is forwarded only if it is stored with its request. The `SeatsChanged` event already has the request, so the additional
+  // stored copy omits it. Otherwise, the callback would be forwarded twice.
   return isKept
     ? { kind: 'kept', command, callback: toEvidence({ ...raw, request: undefined }), onAir }
     : { kind: 'ignored', command, onAir }
@@ -200,7 +204,7 @@ const readActor = (operator: string | undefined, optPlatform: string | undefined
   return { kind: platform === restApiPlatformName || isOurs ? 'apiClient' : 'account', id: operator }
 }
 
-/** The value stored in `receivedFrom` for imported callbacks. Their original receipt time is unknown unless `receivedAt` is set. */
+/** The `receivedFrom` value of imported callbacks. Their original receipt time is known only if `receivedAt` is set. */
 export const importedCallbackSource = 'import'
 
 /** A callback whose sender has been verified. A stored callback (`CallbackEvidence`) also matches this type, so it can be parsed again. */
@@ -217,10 +221,10 @@ export interface RawCallback extends Omit<VerifiedSender, 'refused'> {
 
 /**
  * Builds the stored form of a callback, which contains the sender's details and the exact body.
- * @param text the decoded body, including any byte order mark that was received
- * @param command the callback type to store if the query string has none. The query string's value is preferred, so that parsing the
- * stored callback gives the same result.
- * @param content the parsed body, or undefined if it cannot be parsed unambiguously
+ * @param text The decoded body, including any byte order mark that was received.
+ * @param command The callback type to store if the query string has none. The query string's value is preferred, so that parsing the stored
+ * callback gives the same result.
+ * @param content The parsed body, or undefined if it cannot be parsed unambiguously.
  */
 export const toStoredCallback = (raw: RawCallback, text: string, command: string, content: VendorJson | undefined): CallbackEvidence => ({
   command: raw.command || command,
@@ -259,8 +263,8 @@ export interface CallbackIdentity {
 }
 
 /**
- * Computes a callback's event ID, which is the same for every delivery. `formerId` computes the legacy ID, which is based on the raw
- * bytes instead of the parsed content. It is needed because a callback that was stored under a legacy ID may still be redelivered.
+ * Computes a callback's event ID, which is the same for every delivery. The result also has a `formerId` function, which computes the
+ * legacy ID from the raw bytes instead of the parsed content. The legacy ID detects the redelivery of a callback stored under that ID.
  */
 export const computeCallbackIds = ({ sdkAppId, command, roomId, body, callback }: CallbackIdentity) => {
   const computeId = (...parts: readonly (string | number | null | undefined)[]): string =>
@@ -272,9 +276,9 @@ export const computeCallbackIds = ({ sdkAppId, command, roomId, body, callback }
 }
 
 /**
- * Reads EventTime for the event ID: whole seconds or milliseconds, as a number or a string of digits. This logic must never change, or
- * redelivered callbacks would get new IDs. Other time formats do not need support here, because the ID also includes a hash of the
- * content.
+ * Reads the `EventTime` value that goes into the event ID. It accepts whole seconds or milliseconds, as a number or a string of digits.
+ * This logic must never change, or redelivered callbacks would get new IDs. Other time formats can be ignored here, because the ID also
+ * includes a hash of the content.
  */
 const readEventTimeForId = (body: VendorObject): number | null => {
   const toMs = (value: VendorJson | undefined): number | null => {
@@ -294,7 +298,7 @@ const maxTimeMs = Date.parse('9999-12-31T23:59:59.999Z')
 
 const getRoomInfo = ({ RoomInfo: info }: VendorObject): VendorObject => (isObject(info) ? (info as VendorObject) : {})
 
-/** Reads EventTime for the legacy ID: a positive integer in any unit, accepted only as a JSON number. */
+/** Reads the `EventTime` value that goes into the legacy event ID. It must be a JSON number that is a positive integer, in any unit. */
 const readLegacyEventTime = (body: VendorObject): number | null => {
   const time = body['EventTime'] ?? getRoomInfo(body)['EventTime']
   return typeof time === 'number' && Number.isSafeInteger(time) && time > 0 ? time : null

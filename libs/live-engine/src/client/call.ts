@@ -54,7 +54,9 @@ const getThrottledDelay = (code: number, defaultDelayMs: number): number => {
 const withJitter = (ms: number): number => ms * (1 + Math.random() / 4)
 
 export interface LiveEngineSettings {
-  /** For example, `https://adminapisgp.im.qcloud.com`. The host depends on the application's region (vendor docs: trtc 63398). */
+  /**
+   * The vendor's API URL, such as `https://adminapisgp.im.qcloud.com`. It depends on the application's region (vendor docs: trtc 63398).
+   */
   readonly baseUrl: string
   readonly sdkAppId: number
   readonly adminAccount: string
@@ -82,7 +84,7 @@ interface CallOptions {
   readonly permit?: CallPermit | undefined
 }
 
-/** The maximum time that a call may wait in the rate limiter's queue. With a longer wait, the caller would time out first. */
+/** The maximum time that a call may wait in the rate limiter's queue. If the wait were longer, the caller would time out first. */
 export const maxQueueMs = 2000
 /** The maximum time that a call waits for the circuit breaker to check whether the vendor is reachable again. */
 const maxProbeMs = 2000
@@ -90,7 +92,7 @@ const maxProbeMs = 2000
 const listCallsPerSecond = 10
 /** One day, the shortest UserSig lifetime that the vendor recommends (vendor docs: trtc 69883). */
 const userSigLifetimeSeconds = 86_400
-/** The circuit breaker's health check reads a nonexistent room, because any response shows that the vendor is reachable. */
+/** The request body of the circuit breaker's health check. The room does not exist, but any response shows that the vendor is reachable. */
 const probeBody = { RoomId: 'room-ledger-health' }
 
 export type VendorCaller = ReturnType<typeof createVendorCaller>
@@ -110,10 +112,10 @@ export const createVendorCaller = (settings: LiveEngineSettings) => {
   let lastFailure: CallFailure | undefined
   let cachedSig: { readonly time: number; readonly userSig: string } | undefined
 
-  /** A UserSig can be reused until it expires (vendor docs: trtc 63398), so it is cached for half of its lifetime. */
+  /** Returns the UserSig (the vendor's request signature). It is reusable (vendor docs: trtc 63398) and cached for half of its lifetime. */
   const currentUserSig = (): string => {
     const time = Math.floor(now() / 1000)
-    // Also renew it if the clock was set back, because it would appear to be issued in the future.
+    // Also renew the signature if the clock was set back, because its issue time would then be in the future.
     if (!cachedSig || time < cachedSig.time || time - cachedSig.time >= userSigLifetimeSeconds / 2) {
       cachedSig = { time, userSig: signUserSig({ sdkAppId, identifier: adminAccount, secretKey, time, expire: userSigLifetimeSeconds }) }
     }
@@ -182,7 +184,7 @@ export const createVendorCaller = (settings: LiveEngineSettings) => {
       return false
     }
     await sleep(waitMs, undefined, { signal: shutdownController.signal }).catch(() => undefined)
-    // Writes skip the breaker check: they are retried only after an explicit rejection, which proves that the vendor is reachable.
+    // A write is retried even if the circuit breaker is open. The vendor has just rejected that write explicitly, so it is reachable.
     if (shutdownController.signal.aborted || (isRead && breaker.state() !== 'closed')) {
       return false
     }
@@ -262,7 +264,7 @@ export interface CallFailure {
 }
 
 /**
- * Returns true if the failure indicates a network outage or an unresponsive server. Unreadable responses and our own shutdown do not
- * count.
+ * Returns true if the failure indicates a network outage or an unresponsive server. Returns false for an unreadable response, and for a
+ * call that was aborted by shutdown.
  */
 const indicatesOutage = (cause: string): boolean => /^(timeout|connection|truncated-answer|http-5\d\d)$/.test(cause)

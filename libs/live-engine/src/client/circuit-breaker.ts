@@ -7,9 +7,9 @@ export const breakerFailureThreshold = 10
 const probeBackoff = { initialMs: 1000, maxMs: 5000 }
 
 /**
- * Creates a circuit breaker that tracks whether the vendor is reachable. All APIs share one breaker, because a network outage or a
- * hung host affects them equally.
- * @param now a monotonic clock in milliseconds, so that setting the system clock back cannot keep the breaker open longer
+ * Creates a circuit breaker that tracks whether the vendor is reachable. All APIs share one breaker, because a network outage or a hung
+ * host affects them equally.
+ * @param now A monotonic clock in milliseconds, so that setting the system clock back cannot keep the breaker open longer.
  */
 export const createCircuitBreaker = (now: () => number = () => performance.now()) => {
   let consecutiveFailures = 0

@@ -16,7 +16,7 @@ const reportIntervalMs = 60_000
 
 /**
  * Tracks the latest configuration error for each vendor API. The error is cleared when a call to that API succeeds.
- * @param report called at most once per minute for each error code, however many calls fail with it
+ * @param report Called at most once per minute for each error code, no matter how many calls fail with that code.
  */
 export const createConfigurationFaultTracker = (report: ((fault: ConfigurationFault) => void) | undefined, now: () => number) => {
   const faults = new Map<string, ConfigurationFault>()

@@ -37,8 +37,8 @@ export const createLiveEngine = (settings: LiveEngineSettings): LiveEngine => {
 }
 
 /**
- * The client methods that change a room. If no `permit` is passed, they reserve their own rate limiter slot. If no slot is available, the
- * call is not sent and its outcome is `held`.
+ * The client methods that change a room. Each method reserves a rate limiter slot, unless the caller passes one as `permit`. If no slot is
+ * available, the call is not sent and returns the outcome `held`.
  */
 export type WriteCommand = 'createRoom' | 'updateRoomInfo' | 'changeRoomOwner' | 'destroyRoom'
 
@@ -110,8 +110,8 @@ const createCalls = ({ call, admit, ...callerMethods }: VendorCaller, background
     },
     /**
      * Lists public rooms.
-     * @param page.next the cursor from the previous page, or an empty string for the first page. The last page returns an empty cursor.
-     * @param page.count the page size, at most 20 (vendor docs: tc 1071/76888)
+     * @param page.next The cursor from the previous page, or an empty string for the first page. The last page returns an empty cursor.
+     * @param page.count The page size, at most 20 (vendor docs: tc 1071/76888).
      */
     getRoomList: async (page: { next: string; count: number }): Promise<VendorResult<{ rooms: readonly VendorRoom[]; next: string }>> => {
       const result = await call(restCommands.getRoomList, { Next: page.next, Count: page.count }, { isRead: true, background })
@@ -140,10 +140,13 @@ const createCalls = ({ call, admit, ...callerMethods }: VendorCaller, background
       }
       return { outcome: 'ok', vendor, config }
     },
-    /** @param isFirst true if no callback is configured yet, because the vendor has a separate command for the initial setup */
+    /**
+     * Sets the callback URL and the enabled callback types.
+     * @param isFirst True if no callback URL is configured yet. The vendor has a separate command for the initial setup.
+     */
     setCallback: ({ url, commands }: { url: string; commands: readonly string[] }, isFirst: boolean) =>
       write(isFirst ? configCommands.setCallback : configCommands.updateCallback, { Url: url, CallbackCommandList: commands }),
-    /** Replaces the token immediately and enables signing. Passing undefined disables signing. */
+    /** Replaces the callback signing token immediately and enables signing. Passing undefined disables signing. */
     setCallbackToken: (token: string | undefined) =>
       write(configCommands.setCallbackToken, { Token: token, IsTokenEnable: token !== undefined }),
   }

@@ -22,17 +22,17 @@ export type CallPermitResult =
   | { readonly permit?: undefined; readonly refused: 'busy' | 'away'; readonly retryAfterMs: number }
 
 /**
- * The window is slightly longer than a second, because network jitter can bunch up evenly spaced calls and push them over the vendor's
- * per-second limit.
+ * The length of the rate limit window. It is slightly longer than a second, because network jitter can make evenly spaced calls arrive
+ * together and exceed the vendor's per-second limit.
  */
 const windowMs = 1050
 /** After an idle period, a burst of up to 1/20 of the limit is allowed. */
 const burstDivisor = 20
 
 /**
- * Creates a rate limiter that spaces calls evenly and never allows more than `perSecond` in any one second. Other calls are queued,
- * unless they would have to wait longer than `maxWaitMs`. Uses the monotonic clock.
- * @param signal when aborted, all pending waits resolve with `cut`
+ * Creates a rate limiter that spaces calls evenly and allows at most `perSecond` calls in any one second. Excess calls are queued, or
+ * rejected if they would have to wait longer than `maxWaitMs`. It uses the monotonic clock.
+ * @param signal Aborting it ends all pending waits with the result `cut`.
  */
 export const createRateLimiter = (perSecond: number, maxWaitMs: number, signal: AbortSignal) => {
   const burst = Math.max(1, Math.floor(perSecond / burstDivisor))
@@ -84,7 +84,7 @@ export const createRateLimiter = (perSecond: number, maxWaitMs: number, signal: 
     })
 
   return {
-    /** @param inBackground if true, the call yields to all foreground calls and gives up after `maxWaitMs` */
+    /** @param inBackground If true, the call waits behind all foreground calls and times out after `maxWaitMs`. */
     reserve: (inBackground: boolean): CallPermitResult => {
       bucket.drip()
       const queue = inBackground ? background : foreground

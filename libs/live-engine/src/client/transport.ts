@@ -1,6 +1,6 @@
 import type { ProxySettings } from '#outbound'
 
-/** The result of an HTTP request. It contains the response body for HTTP 200, and otherwise a failure code and any readable error body. */
+/** The result of an HTTP request. For status 200, it has the response body. Otherwise, it has a failure code and the error body, if any. */
 export type HttpResult =
   | { readonly ok: true; readonly body: Uint8Array }
   | { readonly ok: false; readonly cause: string; readonly body?: Uint8Array }
@@ -14,8 +14,8 @@ const maxResponseBytes = 1024 * 1024
 /**
  * Creates a transport that posts JSON over a pool of keep-alive connections, as the vendor recommends (vendor docs: trtc 63398).
  *
- * Requests never throw and report only the kind of failure, because the HTTP client's error messages could contain the URL, which
- * includes the UserSig.
+ * A failed request never throws. It returns a failure code without the HTTP client's error message, because that message could contain the
+ * URL, which includes the secret UserSig.
  */
 export const createTransport = (baseUrl: string, connectTimeoutMs: number, proxy?: ProxySettings) => {
   const { origin, pathname } = new URL(baseUrl)
@@ -23,11 +23,11 @@ export const createTransport = (baseUrl: string, connectTimeoutMs: number, proxy
   // Disable the pool's own timeouts, so that only the abort signal sets the deadline.
   const limits = { headersTimeout: 0, bodyTimeout: 0, maxResponseSize: maxResponseBytes }
   const options = { pool: { connections: 64, ...limits }, connectTimeoutMs }
-  // Import undici lazily, because threads and commands that never call the vendor also load this file.
+  // Import undici lazily, because worker threads and CLI commands load this file even if they never call the vendor.
   const poolPromise = import('#outbound').then(({ createDispatcher }) => createDispatcher(proxy, options))
   const headers = { 'content-type': 'application/json', accept: 'application/json' }
   return {
-    /** @param signal aborts on timeout or shutdown, and covers both the headers and the body */
+    /** @param signal Aborts the request on timeout or shutdown, even while the response body is being read. */
     post: async (path: string, body: string, signal: AbortSignal): Promise<HttpResult> => {
       let status: number | undefined
       try {

@@ -24,17 +24,17 @@ export type VendorFailure =
 /** A call's outcome, with a reader for the `Response` object if the call succeeded. */
 export type RawVendorResult = VendorResult<{ readonly response: FieldReader }>
 
-/** Longer vendor messages are truncated, because they are stored in the ledger and repeated in our responses. */
+/** The maximum length of a vendor error message. Longer ones are truncated, because they are stored and included in our responses. */
 const maxMessageLength = 1000
 
 /**
  * Interprets the envelope of a vendor response. Success requires both `ErrorCode` 0 and `ActionStatus` OK (vendor docs: trtc 63398). An
- * undocumented code is a rejection if `ActionStatus` is FAIL, and has an unknown outcome otherwise. An unreadable `ErrorInfo` or
- * `RequestId` is dropped without affecting the outcome.
+ * undocumented error code counts as a rejection if `ActionStatus` is FAIL. Otherwise, the call's outcome is unknown. An unreadable
+ * `ErrorInfo` or `RequestId` is dropped without affecting the outcome.
  *
- * If the HTTP status is not 200, the vendor's error details are still reported. The call counts as rejected only if the status is 4xx
+ * If the HTTP status is not 200, the vendor's error details are still reported. The call then counts as rejected only if the status is 4xx
  * and `ActionStatus` is FAIL.
- * @param secrets values to redact if the vendor echoes them in `ErrorInfo`
+ * @param secrets Values to redact if the vendor echoes them in `ErrorInfo`.
  */
 export const parseVendorResponse = (httpResult: HttpResult, secrets: readonly string[]): RawVendorResult => {
   const { body } = httpResult

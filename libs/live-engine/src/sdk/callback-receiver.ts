@@ -19,7 +19,7 @@ export type CallbackQuery = string | URLSearchParams | Readonly<Record<string, u
 
 /** A change to a room, such as `{ type: 'OwnerChanged', data: { roomId, from, to }, … }`. */
 export type RoomFact = Exclude<Fact, { readonly type: 'RoomObserved' }> & {
-  /** Identical for every delivery of this callback, so you can use it to detect duplicates. */
+  /** The event ID. It is the same for every delivery of this callback, so you can use it to detect duplicates. */
   readonly id: string
   /** When the change happened, as an RFC 3339 UTC timestamp with milliseconds. */
   readonly occurredAt: string
@@ -33,7 +33,9 @@ export type RoomFact = Exclude<Fact, { readonly type: 'RoomObserved' }> & {
 export interface ReceivedCallback {
   /** The vendor's callback command, such as `Live.CallbackAfterChangeOwner`. */
   readonly command: string
-  /** Undefined if the callback has a `problem` or does not report a room change (a gift, for example). */
+  /**
+   * The room change that the callback reports. Undefined if `problem` is set, or if the callback is about something else, such as a gift.
+   */
   readonly fact?: RoomFact
   /** Why the callback could not be converted to a room event, such as an unknown callback type or a missing field. */
   readonly problem?: string

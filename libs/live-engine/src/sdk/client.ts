@@ -14,7 +14,7 @@ export interface ClientOptions {
   readonly sdkAppId: number
   /** The App admin account that makes the calls. */
   readonly adminAccount: string
-  /** Used to sign the UserSig of each call. The key itself is never sent. */
+  /** The application's secret key, which signs each call (the UserSig). The key itself is never sent. */
   readonly secretKey: string
   /** The timeout for a response. No retry starts after this much time has passed. Defaults to 5000. */
   readonly timeoutMs?: number
@@ -29,12 +29,12 @@ export interface Client {
   ) => Promise<void>
   readonly updateRoomInfo: (room: { readonly roomId: string } & UpdatableRoomInfo) => Promise<void>
   readonly changeRoomOwner: (change: { readonly roomId: string; readonly newOwner: string }) => Promise<void>
-  /** @returns the broadcast's statistics, such as viewer and gift counts, if the vendor reports them */
+  /** Destroys a room. Returns the broadcast's statistics, such as viewer and gift counts, if the vendor reports them. */
   readonly destroyRoom: (room: { readonly roomId: string }) => Promise<Statistics | undefined>
   readonly getRoomInfo: (room: { readonly roomId: string }) => Promise<VendorRoom>
   /**
    * Lists public rooms, at most 20 per page.
-   * @param page.next the `next` value of the previous page. The last page returns an empty string.
+   * @param page.next The `next` value of the previous page. The last page returns an empty string.
    */
   readonly getRoomList: (page?: {
     readonly next?: string

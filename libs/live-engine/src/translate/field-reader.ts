@@ -1,15 +1,15 @@
 /**
- * Reads the fields of a vendor object. Invalid fields are collected instead of causing an exception.
+ * Reads the fields of a JSON object from the vendor, and collects errors instead of throwing them.
  *
- * An absent or `null` field is treated as not sent. The same applies to an account, object, or list that is sent as `""`. An optional
- * value of the wrong type is omitted, and its path is added to `ignored`. An invalid required value adds an entry to `problems` instead.
+ * A missing or `null` field is treated as not sent. So is an empty string in place of an account, an object, or a list. An optional field
+ * of the wrong type is skipped, and its path is added to `ignored`. An invalid required field adds an error to `problems`.
  */
 export class FieldReader {
   /** The validation errors. They name fields but never include their values. Nested readers share this set. */
   readonly problems: Set<string>
   /** The paths of fields that were ignored because of their type, such as `RoomInfo.TakeSeatMode`. Nested readers share this set. */
   readonly ignored: Set<string>
-  /** False if the source was not sent or is not an object. */
+  /** False if the vendor did not send this object, or sent a value that is not an object. */
   readonly present: boolean
   private readonly fields: Readonly<Record<string, unknown>>
   private readonly path: string
@@ -25,7 +25,7 @@ export class FieldReader {
   text(name: string): string | undefined {
     return this.value(name, toText)
   }
-  /** Reads a string, or an integer converted to a string. */
+  /** Reads a string field. An integer is also accepted and converted to a string. */
   textOrDigits(name: string): string | undefined {
     return this.value(name, coerceToString)
   }
@@ -62,7 +62,7 @@ export class FieldReader {
   }
   /**
    * Reads a field with a custom converter.
-   * @param convert returns undefined for a value of the wrong type
+   * @param convert Returns undefined for a value of the wrong type.
    */
   value<T>(name: string, convert: (value: unknown) => T | undefined): T | undefined {
     const rawValue = this.fields[name]
@@ -112,9 +112,9 @@ export class FieldReader {
  */
 const maxIgnoredPaths = 100
 
-// The converters below return undefined for a value of the wrong type. The vendor's reference tables and samples disagree: one has a
-// boolean as a string, and another has TakeSeatMode as a number. Any unambiguous representation is therefore accepted. `0` is not
-// accepted as a boolean, because there is no evidence that the vendor ever uses it for `false`.
+// The converters below accept any unambiguous representation of a value, and return undefined for anything else. They are lenient because
+// the vendor's reference tables and samples disagree on types, for example by showing a boolean as a string or `TakeSeatMode` as a number.
+// `0` is not accepted as a boolean, because there is no evidence that the vendor ever uses it for `false`.
 
 /** Rejects strings that are not well-formed Unicode, because they could not be stored unchanged. */
 const toText = (value: unknown): string | undefined => (typeof value === 'string' && value.isWellFormed() ? value : undefined)

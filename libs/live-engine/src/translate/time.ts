@@ -1,7 +1,7 @@
 import type { TimeSource } from '#room'
 import type { FieldReader } from './field-reader.js'
 
-/** Later times are clamped to this value, because timestamps with a five-digit year would no longer sort correctly as strings. */
+/** The latest supported time. Later times are clamped to it, because timestamps with a five-digit year do not sort correctly as strings. */
 const maxTimeMs = Date.parse('9999-12-31T23:59:59.999Z')
 
 /**
@@ -15,7 +15,7 @@ const units = [
   { below: 1e20, inMs: 1e-6 },
 ]
 
-/** The smallest fractional number that is accepted as a timestamp. In Unix seconds, it falls in 1978. */
+/** A non-integer is accepted as a timestamp only if it is at least this large. As Unix seconds, this value is a date in 1978. */
 const minFractionalTime = 2 ** 28
 
 /**
@@ -42,7 +42,7 @@ const parseUnixTime = (time: number): number | undefined => {
     return undefined
   }
   const unit = units.find(({ below }) => time < below)
-  // Round to microseconds first, because in floating point the fraction of 1772362800.31 is slightly less than 310 ms.
+  // Round to microseconds before truncating. In floating point, the fraction of 1772362800.31 is slightly less than 310 ms.
   return unit ? Math.min(maxTimeMs, Math.floor(Math.round(time * unit.inMs * 1_000) / 1_000)) : maxTimeMs
 }
 
@@ -74,7 +74,7 @@ export const toRfc3339 = (unixMs: number): string => new Date(unixMs).toISOStrin
 export interface OccurrenceTime {
   readonly occurredAt: string
   readonly timeSource: TimeSource
-  /** The time that the vendor reported, if it was rejected as implausible. */
+  /** The time that the vendor reported. It is set only if that time was rejected as implausible. */
   readonly claimedAt?: string
 }
 
@@ -82,7 +82,7 @@ export interface OccurrenceTimeContext {
   readonly isCreate: boolean
   /** The current time. Like `receivedAt`, it is an RFC 3339 UTC timestamp with milliseconds. */
   readonly now: string
-  /** Undefined if the receipt time is unknown. */
+  /** When the callback was received, or undefined if that is unknown. */
   readonly receivedAt: string | undefined
   readonly isPlausible: (claimed: string, receivedAt: string) => boolean
 }
@@ -98,7 +98,7 @@ export const readOccurrenceTime = (
   info: FieldReader,
   { isCreate, now, receivedAt, isPlausible }: OccurrenceTimeContext,
 ): OccurrenceTime | undefined => {
-  // Always read both fields, so that an unreadable value in either is reported in `ignored`.
+  // Read `EventTime` from both `RoomInfo` and the top level, so that an unreadable value in either place is listed in `ignored`.
   const nestedEventTime = info.value('EventTime', toUnixMs)
   const eventTime = body.value('EventTime', toUnixMs) ?? nestedEventTime
   const createTime = isCreate ? readCreateTime(info) : undefined

@@ -5,9 +5,9 @@ export interface CallbackQueryParams {
   readonly command: string
   /** The callback authentication token. Undefined if signing is disabled. */
   readonly token?: string | undefined
-  /** Unix seconds. */
+  /** When the callback is sent, in Unix seconds. */
   readonly requestTime: number
-  /** The client and platform that caused the callback. Some callbacks omit them. */
+  /** The IP address and platform of the client that caused the callback. Some callback types omit them. */
   readonly origin?: { readonly clientIp: string; readonly platform: string } | undefined
 }
 

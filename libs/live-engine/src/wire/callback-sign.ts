@@ -4,20 +4,20 @@ import { hash, timingSafeEqual } from 'node:crypto'
 export type CallbackSignatureVerdict = 'ok' | 'missing' | 'stale' | 'wrong'
 
 /**
- * Signs a callback the way the vendor does: the lowercase hex SHA-256 of the token followed by the time (vendor docs: trtc 64412). The
- * signature does not cover the body or the callback type, so it is only as secure as the transport.
- * @param requestTime Unix seconds
+ * Signs a callback the way the vendor does (vendor docs: trtc 64412). The signature is the lowercase hex SHA-256 of the token followed by
+ * the time. It does not cover the body or the callback type, so only TLS protects those from tampering.
+ * @param requestTime The time in Unix seconds.
  */
 export const signCallback = (token: string, requestTime: number | string): string => hash('sha256', `${token}${requestTime}`, 'hex')
 
 /**
  * Verifies the `Sign` and `RequestTime` query parameters of a callback.
  *
- * The time is checked first, so a stale signature is reported as stale even if it is also wrong. Every token is compared in constant
- * time, so that timing does not reveal which token matched or how close a guess was.
- * @param tokens the valid tokens (two during a rotation). If the list is empty, no signature is valid.
- * @param now Unix milliseconds
- * @param toleranceSeconds the allowed clock difference in either direction. The vendor recommends one minute.
+ * The time is checked first, so a stale signature is reported as stale even if it is also wrong. Every token is compared in constant time,
+ * so that timing does not reveal which token matched or how close a guess was.
+ * @param tokens The valid tokens (two during a rotation). If the list is empty, no signature is valid.
+ * @param now The current time in Unix milliseconds.
+ * @param toleranceSeconds The allowed clock difference in either direction. The vendor recommends one minute.
  */
 export const verifyCallbackSignature = (
   { sign, requestTime }: { readonly sign?: string | undefined; readonly requestTime?: string | undefined },
@@ -39,7 +39,7 @@ export const verifyCallbackSignature = (
   return matches.includes(true) ? 'ok' : 'wrong'
 }
 
-/** All valid signatures have the same length, so comparing lengths first reveals nothing. */
+/** Compares two signatures in constant time. The length check leaks nothing, because all valid signatures have the same length. */
 const isSameSignature = (expected: Buffer, actual: Buffer): boolean =>
   expected.length === actual.length && timingSafeEqual(expected, actual)
 

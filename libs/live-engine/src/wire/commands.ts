@@ -1,4 +1,4 @@
-/** Paths of the vendor's REST commands are `/v4/{service}/{command}` (vendor docs: tc 1071/76832). */
+/** The service name in the room API's paths, which have the form `/v4/{service}/{command}` (vendor docs: tc 1071/76832). */
 export const roomApiServiceName = 'live_engine_http_srv'
 export const seatApiServiceName = 'room_engine_http_mic'
 export const configApiServiceName = 'live_config'
@@ -27,10 +27,10 @@ export const configCommands = {
 } as const
 const configCommandNames: ReadonlySet<string> = new Set(Object.values(configCommands))
 
-/** Returns the current seats of a room (vendor docs: trtc 64427). */
+/** The REST command that returns the current seats of a room (vendor docs: trtc 64427). */
 export const getSeatListCommand = 'get_seat_list'
 
-/** Returns the REST path of a command. No command name exists in more than one service. */
+/** Returns the REST path of a command. Command names are unique across the vendor's services, so the name determines the path. */
 export const getCommandPath = (command: string): string => {
   if (command === getSeatListCommand) {
     return `/v4/${seatApiServiceName}/${command}`
@@ -52,11 +52,11 @@ export const callbackCommands = {
 export const seatsChangedCommand = 'Mic.CallbackAfterSeatInfoChanged'
 
 export const memberStateChangedCommand = 'Live.CallbackAfterMemberStateChanged'
-/** Another name for the member state callback, which some vendor examples use in the query string only (vendor docs: trtc 64424). */
+/** An alias for the member state callback. Some vendor examples use it in the query string, but not the body (vendor docs: trtc 64424). */
 export const memberStateChangedAlias = 'Live.CallbackMemberStateChanged'
 
 export const cloudRecordingChangedCommand = 'Live.CallbackAfterCloudRecordingChanged'
-/** The name that the vendor's international site uses for this callback (vendor docs: trtc 78428). */
+/** The name of the cloud recording callback on the vendor's international site (vendor docs: trtc 78428). */
 const cloudRecordingChangedAlias = 'Follow.CallbackAfterCloudRecordingChanged'
 
 const commandAliases: ReadonlyMap<string, string> = new Map([
@@ -68,8 +68,8 @@ const commandAliases: ReadonlyMap<string, string> = new Map([
 export const toCanonicalCommand = (command: string): string => commandAliases.get(command) ?? command
 
 /**
- * A vendor option that is enabled by adding it to the list of callback types. It makes the vendor allow an action even if the callback
- * that requests approval for the action fails (vendor docs: trtc 72210).
+ * A vendor option that is enabled by adding this name to the list of callback types. With this option, the vendor allows an action even if
+ * its approval callback fails (vendor docs: trtc 72210).
  */
 export const nonBlockingHooksFlag = 'Live.CallbackBeforeCallBackNotBlock'
 
@@ -101,7 +101,7 @@ export const testCallbackCommand = 'RoomLedger.Test'
 /** The response body that the vendor expects for every callback, with HTTP status 200. */
 export const callbackAcknowledgement = { ActionStatus: 'OK', ErrorInfo: '', ErrorCode: 0 } as const
 
-/** The account that callbacks report for actions that the vendor performs automatically. */
+/** The account ID that appears in callbacks when the vendor performs an action automatically. */
 export const vendorSystemAccount = '@TIM#SYSTEM'
 /** The `OptPlatform` of actions requested through the REST API. */
 export const restApiPlatformName = 'RESTAPI'

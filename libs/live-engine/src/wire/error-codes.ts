@@ -13,8 +13,8 @@ export type VendorErrorCategory = 'ok' | 'retry' | 'throttled' | 'resign' | 'con
 const range = (first: number, last: number): readonly number[] => Array.from({ length: last - first + 1 }, (_, i) => first + i)
 
 /**
- * The codes specific to the Live engine (vendor docs: trtc 60027, trtc 63401). They count as `refused` unless a later entry in
- * `codesByClass` overrides that.
+ * The error codes specific to the vendor's Live engine (vendor docs: trtc 60027, trtc 63401). Their category is `refused`, unless
+ * `codesByClass` also lists them under another category.
  */
 const liveEngineCodes = [
   ...range(100002, 100006),

@@ -47,7 +47,7 @@ export const parseVendorJson = (body: string | Uint8Array): ParsedVendorJson => 
     return { ok: false, isJson: true, problem: `nested deeper than ${maxDepth}` }
   }
   const value = mayLoseDigits.test(text) ? parse(text, keepDigits)! : parsed
-  // If the text survives a round trip unchanged, it has no duplicate keys. Most bodies can therefore skip the slower key count.
+  // If serializing the value reproduces the text, there are no duplicate keys. This lets most bodies skip the slower member count.
   if (JSON.stringify(value) !== text && countMembers(value) !== countMembersInText(text)) {
     return { ok: false, isJson: true, problem: 'a key comes twice' }
   }
@@ -65,7 +65,7 @@ const toInvalidJson = (problem: InvalidJson['problem']): InvalidJson => ({ ok: f
 
 type Reviver = (key: string, value: VendorJson, context: { readonly source?: string }) => VendorJson
 
-/** Returns undefined if the text is not valid JSON. */
+/** Parses JSON, or returns undefined if the text is not valid JSON. */
 const parse = (text: string, reviver?: Reviver): VendorJson | undefined => {
   try {
     // TypeScript's types do not include the reviver's third argument yet.
@@ -99,7 +99,7 @@ const countMembersInText = (text: string): number => {
   return members
 }
 
-/** Counts the object members in a parsed value. Duplicate keys make this lower than the count in the source text. */
+/** Counts the object members in a parsed value. If the source text had duplicate keys, the result is lower than `countMembersInText`. */
 const countMembers = (value: VendorJson): number => {
   if (typeof value !== 'object' || value === null) {
     return 0

@@ -11,7 +11,7 @@ export const vendorLimits = {
   categoryItems: 3,
   metadataKeys: 10,
   metadataKeyBytes: 50,
-  /** The documentation says "2 K" and "16 K". We assume that K is 1024, so that no valid value is rejected. */
+  /** The vendor documents the metadata limits as "2 K" and "16 K". We assume that K is 1024 bytes, so that no valid value is rejected. */
   metadataValueBytes: 2048,
   metadataTotalBytes: 16_384,
   admins: 5,

@@ -7,7 +7,7 @@ type VendorName<Name extends string> = Name extends `${infer Start}Url` ? `${Cap
 export type VendorRoomInfo = { readonly [Name in keyof RoomInfo as VendorName<Name>]: RoomInfo[Name] } & {
   readonly RoomId?: string
   readonly Owner_Account?: string
-  /** Unix seconds. */
+  /** When the room was created, in Unix seconds. */
   readonly CreateTime?: number
   /** How many times users have entered the room, including repeat visits. */
   readonly ViewCount?: number

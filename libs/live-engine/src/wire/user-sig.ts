@@ -14,13 +14,13 @@ export interface UserSigClaims {
 
 export type UserSigVerdict = 'ok' | 'expired' | 'bad-signature' | 'malformed' | 'identifier-mismatch' | 'sdkappid-mismatch'
 
-/** The decompression limit, which is larger than any valid UserSig. */
+/** The maximum size of a UserSig after decompression. Every valid UserSig is smaller. */
 const maxInflatedBytes = 16_384
 
 /**
- * Creates a UserSig: the claims and their HMAC-SHA256 as zlib-compressed JSON, in the vendor's Base64 variant (vendor docs: trtc 69883).
- * The result needs no escaping in a query string.
- * @param secretKey the application's key as shown in the vendor's console. It is used as a string and is not hex-decoded.
+ * Creates a UserSig, the signature that authenticates calls to the vendor (vendor docs: trtc 69883). It consists of the claims and their
+ * HMAC-SHA256 as JSON, compressed with zlib and encoded in the vendor's Base64 variant. It needs no escaping in a query string.
+ * @param secretKey The application's key as shown in the vendor's console. It is used as a string and is not hex-decoded.
  * @throws RangeError if a numeric claim is not an integer, because a value such as `NaN` would be signed as text
  */
 export const signUserSig = ({ secretKey, ...claims }: UserSigClaims & { readonly secretKey: string }): string => {

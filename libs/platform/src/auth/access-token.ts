@@ -6,7 +6,7 @@ const maxSubjectBytes = 255
 const accessTokenTypes = ['jwt', 'at+jwt']
 
 export interface RejectedToken {
-  /** Why the token was rejected, for the client and the log. It contains no part of the token, and no quotes or backslashes. */
+  /** Why the token was rejected. This text is sent to the client and logged. It never contains quotes, backslashes, or token content. */
   readonly refused: string
 }
 
@@ -36,11 +36,14 @@ export const readAccessToken = (typ: unknown, payload: JWTPayload): Credential |
   return { kind: 'oidc', id: sub, scopes: scopes.filter((scope) => granted.has(scope)), mayActFor: false, expiresAt: payload.exp! * 1000 }
 }
 
-/** The prefix `application/` is optional (RFC 7515, section 4.1.9). Issuers that predate RFC 9068 omit the type or send `JWT`. */
+/**
+ * Checks a token's `typ` header. The `application/` prefix is optional (RFC 7515, section 4.1.9). Issuers that predate RFC 9068 omit the
+ * header or send `JWT`.
+ */
 const isAccessTokenType = (typ: unknown): boolean =>
   typ === undefined || (typeof typ === 'string' && accessTokenTypes.includes(typ.toLowerCase().replace(/^application\//, '')))
 
-/** Some issuers send an array, and others send a space-separated string. */
+/** Parses a token's scope claim. Some issuers send an array, and others send a space-separated string. */
 const parseScopeClaim = (claim: unknown): readonly unknown[] => {
   if (typeof claim === 'string') {
     return claim.split(' ')

@@ -31,7 +31,7 @@ interface KeysFileOptions {
   readonly isSandbox?: boolean
 }
 
-/** @throws ApiKeysFileError */
+/** Loads the API keys from a file. Throws `ApiKeysFileError` if the file is unreadable or invalid. */
 export const openApiKeys = (file: string, options?: KeysFileOptions) => {
   let fingerprint = fingerprintFile(file)
   let keys = readKeysFile(file, options)
@@ -39,12 +39,15 @@ export const openApiKeys = (file: string, options?: KeysFileOptions) => {
   return {
     /** Checks whether the file has changed since the last attempt to load it. */
     hasChanged: (): boolean => fingerprintFile(file) !== fingerprint,
-    /** @throws ApiKeysFileError if the file is invalid. The previous keys then stay in effect. */
+    /** Reads the file again. If it is invalid, this throws `ApiKeysFileError` and the previous keys stay in effect. */
     reload: (): void => {
       fingerprint = fingerprintFile(file)
       keys = readKeysFile(file, options)
     },
-    /** Compares the secret with every key in constant time, so that timing reveals neither a secret nor its position in the file. */
+    /**
+     * Finds the API key with this secret. Every key is compared in constant time, so timing reveals nothing about the secrets or their
+     * order.
+     */
     verify: (secret: string): Credential | undefined => {
       // Hashing to a string lets `Buffer.from` use Node's buffer pool. Allocating a separate buffer would cost more than the hash itself.
       const secretHash = Buffer.from(hash('sha256', secret, 'binary'), 'binary')
@@ -54,7 +57,10 @@ export const openApiKeys = (file: string, options?: KeysFileOptions) => {
       }
       return match?.credential
     },
-    /** Returns the key with this ID and updates its last-used time, because browser sessions authenticate through this method. */
+    /**
+     * Returns the API key with this ID. It also updates the key's last-used time, because browser sessions authenticate through this
+     * method.
+     */
     findById: (id: string): ApiKey | undefined => {
       const key = keys.find(({ credential }) => credential.id === id)
       if (key) {
@@ -71,7 +77,7 @@ export const openApiKeys = (file: string, options?: KeysFileOptions) => {
 }
 export type ApiKeys = ReturnType<typeof openApiKeys>
 
-/** Uses the content instead of the modification time, which a copy can preserve and which is coarse on some file systems. */
+/** Fingerprints a file by its content. The modification time is unreliable: copying can preserve it, and some file systems round it. */
 const fingerprintFile = (file: string): string => {
   try {
     return `${statSync(file).mode} ${hash('sha256', readFileSync(file))}`
@@ -135,7 +141,7 @@ const readText = (file: string): string => {
   }
 }
 
-/** Anyone who can write to the file can give themselves every scope. */
+/** Throws if users other than the owner can write to the file, because they could give themselves a key with every scope. */
 const assertOnlyOwnerCanWrite = (file: string): void => {
   if (process.platform !== 'win32' && statSync(file).mode & 0o022) {
     throw new ApiKeysFileError(`${file} is writable by other users. Run: chmod go-w ${file}`)

@@ -16,8 +16,8 @@ export interface AuthorizationCodeFlowSecrets {
 const timeoutSeconds = 5
 
 /**
- * If an issuer advertises no client authentication methods, the default is `client_secret_basic` (OpenID Connect Discovery 1.0,
- * section 3).
+ * Returns the client authentication methods to try. If the issuer advertises none, the default is `client_secret_basic` (OpenID Connect
+ * Discovery 1.0, section 3).
  */
 const getAuthMethods = ({ token_endpoint_auth_methods_supported: advertised = ['client_secret_basic'] }: openid.ServerMetadata) =>
   Object.entries({ client_secret_post: openid.ClientSecretPost, client_secret_basic: openid.ClientSecretBasic })
@@ -29,7 +29,7 @@ const getAuthMethods = ({ token_endpoint_auth_methods_supported: advertised = ['
  * first sign-in.
  */
 export const createAuthorizationCodeFlow = ({ issuer, audience, client }: CodeFlowOptions) => {
-  // The settings allow plain HTTP only for an issuer on this machine.
+  // Allowing plain HTTP is safe here, because the settings accept an `http:` issuer only on this machine.
   const execute = issuer.startsWith('http:') ? [openid.allowInsecureRequests] : []
 
   /** Returns one configuration for each client authentication method that the issuer advertises. */
@@ -54,7 +54,8 @@ export const createAuthorizationCodeFlow = ({ issuer, audience, client }: CodeFl
 
   return {
     /**
-     * @returns the URL to redirect the browser to, and the secrets that the browser must keep until it returns.
+     * Starts a sign-in.
+     * @returns the URL to redirect the browser to, and the secrets that the browser must keep until the issuer redirects it back.
      * @throws Error if the issuer is unreachable.
      */
     begin: async (redirectUri: string): Promise<{ url: string; secrets: AuthorizationCodeFlowSecrets }> => {
@@ -63,8 +64,7 @@ export const createAuthorizationCodeFlow = ({ issuer, audience, client }: CodeFl
       const url = openid.buildAuthorizationUrl(configuration, {
         redirect_uri: redirectUri,
         scope: `openid ${client.scope}`,
-        // Some issuers issue an access token for an API only if the request specifies that API as the audience. Others ignore this
-        // parameter.
+        // Some identity providers require `audience` before they issue an access token for an API. The others ignore this parameter.
         audience,
         state: secrets.state,
         nonce: secrets.nonce,
@@ -74,6 +74,7 @@ export const createAuthorizationCodeFlow = ({ issuer, audience, client }: CodeFl
       return { url: url.href, secrets }
     },
     /**
+     * Completes a sign-in by exchanging the authorization code for an access token.
      * @param callbackUrl The URL that the issuer redirected the browser to, including its query string.
      * @returns the access token, which the caller must still verify.
      * @throws Error if the issuer rejects the code, is unreachable, or sends a response that belongs to another sign-in.

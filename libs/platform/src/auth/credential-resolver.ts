@@ -18,7 +18,9 @@ export interface RequestCredentials {
 export interface CredentialResolverOptions {
   /** Whether routes with `@AllowKeyInQuery()` accept a credential in the query string (EVENTS_KEY_IN_QUERY). Default: false. */
   readonly keysInQuery?: boolean
-  /** Called when a credential is rejected, unless the client gets a 429. The reason contains no part of the credential. */
+  /**
+   * Called when a credential is rejected, unless the client is already being rate limited. The reason contains no part of the credential.
+   */
   readonly onRejected?: (reason: string, client: string) => void
 }
 
@@ -89,7 +91,7 @@ export const createCredentialResolver = (
 }
 export type CredentialResolver = ReturnType<typeof createCredentialResolver>
 
-/** @param reason Goes into `WWW-Authenticate` (RFC 6750, section 3), so it must not contain quotes or backslashes. */
+/** Creates a 401 problem. `reason` goes into `WWW-Authenticate` (RFC 6750, section 3), so it must not contain quotes or backslashes. */
 const invalidTokenProblem = (reason: string): Problem =>
   new Problem({
     type: 'unauthorized',

@@ -25,12 +25,15 @@ export interface Requester {
   readonly onBehalfOf?: string
 }
 
-/** Requester objects are written into events. Their scopes are stored under a symbol so that serializing or copying omits them. */
+/** The key for a requester's scopes. It is a symbol so that the scopes are left out when the requester is serialized into an event. */
 const scopesKey = Symbol('scopes')
 
 export const attachScopes = (requester: Requester, granted: readonly Scope[]): Requester =>
   Object.defineProperty(requester, scopesKey, { value: granted })
 
-/** Checks for a scope in addition to those that the route requires. The requester must be the object that `CurrentRequester` provides. */
+/**
+ * Checks whether the requester has a scope, for checks beyond the route's own access rule. Pass the original object from
+ * `CurrentRequester`, not a copy.
+ */
 export const hasScope = (requester: Requester & { readonly [scopesKey]?: readonly Scope[] }, scope: Scope): boolean =>
   requester[scopesKey]?.includes(scope) ?? false

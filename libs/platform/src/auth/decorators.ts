@@ -4,7 +4,7 @@ import type { FastifyRequest } from 'fastify'
 import type { Requester, Scope } from './credential.js'
 import { RouteFlags } from './route-options.js'
 
-/** Opens a route to all clients. A route that is neither public nor requires scopes rejects every request. */
+/** Makes a route accessible without a credential. A route with neither this decorator nor required scopes rejects every request. */
 export const Public = () => RouteFlags({ access: 'public' })
 
 /**
@@ -38,17 +38,17 @@ export const AllowKeyInQuery = () =>
   )
 
 export interface AuthenticatedRequest extends FastifyRequest {
-  /** Set if the credential is valid, even if it lacks a required scope. */
+  /** The requester, if the credential is valid. It is set even if the credential lacks a required scope. */
   identified?: Requester
-  /** Set if the credential is valid and has the required scopes. */
+  /** The requester, if the credential is valid and has the required scopes. */
   requester?: Requester
   /** Checks the credential again during a long-lived response. Rejects if it is no longer valid or has lost a required scope. */
   reauthenticate?: () => Promise<Requester>
-  /** Must be awaited before the first byte of the response is sent. If it throws, the error is sent instead. */
+  /** Writes the access log entry. Await it before sending any part of the response. If it throws, send the error instead. */
   recordResponse?: (status: number) => Promise<void>
 }
 
-/** Provides the requester, which was identified before the body was read. Works only on routes that require scopes. */
+/** Injects the authenticated requester into a handler parameter. It works only on routes that require scopes. */
 export const CurrentRequester = createParamDecorator((_: unknown, context: ExecutionContext): Requester => {
   const { requester } = context.switchToHttp().getRequest<AuthenticatedRequest>()
   if (!requester) {

@@ -4,7 +4,7 @@ import { Problem } from '../problems/problem.js'
 
 const windowMs = 60_000
 const maxFailuresPerWindow = 100
-/** The maximum number of tracked clients (about 2 MB). When the cache is full, the client with the oldest last failure is evicted. */
+/** The maximum number of clients to track (about 2 MB). When the cache is full, the client that failed least recently is evicted. */
 const maxClients = 10_000
 
 /**

@@ -10,7 +10,7 @@ declare module 'fastify' {
   interface FastifyContextConfig {
     /** The route's access rule after METRICS_SCOPE and DOCS_SCOPE are applied. */
     effectiveAccess?: RouteAccess
-    /** Whether requests to the route are passed to `GuardRoutesOptions.accessLog`. */
+    /** Whether requests to this route are recorded in the access log (`GuardRoutesOptions.accessLog`). */
     isRecorded?: boolean
   }
 }
@@ -25,12 +25,14 @@ export interface GuardRoutesOptions {
   readonly session?: (request: AuthenticatedRequest) => Credential | undefined
   /** Applies concurrency limits. It is awaited before a request is handled or rejected, except on routes marked `unbounded`. */
   readonly admit?: (request: AuthenticatedRequest, reply: FastifyReply) => Promise<void> | void
-  /** Awaited after admission control, if the request has a valid credential. */
+  /** Called for a request with a valid credential, after it has passed the concurrency limits. The request waits for the result. */
   readonly onIdentified?: (() => Promise<void>) | undefined
   /**
-   * Applies to routes that require one of `scopes`. `record` is awaited after `onIdentified`, and receives the 403 problem if the request
-   * is denied. If `record` sets `request.recordResponse`, the response waits for that function. Code that bypasses Fastify to send a
-   * response must call it directly.
+   * Records requests to routes that require one of `scopes`. `record` is awaited after `onIdentified`, and receives the 403 problem if the
+   * request is denied.
+   *
+   * If `record` sets `request.recordResponse`, that function is awaited before the response is sent. Code that bypasses Fastify to send a
+   * response must call `request.recordResponse` itself.
    */
   readonly accessLog?: {
     readonly scopes: readonly Scope[]
@@ -65,7 +67,7 @@ export const guardRoutes = (fastify: FastifyInstance, authenticate: Authenticato
     }
   })
 
-  /** Returns the error instead of throwing it, because a rejected request must still go through admission control and be logged. */
+  /** Authenticates a request. A rejection is returned, not thrown, because concurrency limits and the access log still apply to it. */
   const tryAuthenticate = async (
     request: AuthenticatedRequest,
     requiredScopes: RequiredScopes,

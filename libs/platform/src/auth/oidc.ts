@@ -45,7 +45,7 @@ const createFetchWithCooldown = (): FetchImplementation => {
   let cooldownEndsAt = 0
   return async (url, options) => {
     if (performance.now() < cooldownEndsAt) {
-      throw new Error('The previous request to the issuer failed a moment ago.')
+      throw new Error('The token issuer was not contacted, because the previous request to it just failed. Try again shortly.')
     }
     try {
       const response = await fetch(url, options)
@@ -78,7 +78,9 @@ export const createOidcVerifier = (issuer: string, audience: string) => {
         throw error
       }))
 
-  /** Distinguishes an invalid token from an unavailable issuer, so that clients do not discard a valid token during an outage. */
+  /**
+   * Calls `use` with the issuer's keys. An issuer outage is reported as 503 instead of 401, so that clients do not discard valid tokens.
+   */
   const withKeySet = async <Result>(use: (keySet: RemoteKeySet) => Promise<Result>): Promise<Result> => {
     try {
       return await use(await getKeySet())
@@ -96,7 +98,7 @@ export const createOidcVerifier = (issuer: string, audience: string) => {
 
   const getKey: JWTVerifyGetKey = (header, token) => withKeySet((keySet) => keySet(header, token))
 
-  /** Returns false if the keys were fetched too recently to fetch them again. */
+  /** Fetches the issuer's keys again. Returns false without fetching if the last fetch was too recent. */
   const reloadKeys = (): Promise<boolean> =>
     withKeySet(async (keySet) => {
       if (keySet.coolingDown) {
@@ -123,7 +125,7 @@ export const createOidcVerifier = (issuer: string, audience: string) => {
           }
           throw error
         })
-        // The clock tolerance is meant only for `nbf`, but jose also applies it to `exp`.
+        // Check the expiry again without any tolerance. The clock tolerance is meant only for `nbf`, but jose also applies it to `exp`.
         if (payload.exp! * 1000 <= Date.now()) {
           return rejectToken('The token has expired (exp).')
         }

@@ -4,7 +4,7 @@ import type { RouteAccess } from './credential.js'
 export interface RouteSettings {
   readonly access?: RouteAccess
   readonly keyInQuery?: boolean
-  /** Exempts the route from the limit on requests in flight, because it has its own limit or needs none. */
+  /** Exempts the route from the limit on concurrent requests. Use it for routes that have their own limit or do not need one. */
   readonly unbounded?: boolean
   /** The handler receives the body as a Buffer. It must validate the body and the query string itself. */
   readonly rawBody?: boolean
@@ -34,7 +34,7 @@ export const RouteFlags =
       setRouteSettings(method.value, { ...settingsByHandler.get(method.value), ...settings })
       return
     }
-    // Class decorators run after method decorators, so any existing settings take precedence.
+    // Class decorators run after method decorators, so a method may already have its own settings. Those take precedence.
     for (const { value } of Object.values(Object.getOwnPropertyDescriptors((target as { prototype: object }).prototype))) {
       if (typeof value === 'function' && value !== target) {
         setRouteSettings(value, { ...settings, ...settingsByHandler.get(value) })

@@ -11,7 +11,7 @@ interface SealedCookieOptions {
   readonly name: string
   /** With `Lax`, the cookie is also sent when the user navigates here from another site. */
   readonly sameSite: 'Strict' | 'Lax'
-  /** Must be the same on all instances, so that any instance can read a cookie that another one set. */
+  /** The encryption secret. It must be the same on all instances, so that each can read the cookies set by the others. */
   readonly secret: Uint8Array
   readonly publicUrl: string | undefined
 }
@@ -55,7 +55,10 @@ export const createSealedCookie = <Value>({ name, sameSite, secret, publicUrl }:
   const prefix = basePath === '' ? '__Host-' : '__Secure-'
   const getCookieName = (request: FastifyRequest): string => (isSecure(request) ? prefix + name : name)
 
-  /** Returns the cookie's `Path` attribute. This is `/` if the browser bypassed the proxy, because its URLs then lack the base path. */
+  /**
+   * Returns the cookie's `Path` attribute, which is normally the base path. If the browser bypassed the proxy, its URLs do not include the
+   * base path, so the result is `/`.
+   */
   const getCookiePath = ({ headers: { origin } }: FastifyRequest): string =>
     basePath === '' || (origin !== undefined && origin !== new URL(publicUrl!).origin) ? '/' : basePath
 
@@ -73,7 +76,7 @@ export const createSealedCookie = <Value>({ name, sameSite, secret, publicUrl }:
 
   return {
     isSent: (request: FastifyRequest): boolean => getCookie(request) !== undefined,
-    /** Returns undefined if the cookie is missing, was tampered with, or has expired. */
+    /** Returns the cookie's value, or undefined if the cookie is missing, was tampered with, or has expired. */
     read: (request: FastifyRequest) => unseal(getCookie(request) ?? ''),
     /** @param until When the cookie expires, in Unix milliseconds. */
     write: (request: FastifyRequest, reply: FastifyReply, value: Value, until: number): void =>

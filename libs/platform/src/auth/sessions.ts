@@ -10,7 +10,7 @@ import { createSealedCookie } from './sealed-cookie.js'
 const maxSessionMs = 12 * 3_600_000
 const safeMethods = ['GET', 'HEAD', 'OPTIONS']
 
-/** The maximum size of the revocation list. Anonymous clients cannot fill it, because signing out requires a valid session. */
+/** The maximum number of revoked sessions to remember. Anonymous clients cannot fill the list, because signing out requires a session. */
 const maxRevokedSessions = 100_000
 
 /** The owner of a session, as stored in the cookie. It never contains a secret or a token. */
@@ -24,7 +24,7 @@ export interface Session extends Credential {
 }
 
 interface SessionManagerOptions extends Pick<Settings, 'oidc' | 'publicUrl'> {
-  /** Must be the same on all instances. */
+  /** The secret that encrypts session cookies. It must be the same on all instances. */
   readonly secret: Uint8Array
   readonly apiKeys: ApiKeys | undefined
 }
@@ -100,7 +100,7 @@ export const createSessionManager = ({ secret, apiKeys, oidc, publicUrl }: Sessi
       return session
     },
     /**
-     * Rejects a request from another site's page, which could otherwise sign the user in as someone else.
+     * Rejects a request that comes from another website. That site could otherwise sign the user in to someone else's account.
      * @throws Problem 403
      */
     rejectCrossSite: (request: FastifyRequest): void => {

@@ -3,14 +3,14 @@ import type { Socket } from 'node:net'
 import type { FastifyServerOptions } from 'fastify'
 
 export interface SlowReaderLimits {
-  /** The maximum number of response bytes that clients have not read yet, across all connections. Default: 64 MiB. */
+  /** The limit on the total size of responses that clients have not read yet, across all connections. Default: 64 MiB. */
   readonly bytes?: number
   /** How long a client has to read a finished response. Default: one minute. */
   readonly timeoutMs?: number
 }
 
 interface Connection {
-  /** The request in flight. */
+  /** The request that this connection is currently handling. */
   request?: IncomingMessage | undefined
   unparsedBodyBytes: number
 }
@@ -34,7 +34,8 @@ export const createConnectionManager = (limits: SlowReaderLimits = {}) => {
       connections.set(socket, connection)
       parseOneRequestAtATime(socket, connection)
       socket.once('close', () => connections.delete(socket))
-      // Node calls this after a response with `Connection: close`. The built-in version would cut off a client that is still sending.
+      // Override `destroySoon`, which Node calls after a `Connection: close` response. Node's version cuts off clients that are still
+      // sending.
       socket.destroySoon = () => endConnection(socket)
     })
     server.prependListener('request', (request, response) => {
@@ -67,8 +68,8 @@ export const createConnectionManager = (limits: SlowReaderLimits = {}) => {
       return server
     },
     /**
-     * Starts closing connections for shutdown. A connection is closed as soon as it is idle or has only part of a request. All others are
-     * closed after the grace period.
+     * Starts closing connections for shutdown. Idle connections, and connections with an incomplete request, are closed right away. Any
+     * connection that is still open after the grace period is closed then.
      * @param gracePeriodMs The time for requests in flight to finish and for clients to read the responses.
      * @returns a function to call once all connections are closed.
      */
@@ -101,10 +102,11 @@ export const endConnection = (socket: Socket, finalData = ''): void => {
 }
 
 /**
- * Limits a client that pipelines thousands of requests, or never reads its responses, to one parsed request and 64 KiB of buffered input.
+ * Makes Node parse only one request at a time on a connection, and buffer at most 64 KiB of input. This protects against clients that
+ * pipeline thousands of requests or never read the responses.
  *
- * By default, Node parses everything that arrives in one read and starts handling every request in it. Its parser cannot pause within a
- * chunk, so this function feeds it slices that end wherever a request could end.
+ * By default, Node parses each incoming chunk completely and starts handling every request in it. Its parser cannot pause within a chunk,
+ * so this function splits each chunk at every point where a request could end.
  */
 const parseOneRequestAtATime = (socket: Socket, connection: Connection): void => {
   const [parse] = socket.listeners('data') as ((chunk: Buffer) => void)[]

@@ -1,8 +1,8 @@
 const listElement = /[ \t]*(?:(?:W\/)?"([^"]*)"[ \t]*)?(?:,|$)/y
 
 /**
- * Proxies that compress a response also change its ETag. Apache (mod_deflate, mod_brotli) sends `"4-gzip"`, Jetty sends `"4--gzip"`, and
- * nginx makes the tag weak (`W/"4"`). None of them undoes the change when the client sends the tag back.
+ * Matches the suffix that a proxy adds to an ETag when it compresses a response. Apache (mod_deflate, mod_brotli) sends `"4-gzip"`, and
+ * Jetty sends `"4--gzip"`. nginx makes the tag weak instead (`W/"4"`). None of them undoes the change when the client sends the tag back.
  */
 const compressionSuffix = /--?(gzip|br|zstd|deflate)$/
 

@@ -12,7 +12,7 @@ import { getSecurityHeaders } from './security-headers.js'
 const headersTimeoutMs = 5_000
 /** The time limit for receiving a request. It is long enough to upload the largest allowed body at 26 KB/s. */
 const requestTimeoutMs = 10_000
-/** The timeout for a connection with no traffic in either direction. It exceeds the longest time that a request can wait for a response. */
+/** The timeout for a connection with no traffic in either direction. It must be longer than the slowest response, including long polls. */
 const idleTimeoutMs = 120_000
 
 /**

@@ -1,6 +1,6 @@
 import { BlockList, isIP, isIPv6 } from 'node:net'
 
-/** Returns false for a string that is not an IP address, because a proxy may forward any value. */
+/** Checks whether an IP address is in one of the ranges. Returns false for an invalid address, because a proxy may forward any string. */
 export const isIpInRanges = (ranges: BlockList, address: string): boolean =>
   isIP(address) !== 0 && ranges.check(address, isIPv6(address) ? 'ipv6' : 'ipv4')
 

@@ -51,7 +51,7 @@ export const findJsonViolation = (json: string): JsonViolation | undefined => {
   return violation
 }
 
-/** @param token The source text of a key or a primitive value. It is empty after an object or an array. */
+/** Validates one key or primitive value. `token` is its source text, which is empty right after the end of an object or array. */
 const checkToken = (level: Level, token: string, isKey: boolean): string | undefined => {
   if (isKey) {
     return addKey(level, JSON.parse(token) as string)

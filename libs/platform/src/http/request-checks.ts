@@ -41,7 +41,7 @@ export const registerRequestChecks = (
   })
   fastify.addHook('onRequest', (request, reply, done) => {
     const { headers } = request.raw
-    // This must happen before anything reads `request.ip`, because Fastify expects bare IP addresses.
+    // Normalize `X-Forwarded-For` before anything reads `request.ip`, because Fastify expects IP addresses without ports or brackets.
     const forwardedFor = headers['x-forwarded-for']
     if (forwardedFor !== undefined) {
       headers['x-forwarded-for'] = normalizeForwardedFor(String(forwardedFor))
@@ -50,7 +50,7 @@ export const registerRequestChecks = (
     if (request.protocol === 'https') {
       setHstsHeader(request.raw, reply.raw, () => undefined)
     }
-    // Fastify's built-in 503 is not problem+json, so `fastifyOptions` turns it off.
+    // Reject requests during shutdown. Fastify's built-in 503 is disabled in `fastifyOptions`, because it is not problem+json.
     if (isClosing) {
       throw new Problem({ type: 'not-ready', detail: 'The service is stopping.' })
     }
@@ -66,7 +66,7 @@ export const registerRequestChecks = (
     }
   })
   fastify.addHook('onSend', ({ raw: { complete, headers } }, reply, _payload, done) => {
-    // To reuse the connection, the server would first have to read the rest of the body, which may never end.
+    // Close the connection if the request body was not fully read. Reusing it would require reading the rest, which may never end.
     const hasUnreadBody = !complete && (headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) !== 0)
     if (hasUnreadBody || !fastify.server.listening) {
       void reply.header('Connection', 'close')
@@ -103,7 +103,7 @@ const checkHost = ({ raw: { rawHeaders, httpVersion } }: FastifyRequest): void =
     type: 'invalid-request',
     detail: 'Send exactly one Host header.',
     errors: { Host: ['must appear exactly once'] },
-    // A proxy may disagree about where this request ends, so the connection is not safe to reuse.
+    // Close the connection, because a proxy and this server may disagree about where the malformed request ends.
     headers: { Connection: 'close' },
   })
 }
@@ -142,7 +142,7 @@ const createMethodFinder = (fastify: FastifyInstance): ((path: string) => readon
   const router = createRouter({ maxParamLength: Infinity })
   const methods = new Set<HTTPMethod>()
   fastify.addHook('onRoute', ({ method, url }) => {
-    // A wildcard route, such as the one for CORS preflights, does not mean that every path exists.
+    // Skip wildcard routes, such as the one for CORS preflights. Otherwise, every path would appear to exist.
     if (url === '*' || url === '/*') {
       return
     }

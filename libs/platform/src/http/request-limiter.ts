@@ -8,11 +8,11 @@ const defaultRoundMs = 2
 const maxBatchSize = 32
 
 /**
- * Starts a small batch of requests in each iteration of the event loop, taking clients in round-robin order. A client that sends a thousand
- * requests at once therefore delays only itself, and callbacks and health checks run in between.
+ * Starts a small batch of requests in each iteration of the event loop, serving clients in round-robin order. A client that sends a
+ * thousand requests at once therefore delays only itself. Vendor callbacks and health checks run between the batches.
  *
- * The batch size adapts to how many requests would have fit into the previous round. Starting them together takes a third less time than
- * starting them one by one.
+ * Each batch is sized to fit into `roundMs`, based on how long the previous batch took. Batching takes a third less time than starting
+ * the requests one by one.
  *
  * @returns a function that resolves when the client's request may start.
  */
@@ -64,8 +64,8 @@ export interface RequestLimits {
   /** The maximum number of concurrent requests per client. Clients are identified by credential, or else by IP address. Default: 2,000. */
   readonly perClient?: number
   /**
-   * The maximum number of concurrent requests overall. Anonymous requests are counted separately, so they cannot lock others out.
-   * Default: 8,000.
+   * The maximum number of concurrent requests overall. Anonymous requests are counted separately, so they cannot lock out authenticated
+   * clients. Default: 8,000.
    */
   readonly all?: number
 }

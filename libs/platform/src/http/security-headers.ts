@@ -27,17 +27,17 @@ const consolePolicy = {
   formAction: ["'self'"],
 }
 
-/** Runs helmet once and captures its headers, because running it costs more than handling most requests. */
+/** Runs helmet once and captures the headers that it sets. Running it for every request would cost more than most handlers do. */
 const buildHeaders = (directives: typeof denyAllPolicy): Readonly<Record<string, string>> => {
   const headers: Record<string, string> = {}
   const middleware = helmet({
     contentSecurityPolicy: { useDefaults: false, directives },
     xFrameOptions: { action: 'deny' },
-    // `setHstsHeader` adds this header to requests that arrived over TLS.
+    // The HSTS header is added separately by `setHstsHeader`, and only if the request arrived over TLS.
     strictTransportSecurity: false,
     xPoweredBy: false,
   })
-  // Fastify stores header names in lowercase. Converting them here saves a new string for each header of each response.
+  // Fastify stores header names in lowercase. Lowercasing them once here avoids allocating new strings for every response.
   const fakeResponse = { setHeader: (name: string, value: string) => void (headers[name.toLowerCase()] = value) }
   middleware({} as IncomingMessage, fakeResponse as unknown as ServerResponse, () => undefined)
   // Most responses are specific to one credential and change constantly. A cacheable route overrides this header.
@@ -49,12 +49,12 @@ const apiDocsHeaders = buildHeaders(apiDocsPolicy)
 /** The security headers for the web console's pages and assets. They replace the default headers. */
 export const consoleHeaders = { ...buildHeaders(consolePolicy), 'referrer-policy': 'same-origin' }
 
-/** @param route Omit it for a response that Fastify sends before a route is matched. */
+/** Returns the security headers for a route. Omit `route` if the response is sent before any route is matched. */
 export const getSecurityHeaders = (route?: string): Readonly<Record<string, string>> =>
   isApiDocsRoute(route) ? apiDocsHeaders : defaultHeaders
 
 /**
- * Call this only if a trusted proxy reports that the request arrived over TLS. The service does not terminate TLS itself, and browsers
- * ignore HSTS over plain HTTP.
+ * Sets the HSTS header. Call it only if a trusted proxy reports that the request arrived over TLS. The service does not terminate TLS
+ * itself, and browsers ignore HSTS over plain HTTP.
  */
 export const setHstsHeader = helmet.strictTransportSecurity()

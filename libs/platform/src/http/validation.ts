@@ -5,7 +5,7 @@ import { invalidFieldProblem, Problem } from '../problems/problem.js'
 import { isPrototypeKey } from './prototype-keys.js'
 
 const maxCachedQueriesPerDto = 200
-/** Queries are cached only up to this length, measured in characters of JSON. */
+/** The maximum length of a parsed query string that is cached, measured in characters of JSON. */
 const maxCachedQueryLength = 500
 
 /**
@@ -13,7 +13,7 @@ const maxCachedQueryLength = 500
  * silently widen the result. Values are converted only where a DTO asks for it.
  */
 class StrictValidationPipe extends ValidationPipe {
-  /** Caches valid queries by DTO class, because clients tend to repeat the same few queries. */
+  /** Caches validated query parameters for each DTO class, because clients tend to repeat the same few query strings. */
   private readonly queryCaches = new WeakMap<object, LRUCache<string, object>>()
 
   constructor() {
@@ -46,8 +46,9 @@ class StrictValidationPipe extends ValidationPipe {
   }
 
   /**
-   * Treats blank parameters as absent, because dashboards send them when a field is cleared. The original query is validated first. This
-   * way, unknown parameters are still rejected, and a blank `dryRun` is an error instead of falling back to the destructive default.
+   * Validates query parameters and drops the blank ones, which dashboards send when a field is cleared. Validation also runs before they
+   * are dropped. A blank unknown parameter is therefore still rejected. So is a blank `dryRun`, which would otherwise default to a real
+   * run.
    */
   private async checkQuery(query: object, metadata: ArgumentMetadata): Promise<unknown> {
     const validated = await this.check(query, metadata)
@@ -68,11 +69,12 @@ class StrictValidationPipe extends ValidationPipe {
     }
     // Nest would treat a missing body as an empty object.
     if (metadata.type === 'body' && (typeof value !== 'object' || value === null)) {
-      // Nest validates the query string concurrently. Yield first, so that an unknown query parameter is reported before the missing body.
+      // Nest validates the query string concurrently. Wait one tick, so that an error in the query string is reported before the missing
+      // body.
       await setImmediate()
       throw invalidFieldProblem('body', 'is required', 'A JSON body is required.')
     }
-    // class-validator treats inherited keys, such as `constructor` and `toString`, as known fields.
+    // Reject inherited keys such as `constructor` and `toString` here, because class-validator treats them as known fields.
     const prototypeKeys = Object.keys(value ?? {}).filter(isPrototypeKey)
     if (prototypeKeys.length > 0) {
       throw new Problem({
@@ -96,7 +98,7 @@ const positionParameters = new Set(['after', 'cursor', 'lastEventId', 'minPositi
 
 const isBlank = (value: unknown): boolean => typeof value === 'string' && value.trim() === ''
 
-/** A query DTO can declare `static readonly keepsBlankValues = true` if its parameters are data rather than filters. */
+/** A query DTO can declare `static readonly keepsBlankValues = true` to receive blank parameters instead of having them dropped. */
 const keepsBlankValues = (type: ArgumentMetadata['metatype']): boolean =>
   (type as { readonly keepsBlankValues?: boolean }).keepsBlankValues === true
 
@@ -125,7 +127,7 @@ const flattenErrors = ({ property, value, constraints, children = [] }: Validati
 }
 
 /**
- * Pass this pipe to `app.useGlobalPipes`. It throws `invalid-request` with `errors` by field. Nested fields are named like
- * `inner.size`.
+ * Pass this pipe to `app.useGlobalPipes`. It throws an `invalid-request` problem that lists the errors for each field. Nested fields have
+ * dotted names, such as `inner.size`.
  */
 export const validationPipe: ValidationPipe = new StrictValidationPipe()

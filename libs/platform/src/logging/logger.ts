@@ -25,7 +25,7 @@ const secretNames = [
 
 const secretParameter = /\b(usersig|sign|token|access_token|secret|password)=[^&\s"'\\]+/gi
 const bearerToken = /\bBearer\s+[\w.~+/=-]+/gi
-// The next two patterns run on serialized JSON. They never split an escape sequence, and they stop at a line break or closing quote.
+// The next two patterns find secrets in serialized JSON. A match ends at a line break or closing quote, never inside an escape sequence.
 const connectionString = /(esdb(?:\+discover)?:\/\/)(?:[^\s"\\]|\\[^n])+/gi
 const urlCredentials = /:\/\/(?:[^\s"\\/]|\\[^n])*@/g
 
@@ -39,7 +39,7 @@ const sanitizeLine = (line: string): string =>
       .replace(urlCredentials, '://[redacted]@'),
   )
 
-/** Pino's paths need brackets around a name that contains a dash. */
+/** Converts a field path to Pino's redaction syntax, which needs brackets around a name that contains a dash. */
 const toPinoPath = (path: string): string => path.replace(/\.?([\w]*-[\w-]*)$/, '["$1"]')
 
 /**

@@ -9,7 +9,7 @@ interface SerializedError {
 /** An `Error`, or an error that the worker thread has already serialized. */
 type LoggedError = Partial<Omit<SerializedError, 'cause'>> & {
   readonly cause?: unknown
-  /** Set by `markErrorAsSensitive`. */
+  /** Set by `markErrorAsSensitive`. If true, the error's message is not logged. */
   readonly mayContainPersonalData?: boolean
 }
 

@@ -17,7 +17,7 @@ export interface HealthCheck {
   readonly name: string
   /** An informational check is reported, but does not affect readiness. */
   readonly informational?: boolean
-  /** The check fails if it throws or takes over five seconds. The error is logged but not returned, because the endpoint is public. */
+  /** Runs the check. It fails if it throws or takes over five seconds. The error is logged but hidden from the public endpoint. */
   check(): Promise<HealthResult>
 }
 

@@ -5,8 +5,8 @@ const lineFeed = 0x0a
 export type ByteWriter = (bytes: Buffer) => number
 
 /**
- * Writes log lines immediately while the destination accepts them. Otherwise, it buffers them up to a limit, retries on a timer, and
- * drops the lines that do not fit.
+ * A non-blocking log writer. Lines are written immediately if the destination accepts them. Otherwise, they are buffered and retried on a
+ * timer. Lines that do not fit in the buffer are dropped.
  */
 export class LogBuffer {
   droppedLines = 0
@@ -33,7 +33,7 @@ export class LogBuffer {
     }
   }
 
-  /** Writes as much as the destination accepts. `busy` means that its reader is behind, and `failed` covers all other errors. */
+  /** Writes as much as the destination accepts. Returns `busy` if the destination cannot keep up, or `failed` for any other write error. */
   flush(): 'flushed' | 'busy' | 'failed' {
     try {
       while (this.chunks.length > 0) {

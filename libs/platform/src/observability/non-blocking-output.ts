@@ -10,10 +10,10 @@ const exitFlushIntervalMs = 2
 const buffers = new Map<'stdout' | 'stderr', LogBuffer>()
 
 /**
- * Routes stdout and stderr through bounded buffers, so that a full disk, a stalled reader, or a closed pipe can neither block nor crash
- * the process. This covers the logger, `console`, Node's warnings, and worker threads, because all of them write to these two streams.
+ * Routes stdout and stderr through bounded buffers, so that a full disk, a stalled reader, or a closed pipe cannot block or crash the
+ * process. This covers the logger, `console`, Node's warnings, and worker threads, because all of them write to these two streams.
  *
- * Call it at the start of a long-running program. Do not use it for a command whose output is its result, because lines may be dropped.
+ * Call it at the start of a long-running program. Do not use it in a CLI command that prints results, because lines may be dropped.
  */
 export const makeOutputNonBlocking = (): void => {
   if (buffers.size > 0) {
@@ -28,7 +28,7 @@ export const makeOutputNonBlocking = (): void => {
       buffer.write(typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk)
       callback()
     }
-    // Without `_writev`, a corked stream also uses `_write`.
+    // Remove `_writev`, so that batched (corked) writes also go through `_write` above.
     Object.assign(stream, { _writev: undefined })
   }
   process.once('exit', flushBeforeExit)
@@ -39,8 +39,9 @@ export const getDroppedLines = (): { readonly stream: string; readonly count: nu
   [...buffers].map(([stream, buffer]) => ({ stream, count: buffer.droppedLines }))
 
 /**
- * Node makes pipes and sockets non-blocking, but any process that shares the descriptor can undo that, and terminals always block.
- * On Linux, reopening a pipe or terminal gives this process a descriptor with its own flags.
+ * Returns a non-blocking file descriptor for the same output, if possible. Node makes pipes and sockets non-blocking, but any process that
+ * shares the descriptor can undo that, and terminals always block. On Linux, reopening a pipe or terminal gives this process a descriptor
+ * with its own flags.
  */
 const openNonBlocking = (fd: number): number => {
   try {
@@ -48,7 +49,7 @@ const openNonBlocking = (fd: number): number => {
       return openSync(`/proc/self/fd/${fd}`, constants.O_WRONLY | constants.O_NONBLOCK | constants.O_NOCTTY)
     }
   } catch {
-    // The pipe has no reader or belongs to another user, or /proc is not mounted. The inherited descriptor still works.
+    // Fall back to the inherited descriptor. Reopening fails if the pipe has no reader, another user owns it, or /proc is not mounted.
   }
   return fd
 }

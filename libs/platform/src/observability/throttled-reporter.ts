@@ -1,10 +1,10 @@
 const intervalMs = 60_000
 
 /**
- * Throttles reports of something that may happen thousands of times. Each reason is reported at most once a minute.
+ * Throttles log messages about a condition that may occur thousands of times. Each distinct reason is reported at most once a minute.
  * @param report Receives the reason, the source of the latest occurrence, and the number of occurrences since the last report.
  * @param now Returns milliseconds on a monotonic clock.
- * @returns a function that records an occurrence. Reasons are never evicted, so they must come from a limited set.
+ * @returns a function that records an occurrence. Use only a limited set of reasons, because each one stays in memory.
  */
 export const createThrottledReporter = (
   report: (reason: string, source: string, count: number) => void,

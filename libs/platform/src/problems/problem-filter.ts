@@ -19,7 +19,8 @@ export class ProblemFilter implements ExceptionFilter {
       this.logger.error({ context: 'http', err: error, requestId: request.id, req: describeRequest(request) }, 'Unexpected error')
     }
     if (reply.raw.headersSent) {
-      // It is too late to send a problem. Destroy the connection, so that the client does not mistake a partial response for a complete one.
+      // The response has already started. Destroy the connection, so that the client does not mistake a partial response for a complete
+      // one.
       reply.raw.destroy()
       return
     }

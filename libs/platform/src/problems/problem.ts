@@ -27,6 +27,7 @@ export class Problem extends Error {
   }
 
   /**
+   * Returns the JSON body of the error response.
    * @param instance The requested path. It must not include the query string, which may contain a signature.
    * @param requestId The same ID as in `X-Request-Id` and in the log.
    */

@@ -5,7 +5,7 @@ import { Public } from '../auth/decorators.js'
 import { Problem } from './problem.js'
 import { problemTypes, type ProblemType } from './problem-types.js'
 
-/** Serves the URL in a problem's `type`. Browsers get the explanation as HTML, and other clients get it as JSON. */
+/** Serves the page that a problem's `type` URL points to. Browsers get the explanation as HTML, and other clients get it as JSON. */
 @ApiTags('definitions')
 @Public()
 @Controller('problems')
@@ -42,7 +42,7 @@ const legacySlugs: Readonly<Record<string, ProblemType>> = { 'still-unfit': 'sti
 const isProblemType = (slug: string): slug is ProblemType => Object.hasOwn(problemTypes, slug)
 const describeProblemType = (slug: string) => ({ type: `/problems/${slug}`, ...problemTypes[slug as ProblemType] })
 
-/** The page contains no request data, so minimal escaping is enough. */
+/** Renders the HTML page for a problem type. The page contains no request data, so minimal escaping is enough. */
 const renderProblemPage = (slug: ProblemType): string => {
   const { status, title, meaning } = problemTypes[slug]
   const meaningHtml = meaning

@@ -3,10 +3,10 @@ import { Problem } from './problem.js'
 
 export const problemMediaType = 'application/problem+json'
 
-/** Every 429 and 503 response has a `Retry-After` header, even if the problem does not set one. */
+/** The `Retry-After` value for a 429 or 503 response whose problem does not set one. */
 const defaultRetryAfterSeconds = 1
 
-/** @param instance The requested path, without its query string or any secrets. */
+/** Sends a problem details response. `instance` is the requested path, without its query string or any secrets. */
 export const sendProblem = (reply: FastifyReply, problem: Problem, instance: string): FastifyReply => {
   const { retryAfter, headers } = problem.options
   const retryAfterSeconds = retryAfter ?? (problem.status === 429 || problem.status === 503 ? defaultRetryAfterSeconds : undefined)

@@ -21,8 +21,8 @@ export const parseIpRanges = (ranges: readonly string[]): BlockList | undefined 
 const mappedIpv4PrefixLength = 96
 
 /**
- * Checks that an IP range is not too wide. The IPv4 minimum applies to an IPv6 range that contains IPv4-mapped addresses.
- * @param range Must be well-formed.
+ * Checks that an IP range is not too wide. If an IPv6 range contains IPv4-mapped addresses, the IPv4 minimum applies to it.
+ * @param range A valid CIDR range or IP address.
  * @param min The minimum prefix length for each IP version, in bits.
  */
 export const hasMinPrefixLength = (range: string, min: { readonly ipv4: number; readonly ipv6: number }): boolean => {

@@ -6,13 +6,13 @@ import { SettingsError } from './settings-error.js'
 
 export type Environment = Readonly<Record<string, string | undefined>>
 
-/** An empty variable counts as unset, also if it consists of a pair of quotes. */
+/** Checks whether a variable has a value. An empty string or an empty pair of quotes counts as unset. */
 export const isSet = (env: Environment, variable: string): boolean => unquote(env[variable] ?? '') !== ''
 
 /**
  * Fills in unset variables from a `.env` file. An empty variable counts as unset.
- * @param file May be missing. It may use UTF-8 or UTF-16, a byte order mark, any line endings, quotes, and `export`.
- * @throws SettingsError if the file is unreadable, or if a line names a variable without assigning it, which would silently lose a setting.
+ * @param file The file's path. A missing file is ignored. UTF-8, UTF-16, byte order marks, all line endings, quotes, and `export` work.
+ * @throws SettingsError if the file is unreadable, or if a line has a variable name without `=`, which would otherwise be ignored silently.
  */
 export const withEnvFile = (env: Environment, file: string): Environment => {
   const text = readText(file)
@@ -38,18 +38,18 @@ const readText = (file: string): string => {
 /** These variables also apply to the sandbox, so setting them does not mean that the real vendor API is configured. */
 const sharedVariables = ['LIVE_RATE_LIMIT', 'LIVE_TIMEOUT_MS', 'LIVE_RECORD_ON_AIR']
 
-/** Lists the variables that are set to configure the real vendor API, including misspelled ones. */
+/** Lists the environment variables that are set and configure the real vendor API, including misspelled ones. */
 export const listVendorVariables = (env: Environment): readonly string[] =>
   Object.keys(env).filter(
     (name) => /^\W*LIVE_/i.test(name) && !sharedVariables.includes(name) && !isKubernetesVariable(name) && isSet(env, name),
   )
 
 /**
- * Checks whether any vendor variable is set. The sandbox may replace the vendor only if none is. Otherwise, one missing or misspelled
- * variable would connect a ledger of real rooms to an empty sandbox.
+ * Checks whether any vendor variable is set. The service falls back to the sandbox only if none is set. Otherwise, one missing or
+ * misspelled variable would connect a ledger of real rooms to an empty sandbox.
  */
 export const isVendorConfigured = (env: Environment): boolean => listVendorVariables(env).length > 0
 
-/** Kubernetes injects variables for every service in the namespace, such as `EVENTSTORE_SERVICE_HOST` and `LIVE_PORT_80_TCP_ADDR`. */
+/** Recognizes the variables that Kubernetes injects for every service, such as `EVENTSTORE_SERVICE_HOST` and `LIVE_PORT_80_TCP_ADDR`. */
 export const isKubernetesVariable = (name: string): boolean =>
   /_(SERVICE_(HOST|PORT(_\w+)?)|PORT(_\d+_(TCP|UDP)(_(PROTO|PORT|ADDR))?)?)$/.test(name)

@@ -16,8 +16,8 @@ const listFiles = (directory: string, namePattern: RegExp): string[] =>
   (existsSync(directory) ? readdirSync(directory) : []).filter((name) => namePattern.test(name)).map((name) => join(directory, name))
 
 /**
- * Returns whether users other than this process's user and root can access a file. A file that root owns and shares read-only with the
- * process's own group does not count, because that is how Kubernetes gives a secret to an unprivileged container.
+ * Checks whether a file is accessible to anyone other than root and this process's user. There is one exception: a root-owned file that is
+ * read-only for the process's group counts as private. Kubernetes mounts secrets that way for unprivileged containers.
  */
 export const isAccessibleToOthers = ({ mode, uid, gid }: Pick<Stats, 'mode' | 'uid' | 'gid'>): boolean => {
   const sharedBits = mode & 0o077
@@ -26,8 +26,8 @@ export const isAccessibleToOthers = ({ mode, uid, gid }: Pick<Stats, 'mode' | 'u
 }
 
 /**
- * Lists the files that other users can access, among the data directory, the ledger, the keys, and the read-model databases. Each result
- * includes the current and the recommended file mode.
+ * Lists the service's files that other users can access. It checks the data directory, the ledger, the keys, and the read-model databases.
+ * Each result includes the current and the recommended file mode.
  */
 export const findExposedFiles = ({ dataDir, eventStore, audit }: Pick<Settings, 'dataDir' | 'eventStore' | 'audit'>) => {
   if (process.platform === 'win32') {
@@ -36,7 +36,7 @@ export const findExposedFiles = ({ dataDir, eventStore, audit }: Pick<Settings, 
   const storeFiles = eventStore.kind === 'sqlite' ? ['', '-wal', '-shm', '-lock', '-head'].map((suffix) => eventStore.path + suffix) : []
   const derivedDir = join(dataDir, 'derived')
   const sinkDir = audit.checkpointSink && resolve(audit.checkpointSink)
-  // The root of a mounted volume always contains `lost+found`, which does not make it shared.
+  // Ignore `lost+found` when checking whether the directory is shared, because the root of a mounted volume always contains it.
   const isShared = isSharedDirectory(dataDir, [resolve(derivedDir), resolve(dataDir, 'lost+found'), sinkDir])
   const dataPaths = isShared ? [] : [dataDir, ...listFiles(dataDir, serviceFileNames)]
   const paths = [...dataPaths, derivedDir, ...listFiles(derivedDir, /./), ...storeFiles, audit.signingKeyFile]

@@ -4,7 +4,7 @@ import { dirname, join, resolve } from 'node:path'
 const getErrorCode = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? 'unknown reason'
 
 /**
- * Explains how to fix a file system error caused by ownership, permissions, a file attribute, or the mount. Otherwise, returns ''.
+ * Suggests a fix for a file system error caused by ownership, permissions, a file attribute, or the mount. Returns '' for other errors.
  * @param fixTarget The path or glob to use in the suggested command, if related files probably need the same fix.
  */
 const suggestFix = (path: string, code: string, fixTarget = resolve(path)): string => {
@@ -31,6 +31,7 @@ const suggestFix = (path: string, code: string, fixTarget = resolve(path)): stri
 }
 
 /**
+ * Checks whether this process can access a file.
  * @param mode The access that the process needs, as for `fs.access`. Default: read and write.
  * @param fixTarget The path or glob to use in the suggested command, if related files probably need the same fix.
  * @returns why the file is inaccessible and how to fix it, or undefined if the file is accessible or does not exist.
@@ -49,9 +50,10 @@ export const checkFileAccess = (path: string, mode = constants.R_OK | constants.
 }
 
 /**
- * Tests a directory, or its nearest existing ancestor, by creating and removing a subdirectory. Checking permissions is not enough. The
- * superuser passes that check even where nothing can be created, such as in `/proc`, and Node's recursive `mkdir` never returns there.
- * @returns why the directory cannot be written to or created and how to fix it, or undefined if it is writable.
+ * Checks that a directory is writable by creating and removing a subdirectory. If the directory does not exist, its nearest existing
+ * ancestor is tested. A permission check is not enough, because root passes it even in places such as `/proc`. Nothing can be created
+ * there, and Node's recursive `mkdir` would hang.
+ * @returns a description of the problem and its fix, or undefined if the directory is writable.
  */
 export const checkDirectoryWritable = (directory: string): string | undefined => {
   let existingPath = resolve(directory)

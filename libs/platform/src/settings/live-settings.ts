@@ -78,7 +78,7 @@ export const readLiveSettings = (reader: SettingsReader, isSandbox: boolean) => 
     timeoutMs: integer('LIVE_TIMEOUT_MS', 5000, 100, 60_000),
     /** The maximum number of calls per second to each vendor API. */
     rateLimit: integer('LIVE_RATE_LIMIT', 200, 1, 10_000),
-    /** If empty, unsigned callbacks are accepted. LIVE_CALLBACK_UNSIGNED must allow that explicitly. */
+    /** The tokens that callbacks may be signed with. The list can be empty only if LIVE_CALLBACK_UNSIGNED allows unsigned callbacks. */
     callbackTokens,
     callbackPathSecret,
     callbackKeep: list('LIVE_CALLBACK_KEEP'),
@@ -89,7 +89,7 @@ export const readLiveSettings = (reader: SettingsReader, isSandbox: boolean) => 
   }
 }
 
-/** Forward URLs come from the operator and are trusted, so they may have a query string and may point to any network. */
+/** Reads the URLs that callbacks are forwarded to. The operator sets them, so they may have a query string and point to any network. */
 const readForwardUrls = ({ secretList, report }: SettingsReader): readonly string[] => {
   const urls = secretList('LIVE_CALLBACK_FORWARD_URL')
   const isValid = (url: string): boolean => {

@@ -96,9 +96,12 @@ export const readSettings = (env: Environment) => {
     /** A collector that accepts OTLP over HTTP. If undefined, tracing is off. */
     tracesEndpoint: url('OTEL_EXPORTER_OTLP_ENDPOINT')?.href,
     ...readOriginSettings(reader, live.sdkAppId),
-    /** The number of days after which an ended room's data is redacted. 0 keeps it forever. */
+    /** The number of days after which a destroyed room's data is redacted. If it is 0, the data is retained forever. */
     retentionDays: integer('RETENTION_DAYS', 0, 1, 36_500),
-    /** `all` also applies the retention period to the old lives of room IDs that are still in use, and to stored callbacks. */
+    /**
+     * What the retention period applies to. `rooms` covers destroyed rooms. `all` also covers stored callbacks, and the earlier broadcasts
+     * of a room ID that is still in use.
+     */
     retentionScope: choice('RETENTION_SCOPE', 'rooms', ['rooms', 'all']),
     /** How many rooms per second the background drift scan compares with the vendor. 0 turns the scan off. */
     reconcileRate: decimal('RECONCILE_RATE', 1, 0, 200),

@@ -12,7 +12,7 @@ export interface ChecklistItem {
 /** The result of one check. Its detail is shown only if the check fails, unless `alwaysIncludeDetail` is set. */
 type Check = readonly [ok: boolean, detail: string, alwaysIncludeDetail?: true]
 
-/** No real sender has this address (RFC 5737), so an allowlist that contains it is a catch-all such as 0.0.0.0/0. */
+/** An IP address reserved for documentation (RFC 5737). An allowlist that contains it is assumed to be a catch-all, such as 0.0.0.0/0. */
 const documentationAddress = '203.0.113.1'
 
 const isInside = (directory: string, path: string): boolean => {
@@ -21,8 +21,8 @@ const isInside = (directory: string, path: string): boolean => {
 }
 
 /**
- * Checks the settings against the recommendations in docs/how-to/go-to-production.md. No item prevents startup, because an operator may
- * have a good reason to skip any of them. An item is left out if it does not apply, or if the settings cannot tell whether it is done.
+ * Checks the settings against the recommendations in docs/how-to/go-to-production.md. A failed item never prevents startup, because an
+ * operator may have a good reason to skip it. An item is omitted if it does not apply, or if it cannot be checked from the settings.
  */
 export const buildProductionChecklist = (settings: Settings): readonly ChecklistItem[] => {
   const { live, audit, eventStore, host, ledgerOrigin, publicUrl, trustedProxies, requireReason, metricsScope, dataDir } = settings
@@ -36,12 +36,12 @@ export const buildProductionChecklist = (settings: Settings): readonly Checklist
   const isSinkInDataDir =
     audit.checkpointSink !== undefined && !/^https:/i.test(audit.checkpointSink) && isInside(dataDir, audit.checkpointSink)
   const allowsAnySender = live.callbackAllowedIps?.check(documentationAddress) ?? true
-  /** The items that are not listed here always apply. */
+  /** Whether each checklist item applies to this deployment. Items that are not listed here always apply. */
   const appliesById: Readonly<Record<string, boolean>> = {
-    // The service cannot know whether clients share a key, except that they must share the sandbox's only key.
+    // Report this item only for the sandbox's key file, which has a single key. With any other file, key sharing cannot be detected.
     'api-keys': basename(settings.apiKeysFile ?? '') === 'sandbox-api-keys.json',
     'metrics-closed': !isLocal || isBehindProxy || metricsScope !== undefined,
-    // Without TLS, the client does not send the password. A default password in the URL is still worth reporting.
+    // Without TLS, the driver does not send the password, so the item applies only if the URL contains the default password.
     'store-password': hasStorePassword && (hasStoreTls || hasDefaultPassword),
     'store-tls': eventStore.kind === 'eventstoredb',
   }

@@ -7,14 +7,14 @@ export const readProxySettings = (reader: SettingsReader): ProxySettings | undef
   const httpProxy = readProxyUrl(reader, 'HTTP_PROXY')
   const httpsProxy = readProxyUrl(reader, 'HTTPS_PROXY')
   const bypassedHosts = reader.list(selectSpelling(reader, 'NO_PROXY'))
-  // undici recognizes the wildcard only if it is the whole value.
+  // undici recognizes `*` only if it is the only entry in NO_PROXY.
   const noProxy = bypassedHosts.includes('*') ? '*' : bypassedHosts.join(',')
   return httpProxy === '' && httpsProxy === '' ? undefined : { httpProxy, httpsProxy, noProxy }
 }
 
 export const isProxyVariable = (variable: string): boolean => /^(https?|no)_proxy/i.test(variable)
 
-/** The lower-case variable takes precedence, as it does in curl and undici. */
+/** Returns the lowercase name of a proxy variable if it is set, and the uppercase name otherwise. curl and undici use the same order. */
 const selectSpelling = ({ env }: SettingsReader, variable: string): string =>
   isSet(env, variable.toLowerCase()) ? variable.toLowerCase() : variable
 
@@ -45,7 +45,7 @@ const hasDecodableCredentials = ({ username, password }: URL): boolean => {
   }
 }
 
-/** Applies the proxy to `fetch` and to the EventStoreDB driver. Clients with their own connection pools get it as an option instead. */
+/** Makes `fetch` and the EventStoreDB driver use the proxy. HTTP clients with their own connection pools must be configured separately. */
 export const applyProxySettings = async (proxy: ProxySettings | undefined): Promise<void> => {
   if (!proxy) {
     return

@@ -9,7 +9,7 @@ export const exampleSecrets: ReadonlySet<string> = new Set([
 
 const printableCharacters = Array.from({ length: 95 }, (_, index) => String.fromCharCode(32 + index))
 
-/** Hashes of known weak secrets: the example secrets, single characters, and the empty string (what an unset shell variable yields). */
+/** Hashes of known weak secrets: the example secrets, single characters, and the empty string (from an unset shell variable). */
 const weakHashes: ReadonlySet<string> = new Set(
   ['', ...printableCharacters, ...exampleSecrets]
     .flatMap((secret) => [secret, `${secret}\n`, `${secret}\r\n`])
@@ -22,7 +22,7 @@ export const isHashOfWeakSecret = (sha256: string): boolean => weakHashes.has(sh
 /** The minimum length of a callback token or URL path secret. Anything shorter could be guessed by brute force. */
 const minSecretBytes = 16
 
-/** Returns a message to print after the variable's name, or undefined if the secret is strong enough. */
+/** Explains why a secret is too weak, or returns undefined if it is strong enough. The message is printed after the variable's name. */
 export const findSecretWeakness = (secret: string): string | undefined => {
   if (exampleSecrets.has(secret)) {
     return 'is published in the documentation. Generate a new secret with: openssl rand -hex 32'

@@ -65,7 +65,7 @@ export const readAuditSettings = ({ path, resolvePath, secret, integer, report }
   }
   return {
     signingKeyFile: path('AUDIT_SIGNING_KEY_FILE') ?? defaultKeyFile,
-    /** A directory or an HTTPS URL. */
+    /** Where signed checkpoints are published: a directory or an HTTPS URL. */
     checkpointSink: sink === undefined || isUrl ? sink : resolvePath('AUDIT_CHECKPOINT_SINK', sink),
     checkpointIntervalMs: integer('AUDIT_CHECKPOINT_INTERVAL_MS', 60_000, 100, 86_400_000),
   }
@@ -133,6 +133,6 @@ export const readEventStoreSettings = (
   } else if (string('AUDIT_SIGNING_KEY_FILE') === undefined) {
     report('AUDIT_SIGNING_KEY_FILE', 'is required with EventStoreDB, because all instances must sign with the same key')
   }
-  // The certificate options of a connection string are paths too.
+  // Expand `~` in the connection string's certificate file options, as in every other path.
   return { ...store, connectionString: url.replace(/(?<=[?&]\w+File=)~\/[^&]*/gi, expandHomeDirectory) }
 }

@@ -18,7 +18,7 @@ export type SettingsReader = ReturnType<typeof createSettingsReader>
  */
 export const createSettingsReader = (env: Environment) => {
   const problems: SettingProblem[] = []
-  /** The variables whose value could not be read. They count as unset, and further problems with them would only be misleading. */
+  /** The variables whose values could not be read. They count as unset. Further errors about them are suppressed, as they would mislead. */
   const unreadable = new Set<string>()
   const report = (variable: string, message: string): void => {
     if (!unreadable.has(variable)) {
@@ -45,7 +45,7 @@ export const createSettingsReader = (env: Environment) => {
     return value || undefined
   }
 
-  /** Removes the quotes from a path and expands `~`. It rejects a path that would send the service to an unintended, empty location. */
+  /** Removes the quotes from a path and expands `~`. Rejects a likely mistake that would make the service start in an empty directory. */
   const resolvePath = (variable: string, rawPath: string): string | undefined => {
     const intendedPath = expandHomeDirectory(unquote(rawPath))
     if (existsSync(intendedPath)) {
@@ -54,7 +54,7 @@ export const createSettingsReader = (env: Environment) => {
     if (hasShellSyntax(intendedPath) || hasStrayQuote(intendedPath)) {
       return reject(variable, 'contains shell syntax that was not expanded, such as $HOME, ~user, or a comment. Write the full path')
     }
-    // Do not start a new ledger next to one that was created in a directory that is literally named `~` or has quotes in its name.
+    // The expanded path does not exist, but the literal one (with `~` or quotes) does. It may hold a ledger, so do not start a new one.
     if (rawPath !== '' && existsSync(rawPath)) {
       return reject(
         variable,
@@ -65,7 +65,7 @@ export const createSettingsReader = (env: Environment) => {
   }
   const path = (variable: string): string | undefined => string(variable) && resolvePath(variable, env[variable]!.trim())
 
-  /** Reads a variable, or the file that its `_FILE` form names. */
+  /** Reads a secret from the variable `NAME`, or from the file that `NAME_FILE` points to. */
   const secret = (variable: string): string | undefined => {
     const fileVariable = `${variable}_FILE`
     const value = string(variable)
@@ -87,7 +87,7 @@ export const createSettingsReader = (env: Environment) => {
     try {
       value = unquote(decodeText(readFileSync(file)))
     } catch (error) {
-      // A path that does not exist is not printed, because it may be the secret itself.
+      // Do not print a nonexistent path, because the user may have set the variable to the secret instead of a file name.
       const problem = existsSync(file) ? `${file} cannot be read` : 'names a file that cannot be found'
       return reject(fileVariable, checkFileAccess(file, constants.R_OK) ?? `${problem} (${(error as NodeJS.ErrnoException).code})`)
     }
