@@ -13,7 +13,8 @@ const signatureErrors: Readonly<Record<Exclude<UserSigVerdict, 'ok'>, readonly [
 /**
  * Authenticates a REST call. It checks the query string format, the application ID, the UserSig, and the caller's App admin role, in that
  * order.
- * @param query The query parameters exactly as received. Their names are case-sensitive (vendor docs: tc 1071/76832).
+ * @param query The query parameters exactly as received. Their names are case-sensitive (see
+ * https://www.tencentcloud.com/document/product/1071/76832).
  * @returns the caller's account ID
  */
 export function authenticateRestCall({ settings, now }: SandboxContext, query: Readonly<Record<string, unknown>>): string {
@@ -47,7 +48,7 @@ export function authenticateRestCall({ settings, now }: SandboxContext, query: R
   return identifier
 }
 
-/** `get_room_list` has its own, lower rate limit (vendor docs: trtc 63405). */
+/** `get_room_list` has its own, lower rate limit (see https://trtc.io/document/63405). */
 const LIST_CALLS_PER_SECOND = 10
 
 /** Creates a function that counts calls to each API. The function throws if an API exceeds its per-second rate limit. */

@@ -22,7 +22,10 @@ export interface CallbackTarget {
   tokenEnabled: boolean
 }
 
-/** The callback types that omit ClientIP and OptPlatform, as in the vendor's example URLs (vendor docs: trtc 72553, 72554). */
+/**
+ * The callback types that omit ClientIP and OptPlatform, as in the vendor's example URLs (see https://trtc.io/document/72553,
+ * https://trtc.io/document/72554).
+ */
 const commandsWithoutOrigin: ReadonlySet<string> = new Set([callbackCommands.ownerChanged, callbackCommands.adminsChanged])
 
 /** The delivery status of one callback, as listed by `GET /_sandbox/callbacks`. */

@@ -14,7 +14,7 @@ export const defaultSandboxSettings = {
   createIntervalMs: 1000,
   /** How long a connection stays open when an injected fault withholds the response. */
   hangMs: 30_000,
-  /** The timeout for a callback response. The vendor documents 2 s for its Chat webhooks (vendor docs: trtc 34354). */
+  /** The timeout for a callback response. The vendor documents 2 s for its Chat webhooks (see https://trtc.io/document/34354). */
   callbackTimeoutMs: 2000,
 }
 
@@ -74,7 +74,9 @@ export function readSandboxSettings(env: NodeJS.ProcessEnv): { settings: Sandbox
   return problems.length > 0 ? { problems } : { settings }
 }
 
-/** Returns true if the vendor would accept the value as a callback URL, which must use http or https (vendor docs: trtc 74157). */
+/**
+ * Returns true if the vendor would accept the value as a callback URL, which must use http or https (see https://trtc.io/document/74157).
+ */
 export function isHttpUrl(value: string): boolean {
   return URL.canParse(value) && /^https?:$/.test(new URL(value).protocol)
 }

@@ -92,7 +92,8 @@ let sequence = 0
 /** Returns a unique request ID in the vendor's format. */
 const nextRequestId = (): string => `Id-${randomBytes(16).toString('hex')}-O-Seq-${(sequence += 1)}`
 
-// Every response is wrapped in an envelope and has HTTP status 200, whether the call succeeded or failed (vendor docs: trtc 63398).
+// Every response is wrapped in an envelope and has HTTP status 200, whether the call succeeded or failed (see
+// https://trtc.io/document/63398).
 const successEnvelope = (Response: object | void) => ({
   ActionStatus: 'OK',
   ErrorInfo: '',

@@ -2,8 +2,6 @@
  * The integration with the vendor, Tencent Live: a REST client and a parser that converts callbacks to room events. Start with
  * `client/live-engine.ts` for outgoing calls and `callbacks/read-callback.ts` for incoming callbacks. `wire/` defines the protocol, and
  * `sdk/` is the public package entry point.
- *
- * References such as "trtc 63398" are page numbers in the vendor's documentation.
  */
 export * from './callback-config.js'
 export {

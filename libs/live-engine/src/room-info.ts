@@ -34,7 +34,7 @@ const statisticFields = {
   totalLikesReceived: 'TotalLikesReceived',
 } as const satisfies Record<keyof Statistics, keyof VendorStatistic>
 
-/** The attributes that `update_room_info` can set (vendor docs: tc 1071/76886). */
+/** The attributes that `update_room_info` can set (see https://www.tencentcloud.com/document/product/1071/76886). */
 const settableFields = [
   'roomName',
   'maxMemberCount',
@@ -82,7 +82,7 @@ export interface VendorRoom {
 
 /**
  * Reads a room from a REST response, with the same rules as for callbacks. Unreadable fields are omitted, such as the numeric
- * `TakeSeatMode` that one version of the documentation shows (vendor docs: trtc-zh 63420).
+ * `TakeSeatMode` that one version of the documentation shows (see https://trtc.io/zh/document/63420).
  * @param requestedRoomId The room ID to use if the response has none.
  */
 export const readVendorRoom = (reader: FieldReader, requestedRoomId?: string): VendorRoom | undefined => {

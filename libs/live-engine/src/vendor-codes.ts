@@ -16,7 +16,7 @@ export type VendorProblemType =
   /** The vendor itself does not know whether the call took effect. */
   | 'vendor-unclear'
 
-/** The API domain of each region (vendor docs: trtc 63398). */
+/** The API domain of each region (see https://trtc.io/document/63398). */
 const domains =
   'console.tim.qq.com (mainland China), adminapisgp.im.qcloud.com (Singapore), adminapiusa.im.qcloud.com (United States), adminapiidn.im.qcloud.com (Jakarta)'
 const wrongKeyRemedy = 'LIVE_SECRET_KEY is not the key of this application: copy it from the vendor console'
@@ -27,8 +27,8 @@ const disabledAppRemedy = 'the application is disabled: enable it in the vendor 
 const wrongProductRemedy = 'the application belongs to another product: enable Live for it in the vendor console, or check LIVE_SDK_APP_ID'
 
 /**
- * Details for individual error codes (vendor docs: trtc 60027, trtc 63398, trtc 34348). `type` overrides the default problem type for the
- * code's category. `remedy` explains how to fix an error that blocks all calls.
+ * Details for individual error codes (see https://trtc.io/document/60027, https://trtc.io/document/63398, https://trtc.io/document/34348).
+ * `type` overrides the default problem type for the code's category. `remedy` explains how to fix an error that blocks all calls.
  */
 const codeDetails: Readonly<Record<number, { readonly type?: VendorProblemType; readonly remedy?: string }>> = {
   60002: { type: 'vendor-configuration', remedy: 'LIVE_BASE_URL must be only the domain, without a path' },
@@ -73,7 +73,7 @@ const codeDetails: Readonly<Record<number, { readonly type?: VendorProblemType; 
   100011: { type: 'room-id-taken' },
   100013: { remedy: `a limit of your plan was reached: ${billingRemedy}` },
   100015: { type: 'vendor-refused-parameters' },
-  // A name or other text contains prohibited words (vendor docs: trtc 63401).
+  // A name or other text contains prohibited words (see https://trtc.io/document/63401).
   100026: { type: 'vendor-refused-parameters' },
 }
 

@@ -10,7 +10,7 @@ import {
 import { problemTypes, type ProblemType } from '#platform'
 
 describe('vendor error codes', () => {
-  // The rows of the vendor's table of Live engine codes (trtc 60027, and trtc 63401 for 100026).
+  // The rows of the vendor's table of Live engine codes (https://trtc.io/document/60027, and https://trtc.io/document/63401 for 100026).
   it('classifies every documented Live engine code', () => {
     const table =
       '100001-100013 100015-100020 100026 100102 100200-100206 100210 100211 100251 100300-100302 100400-100405 100411-100421 100500-100504'

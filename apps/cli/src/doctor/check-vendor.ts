@@ -59,7 +59,7 @@ const describeUnreachable = (cause: string, { baseUrl, timeoutMs, proxy }: Setti
   return `LIVE_BASE_URL: ${baseUrl}: ${remedy}${proxy ? '. Also check the proxy and its credentials' : ''}`
 }
 
-/** Clock skew up to this value is harmless, because callback signatures are valid for a minute (vendor docs: trtc 64412). */
+/** Clock skew up to this value is harmless, because callback signatures are valid for a minute (see https://trtc.io/document/64412). */
 const maxSkewMs = 5_000
 const clockTimeoutMs = 5_000
 

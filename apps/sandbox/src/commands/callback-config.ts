@@ -40,7 +40,7 @@ export const configCommandHandlers: ReadonlyMap<string, ConfigHandler> = new Map
       return { Url: target.url, CallbackCommandList: target.commands }
     },
     // Unlike `set_callback`, this command can be called repeatedly. It replaces the token immediately. The first call must include both
-    // `Token` and `IsTokenEnable`. Later calls may omit either field (vendor docs: tc 647/69528).
+    // `Token` and `IsTokenEnable`. Later calls may omit either field (see https://www.tencentcloud.com/document/product/647/69528).
     set_callback_token: (target, body) => {
       const current = target.token === undefined ? {} : { Token: target.token, IsTokenEnable: target.tokenEnabled }
       const { Token: token, IsTokenEnable: tokenEnabled } = { ...current, ...body }

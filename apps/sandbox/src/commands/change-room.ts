@@ -7,8 +7,9 @@ import { withRoom, assertOwnerOrAppAdmin, readAccount, sendCallback, type Comman
 import { isJsonObject } from '../read-json.js'
 
 /**
- * `update_room_info`: updates the fields in the request and leaves the others unchanged (vendor docs: tc 1071/76886). The vendor does not
- * document whether an update that changes nothing triggers a callback. The sandbox sends none, so that clients cannot depend on it.
+ * `update_room_info`: updates the fields in the request and leaves the others unchanged (see
+ * https://www.tencentcloud.com/document/product/1071/76886). The vendor does not document whether an update that changes nothing triggers a
+ * callback. The sandbox sends none, so that clients cannot depend on it.
  */
 export const updateRoom: CommandHandler = (context, actor, { RoomInfo: roomInfo }) => {
   if (!isJsonObject(roomInfo)) {
@@ -35,8 +36,8 @@ const updateInfo = withRoom((context, actor, room, roomInfo) => {
 })
 
 /**
- * `change_room_owner`: transfers a room to another account (vendor docs: tc 1071/76884). Transferring a room to its current owner changes
- * nothing and sends no callback.
+ * `change_room_owner`: transfers a room to another account (see https://www.tencentcloud.com/document/product/1071/76884). Transferring a
+ * room to its current owner changes nothing and sends no callback.
  */
 export const changeOwner = withRoom((context, actor, room, body) => {
   const newOwner = readAccount(context, body['NewOwner_Account'], 'NewOwner_Account')
@@ -64,7 +65,7 @@ const destroyCallbackFields = `RoomName RoomType Owner_Account IsSeatEnabled Tak
   IsMessageDisabled CoverURL ActivityStatus IsPublicVisible ViewCount BackgroundURL IsUnlimitedRoomEnabled`
 
 /**
- * Destroys a room. No member callbacks are sent for users who are still in it (vendor docs: trtc 64424).
+ * Destroys a room. No member callbacks are sent for users who are still in it (see https://trtc.io/document/64424).
  * @param cause `DestroyByUser` (a client or the REST API) or `DestroyBySystem`. The vendor documents no other value.
  */
 export function destroyRoomWithCause(context: SandboxContext, actor: SandboxActor, room: SandboxRoom, cause: string) {

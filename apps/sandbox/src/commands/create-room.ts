@@ -8,7 +8,7 @@ import { isJsonObject } from '../read-json.js'
 const createCallbackFields = `RoomId RoomName RoomType Owner_Account MaxMemberCount IsMessageDisabled CustomInfo IsSeatEnabled TakeSeatMode
   MaxSeatCount CreateTime IsPublicVisible CoverURL Category`
 
-/** `create_room`: creates a room and sends the creation callback (vendor docs: tc 1071/76885). */
+/** `create_room`: creates a room and sends the creation callback (see https://www.tencentcloud.com/document/product/1071/76885). */
 export const createRoom: CommandHandler = (context, actor, { RoomInfo: roomInfo }) => {
   if (!isJsonObject(roomInfo)) {
     throw invalidParameterError('RoomInfo is missing')

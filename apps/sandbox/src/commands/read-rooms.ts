@@ -7,13 +7,13 @@ const roomInfoFields = `RoomId RoomName RoomType Owner_Account CreateTime IsSeat
   IsMessageDisabled CoverURL Category ActivityStatus ViewCount IsPublicVisible Notice`
 const roomListFields = 'RoomName RoomId Owner_Account CoverURL Category CreateTime ActivityStatus ViewCount'
 
-/** `get_room_info` (vendor docs: tc 1071/76887). This is the only API that returns a room's notice. */
+/** `get_room_info` (see https://www.tencentcloud.com/document/product/1071/76887). This is the only API that returns a room's notice. */
 export const getRoomInfo = withRoom((_context, _actor, room) => ({ RoomInfo: toVendorRoomInfo(room, roomInfoFields) }))
 
 /**
- * `get_room_list` (vendor docs: tc 1071/76888): lists public rooms, most viewed first, at most 20 per page. The last page has `Next: ""`.
- * Like the real vendor, the sandbox uses an offset as the cursor. A room may therefore be listed twice or skipped if its rank changes
- * between two calls.
+ * `get_room_list` (see https://www.tencentcloud.com/document/product/1071/76888): lists public rooms, most viewed first, at most 20 per
+ * page. The last page has `Next: ""`. Like the real vendor, the sandbox uses an offset as the cursor. A room may therefore be listed twice
+ * or skipped if its rank changes between two calls.
  */
 export const getRoomList: CommandHandler = (context, _actor, { Next: next, Count: count }) => {
   if (typeof next !== 'string' || !/^\d{0,9}$/.test(next)) {

@@ -41,8 +41,8 @@ const seatTemplates = [
 ]
 
 /**
- * The validation rule for each room field. The byte limits are the vendor's (vendor docs: tc 647/63401, cn 647/110037). The vendor
- * specifies no limit for `CustomInfo`.
+ * The validation rule for each room field. The byte limits are the vendor's (see https://www.tencentcloud.com/document/product/647/63401,
+ * https://cloud.tencent.com/document/product/647/110037). The vendor specifies no limit for `CustomInfo`.
  */
 const rules: Readonly<Record<keyof SandboxRoomInfo, Rule>> = {
   RoomName: stringRule(vendorLimits.roomNameBytes),
@@ -98,7 +98,7 @@ export function readRoomInfoFields(source: Record<string, unknown>, names: reado
   return Object.fromEntries(presentNames.map((name) => [name, source[name]]))
 }
 
-/** Validates a room ID, which must be 1 to 48 bytes of printable ASCII (vendor docs: trtc 60027, code -2105). */
+/** Validates a room ID, which must be 1 to 48 bytes of printable ASCII (see https://trtc.io/document/60027, code -2105). */
 export function readRoomId(value: unknown): string {
   if (typeof value !== 'string') {
     throw invalidParameterError('RoomId must be a string')

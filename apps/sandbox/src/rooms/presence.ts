@@ -56,7 +56,7 @@ const createHeartbeatHandler = (isAlive: boolean) =>
 
 /**
  * Simulates the vendor detecting that a user's heartbeat has stopped. In production, that happens 90 to 110 s after the user disconnects
- * (vendor docs: cn 269/125793).
+ * (see https://cloud.tencent.com/document/product/269/125793).
  */
 export const loseHeartbeat = createHeartbeatHandler(false)
 export const resumeHeartbeat = createHeartbeatHandler(true)
@@ -81,7 +81,7 @@ const reportMemberState = (
   })
 }
 
-/** Creates a handler that adds or removes a bot. The vendor documents no callback for this (vendor docs: trtc 69079). */
+/** Creates a handler that adds or removes a bot. The vendor documents no callback for this (see https://trtc.io/document/69079). */
 const createBotHandler = (change: (bots: string[], account: string) => string[]) =>
   withRoom((context, _actor, room, body) => {
     const account = readAccount(context, body['Robot_Account'], 'Robot_Account')

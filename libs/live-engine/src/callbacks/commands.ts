@@ -19,7 +19,8 @@ type ClassifiedCallback = { readonly kind: 'room'; readonly command: RoomCommand
 
 /**
  * Determines a callback's type from its `CallbackCommand`, which can be in the body, the query string, or both. The body takes precedence.
- * The two values may differ only in the cases that the vendor documents (vendor docs: trtc 64424, 68223).
+ * The two values may differ only in the cases that the vendor documents (see https://trtc.io/document/64424,
+ * https://trtc.io/document/68223).
  * @param keep Callback types to accept even if this library does not know them, because the vendor keeps adding new types.
  */
 export const classifyCallback = (
@@ -81,8 +82,9 @@ export const toUnrecognizedCallback = (command: string | undefined, why: string)
 type FactReader = (body: FieldReader, info: FieldReader, roomId: string) => Fact | undefined
 
 /**
- * Maps each callback type to the function that converts its body to a room event (vendor docs: trtc 64422, 67938, 72553, 64423, 68222,
- * 68223, 72554).
+ * Maps each callback type to the function that converts its body to a room event (see https://trtc.io/document/64422,
+ * https://trtc.io/document/67938, https://trtc.io/document/72553, https://trtc.io/document/64423, https://trtc.io/document/68222,
+ * https://trtc.io/document/68223, https://trtc.io/document/72554).
  */
 export const roomEventParsers: Readonly<Record<RoomCommand, FactReader>> = {
   [callbackCommands.created]: (body, info, roomId) => {

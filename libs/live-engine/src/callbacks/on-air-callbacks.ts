@@ -1,4 +1,7 @@
-/** Reads the bodies of the seat and member callbacks, and the seat list of the REST API (vendor docs: trtc 64424, 64425, 64427). */
+/**
+ * Reads the bodies of the seat and member callbacks, and the seat list of the REST API (see https://trtc.io/document/64424,
+ * https://trtc.io/document/64425, https://trtc.io/document/64427).
+ */
 import type { Actor, CallbackEvidence, OnAirReport, Seat } from '#room'
 import { coerceToString, type FieldReader } from '../translate/field-reader.js'
 import type { OccurrenceTime } from '../translate/time.js'

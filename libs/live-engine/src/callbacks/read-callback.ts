@@ -189,8 +189,8 @@ const readRoomId = (body: FieldReader, info: FieldReader): string | undefined =>
 
 /**
  * Determines who caused the event. The account `@TIM#SYSTEM` indicates the vendor itself, and `OptPlatform` identifies REST calls. Some
- * callbacks omit `OptPlatform` or send `Unknown` (vendor docs: tc 647/64412). In that case, an action by our admin account is attributed
- * to this service, because nothing else should use that account.
+ * callbacks omit `OptPlatform` or send `Unknown` (see https://www.tencentcloud.com/document/product/647/64412). In that case, an action by
+ * our admin account is attributed to this service, because nothing else should use that account.
  */
 const readActor = (operator: string | undefined, optPlatform: string | undefined, adminAccount: string): Actor => {
   if (operator === undefined) {

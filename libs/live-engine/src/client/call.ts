@@ -55,7 +55,8 @@ const withJitter = (ms: number): number => ms * (1 + Math.random() / 4)
 
 export interface LiveEngineSettings {
   /**
-   * The vendor's API URL, such as `https://adminapisgp.im.qcloud.com`. It depends on the application's region (vendor docs: trtc 63398).
+   * The vendor's API URL, such as `https://adminapisgp.im.qcloud.com`. It depends on the application's region (see
+   * https://trtc.io/document/63398).
    */
   readonly baseUrl: string
   readonly sdkAppId: number
@@ -63,7 +64,7 @@ export interface LiveEngineSettings {
   readonly secretKey: string
   /** The timeout for a response. No retry starts after this much time has passed. The vendor can take up to 3000 ms to respond. */
   readonly timeoutMs: number
-  /** The maximum calls per second to each API. Defaults to 200, the vendor's limit per application (vendor docs: trtc 63398). */
+  /** The maximum calls per second to each API. Defaults to 200, the vendor's limit per application (see https://trtc.io/document/63398). */
   readonly rateLimit?: number
   readonly proxy?: ProxySettings | undefined
   /** The clock for UserSig timestamps, in Unix milliseconds. */
@@ -88,9 +89,11 @@ interface CallOptions {
 export const maxQueueMs = 2000
 /** The maximum time that a call waits for the circuit breaker to check whether the vendor is reachable again. */
 const maxProbeMs = 2000
-/** The vendor's rate limit for `get_room_list` (vendor docs: trtc 63405). All other APIs that we call allow 200 calls per second. */
+/**
+ * The vendor's rate limit for `get_room_list` (see https://trtc.io/document/63405). All other APIs that we call allow 200 calls per second.
+ */
 const listCallsPerSecond = 10
-/** One day, the shortest UserSig lifetime that the vendor recommends (vendor docs: trtc 69883). */
+/** One day, the shortest UserSig lifetime that the vendor recommends (see https://trtc.io/document/69883). */
 const userSigLifetimeSeconds = 86_400
 /** The request body of the circuit breaker's health check. The room does not exist, but any response shows that the vendor is reachable. */
 const probeBody = { RoomId: 'room-ledger-health' }
@@ -112,7 +115,10 @@ export const createVendorCaller = (settings: LiveEngineSettings) => {
   let lastFailure: CallFailure | undefined
   let cachedSig: { readonly time: number; readonly userSig: string } | undefined
 
-  /** Returns the UserSig (the vendor's request signature). It is reusable (vendor docs: trtc 63398) and cached for half of its lifetime. */
+  /**
+   * Returns the UserSig (the vendor's request signature). It is reusable (see https://trtc.io/document/63398) and cached for half of its
+   * lifetime.
+   */
   const currentUserSig = (): string => {
     const time = Math.floor(now() / 1000)
     // Also renew the signature if the clock was set back, because its issue time would then be in the future.

@@ -111,7 +111,7 @@ const createCalls = ({ call, admit, ...callerMethods }: VendorCaller, background
     /**
      * Lists public rooms.
      * @param page.next The cursor from the previous page, or an empty string for the first page. The last page returns an empty cursor.
-     * @param page.count The page size, at most 20 (vendor docs: tc 1071/76888).
+     * @param page.count The page size, at most 20 (see https://www.tencentcloud.com/document/product/1071/76888).
      */
     getRoomList: async (page: { next: string; count: number }): Promise<VendorResult<{ rooms: readonly VendorRoom[]; next: string }>> => {
       const result = await call(restCommands.getRoomList, { Next: page.next, Count: page.count }, { isRead: true, background })

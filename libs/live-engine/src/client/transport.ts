@@ -12,7 +12,7 @@ export const shutdownAbortReason = Symbol('shutdown')
 const maxResponseBytes = 1024 * 1024
 
 /**
- * Creates a transport that posts JSON over a pool of keep-alive connections, as the vendor recommends (vendor docs: trtc 63398).
+ * Creates a transport that posts JSON over a pool of keep-alive connections, as the vendor recommends (see https://trtc.io/document/63398).
  *
  * A failed request never throws. It returns a failure code without the HTTP client's error message, because that message could contain the
  * URL, which includes the secret UserSig.

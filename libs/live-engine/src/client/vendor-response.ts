@@ -28,9 +28,9 @@ export type RawVendorResult = VendorResult<{ readonly response: FieldReader }>
 const maxMessageLength = 1000
 
 /**
- * Interprets the envelope of a vendor response. Success requires both `ErrorCode` 0 and `ActionStatus` OK (vendor docs: trtc 63398). An
- * undocumented error code counts as a rejection if `ActionStatus` is FAIL. Otherwise, the call's outcome is unknown. An unreadable
- * `ErrorInfo` or `RequestId` is dropped without affecting the outcome.
+ * Interprets the envelope of a vendor response. Success requires both `ErrorCode` 0 and `ActionStatus` OK (see
+ * https://trtc.io/document/63398). An undocumented error code counts as a rejection if `ActionStatus` is FAIL. Otherwise, the call's
+ * outcome is unknown. An unreadable `ErrorInfo` or `RequestId` is dropped without affecting the outcome.
  *
  * If the HTTP status is not 200, the vendor's error details are still reported. The call then counts as rejected only if the status is 4xx
  * and `ActionStatus` is FAIL.

@@ -88,9 +88,10 @@ export interface OccurrenceTimeContext {
 }
 
 /**
- * Determines when an event occurred. The first choice is EventTime, which may be at the top level, inside RoomInfo, or missing (vendor
- * docs: trtc 64422, cn 647/110679). The room creation callback falls back to CreateTime. If the time is missing or implausible, the
- * receipt time is used, so that a wrong timestamp cannot cause the event to be dropped or misordered.
+ * Determines when an event occurred. The first choice is EventTime, which may be at the top level, inside RoomInfo, or missing (see
+ * https://trtc.io/document/64422, https://cloud.tencent.com/document/product/647/110679). The room creation callback falls back to
+ * CreateTime. If the time is missing or implausible, the receipt time is used, so that a wrong timestamp cannot cause the event to be
+ * dropped or misordered.
  * @returns undefined if none of these times is usable
  */
 export const readOccurrenceTime = (

@@ -4,8 +4,8 @@ import { hash, timingSafeEqual } from 'node:crypto'
 export type CallbackSignatureVerdict = 'ok' | 'missing' | 'stale' | 'wrong'
 
 /**
- * Signs a callback the way the vendor does (vendor docs: trtc 64412). The signature is the lowercase hex SHA-256 of the token followed by
- * the time. It does not cover the body or the callback type, so only TLS protects those from tampering.
+ * Signs a callback the way the vendor does (see https://trtc.io/document/64412). The signature is the lowercase hex SHA-256 of the token
+ * followed by the time. It does not cover the body or the callback type, so only TLS protects those from tampering.
  * @param requestTime The time in Unix seconds.
  */
 export const signCallback = (token: string, requestTime: number | string): string => hash('sha256', `${token}${requestTime}`, 'hex')
@@ -97,7 +97,7 @@ export const createCallbackVerifier = ({ sdkAppId, callbackTokens }: CallbackVer
         return { refused: 'sign-old' }
       }
     }
-    // One English version of the vendor's overview calls the parameter `WebhookCommand` (vendor docs: trtc 64412).
+    // One English version of the vendor's overview calls the parameter `WebhookCommand` (see https://trtc.io/document/64412).
     const command = query.get('callbackcommand') || query.get('webhookcommand')
     return { command, clientIp: query.get('clientip'), optPlatform: query.get('optplatform') }
   }

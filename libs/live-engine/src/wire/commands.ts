@@ -1,4 +1,7 @@
-/** The service name in the room API's paths, which have the form `/v4/{service}/{command}` (vendor docs: tc 1071/76832). */
+/**
+ * The service name in the room API's paths, which have the form `/v4/{service}/{command}` (see
+ * https://www.tencentcloud.com/document/product/1071/76832).
+ */
 export const roomApiServiceName = 'live_engine_http_srv'
 export const seatApiServiceName = 'room_engine_http_mic'
 export const configApiServiceName = 'live_config'
@@ -17,7 +20,10 @@ export const restCommands = {
   modifyAdmin: 'modify_admin',
 } as const
 
-/** The commands that configure an application's callbacks and callback signing (vendor docs: trtc 64418, 64419, 64420, 69528, 69529). */
+/**
+ * The commands that configure an application's callbacks and callback signing (see https://trtc.io/document/64418,
+ * https://trtc.io/document/64419, https://trtc.io/document/64420, https://trtc.io/document/69528, https://trtc.io/document/69529).
+ */
 export const configCommands = {
   setCallback: 'set_callback',
   updateCallback: 'update_callback',
@@ -27,7 +33,7 @@ export const configCommands = {
 } as const
 const configCommandNames: ReadonlySet<string> = new Set(Object.values(configCommands))
 
-/** The REST command that returns the current seats of a room (vendor docs: trtc 64427). */
+/** The REST command that returns the current seats of a room (see https://trtc.io/document/64427). */
 export const getSeatListCommand = 'get_seat_list'
 
 /** Returns the REST path of a command. Command names are unique across the vendor's services, so the name determines the path. */
@@ -38,7 +44,7 @@ export const getCommandPath = (command: string): string => {
   return `/v4/${configCommandNames.has(command) ? configApiServiceName : roomApiServiceName}/${command}`
 }
 
-/** The callback types that report a room change (vendor docs: trtc 64413). Note that the vendor writes `Del`, not `Delete`. */
+/** The callback types that report a room change (see https://trtc.io/document/64413). Note that the vendor writes `Del`, not `Delete`. */
 export const callbackCommands = {
   created: 'Live.CallbackAfterCreateRoom',
   updated: 'Live.CallbackAfterUpdateRoomInfo',
@@ -52,11 +58,14 @@ export const callbackCommands = {
 export const seatsChangedCommand = 'Mic.CallbackAfterSeatInfoChanged'
 
 export const memberStateChangedCommand = 'Live.CallbackAfterMemberStateChanged'
-/** An alias for the member state callback. Some vendor examples use it in the query string, but not the body (vendor docs: trtc 64424). */
+/**
+ * An alias for the member state callback. Some vendor examples use it in the query string, but not the body (see
+ * https://trtc.io/document/64424).
+ */
 export const memberStateChangedAlias = 'Live.CallbackMemberStateChanged'
 
 export const cloudRecordingChangedCommand = 'Live.CallbackAfterCloudRecordingChanged'
-/** The name of the cloud recording callback on the vendor's international site (vendor docs: trtc 78428). */
+/** The name of the cloud recording callback on the vendor's international site (see https://trtc.io/document/78428). */
 const cloudRecordingChangedAlias = 'Follow.CallbackAfterCloudRecordingChanged'
 
 const commandAliases: ReadonlyMap<string, string> = new Map([
@@ -69,13 +78,13 @@ export const toCanonicalCommand = (command: string): string => commandAliases.ge
 
 /**
  * A vendor option that is enabled by adding this name to the list of callback types. With this option, the vendor allows an action even if
- * its approval callback fails (vendor docs: trtc 72210).
+ * its approval callback fails (see https://trtc.io/document/72210).
  */
 export const nonBlockingHooksFlag = 'Live.CallbackBeforeCallBackNotBlock'
 
 /**
- * The known callback types that do not report a room change (vendor docs: trtc 64413). The cloud recording callback has two names (vendor
- * docs: tc 647/78428, cn 269/129603).
+ * The known callback types that do not report a room change (see https://trtc.io/document/64413). The cloud recording callback has two
+ * names (see https://www.tencentcloud.com/document/product/647/78428, https://cloud.tencent.com/document/product/269/129603).
  */
 export const otherCallbackCommands = [
   memberStateChangedCommand,

@@ -1,5 +1,6 @@
 /**
- * How a caller should handle a vendor error code (vendor docs: trtc 60027, trtc 63398, trtc 34348):
+ * How a caller should handle a vendor error code (see https://trtc.io/document/60027, https://trtc.io/document/63398,
+ * https://trtc.io/document/34348):
  * - `retry`: the outcome is unknown.
  * - `throttled`: nothing was done, and a later attempt may succeed.
  * - `resign`: the UserSig has expired, so sign a new one.
@@ -13,8 +14,8 @@ export type VendorErrorCategory = 'ok' | 'retry' | 'throttled' | 'resign' | 'con
 const range = (first: number, last: number): readonly number[] => Array.from({ length: last - first + 1 }, (_, i) => first + i)
 
 /**
- * The error codes specific to the vendor's Live engine (vendor docs: trtc 60027, trtc 63401). Their category is `refused`, unless
- * `codesByClass` also lists them under another category.
+ * The error codes specific to the vendor's Live engine (see https://trtc.io/document/60027, https://trtc.io/document/63401). Their category
+ * is `refused`, unless `codesByClass` also lists them under another category.
  */
 const liveEngineCodes = [
   ...range(100002, 100006),

@@ -1,7 +1,9 @@
 /**
- * The vendor's limits. String lengths are in UTF-8 bytes, not characters.
- * Sources in the vendor's documentation: tc 647/63401 (room creation), cn 647/110037 (updates), trtc 64375 (metadata), tc 1071/76881
- * (admins), tc 1071/76888 (room list), and tc 647/69528 (callback token).
+ * The vendor's limits. String lengths are in UTF-8 bytes, not characters. Sources in the vendor's documentation:
+ * https://www.tencentcloud.com/document/product/647/63401 (room creation), https://cloud.tencent.com/document/product/647/110037 (updates),
+ * https://trtc.io/document/64375 (metadata), https://www.tencentcloud.com/document/product/1071/76881 (admins),
+ * https://www.tencentcloud.com/document/product/1071/76888 (room list), and https://www.tencentcloud.com/document/product/647/69528
+ * (callback token).
  */
 export const vendorLimits = {
   roomIdBytes: 48,

@@ -1,7 +1,7 @@
 import { createHmac, timingSafeEqual } from 'node:crypto'
 import { deflateSync, inflateSync } from 'node:zlib'
 
-/** The signed content of a version 2.0 UserSig (vendor docs: trtc 69883). */
+/** The signed content of a version 2.0 UserSig (see https://trtc.io/document/69883). */
 export interface UserSigClaims {
   readonly sdkAppId: number
   /** The account to authenticate. For REST calls, this must be an App admin. */
@@ -18,8 +18,8 @@ export type UserSigVerdict = 'ok' | 'expired' | 'bad-signature' | 'malformed' | 
 const maxInflatedBytes = 16_384
 
 /**
- * Creates a UserSig, the signature that authenticates calls to the vendor (vendor docs: trtc 69883). It consists of the claims and their
- * HMAC-SHA256 as JSON, compressed with zlib and encoded in the vendor's Base64 variant. It needs no escaping in a query string.
+ * Creates a UserSig, the signature that authenticates calls to the vendor (see https://trtc.io/document/69883). It consists of the claims
+ * and their HMAC-SHA256 as JSON, compressed with zlib and encoded in the vendor's Base64 variant. It needs no escaping in a query string.
  * @param secretKey The application's key as shown in the vendor's console. It is used as a string and is not hex-decoded.
  * @throws RangeError if a numeric claim is not an integer, because a value such as `NaN` would be signed as text
  */
