@@ -23,17 +23,17 @@ export interface PointInTimeFilter {
   /** Includes only events that occurred by this time, according to the vendor's timestamp if there is one. */
   readonly at?: string | undefined
   /**
-   * Includes only events that were recorded by this time. The filter compares each event's timestamp rather than cutting the stream at a
-   * revision, because the clocks of service instances may differ.
+   * Includes only events that were recorded by this time. Each event's `recordedAt` is compared individually. Service instances have
+   * different clocks, so recording times do not always increase along the stream.
    */
   readonly knownAt?: string | undefined
 }
 
-/** True if an event with this recording time passes the `knownAt` filter. */
+/** True if an event that was recorded at `recordedAt` passes the `knownAt` filter. */
 export const matchesKnownAtFilter = (recordedAt: string, { knownAt }: PointInTimeFilter): boolean =>
   knownAt === undefined || recordedAt <= knownAt
 
-/** True if an event with this event time passes the `at` filter. */
+/** True if an event that occurred at `time` passes the `at` filter. */
 export const matchesOccurredAtFilter = (time: string, { at }: PointInTimeFilter): boolean => at === undefined || time <= at
 
 /**
@@ -83,9 +83,10 @@ export const getRoomStateAsOf = (state: RoomState, asOf: PointInTimeFilter): Roo
 }
 
 /**
- * Completes a state that was folded up to `at` with what later facts reveal about that time.
- * @param lives must include the life of `state`
- * @param periods must include every period that contains `at`
+ * Adds the uncertain fields to a room's state as of `at`, and corrects the owner using later events. For example, if Anna was the owner at
+ * 10:00 and a reconciliation check found Ben at 11:00, the owner at 10:30 is uncertain.
+ * @param lives The room's events, grouped by broadcast. They must include the broadcast that `state` describes.
+ * @param periods The room's uncertain periods. They must include every period that contains `at`.
  */
 export const applyUncertainty = (state: RoomState, lives: Lives, periods: readonly UncertainPeriod[], at: string): RoomStateAsOf => {
   const { life } = state
@@ -118,7 +119,9 @@ export interface RoomLifeSpan<T> {
   readonly end: SpanEnd
 }
 
-/** The end of a span: an exact time, bounds, or undefined if the span is ongoing. */
+/**
+ * The end of a time span. It is an exact time (`until`), a range of possible times (`untilWithin`), or undefined if the span is ongoing.
+ */
 type SpanEnd = { readonly until: string } | { readonly untilWithin: TimeBounds } | undefined
 
 /** Groups sorted events by broadcast (from the room's creation to its destruction), and determines when each broadcast began and ended. */
@@ -127,7 +130,8 @@ export const groupByRoomLife = <T>(placed: readonly RoomTimelineEntry<T>[]): rea
   let lastAbsentAt: string | null = null
   for (const [life, facts] of Map.groupBy(placed, (placedFact) => placedFact.life)) {
     const effective = facts.filter(({ summary, afterDestroy }) => !afterDestroy && summary.exists !== false)
-    // No event takes effect before the room's first life, or between its emptied lives and the next life.
+    // Skip a group in which no event took effect. Such events precede the room's first broadcast, or follow a broadcast that was removed by
+    // the retention policy.
     if (effective.length === 0) {
       continue
     }
@@ -172,14 +176,14 @@ export interface TimeInterval {
 export interface ValueSpan<V, T> extends TimeInterval {
   readonly value: V
   /**
-   * The field's previous value, as reported by the event or else taken from the previous span. It is `null` if no callback reported the
-   * change.
+   * The field's previous value. If the callback did not include a previous value, the value of the preceding span is used. If no callback
+   * reported the change, this is `null`.
    */
   readonly from: V | null
   /**
-   * How this span follows the previous one.
-   * - `inferred`: no event set this value. An event only mentions it as a previous or final value.
-   * - `gap`: a change is missing. Either the event reports an unexpected previous value, or only reconciliation found the value.
+   * How this span relates to the previous span.
+   * - `inferred`: no event set this value, but an event mentions it as a previous or final value.
+   * - `gap`: a change is missing. Either the event reports an unexpected previous value, or a reconciliation check discovered the value.
    */
   readonly link: 'first' | 'continuous' | 'gap' | 'inferred'
   /** The event that reports the value. */
@@ -190,7 +194,10 @@ export interface ValueSpan<V, T> extends TimeInterval {
 export const getOwnerSpans = <T>(life: RoomLifeSpan<T>): readonly ValueSpan<string, T>[] =>
   buildValueSpans(life, ({ summary }) => summary.to)
 
-/** @param getValue returns the value that an event reports for the field, if any */
+/**
+ * Splits a broadcast into intervals in which a field had a single value.
+ * @param getValue Returns the value that an event reports for the field, if any.
+ */
 const buildValueSpans = <V, T>(
   { placed, earliestStart, end }: RoomLifeSpan<T>,
   getValue: (placed: RoomTimelineEntry<T>) => V | undefined,
@@ -205,8 +212,8 @@ const buildValueSpans = <V, T>(
     }
     const { summary, at } = reportedBy
     const isChange = reportsChange(summary)
-    // Only owner changes include a previous value. Ignore it for changes found by reconciliation, where it is assumed rather than
-    // reported.
+    // Use the previous value (`from`) only if a callback reported it. In an event from a reconciliation check, `from` is only an
+    // assumption.
     const reportedFrom = isChange ? (summary.from as V | undefined) : undefined
     const latest = spans.at(-1)
     if (latest && !isChange && isSameValue(value, latest.value)) {
@@ -278,20 +285,23 @@ const getLink = ({ type }: FactSummary, isFirst: boolean, isChangeMissing: boole
 export const isAfterUnreportedChange = ({ link, from }: Pick<ValueSpan<unknown, unknown>, 'link' | 'from'>, previous: unknown): boolean =>
   previous !== undefined && (link === 'inferred' || (link === 'gap' && from === null))
 
-/** True if an event gives the exact time of a change. Reconciliation and `RoomDestroyed` events give only an upper bound. */
+/**
+ * True if an event gives the exact time of a change. A reconciliation check or a `RoomDestroyed` event shows only that a value had changed
+ * by the time of the event.
+ */
 export const reportsChange = ({ type, source }: FactSummary): boolean =>
   type !== 'RoomDestroyed' && type !== 'RoomObserved' && source !== 'reconciliation'
 
 /**
- * True if this event is a change found by reconciliation and its previous value is `value`. The values can differ if a late callback has
- * since revealed another owner in between.
+ * True if a reconciliation check found this change, and the change started from `value`. For example, suppose that a check recorded a
+ * change from Anna to Carla, and a late callback then reveals that Ben owned the room in between. The result is false for Ben.
  */
 const isReconciledChangeFrom = ({ type, source, from }: FactSummary, value: unknown): boolean =>
   source === 'reconciliation' && (type === 'RoomUpdated' || (type === 'OwnerChanged' && from === value))
 
 /**
- * True if a callback reports the same change that a reconciliation check saw shortly before. The callback can have the later timestamp
- * when the vendor's clock is ahead of ours.
+ * True if a callback reports a change that a reconciliation check has just found. For example, if the vendor's clock is ahead of ours, a
+ * check at 10:00:00 can see a new owner whose callback is timestamped 10:00:02.
  */
 const explainsCheck = <V, T>(
   { at }: RoomTimelineEntry<T>,
@@ -304,7 +314,7 @@ const explainsCheck = <V, T>(
   (!spanBeforeCheck || isSameValue(reportedFrom, spanBeforeCheck.value)) &&
   Date.parse(at) - Date.parse(check.at) <= maxVendorClockLeadMs
 
-/** Sets the end of a span that is still being built, replacing any earlier end. */
+/** Sets the end of a span in place, overwriting the existing end if there is one. */
 const setSpanEnd = (span: { until: string | null; untilWithin?: TimeBounds }, end: NonNullable<SpanEnd>): void => {
   span.until = 'until' in end ? end.until : null
   span.untilWithin = 'until' in end ? undefined : end.untilWithin
@@ -324,7 +334,7 @@ export interface UncertainPeriod extends UncertainField {
   readonly life: number
 }
 
-/** Returns every period in which a field of the room is unknown. Each period ends at the time of the fact that revealed it. */
+/** Returns every period in which the value of a room field is unknown. Each period ends with the event that revealed the new value. */
 export const findUncertainPeriods = (lives: Lives): readonly UncertainPeriod[] =>
   lives.flatMap((span, index) => {
     const owners = getOwnerSpans(span)
@@ -336,13 +346,13 @@ export const findUncertainPeriods = (lives: Lives): readonly UncertainPeriod[] =
       ...findUncertainStatus(span),
       ...findUncertainValues('owner', owners),
       ...findUncertainOwnerBetweenLives(owners.at(-1)?.value ?? null, lives[index + 1]),
-      // If an attribute was never reported before, there is no evidence that it ever had another value.
+      // Ignore the first known value of an attribute, because there is no evidence that the attribute changed.
       ...attributes.filter(({ candidates }) => candidates.length > 1),
     ]
     return fields.map((field) => ({ ...field, life: span.life }))
   })
 
-/** Returns the periods in which a field's value is uncertain. There is one for each span whose exact start is unknown. */
+/** Returns the periods in which a field's value is uncertain. Each change whose exact time is unknown produces one period. */
 const findUncertainValues = <V, T>(field: string, spans: readonly ValueSpan<V, T>[]): readonly UncertainField[] =>
   spans.flatMap(({ value, sinceWithin }, index) => {
     const previous = spans[index - 1]
@@ -358,7 +368,9 @@ const findUncertainStatus = (span: RoomLifeSpan<RecordedFact>): readonly Uncerta
   return end && 'untilWithin' in end ? [...atStart, { field: 'status', candidates: ['active', 'destroyed'], ...end.untilWithin }] : atStart
 }
 
-/** True if the room ID was reused without a `RoomCreated` event. Only reconciliation or a second destroy callback revealed the reuse. */
+/**
+ * True if the room was created again but has no `RoomCreated` event. A reconciliation check or a second destroy callback can reveal this.
+ */
 const isReusedWithoutCreate = ({ life, placed }: RoomLifeSpan<unknown>): boolean => life > 1 && placed[0]!.summary.type !== 'RoomCreated'
 
 /**
@@ -379,8 +391,8 @@ const findUncertainOwnerBetweenLives = (owner: string | null, next: RoomLifeSpan
 }
 
 /**
- * Returns the attributes reported by reconciliation or by a `RoomDestroyed` event. Only these attributes can reveal a change that had no
- * callback.
+ * Returns the names of the attributes that appear in reconciliation checks or `RoomDestroyed` events. These events report current values,
+ * so they can reveal a change that no callback reported.
  */
 const getObservedFields = ({ placed }: RoomLifeSpan<RecordedFact>): readonly (keyof RoomInfo)[] => {
   const observations = placed.filter(({ summary }) => !reportsChange(summary))

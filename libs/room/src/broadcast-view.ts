@@ -1,4 +1,4 @@
-/** Completes a stored broadcast with the values that depend on the current time or on the requested range. */
+/** Builds the API representation of a broadcast by adding the values that depend on the current time or the requested time range. */
 import type { Broadcast, StoredBroadcast } from './broadcasts.js'
 import type { Interval } from './intervals.js'
 import { getEarliestBroadcastEnd, getLatestBroadcastStart } from './known-periods.js'
@@ -8,8 +8,9 @@ import { sumOnAirTime } from './on-air/certain-time.js'
 export const idleTimeoutCause = 'DestroyBySystem'
 
 /**
- * @param now Unix milliseconds. A live broadcast counts up to this time.
- * @param range adds `secondsInRange` and `totalsInRange`. Use an infinite value for an open end.
+ * Builds the API representation of a stored broadcast.
+ * @param now The current time in Unix milliseconds. The duration of a live broadcast is measured up to this time.
+ * @param range If set, the result includes `secondsInRange` and `totalsInRange`. Use `-Infinity` or `Infinity` for an unbounded side.
  */
 export const toBroadcastView = ({ onAirPeriods, ...stored }: StoredBroadcast, now: number, range?: Interval): Broadcast => {
   const start = getLatestBroadcastStart(stored)

@@ -30,26 +30,33 @@ interface BroadcastFields {
   readonly statisticsSource: 'callback' | 'command' | null
   /** True if the exact time of the start, the end, or an owner change is unknown. */
   readonly uncertain: boolean
-  /** The latest recording time of the events that this broadcast may depend on. */
+  /** When the most recent event that may affect this broadcast was recorded. */
   readonly recordedAt: string
 }
 
 /** A broadcast as the room index stores it. `toBroadcastView` adds the values that depend on the time of the request. */
 export interface StoredBroadcast extends BroadcastFields {
-  /** Omitted if no seat was recorded for this broadcast. */
+  /** The periods in which accounts were on air. Omitted if no seat events were recorded for this broadcast. */
   readonly onAirPeriods?: readonly OnAirPeriod[]
 }
 
 export interface Broadcast extends BroadcastFields, BroadcastOnAir {
-  /** How long the room is known to have been open. A live broadcast counts up to now. Summaries add up this value. @fraction */
+  /**
+   * The minimum time that the room is known to have been open, in seconds. A live broadcast is measured up to the current time. Broadcast
+   * summaries add up this value.
+   * @fraction
+   */
   readonly secondsAtLeast: number
   /** True if the vendor closed the room after an idle period of 10 minutes to 24 hours. That period is part of `seconds`. */
   readonly includesIdleTime: boolean
-  /** The part of `secondsAtLeast` that lies between `from` and `to`. Present only if the request has one of them. @fraction */
+  /**
+   * The part of `secondsAtLeast` that lies in the requested time range. Present only if the request specifies `from` or `to`.
+   * @fraction
+   */
   readonly secondsInRange?: number
   /**
-   * True if `statistics` count toward the requested range, because the broadcast ended after `from` and no later than `to`. Present only if
-   * the request has one of them.
+   * True if the broadcast ended after `from` and no later than `to`, so its `statistics` count toward the requested time range. Present
+   * only if the request specifies `from` or `to`.
    */
   readonly totalsInRange?: boolean
 }
@@ -64,7 +71,7 @@ export const buildBroadcasts = (
   const relevantFacts = findRelevantFacts(placed)
   // A late event may renumber all later broadcasts, so a broadcast's `recordedAt` also covers the events of all earlier broadcasts.
   let recordedAt = snapshot ? getSnapshotRecordedAt(snapshot, facts) : ''
-  // Skip any broadcast before the snapshot's latest broadcast. Compaction has removed most of its events, so it cannot be rebuilt.
+  // Skip broadcasts that are older than the last broadcast in the snapshot. Compaction has removed the events needed to rebuild them.
   const spans = groupByRoomLife(placed).filter(({ life }) => life >= (snapshot?.life?.life ?? 0))
   return spans.map((span, index) => {
     const lifeFacts = factsByLife.get(span.life)!
@@ -101,12 +108,15 @@ export const buildBroadcasts = (
 const broadcastFactTypes = new Set<RecordedFact['type']>(['RoomCreated', 'RoomUpdated', 'OwnerChanged', 'RoomObserved', 'RoomDestroyed'])
 
 /**
- * True if an event of this type can change a broadcast when it arrives in order. A late event of any type can change a broadcast, because
- * it may turn out to be the broadcast's last event.
+ * True if this type of event can change a broadcast even when it arrives in order. Other types matter only when they arrive late, because a
+ * late event may turn out to be the last event of an earlier broadcast.
  */
 export const affectsBroadcasts = ({ type }: RecordedFact): boolean => broadcastFactTypes.has(type)
 
-/** Returns the events that may have changed a broadcast: those that start a broadcast, arrived late, or pass `affectsBroadcasts`. */
+/**
+ * Returns the events that may have changed a broadcast. An event qualifies if it starts a broadcast, if it arrived late, or if
+ * `affectsBroadcasts` returns true for it.
+ */
 const findRelevantFacts = (placed: readonly RoomTimelineEntry<RecordedFact>[]): ReadonlySet<RecordedFact> => {
   const relevant = new Set<RecordedFact>()
   let lowestLaterRevision = Infinity
@@ -131,8 +141,8 @@ const getEnd = ({ end }: RoomLifeSpan<RecordedFact>): BroadcastEnd =>
   end && 'untilWithin' in end ? { endedAt: null, endedWithin: end.untilWithin } : { endedAt: end?.until ?? null }
 
 /**
- * Returns the latest recording time among the snapshot's events that affect broadcasts. The last event in the snapshot also counts,
- * regardless of its type, if it was recorded after a newer event.
+ * Returns the time at which an event in the snapshot last changed a broadcast, measured by recording time. If the snapshot's last recorded
+ * event arrived late, that event counts as a change regardless of its type.
  */
 const getSnapshotRecordedAt = ({ until, last, toldAt }: RoomSnapshot, facts: readonly RecordedFact[]): string =>
   facts.some(({ revision, metadata }) => revision < last.factRevision && metadata.occurredAt > until)
@@ -146,14 +156,14 @@ export const getLastBroadcastChangeTime = (placed: readonly RoomTimelineEntry<Re
   return [...relevantFacts].reduce((latest, { metadata }) => maxTimestamp(latest, metadata.recordedAt), previous)
 }
 
-/** Returns all owners of a broadcast except the last one, whose period may still change. */
+/** Returns the ownership periods of a broadcast, except for the last owner's period, which may still change. */
 export const getFormerOwners = (span: RoomLifeSpan<RecordedFact>, snapshot: RoomSnapshot | undefined): readonly OwnerTime[] =>
   buildOwnerTimes(span, snapshot, false)
 
 /**
- * Divides a broadcast into owner periods that add up to its duration. If the exact time of an owner change is unknown, the interval in
- * which it happened becomes a period with an unknown owner.
- * @param snapshot the room's snapshot, only if it was taken during this broadcast
+ * Divides a broadcast into ownership periods that add up to its duration. For example, if Ben replaced Anna at an unknown time between
+ * 10:00 and 10:05, those five minutes become a period with an unknown owner.
+ * @param snapshot The room's snapshot. Pass it only if it was taken during this broadcast.
  */
 const buildOwnerTimes = (
   span: RoomLifeSpan<RecordedFact>,
@@ -183,7 +193,7 @@ const buildOwnerTimes = (
     }
     const from = isKnownFromFirstFact ? since : knownSince
     coveredUntil = getLastKnownTime(owner)
-    // If the room ended at an unknown time, always list its last owner, even if that owner's confirmed time is zero.
+    // If the room was destroyed at an unknown time, list its last owner even if the known part of that ownership has zero length.
     addPeriod(value, from, coveredUntil, untilWithin !== undefined && owner === owners.at(-1))
   }
   if (owners.length === 0 && includeLastOwner) {

@@ -16,7 +16,9 @@ import { wasOwnerChangeRequested } from './unreported-changes.js'
 
 /** Limits on the number of events that a room keeps in memory. */
 export interface CompactionLimits {
-  /** The minimum number of recent events to retain. Most late events fall within this range, so they do not need the full history. */
+  /**
+   * The minimum number of recent events to retain. Most late events belong among these, so they can be applied without the full history.
+   */
   readonly min: number
   /** Compaction runs once the room has this many events after its snapshot. */
   readonly max: number
@@ -24,11 +26,13 @@ export interface CompactionLimits {
 const defaultLimits: CompactionLimits = { min: 16, max: 64 }
 
 /**
- * Replaces old events with a snapshot, except for any that newer events depend on. The room's current state is unchanged, and later events
- * fold to the same result. A function that needs a removed event throws `FullHistoryRequiredError`.
+ * Replaces a room's old events with a snapshot. Old events that newer events depend on are retained. Compaction changes neither the room's
+ * current state nor the effect of later events. A function that needs a removed event throws `FullHistoryRequiredError`.
  *
- * The snapshot always ends on a whole second, because a creation time with one-second precision may lie anywhere within that second.
- * Compaction is skipped while the room needs reconciliation. It is also skipped shortly after reconciliation has found a change, because
+ * The snapshot always ends on a second boundary, because some creation times are only precise to the second. For example, a room with the
+ * creation time 10:00:05 may have been created as late as 10:00:05.999.
+ *
+ * Compaction is skipped while the room needs a reconciliation check. It is also skipped shortly after a check has found a change, because
  * the callback for that change may still arrive.
  */
 export const compactRoom = (state: RoomState, { min, max } = defaultLimits): RoomState => {
@@ -91,8 +95,8 @@ export const compactRoom = (state: RoomState, { min, max } = defaultLimits): Roo
 }
 
 /**
- * A late event that needs the full history of a long room is expensive. If such a room changes many times a second, `min` events cover too
- * short a time, so it retains the events of the last few seconds.
+ * Limits for rooms with a long history, which is expensive to reload when an event arrives late. If such a room changes many times per
+ * second, the usual number of retained events covers too short a time. Compaction therefore retains the events of the last few seconds.
  */
 const longRoomLimits = { minEvents: 1_000, recentMs: 5_000, maxRecentFacts: 128 }
 
@@ -108,7 +112,10 @@ const countRecentFactsToRetain = ({ facts, factRevision }: RoomState, min: numbe
 
 const getSecond = ({ metadata }: RecordedFact): string => metadata.occurredAt.slice(0, 'yyyy-mm-ddThh:mm:ss'.length)
 
-/** Returns the highest index in `(first, last]` at which the timestamp, truncated to seconds, is later than that of the previous event. */
+/**
+ * Returns the index of the last event in `(first, last]` that starts a new second. For example, an event at 10:00:06.100 starts a new
+ * second if the previous event occurred at 10:00:05.900.
+ */
 const findSecondBoundary = (facts: readonly RecordedFact[], first: number, last: number): number | undefined => {
   for (let index = last; index > first; index -= 1) {
     if (getSecond(facts[index - 1]!) < getSecond(facts[index]!)) {
@@ -155,8 +162,8 @@ const findEndFacts = (lifeFacts: readonly RoomTimelineEntry<RecordedFact>[]) => 
 }
 
 /**
- * True if the last events are changes to a destroyed room. A later destroy callback may show that the room had been re-created, in which
- * case these changes belong to the new room.
+ * True if the most recent events are changes to a room that was already destroyed. A later destroy callback may reveal that the room had
+ * been re-created, and these changes would then belong to the new broadcast.
  */
 const mayJoinLostLife = (oldFacts: readonly RoomTimelineEntry<RecordedFact>[]): boolean => {
   const last = oldFacts.findLast(({ summary }) => summary.exists !== false)
@@ -175,8 +182,8 @@ const endsInTie = (oldFacts: readonly RoomTimelineEntry<RecordedFact>[]): boolea
 }
 
 /**
- * True if removing the other events leaves the order, broadcast number, and time of the retained events unchanged. Neighboring events can
- * affect the position of simultaneous owner changes and of a `RoomCreated` event with one-second precision.
+ * True if the retained events have the same order, broadcast numbers, and times once all other events are removed. This is not guaranteed,
+ * because neighboring events can determine the position of an event. For example, they decide the order of two simultaneous owner changes.
  */
 const isPlacementStable = (retained: readonly RoomTimelineEntry<RecordedFact>[], from: LifecycleState): boolean => {
   const ownerChangeTimes = retained.filter(({ summary }) => summary.type === 'OwnerChanged').map(({ summary }) => summary.occurredAt)
@@ -196,8 +203,8 @@ const getLifecycleBefore = ({ life, beginsLife, afterDestroy }: RoomTimelineEntr
 })
 
 /**
- * Returns the operations that compaction must keep. An operation is needed if it may still change or if the room's API representation uses
- * it. All operations after the first needed one are also kept, because they may explain its result.
+ * Returns the operations that compaction must retain, starting with the oldest operation that may still change or that the room's API
+ * response uses. All later operations are retained too, because they can affect whether that operation is confirmed.
  */
 const findOperationsToRetain = ({ operations, life }: RoomState, recentFacts: readonly RecordedFact[]): readonly Operation[] => {
   const firstRecentRevision = recentFacts.reduce((lowest, { revision }) => Math.min(lowest, revision), Infinity)

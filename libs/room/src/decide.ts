@@ -1,4 +1,4 @@
-/** Decides which events to append for a change reported by the vendor, a command, or the vendor's response to a command. */
+/** Decides which events to append when the vendor reports a change, a client sends a command, or the vendor responds to a command. */
 import { getInitialLifecycle, isInEmptiedLife } from './emptied-lives.js'
 import {
   isFact,
@@ -49,12 +49,13 @@ export interface IncomingFact extends Omit<
   readonly operationId?: string
 }
 
-/** The tolerated difference between our clock and the vendor's. */
+/** The maximum expected difference between our clock and the vendor's clock, in milliseconds. */
 export const clockToleranceMs = 5000
 
 /**
- * Decides whether to store a vendor-reported event, and links it to the operation that it confirms.
- * @returns the event to append, or an empty list for a duplicate or for an event of a life that retention has emptied
+ * Decides whether to store a vendor-reported event, and links the event to the operation that it confirms.
+ * @returns A list with the event to append. The list is empty if the event is a duplicate, or if it belongs to a broadcast that the
+ * retention policy has removed.
  * @throws FullHistoryRequiredError if the state is compacted and the event may be a duplicate of a removed event
  */
 export const decideVendorEvent = (
@@ -92,7 +93,7 @@ export const decideVendorEvent = (
 /**
  * The batch version of `decideVendorEvent`, for one room. The result is the same as deciding and storing each event in turn, but the
  * room's state is not recomputed after each one.
- * @returns the events to append for each input. The list is empty if the input is already stored or appears earlier in the batch.
+ * @returns The events to append for each input. The list is empty if the input is already stored or appears earlier in the batch.
  */
 export const decideVendorEvents = (state: RoomState, batch: readonly IncomingFact[]): readonly (readonly UncommittedRoomEvent[])[] => {
   if (batch.length === 1) {
@@ -111,8 +112,8 @@ export const decideVendorEvents = (state: RoomState, batch: readonly IncomingFac
 }
 
 /**
- * Returns the broadcast number (`life`) for each event that is about to be appended. Command requests and their outcomes get undefined. A
- * late event may later cause broadcasts to be renumbered, but the number stored with an event never changes.
+ * Returns the broadcast number (`life`) for each event that is about to be appended, or undefined for a request or its outcome. The number
+ * that is stored with an event never changes, even if a late event causes the broadcasts to be renumbered.
  */
 export const assignLifeNumbers = (state: RoomState, events: readonly UncommittedRoomEvent[]): readonly (number | undefined)[] => {
   const facts = events.filter(({ event }) => isFact(event)).map(toProvisionalFact)
@@ -171,8 +172,8 @@ const isDuplicate = (
       return true
     }
   }
-  // If a callback's timestamp was implausible, we stored its receipt time instead. The same timestamp may be plausible by the time the
-  // callback is retried, so match by ID rather than by time.
+  // An event with an implausible timestamp is stored under its receipt time, so the search above misses it. For example, a timestamp two
+  // minutes in the future is implausible at first, but plausible when the callback is retried. Look for such events by ID.
   const isMisdatedCopy = (known: RecordedFact): boolean => known.metadata.claimedAt !== undefined && hasSameId(known)
   return facts.some(isMisdatedCopy) || (snapshot?.misdated.some(isMisdatedCopy) ?? false)
 }
@@ -254,7 +255,7 @@ export const decideRequest = (state: RoomState, command: OperationCommand): Requ
   if (state.operations.some((operation) => operation.operationId === operationId)) {
     return { ok: true, events: [] }
   }
-  // A reconciliation check that found no room is also stored with a revision. Ignore that revision, because the room has never existed.
+  // A room that has never existed has no revision, even if its stream contains a reconciliation check that found no room.
   const revision = state.life ? state.factRevision : -1
   if (ifMatch && !(revision >= 0 && ifMatch.some((match) => match === '*' || match === revision))) {
     return { ok: false, refusal: 'precondition-failed', revision }
@@ -269,7 +270,8 @@ export const decideRequest = (state: RoomState, command: OperationCommand): Requ
 }
 
 /**
- * Decides whether to record the outcome of a vendor call. Repeated outcomes and outcomes of a rejected operation are ignored.
+ * Decides whether to record the outcome of a vendor call. The outcome is ignored if it is a repeat, or if the operation was already
+ * rejected.
  * @throws FullHistoryRequiredError if the state is compacted and does not contain the operation
  */
 export const decideOutcome = (state: RoomState, id: string, outcome: Outcome): readonly UncommittedRoomEvent[] => {
@@ -280,7 +282,8 @@ export const decideOutcome = (state: RoomState, id: string, outcome: Outcome): r
   if (!operation || operation.status === 'rejected') {
     return []
   }
-  // If the vendor's first response was ambiguous, the operation is still unresolved, and a later success response may replace it.
+  // Ignore a success response if the vendor has already responded, unless the first response was ambiguous and left the operation
+  // unresolved.
   if (outcome.type === 'RequestAccepted' && operation.vendor !== null && operation.status !== 'unresolved') {
     return []
   }

@@ -1,25 +1,31 @@
-/** Retention can empty the oldest lives of a room ID that is still in use. The emptied events stay in the stream, without their content. */
+/**
+ * When a room ID is reused, the retention policy can remove the room's oldest broadcasts (lives). Their events stay in the stream, but are
+ * "emptied": their content is deleted.
+ */
 import type { EmptiedLives, RoomState } from './room-state.js'
 import { initialLifecycle, type LifecycleState } from './timeline.js'
 
-/** The type that an event gets when retention removes its content. */
+/** The event type that replaces an event's original type when the retention policy deletes its content. */
 export const emptiedEventType = 'Emptied'
-/** The type of the event that records, in a room's stream, which of its events retention has emptied. It does not appear in the feed. */
+/**
+ * The type of the event that is appended to a room's stream when the retention policy deletes the content of old events. It identifies the
+ * affected events, and does not appear in the feed.
+ */
 export const livesEmptiedEventType = 'LivesEmptied'
 
-/** The `data` of an emptied event in a room's stream. */
+/** The `data` that remains in an event after the retention policy has deleted its content. */
 export type EmptiedEventData = {
-  /** The number of the last emptied life. */
+  /** The number of the most recent broadcast that the retention policy removed. */
   readonly lives: number
-  /** When the last emptied life ended. */
+  /** When the most recently removed broadcast ended. */
   readonly until: string
 }
 
-/** Returns the lifecycle state just before the first of a room's facts. */
+/** Returns the broadcast number and open status that a room had just before the first event in `RoomState.facts`. */
 export const getInitialLifecycle = ({ snapshot, emptied }: Pick<RoomState, 'snapshot' | 'emptied'>): LifecycleState =>
   snapshot?.from ?? emptied ?? initialLifecycle
 
-/** Returns `previous` itself unless the events show that more lives were emptied. */
+/** Updates the record of which broadcasts the retention policy has removed. Returns `previous` if the events show no further removals. */
 export const evolveEmptiedLives = (
   previous: EmptiedLives | undefined,
   events: readonly { readonly type: string; readonly data: object }[],
@@ -34,6 +40,9 @@ export const evolveEmptiedLives = (
   return emptied
 }
 
-/** True if a fact with this time belongs to a life that retention has emptied. Recording it would bring that life back. */
+/**
+ * True if `occurredAt` falls within the broadcasts that the retention policy has removed. Such an event must not be recorded, because it
+ * would make a removed broadcast reappear.
+ */
 export const isInEmptiedLife = ({ emptied }: Pick<RoomState, 'emptied'>, occurredAt: string): boolean =>
   emptied !== undefined && occurredAt <= emptied.endedAt

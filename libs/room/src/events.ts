@@ -1,7 +1,7 @@
 /** @asType integer */
 type Integer = number
 
-/** The attributes of a room. An attribute that was not reported is omitted. Text is `null` only if an erasure has removed it. */
+/** The attributes of a room. Attributes that were not reported are omitted. A string attribute is `null` only if its value was erased. */
 export interface RoomInfo {
   readonly roomName?: string | null
   readonly maxMemberCount?: Integer
@@ -61,7 +61,7 @@ interface RequestData {
   readonly operationId: string
   readonly roomId: string
   readonly parameters: OperationParameters
-  /** Null if an erasure has removed it. */
+  /** The reason that the client gave for the command, or `null` if the reason was erased. */
   readonly reason?: string | null
   readonly requestedBy: Requester
 }
@@ -158,8 +158,8 @@ export type Outcome =
         readonly operationId: string
         readonly vendor: VendorAnswer
         /**
-         * Set if the ledger rejected the request rather than the vendor. The value is `not-as-requested` after an unclear response. It is
-         * `accepted-but-not-done` after a success response, and `vendor` then contains that response.
+         * Set if the ledger, rather than the vendor, marked the request as failed. The value is `not-as-requested` if the vendor's response
+         * was unclear. It is `accepted-but-not-done` if the vendor reported success, in which case `vendor` contains that response.
          */
         readonly cause?: string
       }
@@ -198,7 +198,7 @@ export interface CallbackEvidence {
   readonly optPlatform?: string
   /** The IP address of the sender, or `import` if the callback was backfilled. */
   readonly receivedFrom: string
-  /** When the callback was received. Set only if it was recorded later: replayed from quarantine, or imported with its receipt time. */
+  /** When the callback was originally received. Set only if the callback was replayed from quarantine, or imported with a receipt time. */
   readonly receivedAt?: string
   readonly bodySha256: string
   /**
@@ -206,11 +206,17 @@ export interface CallbackEvidence {
    * have it.
    */
   readonly contentSha256?: string
-  /** Empty if an erasure has removed it. */
+  /** The body of the callback, or an empty string if the body was erased. */
   readonly body: string
-  /** The `RoomId` in the erased body of a kept or quarantined callback. An import uses it to skip that callback. */
+  /**
+   * The callback's `RoomId`. It is saved when the body of a callback that produced no room event is erased, so that a later import can
+   * recognize and skip the callback.
+   */
   readonly roomId?: string
-  /** The `EventTime` in the erased body of a kept or quarantined callback. An import uses it to skip that callback. */
+  /**
+   * The callback's `EventTime`. It is saved when the body of a callback that produced no room event is erased, so that a later import can
+   * recognize and skip the callback.
+   */
   readonly eventTime?: string
   /** The rest of the HTTP request. Stored only if callback forwarding is enabled. */
   readonly request?: CallbackRequest
@@ -239,7 +245,7 @@ export interface RoomEventMetadata {
   readonly source: Source
   /** Where the value of `occurredAt` came from. */
   readonly timeSource: TimeSource
-  /** If `timeSource` is `observed`, the last time at which the previous value was known to be current. */
+  /** The last time at which the previous value was known to be current. Set only if `timeSource` is `observed`. */
   readonly occurredAfter?: string
   /** The vendor's timestamp, if it was implausible and was not used for `occurredAt`. A time after the year 9999 is shown as the last millisecond of that year. */
   readonly claimedAt?: string
@@ -247,7 +253,10 @@ export interface RoomEventMetadata {
   readonly ignored?: readonly string[]
   /** 32 random bytes in base64, which allow content to be erased later without invalidating proofs. An erasure removes the salt. */
   readonly salt?: string
-  /** Set if an account was erased from this event. Contains the ID of the erasure and the commitment in the event's Merkle leaf. */
+  /**
+   * Set if an account's data was erased from this event. Contains the ID of the erasure and the hash commitment from the event's Merkle
+   * leaf.
+   */
   readonly erasure?: { readonly id: string; readonly commitment: string; readonly nonce: string }
   /** Who caused the event: a vendor account, an API client (of this service or of the vendor's REST API), or the system. */
   readonly actor: Actor
@@ -258,12 +267,15 @@ export interface RoomEventMetadata {
   /** `ambiguous` if another pending operation also matched this event, otherwise `unique`. */
   readonly attribution?: 'unique' | 'ambiguous'
   /**
-   * The number of the room's life (creation to destruction) that the event belongs to, as known when the event was recorded. It is 0 for a
-   * reconciliation check of a room that never existed. Older events may not have it.
+   * The number of the broadcast (from the room's creation to its destruction) that the event belonged to when it was recorded. It is 0 for
+   * a reconciliation check of a room that never existed. Older events may not have this field.
    */
   readonly life?: Integer
   readonly callback?: CallbackEvidence
-  /** For a request, its outcomes, and the event that confirms it, this is the operation ID. Any other event uses its own ID. */
+  /**
+   * The ID that groups related events. A request, its outcomes, and its confirming event use the operation ID. Any other event uses its own
+   * ID.
+   */
   readonly $correlationId?: string
   /** The ID of the event that caused this one. */
   readonly $causationId?: string
@@ -274,7 +286,7 @@ export type RoomEvent = (Fact | Request | Outcome | Notice) & {
   readonly id: string
   readonly revision: number
   readonly metadata: RoomEventMetadata
-  /** True if duplicates of this event were detected by the callback's raw bytes instead of its parsed content. Set by `toInMemoryFact`. */
+  /** True for an older event whose ID was derived from the callback's raw bytes instead of its parsed content. Set by `toInMemoryFact`. */
   readonly knownByBytes?: boolean
   /** Set by `toInMemoryFact` if the callback was imported or replayed from quarantine. `receivedAt` is the original receipt time, if known. */
   readonly backfilled?: { readonly receivedAt?: string }

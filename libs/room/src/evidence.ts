@@ -1,6 +1,6 @@
 /**
- * Compares what an operation requested with what the vendor later reported. It determines which fields have the requested value, and
- * whether something else explains any difference.
+ * Compares what an operation requested with what the vendor later reported. The comparison shows which fields have the requested value, and
+ * whether a later change could have overwritten the other fields.
  */
 import type { Fact, OperationKind, OperationParameters, RecordedFact, RoomInfo } from './events.js'
 import { getReportedInfo, getReportedOwners, withPlausibleTime } from './timeline.js'
@@ -17,20 +17,23 @@ export interface ObservedRoom {
   readonly info?: RoomInfo
 }
 
-/** Returns the names of the requested fields that vendor events can confirm. A destroy command has one pseudo-field, `destroyed`. */
+/**
+ * Returns the names of the requested fields that the vendor's events can confirm. A destroy command has no fields, so the placeholder
+ * `destroyed` is returned for it.
+ */
 export const getRequestedFields = ({ kind, parameters }: RequestedChange): readonly string[] =>
   kind === 'destroy-room' ? ['destroyed'] : Object.keys(parameters).filter((field) => field !== 'seatTemplate')
 
 /**
- * Returns the requested parameters that the room must have for the command to count as successful. The vendor documents `maxSeatCount`
- * only for audio templates, so a different seat count in a video room does not mean that creating the room failed.
+ * Returns the parameters that a room must match for the command to count as successful. `maxSeatCount` is left out for video rooms, because
+ * the vendor documents it only for audio rooms.
  */
 export const getParametersThatMustMatch = (parameters: OperationParameters): OperationParameters => {
   const { maxSeatCount: _, ...withoutSeatCount } = parameters
   return parameters.seatTemplate?.startsWith('Video') ? withoutSeatCount : parameters
 }
 
-/** Returns the fields for which an event reports the requested value. */
+/** Returns the names of the requested fields that an event confirms by reporting the requested value. */
 export const getFieldsConfirmedBy = ({ kind, parameters }: RequestedChange, fact: Fact): readonly string[] => {
   const { newOwner, owner, ...info } = parameters
   if (fact.type === 'RoomDestroyed') {
@@ -49,11 +52,11 @@ export const getFieldsConfirmedBy = ({ kind, parameters }: RequestedChange, fact
 export const getMatchingFields = (requested: RoomInfo, reported: RoomInfo): readonly string[] =>
   getSharedFields(requested, reported).filter((field) => isSameValue(requested[field], reported[field]))
 
-/** Returns the fields of `requested` that are also in `reported`, but cannot be compared because an erasure has removed either value. */
+/** Returns the fields that appear in both `requested` and `reported` but cannot be compared, because one of the two values was erased. */
 export const getErasedFields = (requested: RoomInfo, reported: RoomInfo): readonly string[] =>
   getSharedFields(requested, reported).filter((field) => requested[field] === null || reported[field] === null)
 
-/** Returns the fields of `requested` that have any value in `reported`. */
+/** Returns the fields that appear in both `requested` and `reported`, whether or not their values match. */
 export const getSharedFields = (requested: RoomInfo, reported: RoomInfo): readonly (keyof RoomInfo)[] =>
   (Object.keys(requested) as (keyof RoomInfo)[]).filter((field) => reported[field] !== undefined)
 
@@ -76,8 +79,8 @@ interface Finding {
 }
 
 /**
- * Evidence about an operation, taken from room events that are not linked to it. `at` is the earliest time after the request (RFC 3339) at
- * which the finding was true. The list is sorted, so it does not depend on the order in which the events arrived.
+ * Evidence of whether an operation took effect, collected from room events that are not linked to the operation. `at` is the first time
+ * after the request at which each finding was true (RFC 3339). The list is sorted, so the arrival order of the events does not matter.
  */
 export type OperationEvidence = readonly (Finding & { readonly at: string })[]
 
@@ -87,7 +90,7 @@ const endReported: Finding = { kind: 'end-reported' }
 
 interface PendingOperation extends RequestedChange {
   readonly requestedAt: string
-  /** The fields confirmed by events attributed to this operation. They count as done even if their values have changed since. */
+  /** The fields that the operation's own events have confirmed. A field stays confirmed even if its value changes later. */
   readonly seen: readonly string[]
   readonly evidence?: OperationEvidence
 }
@@ -105,9 +108,9 @@ export const addEvidenceFromFact = <Operation extends PendingOperation>(operatio
 }
 
 /**
- * Adds the evidence that follows from the vendor accepting a later command. A successful update or destroy command proves that the room
- * existed, and a successful create command proves that it did not.
- * @param at when the acceptance was recorded (RFC 3339)
+ * Adds evidence to a pending operation when the vendor accepts a later command for the same room. For example, an accepted update proves
+ * that an earlier create command succeeded, and an accepted create command proves that an earlier destroy command succeeded.
+ * @param at When the vendor's acceptance was recorded (RFC 3339).
  */
 export const addEvidenceFromAcceptedCommand = <Operation extends PendingOperation>(
   operation: Operation,
@@ -122,7 +125,7 @@ export const addEvidenceFromAcceptedCommand = <Operation extends PendingOperatio
 
 const getFindingKey = ({ kind, field, value }: Finding): string => JSON.stringify([kind, field, value])
 
-/** Returns the earliest time of a finding, or undefined if the operation has no such evidence. */
+/** Returns the earliest time at which a finding was true, or undefined if the operation's evidence does not contain the finding. */
 const getFindingTime = ({ evidence }: PendingOperation, finding: Finding): string | undefined =>
   evidence?.find((known) => getFindingKey(known) === getFindingKey(finding))?.at
 
@@ -157,7 +160,7 @@ const extractFindings = (operation: PendingOperation, fact: RecordedFact): reado
     return findings
   }
   const provenFields = fact.type === 'RoomObserved' && isGone ? [] : ['created']
-  // A field that was updated later may have had the requested value at creation, so a different value now does not indicate failure.
+  // A later update hides the value that a field had at creation, so assume that the field had the requested value.
   const updatedFields = fact.type === 'RoomUpdated' ? getSharedFields(operation.parameters, fact.data.info) : []
   return [...findings, ...[...provenFields, ...updatedFields].map(fieldMatched)]
 }
@@ -190,15 +193,15 @@ const getPreviousValues = (fact: RecordedFact): Record<string, unknown> => {
 }
 
 /**
- * Returns the requested fields that have a different value in the observed room, excluding any that an event has confirmed since the
- * request.
+ * Returns the requested fields whose observed value differs from the requested value. A field is excluded if an event since the request has
+ * shown that it did have the requested value.
  */
 export const getContradictedFields = (operation: PendingOperation, observed: ObservedRoom): readonly string[] =>
   getMismatchedFields(operation, observed).filter((field) => !isDuringTargetLife(operation, getFindingTime(operation, fieldMatched(field))))
 
 /**
- * Returns the requested fields that have a different value in the observed room. A field that was not reported is not a mismatch. If the
- * room does not exist, every unconfirmed field of an update is a mismatch, and a create command has the single mismatch `created`.
+ * Returns the requested fields whose observed value differs from the requested value. Fields that the vendor did not report are ignored. If
+ * the room does not exist, the result is `['created']` for a create command, and all unconfirmed fields for an update.
  */
 const getMismatchedFields = (operation: PendingOperation, { exists, owner, info }: ObservedRoom): readonly string[] => {
   const { kind, seen } = operation
@@ -217,10 +220,12 @@ const getMismatchedFields = (operation: PendingOperation, { exists, owner, info 
 }
 
 /**
- * True if a later change explains why a field does not have the requested value, so the operation may still have succeeded. Either a later
- * command requested the observed value, or the room has since been destroyed or re-created. Returns false if the vendor has reported a
- * previous value of the field that no later command explains.
- * @param laterCommands the commands that were requested after the operation and not rejected
+ * True if a later change could have overwritten the value that the operation requested, so the operation may have succeeded despite a
+ * mismatch. For example, the operation renamed the room to "A", a later command renamed it to "B", and the room is now named "B".
+ * Destroying or re-creating the room also counts as a later change.
+ *
+ * Returns false if `hasUnexplainedPreviousValue` shows that the operation did not take effect.
+ * @param laterCommands The commands that were requested after the operation and were not rejected.
  */
 export const isFieldSuperseded = (
   operation: PendingOperation,
@@ -242,13 +247,20 @@ export const isFieldSuperseded = (
   return laterCommands.some((command) => isSameValue(getValueSetBy(command, field), observedValue))
 }
 
-/** True if a callback reported that the field changed from a value that none of `laterCommands` could have set. */
+/**
+ * True if a callback shows that the field had a value that neither the operation nor a later command requested. For example, the operation
+ * requested Ben as the owner, and a later command requested Carla. If the callback reports a change from Anna to Carla, then Ben never
+ * became the owner.
+ */
 const hasUnexplainedPreviousValue = (operation: PendingOperation, field: string, laterCommands: readonly RequestedChange[]): boolean =>
   (operation.evidence ?? [])
     .filter((finding) => finding.kind === 'former-value' && finding.field === field && isDuringTargetLife(operation, finding.at))
     .some(({ value }) => !laterCommands.some((command) => isSameValue(getValueSetBy(command, field), value)))
 
-/** True if the operation's target room had not yet ended before `at`. For a destroy command, any defined time qualifies. */
+/**
+ * True if the room that the operation targeted was not yet gone at time `at`. Always false if `at` is undefined. For a destroy command, the
+ * end of the room is not checked.
+ */
 const isDuringTargetLife = (operation: PendingOperation, at: string | undefined): boolean => {
   const end = getFindingTime(operation, lifeEnded)
   return at !== undefined && (operation.kind === 'destroy-room' || end === undefined || at <= end)
@@ -256,7 +268,7 @@ const isDuringTargetLife = (operation: PendingOperation, at: string | undefined)
 
 const getRequestedValue = ({ parameters }: RequestedChange, field: string): unknown => parameters[field as keyof OperationParameters]
 
-/** Returns the value that an update or owner change gives a field, or undefined if the command does not set that field. */
+/** Returns the value that an update command or an owner change command sets for a field, or undefined if it does not set that field. */
 const getValueSetBy = (command: RequestedChange, field: string): unknown => {
   if (field === 'owner' || field === 'newOwner') {
     return command.parameters.newOwner

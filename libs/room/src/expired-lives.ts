@@ -1,4 +1,4 @@
-/** Decides which events retention empties in a room whose ID is still in use. */
+/** Selects the events whose content the retention policy deletes when a room ID has been reused and its oldest broadcasts have expired. */
 import { groupByRoomLife, type RoomLifeSpan } from './as-of.js'
 import { getInitialLifecycle, type EmptiedEventData } from './emptied-lives.js'
 import { isFact, type RecordedFact, type RoomEvent } from './events.js'
@@ -8,19 +8,19 @@ import { foldRoom } from './room.js'
 import { buildRoomTimeline, maxTimestamp, summarizeFact, withPlausibleTime } from './timeline.js'
 
 export interface ExpiredLives extends EmptiedEventData {
-  /** The number of lives that expired since retention last emptied this room. */
+  /** The number of broadcasts that have expired since the retention policy was last applied to this room. */
   readonly count: number
-  /** When the first remaining life began. */
+  /** When the oldest remaining broadcast began. */
   readonly nextLifeStart: string
-  /** The IDs of the facts, requests, outcomes, and reviews to empty. */
+  /** The IDs of the events whose content must be deleted. They include facts, requests, outcomes, and anomaly reviews. */
   readonly eventIds: ReadonlySet<string>
 }
 
 const getLatestEnd = ({ end }: RoomLifeSpan<RecordedFact>): string | undefined => end && ('until' in end ? end.until : end.untilWithin.by)
 
 /**
- * Finds the lives that ended before the cutoff, except for the room's last life. Returns undefined if there are none.
- * @param events the room's whole stream
+ * Finds the broadcasts that ended before the cutoff, or returns undefined if there are none. The room's latest broadcast is never included.
+ * @param events All events in the room's stream.
  */
 export const findExpiredLives = (events: readonly RoomEvent[], cutoff: string): ExpiredLives | undefined => {
   const room = foldRoom(events)
@@ -33,14 +33,14 @@ export const findExpiredLives = (events: readonly RoomEvent[], cutoff: string): 
   const lastExpired = spans[count - 1]!
   const nextLifeStart = spans[count]!.placed[0]!.at
   const expiredEntries = timeline.filter(({ life }) => life <= lastExpired.life)
-  // A life without a destroy event may have lasted until the moment before the next life began.
+  // If a broadcast has no `RoomDestroyed` event, assume that it lasted until just before the next broadcast began.
   const lastEntry = lastExpired.placed.at(-1)!
   const beforeNextLife = new Date(Date.parse(nextLifeStart) - 1).toISOString()
   const until = lastEntry.fact.type === 'RoomDestroyed' ? lastEntry.at : maxTimestamp(lastEntry.at, beforeNextLife)
 
   const remainingFacts = timeline.slice(expiredEntries.length).map(({ fact }) => fact)
   const remainingFactIds = new Set(remainingFacts.map(({ id }) => id))
-  // The timeline omits duplicates that earlier releases recorded, so select the facts from the stream.
+  // Select the facts from the stream rather than the timeline, because the timeline omits duplicates that earlier releases stored.
   const expiredFacts = events
     .filter(isFact)
     .filter(({ id, metadata }) => !remainingFactIds.has(id) && withPlausibleTime(metadata).occurredAt <= expiredEntries.at(-1)!.at)
@@ -55,7 +55,7 @@ export const findExpiredLives = (events: readonly RoomEvent[], cutoff: string): 
     return !isOperationOpen(operation) && !operationIdsInUse.has(operationId) && requestedAt < cutoff && requestedAt < nextLifeStart
   })
   const expiredOperationIds = new Set<string | undefined>(expiredOperations.map(({ operationId }) => operationId))
-  // A review follows the event that it refers to, so one pass finds the reviews of requests too.
+  // A single pass is enough, because a review always comes later in the stream than the event that it refers to.
   for (const event of events) {
     const isExpiredCall = isRequestOrOutcome(event) && expiredOperationIds.has(getOperationId(event))
     if (isExpiredCall || extractReviews(event).some(({ eventId }) => eventIds.has(eventId))) {

@@ -10,15 +10,17 @@ import { findReconciledOwnerChanges, wasOwnerChangeRequested } from './unreporte
 export type RoomFlag = 'gap' | 'late' | 'uncertain' | 'anomaly'
 
 /**
- * Computes the warning flags that depend only on vendor-reported events. `foundOwners` lists the owner changes that reconciliation found;
- * each is an anomaly unless it was requested through this service. The running time is proportional to the number of events in the state.
+ * Computes the warning flags that depend only on vendor-reported events. The result also contains `foundOwners`, the owner changes that
+ * reconciliation checks discovered. Such a change is an anomaly unless it was requested through this service. The running time is
+ * proportional to the number of events.
  */
 export const computeFlagsFromVendorEvents = ({ facts, snapshot, emptied }: Pick<RoomState, 'facts' | 'snapshot' | 'emptied'>) => {
   const placed = buildRoomTimeline(facts, summarizeFact, getInitialLifecycle({ snapshot, emptied }))
   const isAfterSnapshot = (at: string): boolean => !snapshot || at > snapshot.until
   const recentFacts = placed.filter(({ at }) => isAfterSnapshot(at))
   const lowestRevisionByLife = new Map<number, number>()
-  // Must be called in order from the newest event to the oldest.
+  // Returns true if an event was recorded after a newer event of the same broadcast. Call this function from the newest event to the
+  // oldest.
   const trackAndCheckLate = (life: number, revision: number): boolean => {
     const lowest = lowestRevisionByLife.get(life) ?? Infinity
     lowestRevisionByLife.set(life, Math.min(lowest, revision))

@@ -22,7 +22,7 @@ export interface HistoryProjectionEntry extends RoomProjectionEntry {
    * `admin.{account}` (whether the account is an administrator).
    */
   readonly values: readonly FieldValue[]
-  /** The number of additional values that the event reported but that are not shown. */
+  /** The number of values that were left out of `values` because the event reported too many. */
   readonly omitted?: number
 }
 
@@ -32,7 +32,7 @@ export interface HistoryProjectionEntry extends RoomProjectionEntry {
  */
 export interface FieldChange {
   readonly field: string
-  /** The previous value in event-time order. It is `null` if that value is unknown or the change was not applied. */
+  /** The value that the field had just before the event occurred. It is `null` if that value is unknown or the change was not applied. */
   readonly before: HistoryValue
   readonly after: HistoryValue
   /**
@@ -56,20 +56,23 @@ export interface HistoryEntry extends Omit<HistoryProjectionEntry, 'from' | 'to'
   readonly afterDestroy: boolean
 }
 
-/** The lowest stream revisions among some facts of one life. An older fact with a higher revision arrived late. */
+/**
+ * The lowest stream revisions in a group of facts from one broadcast, used to detect late arrivals. For example, if a fact from 10:05 has
+ * revision 7, then a fact from 10:00 with revision 8 arrived late.
+ */
 export interface LowestRevisions {
   readonly ofAnyFact: number
-  /** Among the facts that set each field. */
+  /** For each field, the lowest revision among the facts that set the field. */
   readonly byField: ReadonlyMap<string, number>
 }
 
-/** What the history of one timeline segment needs to know about the other segments. */
+/** The information from neighboring timeline segments that is needed to build the history of one segment. */
 export interface HistoryContext {
-  /** The room's lifecycle before the segment. */
+  /** The room's broadcast number and open status at the start of the segment. */
   readonly lifecycle: LifecycleState
   /** The value of each field before the segment. */
   readonly values: ReadonlyMap<string, HistoryValue>
-  /** Describes the facts after the segment that belong to its last life. */
+  /** The lowest revisions of the later facts in the same broadcast. They show which facts in this segment arrived late. */
   readonly laterFacts: LowestRevisions
 }
 
@@ -81,7 +84,7 @@ export const getReportedValues = (fact: RecordedFact): readonly FieldValue[] => 
   const { to: owner } = getReportedOwners(fact)
   const ownerValues: readonly FieldValue[] = owner === undefined ? [] : [['owner', owner]]
   const values = [...ownerValues, ...(Object.entries(getReportedInfo(fact)) as FieldValue[]), ...getMetadataAndAdminValues(fact)]
-  // The projection cannot emit half of a surrogate pair.
+  // Replace unpaired UTF-16 surrogates, because the projection cannot emit them.
   return values
     .slice(0, maxValuesPerEntry)
     .map(([field, value]) => [field.toWellFormed(), typeof value === 'string' ? value.toWellFormed() : value])
@@ -103,8 +106,8 @@ const getMetadataAndAdminValues = ({ type, data }: RecordedFact): readonly Field
 /**
  * Builds a room's history, in recording order. The input may be in any order and may cover any number of broadcasts. The running time is
  * proportional to the number of reported values.
- * @param asOf `knownAt` limits the events that are considered, and `at` then limits the entries that are returned
- * @param context describes the facts before and after the input, if the input is only one segment of the room's timeline
+ * @param asOf `knownAt` limits the events that are considered, and `at` then limits the entries that are returned.
+ * @param context Describes the facts before and after the input, if the input is only one segment of the room's timeline.
  */
 export const readHistory = (
   facts: Iterable<HistoryProjectionEntry>,

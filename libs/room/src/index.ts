@@ -42,7 +42,7 @@ export * from './broadcasts.js'
 export * from './known-periods.js'
 export * from './broadcast-view.js'
 export * from './intervals.js'
-// Time on air: who held a seat and was online.
+// On-air time: the periods in which accounts occupied a seat and were online.
 export * from './on-air/events.js'
 export * from './on-air/periods.js'
 export * from './on-air/certain-time.js'
@@ -52,7 +52,7 @@ export * from './compaction.js'
 export * from './segments/segment.js'
 export * from './segments/split.js'
 export * from './segments/segment-queries.js'
-// Retention: emptying the oldest lives of a room ID that is still in use.
+// Retention: removing the expired broadcasts of a room ID that has been reused.
 export * from './emptied-lives.js'
 export * from './expired-lives.js'
 // Recognizing callbacks that ask for permission instead of reporting an event.

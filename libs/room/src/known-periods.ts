@@ -23,7 +23,10 @@ export const getEarliestBroadcastEnd = (broadcast: StoredBroadcast): number | nu
   return end ? Math.max(Date.parse(end), start) : start
 }
 
-/** Returns a broadcast's owner periods, which add up to `secondsAtLeast`. The list is never empty, so summaries count every broadcast. */
+/**
+ * Returns the ownership periods of a broadcast. Their durations add up to `secondsAtLeast`. At least one period is always returned, so that
+ * no broadcast is missing from the summaries.
+ */
 export const getKnownOwnerPeriods = (broadcast: StoredBroadcast): readonly KnownOwnerPeriod[] => {
   const start = getLatestBroadcastStart(broadcast)
   const end = getEarliestBroadcastEnd(broadcast)

@@ -13,9 +13,10 @@ const sameEndToleranceMs = 60_000
 const isMuchLater = (time: string, earlier: string): boolean => Date.parse(time) - Date.parse(earlier) > sameEndToleranceMs
 
 /**
- * True if this event is a second destroy callback that proves the room was re-created in between. Only the vendor's `EventTime` counts as
- * proof, because a late receipt time may just be a delayed callback about the first destruction.
- * @param endedAt when the room was previously destroyed; undefined if compaction has removed that event
+ * True if this event is a second destroy callback, and therefore proves that the room was re-created. For example, a room that is destroyed
+ * at 10:00 and again at 11:00 must have been created in between. The callback must have an `EventTime`, because a late receipt time could
+ * just mean that the callback for the first destruction was delayed.
+ * @param endedAt When the room was previously destroyed, or undefined if compaction has removed that event.
  */
 export const provesRoomWasRecreated = ({ type, source, timeSource, occurredAt }: LifeEvidence, endedAt: string | undefined): boolean => {
   const isTimedDestroy = type === 'RoomDestroyed' && source === 'callback' && timeSource === 'eventTime'
@@ -25,9 +26,10 @@ export const provesRoomWasRecreated = ({ type, source, timeSource, occurredAt }:
 type SortedFacts = readonly { readonly summary: LifeEvidence }[]
 
 /**
- * Finds the first event of a room that was re-created without a create callback. A second destroy callback reveals such a re-creation.
- * @param start the index of the first event after the room was previously destroyed
- * @returns the event's index, or undefined if no second destroy callback occurs before the room is next created or found by reconciliation
+ * Finds the first event of a broadcast whose create callback was lost. Such a broadcast is detected when a second destroy callback arrives.
+ * @param start The index of the first event after the room was previously destroyed.
+ * @returns The event's index, or undefined if there is no second destroy callback. The search stops at a `RoomCreated` event, or at a
+ * reconciliation check that found the room.
  */
 export const findUnreportedRecreationIndex = (sorted: SortedFacts, start: number, endedAt: string | undefined): number | undefined => {
   for (let index = start; index < sorted.length; index += 1) {
@@ -42,14 +44,17 @@ export const findUnreportedRecreationIndex = (sorted: SortedFacts, start: number
   return undefined
 }
 
-/** Scans backward from a destroy callback to the last evidence that the room was gone. The re-created room's events start after that. */
+/**
+ * Returns the index of the first event of a re-created room. It scans backward from the second destroy callback, and stops at the last
+ * event that shows that the room did not exist.
+ */
 const findFirstFact = (sorted: SortedFacts, start: number, destroyIndex: number): number => {
   const destroyedAt = sorted[destroyIndex]!.summary.occurredAt
   let first = destroyIndex
   for (let index = destroyIndex - 1; index >= start; index -= 1) {
     const { type, exists, occurredAt } = sorted[index]!.summary
-    // Skip a reconciliation check that found no room just before the destroy callback. Both describe the same destruction, and their
-    // timestamps come from different clocks.
+    // Stop at an event that shows that the room did not exist. The exception is a reconciliation check just before the destroy callback.
+    // That check saw the same destruction, and sorts first only because of clock skew.
     if (type === 'RoomDestroyed' || (exists === false && isMuchLater(destroyedAt, occurredAt))) {
       break
     }

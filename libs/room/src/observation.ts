@@ -25,30 +25,32 @@ export interface UnchangedRoomObservation {
 export interface Observation extends ObservedRoom {
   readonly roomId: string
   readonly owner?: string
-  /** When the request was sent to the vendor, by the same clock that sets `recordedAt`. */
+  /** When the request was sent to the vendor, according to our clock. */
   readonly observedAt: string
   /** The operation that this reconciliation check is meant to resolve, if any. */
   readonly operationId?: string
   /** The most recent reconciliation check that found no change. Any change found now must have happened after that check. */
   readonly previousCheck?: UnchangedRoomObservation | undefined
-  /** Derives an event ID from a name that is unique within this observation. */
+  /** Returns a deterministic event ID for `name`. Each event from the same reconciliation check must use a different name. */
   readonly eventId: (name: string) => string
 }
 
 /**
  * Decides what to store for a reconciliation check: an event for each change that no callback reported, followed by `RoomObserved`.
  *
- * Nothing is recorded in these cases:
- * - The check is not for an operation, finds nothing new, and does not explain an inconsistency.
- * - The check is not for an operation, and the room was created, destroyed, or checked again while the request was in flight.
- * - The check contradicts an event that was recorded while the request was in flight, and would be ordered after that event. The vendor's
- *   response may be stale, so the caller should check again.
+ * Nothing is stored if the check contradicts an event that was recorded while the request was in flight, and would be ordered after that
+ * event. The vendor's response may be stale, so the caller should check again.
+ *
+ * Unless an operation is waiting for the result, nothing is stored in these cases either:
+ * - The check finds nothing new, and `needsReconciliation` is false for the room.
+ * - The room was created, destroyed, or checked again while the request was in flight.
  *
  * @throws FullHistoryRequiredError if the state is compacted and the decision needs older events
  */
 export const decideObservation = (state: RoomState, observation: Observation): readonly UncommittedRoomEvent[] => {
   const decided = decideCheckFacts(state, observation)
-  // The lower time bound of a change depends on every earlier report of the value, including those that compaction removed.
+  // Computing the earliest possible time of a change requires the full history, because compaction may have removed the last event that
+  // reported the old value.
   if (state.snapshot && (decided.length > 0 || !state.facts.some(({ metadata }) => metadata.recordedAt < observation.observedAt))) {
     throw new FullHistoryRequiredError()
   }
@@ -82,9 +84,9 @@ const decideCheckFacts = (state: RoomState, observation: Observation): readonly 
 }
 
 /**
- * Returns the event time for a reconciliation check. The check must sort after all events recorded before it started, even if the vendor's
- * clock is ahead of ours. Otherwise, a check right after the room's creation would sort before `RoomCreated` and be treated as a separate
- * broadcast.
+ * Returns the `occurredAt` time for a reconciliation check. The check must sort after all events that were recorded before it started, even
+ * if the vendor's clock is ahead of ours. For example, if the vendor dated `RoomCreated` 10:00:02 and we then check at 10:00:01, the check
+ * is dated 10:00:02.001. Otherwise, the check would appear to belong to an earlier broadcast.
  */
 const getCheckEventTime = ({ facts }: RoomState, observedAt: string): string => {
   const limit = addMilliseconds(observedAt, maxVendorClockLeadMs)
@@ -95,8 +97,9 @@ const getCheckEventTime = ({ facts }: RoomState, observedAt: string): string => 
 const addMilliseconds = (time: string, ms: number): string => new Date(Date.parse(time) + ms).toISOString()
 
 /**
- * @param concurrentFacts the events recorded while the reconciliation request was in flight. They may be newer than the response, so they
- * are never overridden.
+ * Returns the events to store for a reconciliation check.
+ * @param concurrentFacts The events that were recorded while the request to the vendor was in flight. They may be newer than the response,
+ * so the check never overrides them.
  */
 const deriveFacts = (state: RoomState, observation: Observation, concurrentFacts: readonly RecordedFact[]): readonly Fact[] => {
   const { roomId, exists, owner, info, operationId } = observation
@@ -116,13 +119,13 @@ const deriveFacts = (state: RoomState, observation: Observation, concurrentFacts
 }
 
 /**
- * True if the vendor returned a value for a field that had no known value. The field may not have changed, so only `RoomObserved` is
- * stored.
+ * True if the vendor returned a value for a field whose value was unknown. This does not prove that the field changed, so the value is
+ * stored in `RoomObserved` without a separate change event.
  */
 const revealsUnknownValue = (life: Life, { owner, info = {} }: Observation): boolean =>
   (owner !== undefined && life.owner === null) || getSharedFields(info, info).some((field) => life.info[field] === undefined)
 
-/** Returns events for the known values that have changed without a callback. */
+/** Returns events for the differences between the ledger and the vendor's response. These are the changes that no callback reported. */
 const findMissedChanges = (
   life: Life,
   { roomId, exists, owner, info = {} }: Observation,
@@ -133,7 +136,7 @@ const findMissedChanges = (
   }
   const isChanged = (field: keyof RoomInfo): boolean =>
     !isSameValue(info[field], life.info[field]) && !concurrentFacts.some((fact) => getReportedInfo(fact)[field] !== undefined)
-  // A value that an erasure has removed is unknown, so a different value at the vendor is not a missed change.
+  // Skip erased values. The old value is unknown, so there is no way to tell whether it changed.
   const changedFields = getSharedFields(info, life.info).filter(
     (field) => info[field] !== undefined && life.info[field] !== null && isChanged(field),
   )
@@ -149,7 +152,11 @@ const findMissedChanges = (
   return facts
 }
 
-/** Returns the earliest possible time of a change: the last time, no later than `time`, at which all the old values were confirmed. */
+/**
+ * Returns the earliest possible time of a change that a reconciliation check found at `time`. This is the last time at which the old values
+ * were all known to be current. For example, if Anna was last seen as the owner at 10:00 and the check finds Ben at 11:00, the result is
+ * 10:00.
+ */
 const computeOccurredAfter = (
   { facts, life, emptied }: RoomState,
   fact: Fact,
@@ -217,8 +224,9 @@ const contradicts = ({ exists, owner, info = {} }: ObservedRoom, fact: Fact): bo
 }
 
 /**
- * True if the room must be reconciled again, because a new event conflicts with a recent reconciliation check and sorts just before it.
- * Their timestamps come from different clocks, so the event may actually be the newer of the two.
+ * True if the room needs another reconciliation check, because a new event contradicts a recent check and is dated just before it. For
+ * example, a check at 10:00:01 found Anna as the owner, and a callback dated 10:00:00 then reports Ben. The two timestamps come from
+ * different clocks, so the callback may actually be newer.
  */
 export const needsRepeatReconciliation = ({ life, facts }: Pick<RoomState, 'life' | 'facts'>, factId: string): boolean => {
   const fact = facts.find(({ id }) => id === factId)
@@ -248,8 +256,8 @@ const hasChangedAfterDestroy = ({ facts }: RoomState, { destroyedBy }: Life): bo
 }
 
 /**
- * True if the vendor rejected a command with "room not found" although the ledger shows the room as active. This stops being true once the
- * room is reconciled, or if it was created after the request.
+ * True if the vendor rejected a command with "room not found" although the ledger shows the room as active. Returns false if a later event
+ * resolves the conflict: either a reconciliation check, or a `RoomCreated` event that occurred after the request.
  */
 const isMissingAtVendor = ({ calls, operations, facts }: RoomState): boolean => {
   const rejection = calls.findLast((call): call is RoomEvent & Outcome => call.deniesRoom === true)

@@ -56,7 +56,10 @@ export interface Operation {
   readonly answeredAt: string | null
   /** The requested fields that have been confirmed so far by events attributed to this operation. */
   readonly seen: readonly string[]
-  /** Evidence from the room's other events since the request. Omitted if there is none or the operation has ended. */
+  /**
+   * Evidence of whether the operation took effect, collected from the room's other events since the request. Omitted if there is no
+   * evidence, or once the operation is confirmed or rejected.
+   */
   readonly evidence?: OperationEvidence
   readonly requestEventId: string
   /** The revision of the last event that belongs to this operation. */
@@ -114,8 +117,8 @@ export const evolveOperations = (operations: readonly Operation[], event: RoomEv
 }
 
 /**
- * Builds all operations from a stream's events, given in recording order. A room may have thousands of operations, so each is folded from
- * only its own events where possible.
+ * Builds all operations from a stream's events, which must be in recording order. A room may have thousands of operations, so unrelated
+ * events are skipped wherever they cannot affect an operation's result.
  */
 export const buildOperations = (events: readonly RoomEvent[]): readonly Operation[] => {
   let fullyFolded: readonly Operation[] | undefined
@@ -198,7 +201,7 @@ const evolveOperation = (previous: Operation, event: RoomEvent, operations: read
       // If the ledger itself rejects the operation, keep the vendor's earlier response and statistics.
       const isRejectedByLedger = cause === acceptedButNotDoneCause || Object.keys(vendor).length === 0
       const response = isRejectedByLedger ? (operation.vendor ?? vendor) : vendor
-      // An explicit rejection overrides an inferred confirmation, because someone else must have made the matching change.
+      // A rejection overrides an earlier confirmation. If the vendor rejected our request, someone else must have made the matching change.
       return { ...responded, status: 'rejected', confirmation: null, vendor: response, cause }
     }
     case 'RequestUnresolved': {
@@ -218,27 +221,28 @@ const confirmingFactTypes: Partial<Record<OperationKind, Fact['type']>> = {
 }
 
 /**
- * Room creation options that the create callback may omit or override. The room is not fetched again after that callback, so such options
- * stay unverified.
+ * The room creation options that the create callback may omit or report with a different value. If that happens, the option is listed as
+ * unverified, because the room is not fetched again after the callback.
  */
 const createOptions: ReadonlySet<string> = new Set(['maxSeatCount', 'isUnlimitedRoomEnabled', 'isCloudRecordEnabled'])
 
 const applyAttributedFact = (operation: Operation, event: RecordedFact, operations: readonly Operation[]): Operation => {
   const { source, occurredAt, recordedAt, attribution = 'unique' } = withPlausibleTime(event.metadata)
   const isCheck = event.type === 'RoomObserved'
-  // Earlier releases linked a reconciliation check to the operation even if the check showed that it had failed. Stored data may still
-  // contain such events.
+  // A linked reconciliation check does not always confirm the operation. Earlier releases also linked checks that showed that the operation
+  // had failed, and those events may still be in the store.
   if (isCheck && isOperationContradicted(operation, event.data, operations)) {
     return operation.status === 'accepted'
       ? { ...operation, status: 'rejected', answeredAt: recordedAt, confirmation: null, cause: acceptedButNotDoneCause }
       : operation
   }
-  // The fact was attributed while both values were known, so an erasure must not reopen the operation.
+  // Count erased fields as confirmed. Their values matched when the event was linked to the operation, and erasing them must not make the
+  // operation pending again.
   const erasedFields = getErasedFields(operation.parameters, getReportedInfo(event))
   const seen = [...new Set([...operation.seen, ...getFieldsConfirmedBy(operation, event), ...erasedFields])]
   const missing = getRequestedFields(operation).filter((field) => !seen.includes(field))
-  // An update may be confirmed across several callbacks, so wait for the remaining fields. Reconciliation likewise stores events for the
-  // changed fields before its final `RoomObserved` event.
+  // Keep the operation pending until its remaining fields are confirmed. The fields of one update can arrive in several callbacks, and a
+  // reconciliation check stores its change events before its final `RoomObserved` event.
   if (missing.length > 0 && !isCheck && event.type !== confirmingFactTypes[operation.kind]) {
     return { ...operation, seen }
   }
@@ -263,7 +267,7 @@ const applyAttributedFact = (operation: Operation, event: RecordedFact, operatio
  *
  * Without such an event or another explanation, the result of the check is final, whether or not the room still exists. The vendor's
  * success response alone is not enough to confirm an operation.
- * @param operations all operations of the room, in request order
+ * @param operations All operations of the room, in request order.
  */
 export const isOperationContradicted = (operation: Operation, observed: ObservedRoom, operations: readonly Operation[]): boolean => {
   const contradictedFields = getContradictedFields(operation, observed)

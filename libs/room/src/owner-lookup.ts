@@ -15,8 +15,8 @@ import {
 export type OwnerLookupResult = { readonly evidence: readonly string[] } & (
   | ({ readonly is: 'owned'; readonly owner: string } & TimeInterval)
   /**
-   * The owner was one of the candidates or an unreported account. `firstHeard` is true only if the first candidate is the broadcast's
-   * first known owner and the start of that ownership is uncertain.
+   * The owner was one of the candidates, or an account that was never reported. `firstHeard` is true if the first candidate is the earliest
+   * known owner of the broadcast, and may not have owned the room yet.
    */
   | ({ readonly is: 'uncertain'; readonly candidates: readonly string[]; readonly firstHeard: boolean } & TimeBounds)
   /** The room may already have been destroyed. */
@@ -27,14 +27,17 @@ export type OwnerLookupResult = { readonly evidence: readonly string[] } & (
   | { readonly is: 'perhaps-back'; readonly end: Pick<TimeInterval, 'until' | 'untilWithin'>; readonly candidates: readonly string[] }
   /** The room existed, but no event reports its owner. */
   | { readonly is: 'unnamed' }
-  /** The time is before the room's first event. `from` is the time of that event, if any. `created` is true if it is `RoomCreated`. */
+  /**
+   * The requested time is before the room's first event. `from` is the time of the first event, if there is one. `created` is true if that
+   * event is `RoomCreated`.
+   */
   | { readonly is: 'unheard'; readonly from?: string; readonly created?: boolean }
 )
 
 /**
  * Determines who owned a room at `at`. The result includes the start and end of the ownership, if known, even if it ended after `at`.
- * @param facts the vendor-reported events of one room, without duplicates
- * @param initial the lifecycle state before the first fact
+ * @param facts The vendor-reported events of one room, without duplicates.
+ * @param initial The lifecycle state before the first fact.
  */
 export const findOwnerAt = (
   facts: readonly RecordedFact[],
@@ -47,9 +50,9 @@ export const findOwnerAt = (
 }
 
 /**
- * Determines who owned a room at `at`, from the parts of its owner trail and timeline around that time.
- * @param items consecutive items of the owner trail. They must include the last ownership that began by `at`, and the next two.
- * @param placed the facts around `at`, including the first fact of the life at that time
+ * Determines who owned a room at time `at`, using only the surrounding part of the owner trail and the timeline.
+ * @param items Consecutive items of the owner trail. They must include the last item that began by `at` and the two items after it.
+ * @param placed The facts around `at`. They must include the first fact of the broadcast that contains `at`.
  */
 export const findOwnerInTrail = (
   items: readonly OwnerTrailItem[],
@@ -122,8 +125,8 @@ const explainMissingOwner = (
 }
 
 /**
- * Finds signs that a destroyed room was re-created without a create callback, and returns the nearest such events before and after `at`.
- * The room counts as destroyed again after another `RoomDestroyed` event, or after a reconciliation check that does not find it.
+ * Returns the nearest events before and after `at` that suggest that a destroyed room was re-created without a create callback. An earlier
+ * event is ignored if the room was reported as gone again by `at`.
  */
 const findActivityAfterDestroy = (at: string, placed: readonly PlacedRecordedFact[], endedLife: number): readonly PlacedRecordedFact[] => {
   const lifeFacts = placed.filter(({ life }) => life === endedLife)

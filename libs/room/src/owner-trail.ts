@@ -47,9 +47,11 @@ export interface OwnerTrailItem extends TimeInterval, Omit<RoomProjectionEntry, 
   readonly requestedBy?: Requester
   readonly reason?: string
   /**
-   * How this entry relates to the previous one. `gap` means that an owner change is missing: either the vendor reported an unexpected
-   * previous owner, or a reconciliation check discovered this owner (`from` is then `null`). `inferred` means that this owner is known only
-   * because the event `eventId` names the account as the previous owner, or as the owner when the room was destroyed.
+   * How this entry relates to the previous entry.
+   * - `gap`: an owner change is missing. Either the vendor reported an unexpected previous owner, or a reconciliation check discovered this
+   *   owner. In the second case, `from` is `null`.
+   * - `inferred`: no event made this account the owner, but the event `eventId` names it as the previous or final owner. For example, a
+   *   change from Anna to Ben implies that Anna was the owner.
    */
   readonly link: ValueSpan<string, unknown>['link']
   /**
@@ -81,10 +83,9 @@ export interface OwnerTrail {
 }
 
 /**
- * Builds a room's owner trail in chronological order, regardless of the order in which the events were recorded. It is used with
- * every event store.
- * @param asOf if `at` is set, only periods that may have begun by that time are included, and a period still ongoing then has no end
- * @param initial the lifecycle state before the first entry
+ * Builds a room's owner trail in chronological order, regardless of the order in which the events were recorded.
+ * @param asOf If `at` is set, periods that began after that time are left out, and a period that was ongoing at that time has no end.
+ * @param initial The room's lifecycle state before the first entry.
  */
 export const readOwnerTrail = (entries: Iterable<OwnerTrailEntry>, asOf: PointInTimeFilter = {}, initial?: LifecycleState): OwnerTrail => {
   const known = [...entries].filter(({ recordedAt }) => matchesKnownAtFilter(recordedAt, asOf)).map(withPlausibleTime)
@@ -95,8 +96,8 @@ export const readOwnerTrail = (entries: Iterable<OwnerTrailEntry>, asOf: PointIn
 }
 
 /**
- * Returns one item for each ownership period in the given lives.
- * @param at changes that occurred after this time do not make an item late
+ * Returns one owner trail item for each ownership period in the given broadcasts.
+ * @param at If set, owner changes after this time are ignored when computing each item's `late` flag.
  */
 export const buildTrailItems = (lives: readonly RoomLifeSpan<OwnerTrailEntry>[], at?: string): readonly OwnerTrailItem[] =>
   lives.flatMap((life) => {
@@ -106,7 +107,7 @@ export const buildTrailItems = (lives: readonly RoomLifeSpan<OwnerTrailEntry>[],
     return spans.map((span) => toTrailItem(life.life, span, lateChanges.has(span.reportedBy)))
   })
 
-/** Keeps the periods that may have begun by `at`, and removes the end of a period that was still ongoing then. */
+/** Returns the owner trail as of time `at`. Periods that began later are dropped, and a period that was ongoing at that time has no end. */
 export const limitTrailToTime = (items: readonly OwnerTrailItem[], at: string | undefined): readonly OwnerTrailItem[] =>
   at === undefined ? items : items.filter((item) => hasBegun(item, at) !== 'no').map((item) => reopenIfNotEnded(item, at))
 
@@ -127,7 +128,7 @@ export const toAccountOwnership = (roomId: string, item: OwnerTrailItem): Accoun
 
 /**
  * Finds the owner changes in one broadcast that were recorded after a newer change.
- * @param spanStarts the events that start an owner's period. They count as changes regardless of their type.
+ * @param spanStarts The events that start an owner's period. They count as changes regardless of their type.
  */
 const findLateChanges = <T extends OwnerTrailEntry>(
   placed: readonly RoomTimelineEntry<T>[],
@@ -148,7 +149,10 @@ const findLateChanges = <T extends OwnerTrailEntry>(
   return late
 }
 
-/** The placeholder actor for an owner that an event only mentions. Such an event does not say who made the account the owner. */
+/**
+ * The placeholder actor for an inferred owner. For example, a change from Anna to Ben shows that Anna was the owner, but not who made her
+ * the owner.
+ */
 const unknownActor: Actor = { kind: 'system', id: 'unknown' }
 
 const toTrailItem = (life: number, span: ValueSpan<string, OwnerTrailEntry>, isLate: boolean): OwnerTrailItem => {
@@ -186,7 +190,10 @@ type Verdict = 'yes' | 'no' | 'maybe'
 const hasBegun = ({ since, sinceWithin }: TimeInterval, at: string): Verdict => hasPassed(since, sinceWithin, at) ?? 'yes'
 const hasEnded = ({ until, untilWithin }: TimeInterval, at: string): Verdict => hasPassed(until, untilWithin, at) ?? 'no'
 
-/** Checks whether an exact `time`, or a time known only within `bounds`, had passed by `at`. Returns undefined if neither is given. */
+/**
+ * Checks whether a point in time had been reached by `at`. The point is given either exactly (`time`) or as a range (`bounds`). Returns
+ * undefined if both are missing.
+ */
 const hasPassed = (time: string | null, bounds: TimeBounds | undefined, at: string): Verdict | undefined => {
   if (time !== null) {
     return time <= at ? 'yes' : 'no'
@@ -255,7 +262,7 @@ export const findOwnerCaveats = (items: readonly OwnerTrailItem[]): readonly Own
     return caveats
   })
 
-/** True if the uncertain period had begun by `at`, so that the owner trail as of that time mentions it. */
+/** True if an uncertain period had begun by time `at`, and should therefore appear in the owner trail as of that time. */
 export const isCaveatVisibleAt = ({ bounds }: OwnerCaveat, at: string | undefined): boolean =>
   at === undefined || hasPassed(null, bounds, at) !== 'no'
 

@@ -7,14 +7,14 @@ export const reviewEventType = 'AnomalyReviewed'
 export interface Review {
   readonly at: string
   readonly by: Requester
-  /** Null if an erasure has removed it. */
+  /** The reviewer's note, or `null` if the note was erased. */
   readonly note: string | null
 }
 
 export interface ReviewData {
-  /** The anomalous event, which is the last of the anomaly's `eventIds`. */
+  /** The ID of the anomalous event. It is the last ID in the anomaly's `eventIds`. */
   readonly eventId: string
-  /** The anomaly kinds that were reviewed. One event can have several. */
+  /** The kinds of anomaly that were reviewed. A single event can cause several kinds of anomaly. */
   readonly kinds: readonly string[]
   readonly note: string | null
   readonly requestedBy: Requester

@@ -4,7 +4,7 @@ import type { RecordedReview } from './reviews.js'
 import type { LifecycleState } from './timeline.js'
 
 /**
- * The bounds of an unknown time. It is later than `after` and no later than `by`. If `after` is `null`, there is no known lower bound.
+ * The range in which an unknown time falls: later than `after` and no later than `by`. If `after` is `null`, there is no known lower bound.
  * @schemaName Within
  */
 export interface TimeBounds {
@@ -37,9 +37,9 @@ export interface Life {
 /** A period of a broadcast with a single owner. `account` is `null` if the owner is unknown. */
 export interface OwnerTime {
   readonly account: string | null
-  /** `null` if the period began before the room's first recorded event. */
+  /** When the period began, or `null` if it began before the room's first recorded event. */
   readonly since: string | null
-  /** `null` if the period is ongoing, or lasted until the room ended at an unknown time. */
+  /** When the period ended. It is `null` if the period is ongoing, or if it lasted until the room was destroyed at an unknown time. */
   readonly until: string | null
   /** The duration in seconds, or `null` if `since` or `until` is `null`. @fraction */
   readonly seconds: number | null
@@ -71,20 +71,23 @@ export interface RoomSnapshot {
   /** The revision and recording time of the last recorded event that the snapshot covers. */
   readonly last: Pick<RoomState, 'factRevision' | 'heardAt'>
   /**
-   * Events whose vendor timestamp was implausible and later than `until`. The timestamp may be plausible by the time the callback is
-   * retried, so these events are retained to detect duplicates by ID.
+   * Events whose vendor timestamp was too far in the future and is later than `until`. They are retained so that a retry of the same
+   * callback is still recognized as a duplicate once that timestamp has become plausible.
    */
   readonly misdated: readonly RecordedFact[]
   readonly isBackfilled: boolean
   readonly flags: { readonly gap: boolean; readonly late: boolean; readonly anomaly: boolean }
-  /** All owners of the most recent broadcast except the last one. */
+  /** The ownership periods of the most recent broadcast, except for the last owner's period. */
   readonly owners: readonly OwnerTime[]
-  /** When the last event that affects the room's broadcasts was recorded, among the events that the snapshot covers. */
+  /** The recording time of the last event in the snapshot that changed one of the room's broadcasts. */
   readonly toldAt: string
   readonly actors: RoomActors
 }
 
-/** The lifecycle of a room after its last emptied life. The remaining lives continue its numbering. */
+/**
+ * The lifecycle state of a room at the end of the broadcasts that the retention policy removed. For example, if broadcasts 1 and 2 were
+ * removed, `life` is 2, so the next broadcast keeps the number 3.
+ */
 export interface EmptiedLives extends LifecycleState {
   readonly isOpen: false
   readonly endedAt: string
@@ -99,7 +102,7 @@ export class FullHistoryRequiredError extends Error {
 export interface RoomState {
   /** The snapshot of older events. Set only if the state has been compacted. */
   readonly snapshot?: RoomSnapshot
-  /** Set only if retention has emptied the room's oldest lives. */
+  /** Set only if the retention policy has removed the room's oldest broadcasts. */
   readonly emptied?: EmptiedLives
   /** The vendor-reported events, without duplicates, sorted by `compareFacts`. */
   readonly facts: readonly RecordedFact[]

@@ -6,7 +6,7 @@ export const roomStreamPrefix = `${roomCategory}-`
 
 export const toRoomStreamName = (roomId: string): string => `${roomStreamPrefix}${roomId}`
 
-/** Returns the room ID in the name of a room stream. */
+/** Extracts the room ID from the name of a room stream. */
 export const parseRoomStreamName = (stream: string): string => stream.slice(roomStreamPrefix.length)
 
 /** The fields that the domain needs from an event in the event store. */
@@ -16,16 +16,16 @@ export interface StoredEvent {
   readonly data: object
   readonly metadata: object
   readonly revision: number
-  /** Set if the ledger did not write the event. */
+  /** Set if the event was written by something other than the ledger. */
   readonly foreign?: string
 }
 
-/** Converts an event from each schema version to the next. The table is empty because version 1 is the only version. */
+/** Maps each schema version to the function that upgrades an event to the next version. It is empty because only version 1 exists. */
 const upcasters: Readonly<Record<number, (event: RoomEvent) => RoomEvent>> = {}
 
 /**
- * Upcasts a stored event to the current schema version. The stored event is not modified. A foreign event becomes an empty event of an
- * unknown type, which has no effect on a room but still occupies its revision.
+ * Converts a stored event to the current schema version, without modifying the stored event. An event that the ledger did not write becomes
+ * an empty placeholder, which keeps its revision but has no effect on the room.
  * @throws Error if a newer release wrote the event, because this release could misread it
  */
 export const toRoomEvent = ({ id, type, data, metadata, revision, foreign }: StoredEvent): RoomEvent => {
@@ -48,7 +48,7 @@ export const toRoomEvent = ({ id, type, data, metadata, revision, foreign }: Sto
 
 /**
  * Prepares the stored events of a room's stream for folding.
- * @param deniesRoom checks whether a vendor response means "room not found". It is injected because the domain knows no vendor error codes.
+ * @param deniesRoom Checks whether a vendor response means "room not found". It is injected because the domain knows no vendor error codes.
  */
 export const readRoomEvents = (stored: readonly StoredEvent[], deniesRoom: (response: VendorAnswer) => boolean): readonly RoomEvent[] =>
   stored.map(toRoomEvent).map((event) => {

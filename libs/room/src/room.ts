@@ -43,7 +43,7 @@ import {
  */
 export const evolveRoom = (state: RoomState, events: readonly RoomEvent[]): RoomState => {
   const facts = events.filter(isFact).map(toInMemoryFact)
-  // The scans below ignore facts (events reported by the vendor). Most batches contain only facts, so there is nothing to scan.
+  // Most batches contain only facts (events reported by the vendor). In that case, skip the searches for other event types below.
   const eventsToScan = facts.length === events.length ? [] : events
   const calls = eventsToScan.filter(isRequestOrOutcome)
   const reviews = eventsToScan.flatMap(extractReviews)
@@ -93,7 +93,9 @@ export const foldRoom = (events: readonly RoomEvent[]): RoomState => evolveRoom(
 export const isBackfilled = ({ facts, snapshot }: Pick<RoomState, 'facts' | 'snapshot'>): boolean =>
   snapshot?.isBackfilled === true || facts.some(({ backfilled }) => backfilled !== undefined)
 
-/** Returns the revision and recording time of the event with the highest revision. Returns `previous` if its revision is higher. */
+/**
+ * Returns the revision and recording time of the most recently recorded fact. Returns `previous` if it is more recent than all of `facts`.
+ */
 export const findLastRecordedFact = (
   facts: readonly RecordedFact[],
   previous: Pick<RoomState, 'factRevision' | 'heardAt'> = initialRoomState,
@@ -107,8 +109,9 @@ export const foldOperations = (facts: readonly RecordedFact[], calls: readonly R
   buildOperations([...calls, ...facts].toSorted((a, b) => a.revision - b.revision))
 
 /**
- * Converts an event to its in-memory form, with a plausible time and only the metadata that the domain reads. The rest, especially the
- * callback body, would take most of the memory. Every result has the same object shape, which speeds up property access.
+ * Converts an event to its compact in-memory form, and corrects an implausible timestamp. Metadata that the domain does not read is
+ * dropped, because it would use most of the memory (especially the callback body). All results have the same object shape, which speeds up
+ * property access.
  */
 export const toInMemoryFact = ({ id, type, data, revision, metadata }: RecordedFact): RecordedFact => {
   const { source, actor, operationId, attribution, occurredAfter, erasure, callback } = metadata
@@ -180,7 +183,7 @@ export const getFactContentKey = ({
 
 /**
  * The fast path of `buildRoomTimeline`, for an event that is newer than all the others.
- * @returns the event with its position in the timeline, or undefined if the whole timeline must be rebuilt
+ * @returns The event with its position in the timeline, or undefined if the whole timeline must be rebuilt.
  */
 export const tryAppendToTimeline = (
   { facts, life, emptied }: Pick<RoomState, 'facts' | 'life' | 'emptied'>,
@@ -200,8 +203,8 @@ export const tryAppendToTimeline = (
     return undefined
   }
   if (type === 'RoomDestroyed') {
-    // A `RoomCreated` event with one-second precision may have to move after this event if both are in the same second. Only the last few
-    // events need to be searched.
+    // Rebuild the timeline if the room was created in the same second and its creation time has no milliseconds. That `RoomCreated` event
+    // may belong after this `RoomDestroyed` event. The search stops at the first event from an earlier second.
     const second = occurredAt.slice(0, 19)
     const last = facts.findLast((known) => known.metadata.occurredAt < second || isSecondPrecisionCreateEvent(summarizeFact(known)))
     if (last && last.metadata.occurredAt >= second) {
@@ -215,7 +218,7 @@ export const tryAppendToTimeline = (
 export const buildRoomLifeState = (placed: readonly RoomTimelineEntry<RecordedFact>[], snapshot?: RoomSnapshot): Life | undefined =>
   placed.filter(({ at }) => !snapshot || at > snapshot.until).reduce<Life | undefined>(evolveLife, snapshot?.life)
 
-/** Applies the next fact in event-time order to the state of the room's most recent life. */
+/** Applies a fact to the state of the room's most recent broadcast. Facts must be applied in the order they occurred. */
 export const evolveLife = (current: Life | undefined, placed: RoomTimelineEntry<RecordedFact>): Life | undefined => {
   const { fact, beginsLife, afterDestroy } = placed
   if (beginsLife) {
@@ -311,8 +314,9 @@ export const getLifeStatistics = (
 }
 
 /**
- * Builds the API representation of a room, for single responses and lists. `revision` refers to the last vendor-reported event.
- * @returns undefined if no event shows that the room ever existed
+ * Builds the API representation of a room, which is used both on its own and in lists. `revision` is the revision of the last
+ * vendor-reported event.
+ * @returns The room, or undefined if no event shows that it ever existed.
  */
 export const toRoomView = (roomId: string, state: RoomState) => {
   const { life, operations, factRevision, heardAt, erasures } = state

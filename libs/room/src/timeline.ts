@@ -39,7 +39,7 @@ export interface RoomTimelineEntry<T> {
   readonly afterDestroy: boolean
 }
 
-/** How far the vendor's clock may be ahead of ours. */
+/** The maximum time by which the vendor's clock may be ahead of ours, in milliseconds. */
 export const maxVendorClockLeadMs = 60_000
 
 /** The vendor's product did not exist before this time, so an earlier timestamp must be wrong. */
@@ -120,7 +120,7 @@ export interface LifecycleState {
   readonly isOpen: boolean
   /** When the most recent broadcast ended, if that is known. */
   readonly endedAt?: string
-  /** The owner of the open room, if known. It decides the order of simultaneous owner changes that follow. */
+  /** The room's current owner, if the room is open and the owner is known. It is used to order simultaneous owner changes. */
   readonly owner?: string | undefined
 }
 
@@ -128,8 +128,8 @@ export interface LifecycleState {
 export const initialLifecycle: LifecycleState = { life: 0, isOpen: false }
 
 /**
- * Assigns an event to a broadcast, based only on earlier events. Detecting a lost create callback also requires later events; see
- * `buildRoomTimeline`.
+ * Creates the timeline entry for an event, and assigns the event to a broadcast based only on earlier events. This function cannot detect a
+ * lost create callback, which requires later events. `buildRoomTimeline` handles that case.
  */
 export const createNextTimelineEntry = <T>(
   { life, isOpen }: LifecycleState,
@@ -146,15 +146,16 @@ export const createNextTimelineEntry = <T>(
 type Entry<T> = Pick<RoomTimelineEntry<T>, 'fact' | 'summary'>
 
 /**
- * Sorts events chronologically and assigns each one to a room life (creation to destruction). Three cases need more than a sort:
+ * Sorts events chronologically and assigns each event to a broadcast (from the room's creation to its destruction). Three cases need
+ * special handling:
  *
- * - Owner changes in the same millisecond are ordered so that each one continues from the previous owner.
- * - If an open room is destroyed and created in the same second, and the creation time has one-second precision, the room ID was reused
- *   immediately. `RoomCreated` moves after `RoomDestroyed` and takes its timestamp.
+ * - Owner changes in the same millisecond are chained together. For example, "Anna to Ben" comes before "Ben to Carla".
+ * - Some creation times have no milliseconds. If an open room has a `RoomCreated` event at 10:00:05 and a `RoomDestroyed` event at
+ *   10:00:05.300, the room ID was reused immediately. `RoomCreated` is moved after `RoomDestroyed` and gets the same timestamp.
  * - If a room is destroyed a second time long after the first, a create callback was lost. The events in between belong to the re-created
  *   room.
  *
- * @param initial the lifecycle state before the first event
+ * @param initial The room's lifecycle state before the first event.
  */
 export const buildRoomTimeline = <T>(
   facts: Iterable<T>,
@@ -202,7 +203,10 @@ export const buildRoomTimeline = <T>(
   return placed
 }
 
-/** True for a `RoomCreated` event whose timestamp has only one-second precision. A precise timestamp rarely ends in `.000`. */
+/**
+ * True for a `RoomCreated` event whose timestamp is only precise to the second. This is inferred from a timestamp that ends in `.000`,
+ * which is rare for a timestamp with millisecond precision.
+ */
 export const isSecondPrecisionCreateEvent = ({ type, timeSource, occurredAt }: FactSummary): boolean =>
   type === 'RoomCreated' && timeSource === 'createTime' && occurredAt.endsWith('.000Z')
 
@@ -211,9 +215,9 @@ export const isDestroyEventFromReconciliation = ({ type, source }: FactSummary):
   type === 'RoomDestroyed' && source === 'reconciliation'
 
 /**
- * Returns the last time at which the old value was known to be current before a change. For a change found by reconciliation, this may be
- * the time of an earlier check that still saw the old value.
- * @param reportedAt the time of the last event that reported the old value
+ * Returns the earliest possible time of a change, which is the last time at which the old value was known to be current. For example, if a
+ * callback set the old value at 10:00 and a reconciliation check still saw it at 10:30, the result is 10:30.
+ * @param reportedAt The time of the last event that reported the old value.
  */
 export const getChangeLowerBound = ({ source, occurredAt, occurredAfter }: FactSummary, reportedAt: string): string => {
   if (source !== 'reconciliation' || occurredAfter === undefined || occurredAfter > occurredAt) {
@@ -238,8 +242,8 @@ const isDestroyedWithinSecond = <T>(sorted: readonly Entry<T>[], index: number, 
 }
 
 /**
- * Reorders simultaneous owner changes starting at `index`, in place, so that each change's previous owner is the preceding change's new
- * owner.
+ * Reorders the simultaneous owner changes that start at `index` so that they form a chain. For example, "Anna to Ben" is placed before "Ben
+ * to Carla". The array is modified in place.
  */
 const reorderTiedOwnerChanges = <T>(
   sorted: Entry<T>[],
@@ -261,10 +265,11 @@ const reorderTiedOwnerChanges = <T>(
 }
 
 /**
- * Looks ahead to see who should own the room after a group of simultaneous owner changes. The next event that reports an owner gives the
- * answer. If that event is itself one of several simultaneous changes, the previous owner of each is a candidate.
+ * Returns the accounts that may have owned the room after a group of simultaneous owner changes, based on the next event that reports an
+ * owner. For example, if the next change is from Carla to Dora, the group must have ended with Carla. If several changes come next at the
+ * same time, each of their previous owners is a candidate.
  *
- * Events after the room is destroyed are ignored, so that they cannot change its last owner.
+ * Events after the room's destruction are ignored, so that they cannot change its last owner.
  */
 const findExpectedFinalOwners = <T>(sorted: readonly Entry<T>[], start: number, isOpen: boolean): readonly (string | undefined)[] => {
   // Skip a `RoomCreated` event that will be moved after `RoomDestroyed`, because it belongs to the next broadcast.
@@ -306,10 +311,10 @@ interface Chain {
 }
 
 /**
- * Orders simultaneous owner changes so that as many as possible start from the previous change's new owner. Among equally good orders, it
- * prefers a change that continues from the previous owner, and then the input order.
- * @param owner the owner before the changes, if known
- * @param finalOwners the possible owners after the last change, according to later events; empty if unknown
+ * Orders simultaneous owner changes into a chain with as few gaps as possible. For example, "Anna to Ben" followed by "Ben to Carla" has no
+ * gap. If several orders are equally good, the order that avoids a gap at the earliest step wins. Remaining ties keep the input order.
+ * @param owner The owner before the changes, if known.
+ * @param finalOwners The possible owners after the last change, according to later events. The list is empty if they are unknown.
  */
 const orderAsChain = <T>(
   tied: readonly Entry<T>[],

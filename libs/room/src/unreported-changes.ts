@@ -45,8 +45,8 @@ export const findReconciledOwnerChanges = (placed: readonly RoomTimelineEntry<Re
 }
 
 /**
- * True if one of our operations explains an owner change that reconciliation found. The operation must have requested that owner, and must
- * not have been rejected or already confirmed.
+ * True if an owner change that a reconciliation check found was requested through this service. An operation counts only if it requested
+ * the same owner, was not rejected, and had not been confirmed before the check.
  */
 export const wasOwnerChangeRequested = (
   operations: readonly Operation[],
@@ -92,7 +92,8 @@ export const findUnreportedChanges = ({
     if (!isFromReconciliation(fact)) {
       return false
     }
-    // A room first seen by reconciliation may be older than the ledger, so expect a create callback only if this service created the room.
+    // If a reconciliation check discovered a room's first broadcast, the room may be older than the ledger. In that case, expect a create
+    // callback only if this service created the room.
     if (fact.type === 'RoomObserved') {
       return beginsLife && (life > 1 || isCreatedByUs(operations, fact))
     }
@@ -146,7 +147,7 @@ const reportsSameChange = (report: RoomTimelineEntry<RecordedFact>, finding: Roo
   if (occurredAfter === undefined || at >= occurredAfter) {
     return true
   }
-  // The earliest possible time of the change may come from our own clock, so allow for the vendor's clock being behind.
+  // `occurredAfter` may come from our clock, so tolerate a slightly earlier callback timestamp in case the vendor's clock is behind.
   const arrivedLater = report.life === finding.life && callback.revision > found.revision
   return arrivedLater && Date.parse(occurredAfter) - Date.parse(at) <= clockToleranceMs
 }

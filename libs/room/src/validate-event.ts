@@ -36,7 +36,7 @@ const objectWith = (checksByName: Readonly<Record<string, Check>>): Check => {
   return (value) => isObject(value) && findInvalidField(value, checks) === undefined
 }
 const optionalString = optional(isString)
-/** An erasure replaces text with null. */
+/** Accepts a string or `null`, because erased text is stored as `null`. */
 const isText: Check = (value) => value === null || isString(value)
 const optionalText = optional(isText)
 const optionalNumber = optional(isNumber)
@@ -129,15 +129,15 @@ const metadataChecks: FieldChecks = Object.entries({
   callback: optional(objectWith({ command: isString, body: isString, receivedAt: optional(isTime) })),
 })
 
-/** Retention removes everything else from an event. */
+/** The checks for the metadata fields that remain after the retention policy has deleted an event's content. */
 const emptiedMetadataChecks: FieldChecks = Object.entries({
   recordedAt: isTime,
   erasure: objectWith({ id: isString, commitment: isString }),
 })
 
 /**
- * Checks that an event has the metadata that every release writes to audited streams.
- * @returns what is wrong, without quoting any content, or undefined if the metadata is valid
+ * Checks that an event has the metadata fields that all releases write to audited streams.
+ * @returns A description of the problem, or undefined if the metadata is valid. The description never includes event content.
  */
 export const findMetadataDefect = ({ type, metadata }: Pick<StoredEvent, 'type' | 'metadata'>): string | undefined => {
   const field = findInvalidField(metadata as Fields, type === emptiedEventType ? emptiedMetadataChecks : metadataChecks)
@@ -145,9 +145,9 @@ export const findMetadataDefect = ({ type, metadata }: Pick<StoredEvent, 'type' 
 }
 
 /**
- * Checks whether the ledger can have written an event in a room's stream. Never make this check stricter than what every release has
- * written, because events that fail it are ignored.
- * @returns what is wrong, without quoting any content, or undefined if the event is valid
+ * Checks whether an event in a room's stream could have been written by the ledger. Events that fail this check are ignored, so it must
+ * accept everything that any release has written.
+ * @returns A description of the problem, or undefined if the event is valid. The description never includes event content.
  */
 export const findRoomEventDefect = (roomId: string, event: StoredEvent): string | undefined => findDefect(roomId, event, roomDataChecks)
 
@@ -157,7 +157,8 @@ export const findOnAirEventDefect = (roomId: string, event: StoredEvent): string
 const findDefect = (roomId: string, event: StoredEvent, dataChecksByType: ChecksByType): string | undefined => {
   const metadataDefect = findMetadataDefect(event)
   const { schema, erasure } = event.metadata as Fields
-  // An event from a newer release is ours, but its data may have any shape. `toRoomEvent` rejects it, so that it is never skipped.
+  // Do not validate the data of an event from a newer release, because its shape is unknown. `toRoomEvent` throws an error for such an
+  // event, which is safer than silently ignoring it.
   if (metadataDefect !== undefined || Number(schema) > currentSchemaVersion || event.type === emptiedEventType) {
     return metadataDefect
   }
@@ -171,7 +172,7 @@ const findDefect = (roomId: string, event: StoredEvent, dataChecksByType: Checks
     return `data.${field} is missing or invalid`
   }
   const { roomId: roomIdInData = roomId } = data
-  // An erasure replaces an account in the stream name and in the data separately, so the two can differ.
+  // A room ID can contain an erased account ID. The stream name and the event data are rewritten separately, so their room IDs may differ.
   const isRenamed = erasure !== undefined && [roomId, String(roomIdInData)].some((id) => id.includes('erased:'))
   const isOfAnotherRoom = roomIdInData !== roomId && !isRenamed
   return isOfAnotherRoom ? 'data.roomId names another room' : undefined

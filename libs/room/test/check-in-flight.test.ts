@@ -82,7 +82,7 @@ describe("a reconciliation check when the vendor's clock is ahead", () => {
   const ahead = 2000
   const room = receivedFact(created('anna', { roomName: 'a' }), ahead, 10)
 
-  it("is ordered after the room's recent creation, so it does not start a new broadcast", () => {
+  it('is ordered after a recent RoomCreated event and does not start a new broadcast', () => {
     const decided = decide([room], { owner: 'anna', info: { roomName: 'a', notice: 'n' } }, 100)
     expect(decided.map(({ metadata }) => metadata.occurredAt)).toEqual([at(ahead + 1)])
     expect(append(foldRoom([room]), decided, 200).life).toMatchObject({ life: 1, origin: 'created', info: { roomName: 'a', notice: 'n' } })
@@ -151,7 +151,7 @@ describe("statistics from the vendor's response to a destroy command", () => {
   it.each([
     ['before', 25],
     ['after', 600],
-  ])('are retained when a late destroy callback is timestamped %s the reconciliation check', (_, ms) => {
+  ])('are retained when a late destroy callback arrives (dated %s the reconciliation check)', (_, ms) => {
     expect(getStatistics([...asked, found])).toEqual({ statistics, statisticsSource: 'command' })
     expect(getStatistics([...asked, found, receivedFact(destroyed(), ms, 700)])).toEqual({ statistics, statisticsSource: 'command' })
   })

@@ -67,7 +67,7 @@ const evidenceCases: [string, RequestType, Fact, Fact, readonly string[] | null]
 
 describe('confirming or rejecting an operation based on later events', () => {
   it.each(evidenceCases)(
-    'overrides a contradicting reconciliation check only if the event proves success (event: %s, request: %s)',
+    'confirms an operation despite a mismatch only if a later event proves that it took effect (event: %s, request: %s)',
     (_, kind, told, observation, unverified) => {
       const events = [...acceptedOperationEvents(kind), fact(told, 20_000), recordedCheck(observation)]
       const { status, confirmation, cause } = foldOperation(events)
@@ -206,14 +206,14 @@ describe('confirming or rejecting an operation based on later commands', () => {
     ],
     ['the owner from a third command, preceded by an unrelated owner', changes(third, told('eva', 'dora')), observed(true, 'dora'), null],
   ])(
-    'treats the first command as applied only if a later command could have overwritten its value (reconciliation finds %s)',
+    'confirms a command whose value is missing only if a later command could have overwritten it (the room has %s)',
     (_, events, observation, unverified) => {
       const { status, confirmation } = foldOperation([...events, recordedCheck(observation)])
       expect([status, confirmation?.unverified]).toEqual(unverified ? ['confirmed', unverified] : ['rejected', undefined])
     },
   )
 
-  it("confirms a create command if a later rename or destroy command explains the room's state", () => {
+  it('confirms a create command even if a later command has renamed or destroyed the room', () => {
     const rename = requested('RoomUpdateRequested', 'second', { roomName: 'c' }, 20_000)
     const destroy = requested('RoomDestructionRequested', 'second', {}, 20_000)
     const create = acceptedOperationEvents('RoomCreationRequested')
@@ -223,7 +223,7 @@ describe('confirming or rejecting an operation based on later commands', () => {
     expect(foldOperation([...create, rename, recordedCheck(observedMissing)]).status).toBe('rejected')
   })
 
-  it("rejects an operation if the room's current value was requested by an earlier command", () => {
+  it('rejects an operation if the room still has the value that an earlier command requested', () => {
     const [first, second, ...rest] = [
       requested('OwnerChangeRequested', 'second', { newOwner: 'carla' }, 9000),
       ...acceptedOperationEvents('OwnerChangeRequested'),

@@ -29,8 +29,8 @@ const emptyLives = (events: readonly RoomEvent[], cutoff: string): readonly Room
 const getLifeNumbers = (room: RoomState): ReadonlyMap<string, number> =>
   new Map(buildRoomTimeline(room.facts, summarizeFact, getInitialLifecycle(room)).map(({ fact, life }) => [fact.id, life]))
 
-describe('emptying the expired lives of a room', () => {
-  it('removes only lives that ended before the cutoff, and keeps the numbers of the others', () => {
+describe('removing the expired broadcasts of a room', () => {
+  it('removes only broadcasts that ended before the cutoff, and does not renumber the remaining broadcasts', () => {
     fc.assert(
       fc.property(longRooms, fc.array(fc.nat(), { minLength: 1, maxLength: 2 }), (events, picks) => {
         const cutoffs = picks.map((pick) => events[pick % events.length]?.metadata.occurredAt ?? at(0)).toSorted()
@@ -54,7 +54,7 @@ describe('emptying the expired lives of a room', () => {
     )
   })
 
-  it('gives no life to a change that occurred between an emptied life and the next one', () => {
+  it('does not start a broadcast for a change that occurred between a removed broadcast and the next broadcast', () => {
     const events = emptyLives([created('anna').at(0), destroyed().at(10_000), created('ben').at(30_000)], at(20_000))
     const room = foldRoom([...events, updated({ roomName: 'Late' }).at(15_000)])
     expect(buildBroadcasts('r', room)).toMatchObject([{ life: 2 }])

@@ -48,7 +48,7 @@ describe('changes in the room history', () => {
     ])
   })
 
-  it('shows administrators as sorted lists, and orders the changes for each account separately', () => {
+  it('shows administrators as a sorted list, and decides separately for each account whether a late change applies', () => {
     const facts = [
       created('ann').at(1),
       adminsChanged('delete', 'bob').at(9),
@@ -79,7 +79,7 @@ describe('late events in the room history', () => {
     expect(late).toMatchObject({ late: true, changes: [change('roomName', null, 'B', false)] })
   })
 
-  it('does not apply a late change if a newer event has already set the field, even to its existing value', () => {
+  it('does not apply a late change if a newer event has set the field, even if that event did not change its value', () => {
     expect(changesIn([created('ann', { roomName: 'A' }).at(1), renamed('A', 10), renamed('B', 5)])[2]).toEqual([
       change('roomName', null, 'B', false),
     ])
@@ -135,13 +135,13 @@ describe('late events in the room history', () => {
 })
 
 describe('times in the room history', () => {
-  it("dates a room's re-creation at the time of its destruction if both happen in the same second", () => {
+  it('uses the destruction time as the creation time if a room is destroyed and re-created in the same second', () => {
     const again = created('bob').at(5000, { timeSource: 'createTime' })
     const [, , entry] = historyOf(created('ann').at(0), destroyed().at(5300), again)
     expect(entry).toMatchObject({ life: 2, occurredAt: at(5300) })
   })
 
-  it('correctly orders two RoomCreated events in the same second, with either one or two RoomDestroyed events', () => {
+  it('orders events correctly when a room is re-created twice in the same second', () => {
     const creates = ['bob', 'cid'].map((owner) => created(owner).at(5000, { timeSource: 'createTime' }))
     const getLivesAndTimes = (...facts: RecordedFact[]) => historyOf(...facts).map(({ life, occurredAt }) => [life, occurredAt])
     const [first, second] = [destroyed().at(5300), destroyed().at(5600)]

@@ -55,7 +55,7 @@ describe('assigning broadcast numbers to new events', () => {
     expect(assignLifeNumbers(initialRoomState, [decided(observed(false).at(0))])).toEqual([0])
   })
 
-  it('gives reconciliation events that report a missing room the number of its last broadcast', () => {
+  it('uses the number of the last broadcast when a reconciliation check finds that the room is gone', () => {
     const state = evolveRoom(initialRoomState, [created('anna').at(0), destroyed().at(10), created('ben').at(20)])
     expect(assignLifeNumbers(state, [decided(destroyed(null).at(30)), decided(observed(false).at(30))])).toEqual([2, 2])
   })

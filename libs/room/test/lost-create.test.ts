@@ -44,7 +44,7 @@ describe('two destroy callbacks with no create callback in between', () => {
     expect(foldRoom([...firstLife(), destroyed().at(ms, metadata)]).life?.life).toBe(lives)
   })
 
-  it('measures the 60 s window for duplicates from the first destroy callback, not from a later duplicate', () => {
+  it('starts the 60-second duplicate window at the first destroy callback and does not extend it', () => {
     const first = firstLife()
     const destroys = [50, 100, 150, 170].map((seconds) => destroyed().at(hour + seconds * 1000))
     expect(listLives([...first, ...destroys])).toEqual([1, 1, 1, 2, 2, 3])
@@ -59,7 +59,7 @@ describe('two destroy callbacks with no create callback in between', () => {
     }
   })
 
-  it('clears the changed-after-destroy anomaly for an update in between once the second callback arrives', () => {
+  it('stops reporting an update between the callbacks as an anomaly once the second callback arrives', () => {
     const facts = [...firstLife(), updated({ roomName: 'Encore' }).at(2 * hour)]
     const listKinds = (all: readonly RecordedFact[]): string[] =>
       findRoomAnomalies('r', foldRoom(all), { lateMs: minute })

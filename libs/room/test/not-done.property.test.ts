@@ -31,7 +31,7 @@ describe('confirming or rejecting randomly generated operations', () => {
   const kinds = fc.constantFrom(...(Object.keys(defaultParameters) as RequestType[]))
   const facts = fc.array(fc.tuple(callbackFact, fc.integer({ min: 0, max: 50_000 })), { maxLength: 4 })
 
-  it('confirms an operation despite a contradicting reconciliation check only if a later event proves that it succeeded', () => {
+  it('rejects an operation that a reconciliation check contradicts, unless a later event proves that it succeeded', () => {
     fc.assert(
       fc.property(kinds, facts, checkResult, (kind, others, observation) => {
         const events = [

@@ -35,9 +35,9 @@ const agreements: [string, RequestType, Fact, readonly string[] | undefined][] =
   ['a destroy', 'RoomDestructionRequested', observed(false), undefined],
 ]
 
-describe('an operation that the vendor accepted but did not carry out', () => {
+describe('verifying that the vendor carried out an operation', () => {
   it.each(Object.keys(defaultParameters) as RequestType[])(
-    "is marked as rejected but retains the vendor's response and statistics (%s)",
+    "retains the vendor's response and statistics when an accepted operation is later rejected (%s)",
     (kind) => {
       expect(foldOperation([...acceptedOperationEvents(kind), rejectedBy()])).toMatchObject({
         status: 'rejected',
@@ -48,21 +48,24 @@ describe('an operation that the vendor accepted but did not carry out', () => {
     },
   )
 
-  it.each(contradictions)('is rejected if reconciliation contradicts it (%s, request: %s, observed: %j)', (_, kind, observation) => {
-    expect(contradicts(acceptedOperationEvents(kind), observation)).toBe(true)
-    const stored = recordedCheck(observation)
-    expect(foldOperation([...acceptedOperationEvents(kind), stored])).toMatchObject({
-      status: 'rejected',
-      cause: 'accepted-but-not-done',
-      confirmation: null,
-      vendor: { errorCode: 0, statistics },
-      answeredAt: stored.metadata.recordedAt,
-      revision: stored.revision,
-    })
-  })
+  it.each(contradictions)(
+    'rejects an accepted operation if reconciliation contradicts it (%s, request: %s, observed: %j)',
+    (_, kind, observation) => {
+      expect(contradicts(acceptedOperationEvents(kind), observation)).toBe(true)
+      const stored = recordedCheck(observation)
+      expect(foldOperation([...acceptedOperationEvents(kind), stored])).toMatchObject({
+        status: 'rejected',
+        cause: 'accepted-but-not-done',
+        confirmation: null,
+        vendor: { errorCode: 0, statistics },
+        answeredAt: stored.metadata.recordedAt,
+        revision: stored.revision,
+      })
+    },
+  )
 
   it.each(agreements)(
-    'is confirmed after all if reconciliation does not contradict it (%s, request: %s, observed: %j, unverified: %j)',
+    'confirms an accepted operation if reconciliation does not contradict it (%s, request: %s, observed: %j, unverified: %j)',
     (_, kind, observation, unverified) => {
       expect(contradicts(acceptedOperationEvents(kind), observation)).toBe(false)
       const { status, confirmation } = foldOperation([...acceptedOperationEvents(kind), recordedCheck(observation)])
@@ -79,14 +82,14 @@ describe('an operation that the vendor accepted but did not carry out', () => {
     })
   })
 
-  it('is not rejected because of a field that changed again after a callback had confirmed it', () => {
+  it('does not reject an operation if a field changes again after a callback has confirmed it', () => {
     const callback = updated({ roomName: 'a' }).at(12_000, { operationId: 'op' })
     const events = [...acceptedOperationEvents('RoomUpdateRequested'), callback]
     expect(contradicts(events, observed(true, 'anna', { roomName: 'c', category: [1] }))).toBe(false)
     expect(contradicts(events, observed(true, 'anna', { roomName: 'c', category: [2] }))).toBe(true)
   })
 
-  it('stays rejected even if a later callback or reconciliation check matches the request', () => {
+  it('leaves an operation rejected even if a later callback or reconciliation check matches the request', () => {
     const events = [...acceptedOperationEvents('OwnerChangeRequested'), rejectedBy()]
     for (const late of [recordedCheck(observed(true, 'ben')), ownerChanged('anna', 'ben').at(12_000, { operationId: 'op' })]) {
       expect(foldOperation([...events, late])).toMatchObject({ status: 'rejected', cause: 'accepted-but-not-done', confirmation: null })

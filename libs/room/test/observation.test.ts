@@ -20,7 +20,7 @@ describe('decideObservation', () => {
   it.each([
     ['an unknown', given()],
     ['a destroyed', room.and(destroyed().at(5000))],
-  ])('records nothing if %s room does not exist at the vendor', (_, known) => {
+  ])('records nothing if the vendor does not have the room (%s room)', (_, known) => {
     known.when(missing).records()
   })
 
@@ -122,7 +122,7 @@ describe('a reconciliation check that resolves an operation', () => {
     return { decided: check.decided.map(({ event, metadata }) => [event.type, metadata.operationId]), operation: operations[0]!, life }
   }
 
-  it('links both RoomUpdated and RoomObserved to an update command for which the vendor sends no callback', () => {
+  it('links its RoomUpdated and RoomObserved events to an update command that had no callback', () => {
     const noticed = observed(true, 'anna', { notice: 'before' }).at(500)
     const { decided, operation } = resolveOperation([noticed, buildRequest('RoomUpdateRequested', { notice: 'n' }), accepted('op')], {
       owner: 'ben',
@@ -184,7 +184,7 @@ describe('a reconciliation check that resolves an operation', () => {
   it.each([
     ['a known', room, ['RoomDestroyed', 'RoomObserved']],
     ['an unknown', given(), ['RoomObserved']],
-  ])('confirms a destroy command for %s room that no longer exists', (_, known, types) => {
+  ])('confirms a destroy command if the vendor no longer has the room (%s room)', (_, known, types) => {
     const { decided, operation } = resolveOperation([buildRequest('RoomDestructionRequested', {})], { exists: false }, known)
     expect(decided).toEqual(types.map((type) => [type, 'op']))
     expect(operation).toMatchObject({ status: 'confirmed', confirmation: { source: 'reconciliation' } })

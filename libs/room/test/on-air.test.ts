@@ -23,7 +23,7 @@ const check = (lastCheck: number) => ({ source: 'reconciliation', occurredAfter:
 const life: LifeTimes = { startedAt: at(0), endedAt: at(3600) }
 
 describe('on-air periods', () => {
-  it('ends a period when the account leaves its seat, goes offline, or the room ends', () => {
+  it('ends a period when the account leaves its seat or goes offline, or when the room is destroyed', () => {
     const events = [seats(10, { 0: 'anna', 1: 'ben', 2: 'eve' }), seats(100, { 1: null }), presence(200, 'eve', 'Leave')]
     expect(buildOnAirPeriods(life, events)).toEqual([
       { account: 'anna', seat: 0, since: at(10), until: at(3600), endedBy: 'room-ended' },
@@ -41,13 +41,13 @@ describe('on-air periods', () => {
     expect(getOccupiedSeats(life, events)).toEqual([{ index: 2, account: 'anna' }])
   })
 
-  it('keeps an offline account off the air when a callback merely lists its seat again', () => {
+  it('does not put an offline account back on air when a callback repeats its seat assignment', () => {
     const events = [seats(10, { 0: 'anna' }), presence(20, 'anna', 'Leave'), seats(30, { 0: 'anna', 1: null })]
     expect(buildOnAirPeriods(life, events)).toMatchObject([{ until: at(20) }])
     expect(buildOnAirPeriods(life, [...events, seats(40, { 1: 'anna' })])).toMatchObject([{ until: at(20) }, { seat: 1, since: at(40) }])
   })
 
-  it('reports the end after a lost heartbeat within 110 s, but no earlier than the start', () => {
+  it('ends a period up to 110 seconds before a lost heartbeat is reported, but never before the period began', () => {
     const events = [
       seats(10, { 0: 'anna' }),
       presence(500, 'anna', 'HeartbeatInterrupt'),
@@ -61,7 +61,7 @@ describe('on-air periods', () => {
     ])
   })
 
-  it('gives bounds to a change that reconciliation found, until its late callback arrives', () => {
+  it('reports a time range for a seat change found by reconciliation, and the exact time once the callback arrives', () => {
     const events = [seats(10, { 0: 'anna' }), seats(900, { 0: 'ben' }, check(300))]
     expect(buildOnAirPeriods(life, events)).toMatchObject([
       { account: 'anna', until: null, untilWithin: { after: at(300), by: at(900) }, endedBy: 'reconciliation' },
@@ -70,7 +70,7 @@ describe('on-air periods', () => {
     expect(buildOnAirPeriods(life, [...events, seats(400, { 0: 'ben' })])).toMatchObject([{ until: at(400) }, { since: at(400) }])
   })
 
-  it('counts only certain time if the end of the room is known only within bounds', () => {
+  it('counts on-air time up to the earliest possible end if the room was destroyed at an unknown time', () => {
     const superseded = { startedAt: at(0), endedAt: null, endedWithin: { after: at(100), by: at(5000) } }
     const periods = buildOnAirPeriods(superseded, [seats(10, { 0: 'anna' }), seats(50, { 1: 'ben' }), seats(200, { 2: 'eve' })])!
     expect(sumOnAirTime(periods, start)).toEqual({
@@ -83,7 +83,7 @@ describe('on-air periods', () => {
     })
   })
 
-  it('starts every life with free seats, and returns null if no seat was recorded in it', () => {
+  it('ignores seats from other broadcasts, and returns null if the broadcast has no seat events', () => {
     const events = [seats(-10, { 0: 'anna' }), presence(5, 'anna', 'Enter'), seats(3600, { 0: 'ben' })]
     expect(buildOnAirPeriods(life, events)).toBeNull()
     expect(buildOnAirPeriods(life, [...events, seats(20, { 1: null })])).toEqual([])

@@ -29,7 +29,7 @@ const change = attributedFact(ownerChanged('anna', 'ben'), 30)
 const confirmation = { eventId: change.id, source: 'callback', occurredAt: at(30), recordedAt: at(31), attribution: 'unique' }
 
 describe('the lifecycle of an operation', () => {
-  it('starts with only the details of the request', () => {
+  it('initially contains only the details of the request', () => {
     expect(operationOf([request])).toEqual({
       operationId: 'op',
       roomId: 'r',
@@ -183,7 +183,7 @@ describe('the statistics of a broadcast', () => {
     return getLifeStatistics(life!, operations)
   }
 
-  it("come from the destroy callback in preference to the destroy command's response", () => {
+  it('come from the destroy callback even if the response to the destroy command also has statistics', () => {
     const callback = attributedFact({ type: 'RoomDestroyed', data: { roomId: 'r', cause: 'x', statistics: { totalViewers: 8 } } }, 30)
     expect(getStatistics([created('anna').at(0), destroy, acceptance, callback])).toEqual({
       statistics: { totalViewers: 8 },
@@ -201,7 +201,7 @@ describe('the statistics of a broadcast', () => {
     expect(getStatistics([created('anna').at(0), destroy, acceptance, destroyed().at(30)])).toEqual(nothing)
     expect(getStatistics([created('anna').at(0), destroy, acceptance, end, created('anna').at(40)])).toEqual(nothing)
   })
-  it('are filled in, along with the cause, by a destroy callback that arrives after reconciliation found the room missing', () => {
+  it('are added when the destroy callback arrives after a reconciliation check has already found the room gone', () => {
     const found = reconciled(destroyed(null), 30)
     const callback = fact({ type: 'RoomDestroyed', data: { roomId: 'r', cause: 'DestroyBySystem', statistics } }, 40)
     const events = [created('anna').at(0), found, callback]

@@ -5,7 +5,7 @@ import { at } from './fixtures.js'
 import { hasEvidenceOfOwner, getTimesAroundOwnerChanges, getTrueOwnerAt, vendorHistories } from './vendor-history.js'
 import { casesOf } from '../../../test/support/random-cases.js'
 
-it('returns an owner consistent with the available evidence when up to three consecutive owner-change callbacks are lost', () => {
+it('returns an owner that matches the evidence, even if up to three owner-change callbacks in a row are lost', () => {
   const resultKinds = new Set<string>()
   fc.assert(
     fc.property(vendorHistories, fc.array(fc.nat(7000), { minLength: 20, maxLength: 20 }), (history, randomTimes) => {

@@ -27,7 +27,7 @@ describe("a room's owner trail", () => {
     expect(trail).toMatchObject({ continuous: true, gaps: [] })
   })
 
-  it('has a gap, with the expected and the reported owner, if a change reports an unexpected previous owner', () => {
+  it('has a gap that names both accounts if a change reports an unexpected previous owner', () => {
     const [first, change] = [annaAt(0), benToCarlaAt(20)]
     const trail = trailOf(first, change)
     expect(rows(trail)).toEqual([
@@ -50,7 +50,7 @@ describe("a room's owner trail", () => {
     expect(trail.continuous).toBe(true)
   })
 
-  it('has gaps before and after a late change whose owners do not match the neighboring changes', () => {
+  it('has two gaps if a late owner change matches neither the previous owner nor the next change', () => {
     const next = benToCarlaAt(20)
     const late = ownerChanged('dora', 'eva').at(15)
     const { gaps, continuous } = trailOf(annaAt(0), annaToBenAt(10), next, late)
@@ -121,7 +121,7 @@ describe('the owner trail of a room that is destroyed and re-created', () => {
     ])
   })
 
-  it("shows that a broadcast ended no later than the room's re-creation if its destroy callback has not arrived", () => {
+  it('uses the re-creation time as the latest possible end of a broadcast that has no destroy callback', () => {
     const facts = [annaAt(0), created('eva').at(40)]
     expect(trailOf(...facts).items[0]).toMatchObject({ to: 'anna', since: at(0), until: null, untilWithin: { after: at(0), by: at(40) } })
     expect(rows(trailOf(...facts, destroyed().at(30)))[0]).toEqual([1, null, 'anna', at(0), at(30), 'first', false])
@@ -163,7 +163,7 @@ describe('owners found by reconciliation checks', () => {
     expect(rows(trailOf(updated({ roomName: 'x' }).at(0), found))).toEqual([[1, null, 'ben', null, null, 'first', false]])
   })
 
-  it('adds no history entry if the owner is unchanged', () => {
+  it('adds no owner trail entry if the owner is unchanged', () => {
     expect(trailOf(annaAt(0), reconciled(observed(true, 'anna'), 10)).items).toHaveLength(1)
   })
 
@@ -193,7 +193,7 @@ describe('owners found by reconciliation checks', () => {
     expect(continuous).toBe(true)
   })
 
-  it('lists an owner change only once if clock skew dates its callback after the reconciliation check', () => {
+  it('lists an owner change only once if clock skew makes its callback appear later than the check', () => {
     const trail = trailOf(annaAt(0), reconciled(ownerChanged('anna', 'ben'), 20), annaToBenAt(21), benToCarlaAt(30))
     expect(rows(trail)).toEqual([
       [1, null, 'anna', at(0), at(21), 'first', false],
@@ -212,7 +212,7 @@ describe('owners found by reconciliation checks', () => {
     expect(continuous).toBe(false)
   })
 
-  it('adds a history entry if a former owner owns the room again', () => {
+  it('adds an owner trail entry if a former owner owns the room again', () => {
     const trail = trailOf(annaAt(0), annaToBenAt(10), reconciled(observed(true, 'anna'), 20))
     expect(rows(trail)[2]).toEqual([1, null, 'anna', null, null, 'gap', false])
     expect(trail.items[2]).toMatchObject({ sinceWithin: { after: at(10), by: at(20) } })

@@ -13,7 +13,7 @@ const anna = { index: 0, account: 'anna' }
 const ben = { index: 1, account: 'ben' }
 
 describe('findSeatDifferences', () => {
-  it('returns only the seats that differ, and treats a seat that the vendor does not list as free', () => {
+  it('returns only the seats that differ, and treats unlisted seats as free', () => {
     const events = [seatsChanged(1, anna), seatsChanged(2, ben)]
 
     const differences = findSeatDifferences(life, events, { seats: [anna, { index: 2, account: null }], observedAt: at(9) })
@@ -21,7 +21,7 @@ describe('findSeatDifferences', () => {
     expect(differences).toEqual({ seats: [{ index: 1, account: null }], lastKnownAt: at(2) })
   })
 
-  it('bounds a change by the start of the life, or by a later check', () => {
+  it('sets lastKnownAt to the start of the broadcast, or to the previous reconciliation check if there was one', () => {
     const events = [seatsChanged(-5, ben)]
 
     expect(findSeatDifferences(life, events, { seats: [ben], observedAt: at(9) })).toEqual({ seats: [ben], lastKnownAt: at(0) })

@@ -35,13 +35,13 @@ describe('a change that happened between two reconciliation checks', () => {
     expect(lowerBoundOf(check(room, { owner: 'ben' }), 'OwnerChanged')).toBe(at(40_000))
   })
 
-  it('does not treat the first check as confirming an owner whose callback arrived after that check', () => {
+  it('does not use the first check as a time bound if the callback for the old owner arrived after that check', () => {
     const found = check(createRoom(), { owner: 'ben' })
     const { facts: sorted } = evolveRoom(found, [ownerChanged('ann', 'cid').at(40_000, { recordedAt: at(70_000) })])
     expect(readOwnerTrail(sorted.map(toOwnerTrailEntry)).items[1]).toMatchObject({ to: 'cid', untilWithin: { after: at(40_000) } })
   })
 
-  it('matches a late callback even if clock skew dates the callback just before the first check', () => {
+  it('is matched to its late callback even if clock skew makes the callback appear older than the first check', () => {
     const found = check(createRoom(), { exists: false })
     expect(findUnreportedChanges(found)).toHaveLength(1)
     expect(findUnreportedChanges(evolveRoom(found, [destroyed().at(49_000, { recordedAt: at(70_000) })]))).toEqual([])

@@ -4,7 +4,7 @@ import { created } from './fixtures.js'
 
 describe('toRoomEvent', () => {
   const stored = (schema: number) => created('anna').at(0, { schema }, { id: 'e-9' })
-  it('returns an event with the current schema version unchanged', () => {
+  it('does not change an event that already has the current schema version', () => {
     const event = stored(currentSchemaVersion)
     expect(toRoomEvent(event)).toEqual(event)
   })

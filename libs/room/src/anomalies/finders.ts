@@ -13,8 +13,8 @@ export interface AnomalyOptions {
 }
 
 /**
- * Finds callbacks whose previous owner differs from the last known owner, which means that a change is missing. `findUnreportedOwners`
- * handles the changes that only reconciliation discovered.
+ * Finds callbacks that reveal a missing owner change. For example, the last known owner is Anna, but a callback reports a change from Ben
+ * to Carla. `findUnreportedOwners` handles the changes that only a reconciliation check discovered.
  */
 const findOwnerGaps = ({ facts, snapshot, emptied }: AnomalySearchInput) => {
   const { items, gaps } = readOwnerTrail(facts.map(toOwnerTrailEntry), {}, getInitialLifecycle({ snapshot, emptied }))
@@ -30,13 +30,15 @@ const findOwnerGaps = ({ facts, snapshot, emptied }: AnomalySearchInput) => {
   })
 }
 
-/** Finds owner changes that reconciliation discovered, excluding any that a callback reported or that this service requested. */
+/**
+ * Finds owner changes that a reconciliation check discovered, that no callback reported, and that were not requested through this service.
+ */
 const findUnreportedOwners = ({ placed, operations }: AnomalySearchInput) =>
   findReconciledOwnerChanges(placed).filter((change) => !wasOwnerChangeRequested(operations, change))
 
 /**
- * Finds callbacks that arrived long after the event that they report. `delayMs` is the time from the event to its receipt. A backfilled
- * callback is measured by its original receipt time, and is never reported as late if that time is unknown.
+ * Finds callbacks that arrived long after the event that they report. `delayMs` is the length of that delay. For an imported or replayed
+ * callback, the delay is based on the original receipt time. If that time is unknown, the callback is never reported as late.
  */
 const findLateCallbacks = ({ placed }: AnomalySearchInput, { lateMs }: AnomalyOptions) =>
   placed.flatMap(({ fact, life }) => {
@@ -49,9 +51,11 @@ const findLateCallbacks = ({ placed }: AnomalySearchInput, { lateMs }: AnomalyOp
   })
 
 /**
- * Finds signs of activity in a room that was destroyed and not created again: either a reported change, or a reconciliation check that
- * found the room. A second `RoomDestroyed` event is not an anomaly, because reconciliation and a callback may both report the same
- * destruction. In each result, `life` is the number of the broadcast that had ended.
+ * Finds activity in a room that was destroyed and has no later `RoomCreated` event. For example, a callback reports a new room name, or a
+ * reconciliation check finds that the room still exists.
+ *
+ * A second `RoomDestroyed` event is not an anomaly, because a check and a callback may both report the same destruction. In each result,
+ * `life` is the number of the broadcast that had ended.
  */
 const findChangesAfterDestroy = ({ placed }: AnomalySearchInput) => {
   let lastDestroy: RoomTimelineEntry<RecordedFact> | undefined
@@ -98,8 +102,8 @@ const findConfirmedByReconciliation = ({ operations }: AnomalySearchInput) =>
   })
 
 /**
- * Finds operations that the vendor accepted but did not carry out. The evidence is the request and its rejection. Earlier releases did not
- * record a rejection in this case, so for their operations the evidence is the reconciliation check that revealed the failure.
+ * Finds operations that the vendor accepted but did not carry out. The evidence is the request event and the rejection event. Earlier
+ * releases did not record the rejection, so the reconciliation check that revealed the failure is used if the rejection is missing.
  */
 const findAcceptedButNotDone = ({ placed, operations, calls }: AnomalySearchInput) =>
   operations.flatMap(({ operationId, kind: operation, requestedBy, requestEventId, cause }) => {

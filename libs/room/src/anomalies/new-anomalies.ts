@@ -10,7 +10,7 @@ import { runAnomalyFinders, type Anomaly } from './room-anomalies.js'
 /**
  * Finds the anomalies that were added between two states of a room, without searching its whole history. This shortcut covers the common
  * case: a callback arrives in order, the room is active, and the account has made changes to the room before.
- * @returns the new anomalies, or undefined if existing anomalies may have changed and the whole room must be searched
+ * @returns The new anomalies, or undefined if existing anomalies may have changed and the whole room must be searched.
  */
 export const findNewAnomalies = (
   roomId: string,
@@ -18,7 +18,7 @@ export const findNewAnomalies = (
   state: RoomState,
   options: AnomalyOptions,
 ): readonly Anomaly[] | undefined => {
-  // If the start of the stream was deleted from the store, the existing anomalies may have been computed from the deleted events.
+  // Search the whole room if its oldest events were deleted, because the existing anomalies may be based on those events.
   if (previous.firstRevision > 0 || state.reviews !== previous.reviews || mayOperationsAffectAnomalies(previous, state)) {
     return undefined
   }
@@ -58,9 +58,8 @@ export const findNewAnomalies = (
 }
 
 /**
- * True if the actor of this event also caused an earlier event in the room. Events caused by commands sent through this service are
- * ignored.
- * @param snapshotActors the actors from the room's compacted history, as keys from `getActorKey`
+ * True if the actor who caused this event has acted in the room before. Earlier events that are linked to an operation do not count.
+ * @param snapshotActors The actors from the room's compacted history, as keys from `getActorKey`.
  */
 const hasActedBefore = (
   earlierEvents: readonly RoomEvent[],
@@ -91,8 +90,9 @@ const continuesOwnerChain = (fact: RecordedFact, owner: string | null, { metadat
 }
 
 /**
- * True if a change to the operations could add or remove an anomaly. This happens if a changed operation is or was anomalous, or if it
- * could explain an owner change that reconciliation found.
+ * True if the changes to a room's operations could add or remove an anomaly. There are two such cases:
+ * - A changed operation is anomalous, or was anomalous before the change.
+ * - A changed operation may have caused an owner change that a reconciliation check found.
  */
 const mayOperationsAffectAnomalies = ({ operations: previousOperations }: RoomState, { facts, operations }: RoomState): boolean => {
   if (operations === previousOperations) {

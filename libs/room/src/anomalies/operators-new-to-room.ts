@@ -4,8 +4,9 @@ import type { RoomActors } from '../room-state.js'
 import { getAnomalyTimes, type AnomalySearchInput } from './search-input.js'
 
 /**
- * Finds each actor's first action in a room, in event-time order. An actor is an account, or a credential for this service or the vendor's
- * REST API. The room's very first actor is not an anomaly. An event that confirms our own request counts as the requester's action.
+ * Finds the first action that each actor took in a room, in chronological order. An actor is an account or an API credential (for this
+ * service or for the vendor's REST API). The room's very first actor is not reported. If an event confirms a request made through this
+ * service, the action is attributed to the requester.
  *
  * Each result may include:
  * - `life`: the broadcast number. It is omitted for a request, because requests do not belong to a broadcast.

@@ -6,7 +6,7 @@ import { toAnomalySearchInput, type AnomalySearchInput } from './search-input.js
 export type AnomalyKind = keyof typeof anomalyFinders
 export const anomalyKinds = Object.keys(anomalyFinders) as AnomalyKind[]
 
-/** Maps the kind names that release 9db1f1e used to their current names. */
+/** Maps the anomaly kind names of an earlier release (9db1f1e) to their current names. */
 export const legacyAnomalyKinds: Readonly<Record<string, AnomalyKind>> = { 'new-operator': 'operator-new-to-room' }
 
 /** By default, a callback is late if it arrives more than this long after the event that it reports. */
@@ -41,7 +41,7 @@ const withReviews = (anomaly: Anomaly, { reviews }: RoomState): Anomaly => {
   return matching.length === 0 ? anomaly : { ...anomaly, reviews: matching.map(({ review }) => review) }
 }
 
-/** Returns a key that identifies and sorts an anomaly within its room. The last of `eventIds` is the anomalous event. */
+/** Returns the key that is used to identify and sort the anomalies of a room. The last ID in `eventIds` refers to the anomalous event. */
 export const getAnomalyKey = ({ knownAt, occurredAt, eventIds, kind }: Anomaly): readonly string[] => [
   knownAt,
   occurredAt,

@@ -14,7 +14,7 @@ export const toAnomalySearchInput = (state: RoomState): AnomalySearchInput => ({
   placed: buildRoomTimeline(state.facts, summarizeFact, getInitialLifecycle(state)).map(withEffectiveTime),
 })
 
-/** Sets an event's `occurredAt` to the time at which the event takes effect. */
+/** Returns a copy of a timeline entry in which the event's `occurredAt` is replaced by the entry's effective time (`at`). */
 const withEffectiveTime = (placed: RoomTimelineEntry<RecordedFact>): RoomTimelineEntry<RecordedFact> => {
   const { fact, at } = placed
   return { ...placed, fact: { ...fact, metadata: { ...fact.metadata, occurredAt: at } } }
@@ -22,7 +22,7 @@ const withEffectiveTime = (placed: RoomTimelineEntry<RecordedFact>): RoomTimelin
 
 /**
  * Returns the timestamps of an anomalous event. `knownAt` is the time by which all the evidence had been recorded.
- * @param otherRecordedAt the recording time of the other event in the evidence, if there is one
+ * @param otherRecordedAt The recording time of the other event in the evidence, if there is one.
  */
 export const getAnomalyTimes = ({ metadata: { occurredAt, recordedAt } }: RoomEvent, otherRecordedAt = recordedAt) => ({
   occurredAt,

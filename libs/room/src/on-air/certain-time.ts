@@ -1,21 +1,33 @@
-/** Adds up time on air. Only certain time counts: from the latest possible start of a period to its earliest possible end. */
+/**
+ * Adds up the time that accounts spent on air. If the exact start or end of a period is unknown, the shortest possible duration is used.
+ */
 import { measureUnion, type Interval } from '../intervals.js'
 import { getLatestOnAirStart, type OnAirPeriod } from './periods.js'
 
 export interface AccountOnAir {
   readonly account: string
-  /** @fraction */
+  /**
+   * The minimum time that the account is known to have been on air, in seconds.
+   * @fraction
+   */
   readonly seconds: number
 }
 
 export interface BroadcastOnAir {
-  /** Each account's certain time on air, longest first. It is `null` if no seat was recorded for this broadcast. */
+  /** How long each account is known to have been on air, longest first. It is `null` if no seat events were recorded for this broadcast. */
   readonly onAir: readonly AccountOnAir[] | null
-  /** The time during which at least one account was certainly on air. It is `null` if no seat was recorded for this broadcast. @fraction */
+  /**
+   * The number of seconds in which at least one account is known to have been on air. It is `null` if no seat events were recorded for this
+   * broadcast.
+   * @fraction
+   */
   readonly onAirSeconds: number | null
 }
 
-/** Returns the part of a period in which the account was certainly on air, in Unix milliseconds. `to` is `null` until the period ends. */
+/**
+ * Returns the part of a period in which the account is known to have been on air, in Unix milliseconds. `to` is `null` if the period is
+ * ongoing.
+ */
 export const getCertainOnAirTime = (
   period: OnAirPeriod,
 ): { readonly account: string; readonly from: number; readonly to: number | null } => {
@@ -23,7 +35,10 @@ export const getCertainOnAirTime = (
   return { account: period.account, from: Date.parse(getLatestOnAirStart(period)), to: end ? Date.parse(end) : null }
 }
 
-/** @param now Unix milliseconds. An account that is still on air counts up to this time. */
+/**
+ * Adds up the on-air time of a broadcast, per account and overall.
+ * @param now The current time in Unix milliseconds. Ongoing periods are measured up to this time.
+ */
 export const sumOnAirTime = (periods: readonly OnAirPeriod[] | undefined, now: number): BroadcastOnAir => {
   if (!periods) {
     return { onAir: null, onAirSeconds: null }

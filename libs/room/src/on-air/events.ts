@@ -1,4 +1,7 @@
-/** The events that say who is on air. They have their own stream, so they never change a room's revision or history. */
+/**
+ * The seat and presence events that determine who is on air. They are stored in a separate stream, so they never change a room's revision
+ * or history.
+ */
 import type { RoomEventMetadata } from '../events.js'
 
 export interface Seat {
@@ -7,7 +10,7 @@ export interface Seat {
    * @asType integer
    */
   readonly index: number
-  /** `null` if the seat is free. */
+  /** The account that occupies the seat, or `null` if the seat is free. */
   readonly account: string | null
 }
 
@@ -18,7 +21,7 @@ export type OnAirReport =
       readonly data: { readonly roomId: string; readonly seats: readonly Seat[] }
     }
   | {
-      /** Accounts that have owned the room or held one of its seats went online or offline. */
+      /** One or more accounts went online or offline. Only accounts that have owned the room or occupied one of its seats are tracked. */
       readonly type: 'PresenceChanged'
       readonly data: {
         readonly roomId: string
@@ -29,7 +32,7 @@ export type OnAirReport =
       }
     }
 
-/** An event from a room's on-air stream, with the metadata that the on-air rules use. */
+/** An event from a room's on-air stream, with the metadata that is needed to compute on-air periods. */
 export type OnAirEvent = OnAirReport & {
   readonly id: string
   readonly metadata: Pick<RoomEventMetadata, 'occurredAt' | 'occurredAfter' | 'recordedAt' | 'source'>
@@ -43,15 +46,16 @@ export const onAirStreamPrefix = 'onAir-'
 
 export const toOnAirStreamName = (roomId: string): string => `${onAirStreamPrefix}${roomId}`
 
-/** Returns the room ID in the name of an on-air stream. */
+/** Extracts the room ID from the name of an on-air stream. */
 export const parseOnAirStreamName = (stream: string): string => stream.slice(onAirStreamPrefix.length)
 
 export const isLostHeartbeat = (event: OnAirReport): boolean =>
   event.type === 'PresenceChanged' && !event.data.online && event.data.cause === 'HeartbeatInterrupt'
 
 /**
- * Orders the events of one millisecond. Presence comes before seats, because the vendor may free a seat at the moment it notices a lost
- * heartbeat, and the account left the air before that moment.
+ * Returns the sort rank of an event among events with the same timestamp. Presence events come before seat events. For example, the vendor
+ * may report a lost heartbeat and free the seat at the same time. The account really went off air earlier, when it lost its connection, so
+ * the presence event must end the period.
  */
 const rankWithinMillisecond = (event: OnAirEvent): number => {
   if (event.type === 'SeatsChanged') {

@@ -1,4 +1,4 @@
-/** Works out who was on air during one life of a room. An account is on air while it holds a seat and is not reported offline. */
+/** Determines who was on air during a broadcast. An account is on air while it occupies a seat and has not been reported as offline. */
 import type { TimeBounds } from '../room-state.js'
 import { isLostHeartbeat, sortOnAirEvents, type OnAirEvent, type Seat } from './events.js'
 
@@ -6,17 +6,17 @@ import { isLostHeartbeat, sortOnAirEvents, type OnAirEvent, type Seat } from './
 export interface OnAirPeriod {
   readonly account: string
   readonly seat: number
-  /** `null` if the start is known only within `sinceWithin`. */
+  /** When the period began, or `null` if the exact time is unknown. In that case, `sinceWithin` gives the range of possible times. */
   readonly since: string | null
   readonly sinceWithin?: TimeBounds
-  /** `null` while the account is on air, and if the end is known only within `untilWithin`. */
+  /** When the period ended. It is `null` if the account is still on air, or if the exact time is unknown (see `untilWithin`). */
   readonly until: string | null
   readonly untilWithin?: TimeBounds
-  /** `null` while the account is on air. */
+  /** Why the period ended, or `null` if the account is still on air. */
   readonly endedBy: 'left-seat' | 'offline' | 'room-ended' | 'reconciliation' | null
 }
 
-/** The start and end of a life, as a broadcast reports them. */
+/** The start and end of a broadcast. Each is either an exact time or a range of possible times. */
 export interface LifeTimes {
   readonly startedAt: string | null
   readonly startedWithin?: TimeBounds
@@ -24,16 +24,16 @@ export interface LifeTimes {
   readonly endedWithin?: TimeBounds
 }
 
-/** The vendor notices a lost heartbeat after 90 to 110 seconds. */
+/** The maximum time that the vendor takes to detect a lost heartbeat. Detection takes between 90 and 110 seconds. */
 const heartbeatTimeoutMs = 110_000
 
-/** When something happened: at the time `by` if `after` is undefined, and otherwise in the interval (after, by]. */
+/** The time of a change. If `after` is undefined, `by` is the exact time. Otherwise, the change happened in the interval `(after, by]`. */
 interface ChangeTime {
   readonly after?: string | null
   readonly by: string
 }
 
-/** The range `[from, to)` in which an event belongs to a life. An undefined limit is open. */
+/** Returns the time range `[from, to)` of the events that belong to a broadcast. An undefined side means that the range is unbounded. */
 export const getLifeWindow = (life: LifeTimes): { readonly from: string | undefined; readonly to: string | undefined } => ({
   from: life.startedWithin ? findEarliestTime(life.startedWithin) : (life.startedAt ?? undefined),
   to: life.endedAt ?? life.endedWithin?.by,
@@ -47,8 +47,8 @@ const findEarliestTime = ({ after, by }: TimeBounds): string | undefined => {
 }
 
 /**
- * Returns the on-air periods of a life, ordered by their start, or `null` if no seat was recorded during that life.
- * @param events the room's on-air events in any order. Duplicates and events of other lives are ignored.
+ * Returns the on-air periods of a broadcast, ordered by start time. Returns `null` if no seat events were recorded during the broadcast.
+ * @param events The room's on-air events, in any order. Duplicates and events from other broadcasts are ignored.
  */
 export const buildOnAirPeriods = (life: LifeTimes, events: readonly OnAirEvent[]): readonly OnAirPeriod[] | null => {
   const eventsOfLife = selectEventsOfLife(life, events)
@@ -60,11 +60,13 @@ export const buildOnAirPeriods = (life: LifeTimes, events: readonly OnAirEvent[]
   return stage.finish(end).toSorted(compareOnAirPeriods)
 }
 
-/** Returns the occupied seats after the last event of a life, ordered by index. A seat stays occupied while its holder is offline. */
+/**
+ * Returns the seats that are occupied after a broadcast's latest event, ordered by index. An account keeps its seat while it is offline.
+ */
 export const getOccupiedSeats = (life: LifeTimes, events: readonly OnAirEvent[]): readonly Seat[] =>
   replay(life, selectEventsOfLife(life, events)).occupiedSeats()
 
-/** Returns the time from which the account was certainly on air. */
+/** Returns the start of an on-air period, or the latest possible start if the exact time is unknown. */
 export const getLatestOnAirStart = ({ since, sinceWithin }: OnAirPeriod): string => since ?? sinceWithin!.by
 
 const compareOnAirPeriods = (a: OnAirPeriod, b: OnAirPeriod): number =>
@@ -83,13 +85,13 @@ const replay = (life: LifeTimes, events: readonly OnAirEvent[]): Stage => {
   return stage
 }
 
-/** The seats of one life and the presence of their holders, updated event by event. Every life starts with free seats. */
+/** Tracks who occupies each seat and who is offline while the events of one broadcast are replayed. All seats are free at the start. */
 class Stage {
   private readonly holderOfSeat = new Map<number, string>()
   private readonly seatOfAccount = new Map<string, number>()
   /** The last time at which an event listed each seat. */
   private readonly seatReportedAt = new Map<number, string>()
-  /** The accounts that are offline, with the time of the latest report that said so. */
+  /** Maps each offline account to the time at which it was last reported as offline. */
   private readonly offlineReportedAt = new Map<string, string>()
   private readonly openPeriods = new Map<string, { readonly seat: number; readonly start: ChangeTime }>()
   private readonly periods: OnAirPeriod[] = []
@@ -126,7 +128,7 @@ class Stage {
     return [...this.holderOfSeat].map(([index, account]) => ({ index, account })).toSorted((a, b) => a.index - b.index)
   }
 
-  /** Returns all periods. `lifeEnd` is undefined while the room is open. */
+  /** Ends any ongoing periods at `lifeEnd`, and returns all periods. If the broadcast is still live, pass undefined to leave them open. */
   finish(lifeEnd: ChangeTime | undefined): readonly OnAirPeriod[] {
     for (const [account, { seat, start }] of this.openPeriods) {
       if (lifeEnd) {
@@ -139,7 +141,7 @@ class Stage {
   }
 
   private assignSeat({ index, account }: Seat, event: OnAirEvent): void {
-    // The vendor may list seats that did not change. Listing an offline holder again does not bring that account back on air.
+    // Ignore a seat whose occupant has not changed. The vendor may list such seats, and that must not put an offline account back on air.
     if ((this.holderOfSeat.get(index) ?? null) === account) {
       return
     }
@@ -154,7 +156,8 @@ class Stage {
     this.holderOfSeat.set(index, account)
     this.seatOfAccount.set(account, index)
 
-    // Taking a seat implies being online, unless the account may have gone offline after taking it.
+    // An account that takes a seat must be online, so an earlier offline report no longer applies. If the order of the two events is
+    // uncertain, treat the account as still offline.
     const takenAt = this.findTimeOfSeatChange(index, event)
     const offlineAt = this.offlineReportedAt.get(account)
     if (offlineAt === undefined || isCertainlyBefore(offlineAt, takenAt)) {
@@ -174,7 +177,10 @@ class Stage {
     this.seatOfAccount.delete(holder)
   }
 
-  /** A callback has an exact time. A reconciliation check shows only that the seat changed since it was last known. */
+  /**
+   * Returns the time at which a seat changed. A callback gives the exact time. A reconciliation check gives only a range, from the last
+   * time that the seat's occupant was known to the time of the check.
+   */
   private findTimeOfSeatChange(index: number, { metadata }: OnAirEvent): ChangeTime {
     if (metadata.source !== 'reconciliation') {
       return { by: metadata.occurredAt }
@@ -208,7 +214,7 @@ class Stage {
 const describeStart = ({ after, by }: ChangeTime): Pick<OnAirPeriod, 'since' | 'sinceWithin'> =>
   after === undefined ? { since: by } : { since: null, sinceWithin: { after, by } }
 
-/** An account was on air at the start of its period, so the bounds of the end begin no earlier than that. */
+/** Returns the end of an on-air period, as an exact time or a range of possible times. The range never begins before the period's start. */
 const describeEnd = (start: ChangeTime, { after, by }: ChangeTime): Pick<OnAirPeriod, 'until' | 'untilWithin'> =>
   after === undefined ? { until: by } : { until: null, untilWithin: { after: findLatest(after, start.by), by } }
 

@@ -1,24 +1,27 @@
-/** Compares the recorded seats of a life with the seats that a reconciliation check read from the vendor. */
+/** Compares the seats that the ledger has recorded for a broadcast with the seats that a reconciliation check read from the vendor. */
 import type { OnAirEvent, Seat } from './events.js'
 import { getOccupiedSeats, type LifeTimes } from './periods.js'
 
 export interface SeatObservation {
-  /** The room's whole seat list. A seat that it does not list is free, or no longer exists. */
+  /** The room's complete seat list. Any seat that is missing from the list is free or no longer exists. */
   readonly seats: readonly Seat[]
   /** When the request to the vendor began. */
   readonly observedAt: string
-  /** When an earlier check last confirmed or corrected all seats. */
+  /** When the previous reconciliation check of the room's seats took place, if there was one. */
   readonly previousCheckAt?: string | undefined
 }
 
 export interface SeatDifferences {
-  /** The seats whose holder is not the recorded one, ordered by index. */
+  /** The seats whose occupant differs from the recorded occupant, ordered by index. */
   readonly seats: readonly Seat[]
-  /** The last time at which the old holders of all these seats were known, or `null` if they never were. */
+  /** The last time at which the recorded occupants of these seats were all known to be correct, or `null` if there is no such time. */
   readonly lastKnownAt: string | null
 }
 
-/** Returns `overtaken` if a seat that differs was reported after the check began, because the vendor's response may then be stale. */
+/**
+ * Returns the seats that differ between the ledger and the vendor's response. Returns `overtaken` if an event for one of those seats
+ * occurred or was recorded after the request began, because the response may then be stale.
+ */
 export const findSeatDifferences = (
   life: LifeTimes,
   events: readonly OnAirEvent[],
@@ -41,7 +44,7 @@ export const findSeatDifferences = (
     const times = [lifeStart, previousCheckAt, ...reports.map(({ metadata }) => metadata.occurredAt)]
     knownTimes.push(times.toSorted().at(-1)!)
   }
-  // The vendor's clock may be ahead of ours, so the life can appear to start after the check.
+  // Also discard the result if the broadcast appears to start after the check. This can happen if the vendor's clock is ahead of ours.
   const [earliest = ''] = knownTimes.toSorted()
   return earliest > observedAt ? 'overtaken' : { seats, lastKnownAt: earliest || null }
 }

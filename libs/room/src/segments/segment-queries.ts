@@ -1,6 +1,6 @@
 /**
- * Answers queries from the events of one segment and the summaries of the others. Each function returns the same result as a fold of the
- * whole room. `index` is the position of the segment in `segments`.
+ * Answers historical queries by reading the events of one timeline segment and only the summaries of the other segments. Each function
+ * returns the same result as replaying the room's full history. `index` is the position of the segment in `segments`.
  */
 import { applyUncertainty, groupByRoomLife, matchesOccurredAtFilter, type RoomStateAsOf } from '../as-of.js'
 import type { RecordedFact } from '../events.js'
@@ -28,10 +28,10 @@ export const findSegmentAt = (segments: Segments, time: string): number => {
   return low
 }
 
-/** A page may look at many segments, so the result is computed once for each version of a timeline. */
+/** Caches the result of `getLowestRevisionsFrom` for each version of a timeline, because one page of results may need it many times. */
 const lowestRevisionsCache = new WeakMap<Segments, readonly number[]>()
 
-/** Returns, for each segment, the lowest revision of the facts that continue a life in that segment or a later one. */
+/** Returns an array whose element `i` is the minimum of `lowestRevisions.ofAnyFact` over segment `i` and all later segments. */
 const getLowestRevisionsFrom = (segments: Segments): readonly number[] => {
   const cached = lowestRevisionsCache.get(segments)
   if (cached) {
@@ -46,8 +46,8 @@ const getLowestRevisionsFrom = (segments: Segments): readonly number[] => {
 }
 
 /**
- * Returns the later segments that may show that a fact of this segment arrived late. They continue its last life, and they have a fact
- * that was recorded before one of its events. Usually, there are none.
+ * Returns the later segments that are needed to detect late arrivals in this segment. A later segment qualifies if it continues the same
+ * broadcast and contains a fact that was recorded before an event of this segment. The result is usually empty.
  */
 const findOverlappingSegments = (segments: Segments, index: number): Segments => {
   const highestRevision = segments[index]!.revisions.at(-1) ?? -1
@@ -84,7 +84,7 @@ export const readSegmentHistory = (
 
 /**
  * Builds the ownership periods that begin in a segment, ignoring later segments. Pass the result to `completeOwnerships`.
- * @param at changes that occurred after this time do not make an item late
+ * @param at If set, owner changes after this time are ignored when computing each item's `late` flag.
  */
 export const buildSegmentOwnerships = (
   snapshot: SegmentSnapshot,
@@ -96,7 +96,9 @@ export const buildSegmentOwnerships = (
   return buildTrailItems(lives, at).filter((item) => !beganBeforeSegment(snapshot, item))
 }
 
-/** Adds what later segments reveal about a segment's ownership periods: when the last period ended, and which changes arrived late. */
+/**
+ * Updates a segment's ownership periods with information from later segments: when the last period ended, and which changes arrived late.
+ */
 export const completeOwnerships = (
   segments: Segments,
   index: number,

@@ -1,7 +1,7 @@
 /**
- * A room's timeline is divided into short segments by event time, so that a query reads only the facts that it shows. A segment does not
- * contain its facts. It has their revisions, a snapshot of everything before it, and what its facts reveal about earlier segments.
- * See docs/adr/024-timeline-segments.md.
+ * A room's timeline is divided into short segments by event time, so that a query reads only the facts that it needs. A segment does not
+ * store the facts themselves. It stores their revisions, a snapshot of the room at its start, and any information that affects earlier
+ * segments. See docs/adr/024-timeline-segments.md.
  */
 import { findUncertainPeriods, getOwnerSpans, groupByRoomLife, type TimeInterval, type UncertainPeriod } from '../as-of.js'
 import type { RecordedFact, RoomEvent } from '../events.js'
@@ -20,16 +20,18 @@ import {
 
 export type PlacedFact = RoomTimelineEntry<RecordedFact>
 
-/** Everything that a segment needs to know about the facts before it. */
+/** The state of a room at the start of a segment. It allows the segment to be read without loading earlier facts. */
 export interface SegmentSnapshot {
-  /** The segment contains the events from this time until the start of the next segment. It is `''` for the first segment. */
+  /** The start time of the segment, or `''` for the first segment. A segment ends where the next segment starts. */
   readonly start: string
   readonly lifecycle: LifecycleState
-  /** The life that continues into the segment. It is undefined for the first segment. */
+  /** The state of the broadcast that is in progress when the segment starts. It is undefined for the first segment. */
   readonly life: Life | undefined
-  /** The few earlier facts of that life that later facts are compared with, such as the last report of the owner. */
+  /**
+   * A few earlier facts from the ongoing broadcast that are needed to interpret later facts, such as the last fact that reported the owner.
+   */
   readonly earlierFacts: readonly PlacedFact[]
-  /** The value of each field of that life, as the history shows it. */
+  /** The value of each room history field at the start of the segment. */
   readonly values: ReadonlyMap<string, HistoryValue>
   readonly lastRecordedFact: Pick<RoomState, 'factRevision' | 'heardAt'>
 }
@@ -56,18 +58,30 @@ export interface TimelineSegment {
   readonly firstFactAt: string | undefined
   /** Whether an ownership period begins in the segment. */
   readonly hasOwnerships: boolean
-  /** The uncertain periods that the segment's facts revealed. They may begin in an earlier segment. */
+  /** The periods in which a field's value is unknown. Each period ends in this segment, but may begin in an earlier segment. */
   readonly uncertainPeriods: readonly UncertainPeriod[]
   readonly ownerCaveats: readonly OwnerCaveat[]
-  /** How the ownership that continues into the segment ends. It is undefined if the ownership does not end here. */
+  /**
+   * The end of the ownership period that was ongoing when the segment started. It is undefined if that period does not end in this segment.
+   */
   readonly previousOwnerEnd: Pick<TimeInterval, 'until' | 'untilWithin'> | undefined
-  /** Describes the facts of the life that continues into the segment. They show which facts of earlier segments arrived late. */
+  /**
+   * The lowest revisions among this segment's facts, counting only the broadcast that was ongoing when the segment started. They are used
+   * to detect late arrivals in earlier segments.
+   */
   readonly lowestRevisions: LowestRevisions
-  /** The owner changes of that life that have a lower revision than all its earlier owner changes in this segment. */
+  /**
+   * The owner changes that are used to detect late owner changes in earlier segments. A change in the ongoing broadcast is listed if its
+   * revision is the lowest so far in this segment. For example, if the revisions in chronological order are 8, 9, and 5, then 8 and 5 are
+   * listed.
+   */
   readonly firstRecordedOwnerChanges: readonly { readonly at: string; readonly revision: number }[]
 }
 
-/** @param lifecycle the room's lifecycle before its first event */
+/**
+ * Creates the snapshot for a room's first segment.
+ * @param lifecycle The room's lifecycle state before its first event.
+ */
 export const createFirstSnapshot = (lifecycle: LifecycleState): SegmentSnapshot => ({
   start: '',
   lifecycle,
@@ -77,7 +91,7 @@ export const createFirstSnapshot = (lifecycle: LifecycleState): SegmentSnapshot 
   lastRecordedFact: findLastRecordedFact([]),
 })
 
-/** Sorts the facts that follow a snapshot, and assigns each one to a life. */
+/** Sorts the facts that follow a snapshot chronologically, and assigns each fact to a broadcast. */
 export const placeFacts = ({ lifecycle }: SegmentSnapshot, facts: readonly RecordedFact[]): readonly PlacedFact[] =>
   buildRoomTimeline(facts, summarizeFact, lifecycle)
 
@@ -87,7 +101,7 @@ export const toPlacedTrailEntry = (placed: PlacedFact) => ({ ...placed, fact: to
 export const beganBeforeSegment = ({ earlierFacts }: SegmentSnapshot, { revision }: OwnerTrailItem): boolean =>
   earlierFacts.some(({ fact }) => fact.revision === revision)
 
-/** Summarizes the events that follow a snapshot. */
+/** Creates a segment from its starting snapshot and its events. */
 export const createSegment = (snapshot: SegmentSnapshot, placed: readonly PlacedFact[], calls: readonly RoomEvent[]): TimelineSegment => {
   const { start, earlierFacts, life } = snapshot
   const events = [...placed.map(({ fact }) => fact), ...calls]
@@ -106,7 +120,7 @@ export const createSegment = (snapshot: SegmentSnapshot, placed: readonly Placed
     lastFactRecordedAt: placed.map(({ fact }) => fact.metadata.recordedAt).reduce(maxTimestamp, ''),
     firstFactAt: placed[0]?.at,
     hasOwnerships: ownerships.length > 0,
-    // The snapshot omits most earlier facts, so only the periods that end in this segment are real.
+    // Discard periods that end before this segment. They are unreliable, because the snapshot contains only a few of the earlier facts.
     uncertainPeriods: findUncertainPeriods(groupByRoomLife(timeline)).filter(({ by }) => by >= start),
     ownerCaveats: findOwnerCaveats(trail).filter(({ bounds }) => bounds.by >= start),
     previousOwnerEnd: until === null && !untilWithin ? undefined : { until, untilWithin },
@@ -144,7 +158,7 @@ const findFirstRecordedOwnerChanges = (
 
 /**
  * Creates the snapshot for the next segment.
- * @param placed the facts of the segment that ends. The room must be open after them.
+ * @param placed The facts of the preceding segment. The room must still be open after the last of these facts.
  */
 export const createNextSnapshot = (previous: SegmentSnapshot, placed: readonly PlacedFact[], start: string): SegmentSnapshot => {
   const life = placed.reduce(evolveLife, previous.life)!
@@ -152,7 +166,7 @@ export const createNextSnapshot = (previous: SegmentSnapshot, placed: readonly P
   const isSameLife = life.life === previous.life?.life
   const values = new Map(isSameLife ? previous.values : [])
   for (const [field, value] of lifeFacts.flatMap(({ fact }) => getReportedValues(fact))) {
-    // A deleted metadata key is shown like a key that was never set, so it does not have to stay in every later snapshot.
+    // Drop deleted metadata keys to keep later snapshots small. The history treats a deleted key the same as a key that was never set.
     if (value === null) {
       values.delete(field)
     } else {
@@ -173,8 +187,10 @@ export const createNextSnapshot = (previous: SegmentSnapshot, placed: readonly P
 }
 
 /**
- * Selects the facts of an open life that later facts depend on: its first and last fact, the start of the current ownership, and the last
- * report of the owner and of each attribute.
+ * Selects the facts of an ongoing broadcast that are needed to interpret later facts:
+ * - The broadcast's first and last facts.
+ * - The fact that began the current owner's period.
+ * - The most recent fact that reports the owner, and the most recent fact that reports each attribute.
  */
 const selectEarlierFacts = (lifeFacts: readonly PlacedFact[]): readonly PlacedFact[] => {
   const life = groupByRoomLife(lifeFacts)[0]!

@@ -17,9 +17,9 @@ export interface TimelineTail extends SegmentEvents {
 }
 
 /**
- * Splits complete segments off the start of `tail`.
- * @param minFacts a segment ends at the first safe point after this many facts
- * @returns the complete segments, and the remaining events
+ * Splits as many complete segments as possible from the start of `tail`.
+ * @param minFacts The minimum number of facts in a segment. The segment ends at the next boundary that `findSafeBoundaries` allows.
+ * @returns The complete segments and the remaining events.
  */
 export const splitIntoSegments = (
   tail: TimelineTail,
@@ -50,19 +50,23 @@ export const splitIntoSegments = (
 const getSecond = (time: string): string => time.slice(0, 'yyyy-mm-ddThh:mm:ss'.length)
 
 /**
- * Yields the index of each fact at which a new segment may begin. At such a point, no later fact can change the order of the earlier
- * facts, their lives, or the ownership periods that they begin.
+ * Yields the index of each fact at which a new segment can safely begin. A boundary is safe if later facts cannot change how the earlier
+ * facts are interpreted: their order, their broadcast numbers, and the ownership periods that they start.
  */
 function* findSafeBoundaries({ lifecycle }: SegmentSnapshot, placed: readonly PlacedFact[]): Generator<number> {
-  // A create with one-second precision may have to move after a destroy in the same second.
+  // Never split within a second that contains a `RoomCreated` event whose timestamp has no milliseconds. That event may have to be moved
+  // after a `RoomDestroyed` event in the same second.
   const unsafeSeconds = new Set(
     placed.filter(({ summary }) => isSecondPrecisionCreateEvent(summary)).map(({ summary }) => getSecond(summary.occurredAt)),
   )
-  /** After a destroy, a later fact may reveal that the room was created again. */
+  /** Whether the room is known to be open. After a room is destroyed, a later fact may still reveal that it had been re-created. */
   let isInCertainLife = lifecycle.isOpen
-  /** The order of simultaneous owner changes depends on the next fact that reports an owner. */
+  /** True while the order of simultaneous owner changes is undecided. The next fact that reports an owner decides the order. */
   let hasUnresolvedTie = false
-  /** For a minute after a check has found a new owner, a callback may replace the check as the start of that ownership. */
+  /**
+   * The time until which the start of the current ownership may still change. When a reconciliation check finds a new owner, a callback
+   * dated up to a minute later can replace the check as the start of that ownership.
+   */
   let ownerSettlesAtMs = -Infinity
   let { owner } = lifecycle
 
@@ -96,6 +100,9 @@ function* findSafeBoundaries({ lifecycle }: SegmentSnapshot, placed: readonly Pl
   }
 }
 
-/** False if only later facts prove that the life began, or show who owned the room when it was created again. */
+/**
+ * True if the first fact of a broadcast is enough to establish its start, without looking at later facts. For a re-created room, the fact
+ * must be `RoomCreated` or a reconciliation check that reports the owner.
+ */
 const isCertainStart = ({ life, summary: { type, to } }: PlacedFact): boolean =>
   life === 1 || type === 'RoomCreated' || (type === 'RoomObserved' && to !== undefined)

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { anomalyKinds } from '../../src/index.js'
 
 describe('the anomaly documentation', () => {
-  it('describes every anomaly kind, and the API reference links to each description', async () => {
+  it('describes every anomaly kind in a section that the API reference links to', async () => {
     const page = await readFile('docs/reference/anomalies.md', 'utf8')
     const call = await readFile('docs/reference/audit-http.md', 'utf8')
     const sections = page.split(/^## /m).slice(1)

@@ -60,7 +60,7 @@ describe('anomaly detection on randomly generated rooms', () => {
     )
   })
 
-  it("reports each actor's first change to the room exactly once, except for the room's first actor", () => {
+  it('reports one anomaly for each new actor, except for the first actor in the room', () => {
     fc.assert(
       fc.property(arbitraryFactsWithActors, (facts) => {
         const acted = buildRoomTimeline(facts, summarizeFact)

@@ -44,7 +44,7 @@ describe('the late-callback anomaly', () => {
     [60_001, 60_000, 1],
     [1, 0, 1],
     [-2000, 0, 0],
-  ])('given a delay of %i ms and a threshold of %i ms, is reported %i time(s)', (delayMs, bound, count) => {
+  ])('is reported only if the delay exceeds the threshold (delay: %i ms, threshold: %i ms, anomalies: %i)', (delayMs, bound, count) => {
     expect(findAnomaliesOfKind('late-callback', [delayedUpdate(delayMs)], bound)).toMatchObject(
       count === 0 ? [] : [{ delayMs, type: 'RoomUpdated' }],
     )
@@ -70,7 +70,7 @@ describe('the late-callback anomaly', () => {
 describe('the changed-after-destroy anomaly', () => {
   const ended = [fact(created('anna'), 0), fact(destroyed(), 1000, {}, { id: 'end' })]
 
-  it('is reported when a destroyed room is updated, with both events as evidence', () => {
+  it('is reported when a destroyed room is updated, and cites the destroy and update events', () => {
     const events = [...ended, fact(updated({ roomName: 'x' }), 2000, { actor: account('ben') }, { id: 'odd' })]
     expect(findAnomaliesOfKind('changed-after-destroy', events)).toEqual([
       {

@@ -27,7 +27,7 @@ describe('the accepted-but-not-done anomaly', () => {
     eventIds: [request.id, 'rejection'],
   }
 
-  it('lists the request and its rejection as evidence, and the operation is not also reported as confirmed', () => {
+  it('cites the request and its rejection, and does not report the operation as confirmed', () => {
     const events = [...begin, rejection('accepted-but-not-done')]
     expect(findAnomaliesOfKind('accepted-but-not-done', events)).toEqual([found])
     expect(findAnomaliesOfKind('confirmed-by-reconciliation', events)).toEqual([])

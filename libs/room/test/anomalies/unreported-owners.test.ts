@@ -39,7 +39,7 @@ describe('the owner-change-unreported anomaly', () => {
     expect(gaps(events)).toEqual([])
   })
 
-  it('is updated when one of two missing callbacks arrives, and is cleared when both have arrived', () => {
+  it('remains until both of the missing owner-change callbacks have arrived', () => {
     const found = withCheck([ben], 'noah', 60 * second)
     const toMia = ownerChanged('ben', 'mia').at(10 * second)
     const toNoah = ownerChanged('mia', 'noah').at(20 * second)
@@ -49,7 +49,7 @@ describe('the owner-change-unreported anomaly', () => {
     expect([unreported(whole), gaps(whole), computeRoomFlags(foldRoom(whole))]).toEqual([[], [], ['late']])
   })
 
-  it('reports an owner change when a late callback shows a different owner between two reconciliation checks', () => {
+  it('is reported when a late callback reveals another owner between two checks that found the same owner', () => {
     const events = [
       ...withCheck([ben], 'ben', 30 * second),
       observed(true, 'ben').at(60 * second),
@@ -61,7 +61,7 @@ describe('the owner-change-unreported anomaly', () => {
   const ownerChangeRequest = (operationId: string, newOwner: string, ms: number) =>
     requested('OwnerChangeRequested', operationId, { newOwner }, ms)
 
-  it('is not reported if the new owner was requested through this service, but is reported for any other new owner', () => {
+  it('is reported only if the new owner was not requested through this service', () => {
     const ours = [ben, ownerChangeRequest('o', 'noah', 10 * second), accepted('o', 11 * second)]
     expect(unreported(withCheck(ours, 'noah', 60 * second))).toEqual([])
     expect(computeRoomFlags(foldRoom(withCheck(ours, 'noah', 60 * second)))).toEqual(['gap', 'anomaly'])
