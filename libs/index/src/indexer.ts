@@ -167,7 +167,7 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
     const folded: VersionedRoomChange[] = []
     for (const [stream, streamEvents] of Map.groupBy(events, (event) => event.stream)) {
       if (watcher.isWatched(stream)) {
-        watcher.watch(stream)
+        watcher.noteNewEvents(stream)
         continue
       }
       const room = isRoomStream(stream) ? await builder.fold(stream, streamEvents).catch(isolateRoom) : undefined

@@ -48,6 +48,8 @@ export const createStreamWatcher = (db: DatabaseSync, { store, logger, reindex, 
       .map(({ stream }) => String(stream)),
   )
 
+  const streamsWithNewEvents = new Set<string>()
+
   const watch = (stream: string): void => {
     markChanged.run(stream)
     watchedStreams.add(stream)
@@ -98,13 +100,18 @@ export const createStreamWatcher = (db: DatabaseSync, { store, logger, reindex, 
       logger?.info({ stream }, `Stream ${stream} is back to normal`)
     }
     // Under `$maxCount`, every append hides an event. Clearing the caches each time would slow down all other rooms.
-    const isSlidingWindow = problem === 'limited' && hasChanged
+    const isSlidingWindow = streamsWithNewEvents.delete(stream) && problem === 'limited'
     return problem !== previous.problem || (problem !== null && firstRevision !== previous.firstRevision && !isSlidingWindow)
   }
 
   return {
     /** Records that a stream has changed, so that the next `refresh` reindexes its room. */
     watch,
+    /** Records that a watched stream has new events. */
+    noteNewEvents: (stream: string): void => {
+      watch(stream)
+      streamsWithNewEvents.add(stream)
+    },
     isWatched: (stream: string): boolean => watchedStreams.has(stream),
     isCheckDue: (): boolean => watchedStreams.size > 0 && selectDue.get(Date.now() - recheckIntervalMs, 1) !== undefined,
 

@@ -3,6 +3,7 @@ import { inheritedFrom } from './engine/inherited.js'
 import type { ResultEmission } from './engine/results.js'
 import { toJson } from './engine/state-json.js'
 import type { InMemoryLog } from '../log/log.js'
+import { viewStream } from '../log/read-log.js'
 import type { ProposedEvent } from '../log/record.js'
 import type { ProjectionInput } from './source.js'
 
@@ -36,7 +37,7 @@ export const createEmitter = (
     const head = log.stream(stream).length - 1
     const own = ownHeads.get(stream)
     if (own === undefined) {
-      const last = log.stream(stream).at(-1)
+      const last = viewStream(log, stream).kind === 'missing' ? undefined : log.stream(stream).at(-1)
       const continued = last !== undefined && markIn(last.metadata)?.startsWith(`${mark.projectionId}:${mark.epoch}:`)
       if (last && markIn(last.metadata)?.startsWith(`${mark.projectionId}:`) !== true) {
         throw foreign(stream, mark.projectionId)

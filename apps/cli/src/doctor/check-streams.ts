@@ -2,7 +2,7 @@ import { describeStreamProblem, type StreamProblemKind } from '#index'
 import { projectionStreamPrefixes } from '#ledger'
 import { currentSchemaVersion, onAirStreamPrefix, roomStreamPrefix } from '#room'
 import type { EventStore } from '#store'
-import { createErrorFinding, createNoteFinding, createOkFinding, type DoctorFinding } from './finding.js'
+import { createErrorFinding, createNoteFinding, type DoctorFinding } from './finding.js'
 
 /** The time limit for reading the room events, so that `doctor` also finishes on a large ledger. */
 const scanTimeoutMs = 15_000
@@ -31,7 +31,7 @@ export const checkStreams = async (store: EventStore): Promise<readonly DoctorFi
   if (!isComplete) {
     return [...shownFindings, createNoteFinding('streams', 'only the oldest events were checked. GET /v1/status covers all of them')]
   }
-  return findings.length > 0 ? shownFindings : [createOkFinding('streams', 'no room stream was changed outside the ledger')]
+  return shownFindings
 }
 
 const toFinding = (stream: string, kind: StreamProblemKind, reason?: string): DoctorFinding =>

@@ -4,15 +4,19 @@ import type { ProjectionDefinition } from '#store/projections'
 /** Gives one of the ledger's projections its own input category and output streams, because other tests share the server. */
 export const isolateProjection = ({ name, source, version, emits }: ProjectionDefinition) => {
   const tag = `t${randomUUID().replaceAll('-', '')}`
-  const category = /publish\('(\w+)'/.exec(source)?.[1]
+  const category = /createHandler\('(\w+)'/.exec(source)?.[1]
   if (category === undefined) {
-    throw new Error(`The source of ${name} has no publish() call`)
+    throw new Error(`The source of ${name} has no createHandler() call`)
   }
   const definition: ProjectionDefinition = {
     name: `${name}-${tag}`,
     version,
     emits,
-    source: replaced(replaced(source, "fromCategory('room')", `fromCategory('${tag}')`), 'emit(category + ', `emit(category + '${tag}' + `),
+    source: replaced(
+      replaced(replaced(source, "indexOf('room-')", `indexOf('${tag}-')`), "fromCategory('room')", `fromCategory('${tag}')`),
+      'emit(category + ',
+      `emit(category + '${tag}' + `,
+    ),
   }
   return {
     definition,
