@@ -120,7 +120,7 @@ const printResult = (result: EraseResult): number => {
   return 0
 }
 
-/** Identifies each result by its line number, so that a saved copy of the output does not say who was erased. */
+/** Prints the results. Accounts are identified by line number, so that saved output does not reveal who was erased. */
 const printResults = (results: readonly EraseResult[], accounts: readonly ListedAccount[]): number => {
   const rows = results.map((result, index) => ({ line: accounts[index]!.line, ...result }))
   print(`${JSON.stringify(rows, null, 2)}\n`)

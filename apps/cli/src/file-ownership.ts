@@ -11,9 +11,9 @@ const interruptSignals = ['SIGINT', 'SIGTERM'] as const
 const isRoot = (): boolean => process.geteuid?.() === rootUserId
 
 /**
- * Runs a command. If it runs as root, the service's files that it replaces or creates are given back to the service's user afterward, also
- * if the command fails or is interrupted. Otherwise, the service could no longer open them.
- * @param otherFiles files that the command writes and that no setting names
+ * Runs a command and preserves the ownership of the service's files. Files that root creates or replaces would be inaccessible to the
+ * service, so they are transferred to the service's user afterward. This happens even if the command fails or is interrupted.
+ * @param otherFiles additional files that the command writes, besides the files in the settings
  */
 export const withPreservedOwnership = async <Result>(
   command: () => Promise<Result>,
@@ -41,7 +41,7 @@ export const withPreservedOwnership = async <Result>(
 
 /**
  * Records the owner and mode of the service's files, if this process runs as root.
- * @returns a function that gives each replaced file its previous owner and mode, and each new file the owner of the ledger
+ * @returns a function that restores the owner and mode of replaced files, and transfers new files to the ledger's owner
  */
 export const snapshotOwnership = (otherFiles: readonly string[] = []): (() => void) => {
   const settings = isRoot() ? tryReadSettings() : undefined
@@ -79,7 +79,7 @@ const tryReadSettings = (): Settings | undefined => {
 
 const restoreFile = (path: string, previous: Stats | undefined, owner: Stats | undefined): void => {
   const current = tryStat(path, lstatSync)
-  // A link may lead to a file that is not the service's, so links are left alone.
+  // Skip symbolic and hard links, because they may point to files that do not belong to the service.
   const isOwnFile = current !== undefined && (current.isDirectory() || (current.isFile() && current.nlink === 1))
   if (!owner || !isOwnFile || current.uid !== rootUserId) {
     return
@@ -96,7 +96,10 @@ const restoreFile = (path: string, previous: Stats | undefined, owner: Stats | u
 const findNonRootOwner = (paths: readonly (string | undefined)[]): Stats | undefined =>
   paths.map((path) => (path === undefined ? undefined : tryStat(path, statSync))).find((stats) => stats && stats.uid !== rootUserId)
 
-/** A directory with the sticky bit, such as /tmp, is shared with other programs, so only its `derived` subdirectory is listed. */
+/**
+ * Lists the service's files in the data directory. If the directory has the sticky bit, like /tmp, other programs use it too. In that
+ * case, only the `derived` subdirectory is searched.
+ */
 const listDataDirectory = (dataDir: string): string[] => {
   const derivedDir = join(dataDir, 'derived')
   const isShared = Boolean((tryStat(dataDir, statSync)?.mode ?? 0) & stickyBit)

@@ -92,14 +92,14 @@ export const createProgram = (): Command => {
   program
     .command('backup')
     .description(
-      'Write a verified copy of the ledger and its signing key, also while the service runs. See docs/how-to/back-up-and-restore.md',
+      'Write a verified copy of the ledger and its signing key. The service can keep running. See docs/how-to/back-up-and-restore.md',
     )
     .argument('<directory>', 'a new directory for the backup')
     .action(lazy(async () => (await import('./backup/backup.js')).backUpLedger))
 
   program
     .command('restore')
-    .description('Put a backup in place while the service is stopped. Existing data is moved aside. See docs/how-to/back-up-and-restore.md')
+    .description('Restore a backup while the service is stopped. Existing data is moved aside. See docs/how-to/back-up-and-restore.md')
     .argument('<directory>', 'a directory that "backup" wrote')
     .option('--reason <text>', 'record the restore in the audit log with this reason, so that signing continues (stored permanently)')
     .option('--move-to <directory>', 'a new directory for the existing data (default: next to DATA_DIR)')

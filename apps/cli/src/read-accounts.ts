@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises'
 import { decodeText } from '#formats'
 import { getErrorCode, UserError } from './run-command.js'
 
-/** The same limit as in `POST /v1/erasures`. */
+/** The maximum length of an account ID in bytes. `POST /v1/erasures` has the same limit. */
 const maxAccountBytes = 1024
 
 export interface ListedAccount {
@@ -26,8 +26,8 @@ export const checkAccount = (account: string): string | undefined => {
 }
 
 /**
- * Reads a file that has one account per line. Blank lines, repeated accounts, and spaces around an account are ignored. A line is never
- * split into columns, because an account can contain any punctuation and a part of it could be someone else's account.
+ * Reads a file that has one account per line. Blank lines, duplicates, and surrounding spaces are ignored. Lines are never split into
+ * columns, because an account ID may contain any punctuation, and a fragment of one ID could match another account.
  * @throws UserError if the file cannot be read, is empty, or has an invalid line
  */
 export const readAccounts = async (file: string): Promise<readonly ListedAccount[]> => {

@@ -121,7 +121,10 @@ export const parseUrlOption = ([option, text]: OptionValue<string>): string => {
   return url.href.replace(/\/+$/, '')
 }
 
-/** Fails instead of silently bypassing a proxy whose setting is invalid. An unreadable `.env` file is ignored, because none is needed. */
+/**
+ * Throws if a proxy setting is invalid, so that requests do not silently bypass the proxy. An unreadable `.env` file is ignored, because
+ * that file is optional.
+ */
 const assertValidProxySettings = (): void => {
   try {
     loadProxySettings()

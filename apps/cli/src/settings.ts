@@ -45,7 +45,7 @@ export const withSandboxDefaults = (env: Environment) => {
 export const loadServeSettings = (env = readEnv()): Settings => loadSettings(isVendorConfigured(env) ? env : withSandboxDefaults(env))
 
 /**
- * Reads only the proxy settings, for commands that need no others.
+ * Loads only the proxy settings. Use this in commands that do not need the rest of the configuration.
  * @throws SettingsError
  */
 export const loadProxySettings = (): Settings['proxy'] => {
@@ -57,7 +57,10 @@ export const loadProxySettings = (): Settings['proxy'] => {
   return proxy
 }
 
-/** Applies the proxy before a command runs. Invalid settings are left to the commands that send requests, so that the others still work. */
+/**
+ * Enables the configured HTTP proxy before a command runs. Invalid proxy settings are ignored here so that offline commands still work.
+ * Commands that send requests report the error themselves.
+ */
 export const applyConfiguredProxy = async (): Promise<void> => {
   try {
     await applyProxySettings(loadProxySettings())

@@ -9,7 +9,7 @@ import { UserError } from './run-command.js'
 
 /**
  * Opens the configured ledger in this process. With SQLite, the service must be stopped. With EventStoreDB, it can keep running.
- * @param inUseHint tells the user what to do instead if a service has the file open
+ * @param inUseHint the advice to show if a running service has locked the SQLite file
  * @throws UserError
  */
 export const openLocalLedger = async (settings: Settings, inUseHint: string) => {

@@ -66,13 +66,13 @@ describe('backup and restore', () => {
     expect(existsSync(pathTo('second'))).toBe(false)
   })
 
-  it.each(['backup', 'restore'])('points to migrate when %s is run with EventStoreDB', async (command) => {
+  it.each(['backup', 'restore'])('suggests the migrate command when %s is run with EventStoreDB', async (command) => {
     const result = await run([command, 'backup'], { EVENT_STORE_URL: 'esdb://127.0.0.1:9?tls=false' })
 
     expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining('room-ledger migrate') })
   })
 
-  it.each(['backup', 'restore'])('points to migrate when %s is run with EventStoreDB and no other setting', async (command) => {
+  it.each(['backup', 'restore'])('suggests the migrate command when %s is run with EventStoreDB and no other setting', async (command) => {
     const result = await callProgram([command, 'backup'], { EVENT_STORE_URL: 'esdb://127.0.0.1:9?tls=false' }, directory)
 
     expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining('room-ledger migrate') })
@@ -106,7 +106,7 @@ describe('backup and restore', () => {
     expect(result).toMatchObject({ code: 1, stdout: expect.stringContaining('every erasure') })
   })
 
-  it('moves the existing data out of DATA_DIR, to a directory that can be restored in turn', async () => {
+  it('moves the existing data to a directory outside DATA_DIR that can be used as a backup', async () => {
     const before = readFiles('data')
     writeFileSync(pathTo('data', 'notes.txt'), '')
 
@@ -121,7 +121,7 @@ describe('backup and restore', () => {
   it.each<[string, () => void]>([
     ['is gone', () => rmSync(pathTo('data'), { recursive: true })],
     ['has a damaged ledger', () => writeFileSync(pathTo('data', 'room-ledger.db'), 'garbage')],
-  ])('restores a ledger that starts if DATA_DIR %s', async (_, damage) => {
+  ])('restores the ledger so that the service can start when DATA_DIR %s', async (_, damage) => {
     damage()
 
     expect(await run(['restore', 'backup', '--reason', 'lost'])).toMatchObject({
@@ -133,7 +133,7 @@ describe('backup and restore', () => {
     expect(readFiles('data')['audit-key.pem']).toBe(readFiles('backup')['audit-key.pem'])
   })
 
-  it('keeps a key that was rotated after the backup', async () => {
+  it('keeps the current signing key if the key was rotated after the backup', async () => {
     await run(['rotate-key'])
     const rotatedKey = readFiles('data')['audit-key.pem']
 
@@ -172,7 +172,7 @@ describe('backup and restore', () => {
     expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining('Stop the service first') })
   })
 
-  it("gives the backup and the restored files to the ledger's owner", async () => {
+  it('transfers ownership of the backup and the restored files to the user who owns the ledger', async () => {
     // Only root can give files to another user.
     const owner = process.getuid!() === 0 ? 1234 : process.getuid!()
     const listPaths = (name: string) => ['.', ...readdirSync(pathTo(name))].map((file) => pathTo(name, file))

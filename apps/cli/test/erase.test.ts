@@ -47,7 +47,7 @@ it('erases an account from all data files while the service is stopped, and prin
   expect(JSON.parse((await run('erase', 'xyzzy', '--reason', 'x', '--dry-run')).stdout)).toMatchObject({ rooms: 0, events: 0 })
 })
 
-it('erases the accounts in a file, continues past an account in use, and does not import them again', async () => {
+it('erases the accounts listed in a file, skips an account in use, and prevents erased data from being imported again', async () => {
   const { directory, run } = createLedger()
   const changes = [
     ownerChange('live_张三', 'dora', 1774546155000),

@@ -32,7 +32,7 @@ describe.runIf(process.geteuid?.() === 0)('a command that runs as root', () => {
       return uid !== serviceUser.uid || gid !== serviceUser.gid
     })
 
-  it('gives new files to the owner of DATA_DIR, and keeps the owner and mode of the ledger that an erasure replaces', async () => {
+  it('assigns new files to the owner of DATA_DIR, and preserves the owner and mode of the database after an erasure', async () => {
     const ledger = join(dataDir, 'room-ledger.db')
     fs.writeFileSync(join(directory, 'callbacks'), JSON.stringify({ ...callback, EventTime: 1774546156000 }))
     await run('import', 'callbacks')
@@ -58,7 +58,7 @@ describe.runIf(process.geteuid?.() === 0)('a command that runs as root', () => {
     expect(fs.statSync(key).mode & 0o777).toBe(0o400)
   })
 
-  it("gives a new API keys file to the service's user", async () => {
+  it("makes the service's user the owner of a new API keys file", async () => {
     await run('keys', 'add', 'operator', '--scopes', 'admin', '--file', 'keys.json')
     expect(fs.statSync(join(directory, 'keys.json'))).toMatchObject(serviceUser)
     expect(fs.statSync(directory).uid).toBe(0)

@@ -16,7 +16,7 @@ beforeEach(() => {
 })
 const keys = (...args: readonly string[]) => callProgram(['keys', ...args], { API_KEYS_FILE: 'keys.json' }, directory)
 
-it('creates a private file and prints only the secret', async () => {
+it('creates an API keys file that only its owner can read, and prints only the new secret', async () => {
   const { code, stdout } = await keys('add', 'dashboard', '--scopes', 'rooms:read, admin', '--may-act-for')
 
   expect([code, stdout]).toEqual([0, expect.stringMatching(/^[\da-f]{64}\n$/)])
@@ -25,7 +25,7 @@ it('creates a private file and prints only the secret', async () => {
   expect(statSync(file).mode & 0o077).toBe(0)
 })
 
-it('lists and removes the keys of a UTF-16 file without replacing the file', async () => {
+it('lists and removes API keys in a UTF-16 file, editing the file in place', async () => {
   const entries = [keyEntry('first-secret', ['admin'], 'first'), keyEntry('second-secret', ['rooms:read'], 'second')]
   writeFileSync(file, `\uFEFF${JSON.stringify(entries)}`, 'utf16le')
   const { ino, mode } = statSync(file)
@@ -51,17 +51,17 @@ it.each([
   expect(readFileSync(file, 'utf8')).toBe(content)
 })
 
-it('does not overwrite an invalid file', async () => {
+it('does not overwrite an invalid API keys file', async () => {
   writeFileSync(file, '[{')
   expect(await keys('add', 'first', '--scopes', 'admin')).toMatchObject({ code: 1, stdout: '' })
   expect(readFileSync(file, 'utf8')).toBe('[{')
 })
 
-it('names API_KEYS_FILE if it is not set', async () => {
+it('reports an error that mentions API_KEYS_FILE if that variable is not set', async () => {
   expect(await callProgram(['keys', 'list'], {}, directory)).toMatchObject({ code: 1, stderr: expect.stringContaining('API_KEYS_FILE') })
 })
 
-it('waits for another command that is changing the file', async () => {
+it('waits until another command has finished changing the API keys file', async () => {
   mkdirSync(`${file}.lock`)
   const update = updateKeyEntries(file, (entries) => [...entries, keyEntry('second', ['admin'])])
   writeFileSync(file, JSON.stringify([keyEntry('first', ['admin'])]))

@@ -65,7 +65,7 @@ it('treats each line as one ID when a file has commas and quotes but is not a ta
   expect(await readIdsFrom('a,b')).toEqual(['a,b'])
 })
 
-it('keeps IDs that only resemble JSON, a title, or a header', async () => {
+it('does not mistake unusual room IDs for JSON, a title, or a column header', async () => {
   expect(await readIdsFrom('[vip]1\nmy room\nid\nroom\n')).toEqual(['[vip]1', 'my room', 'id', 'room'])
 })
 

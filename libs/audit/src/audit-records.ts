@@ -4,8 +4,8 @@ import { createNonRoomEvent, type EventStore, type JsonObject } from '#store'
 const eventIdNamespace = '5d0a4f52-6a2b-5f0e-8f67-2f1b0f6c3a90'
 
 /**
- * The event ID is derived from `identity`, which makes retries idempotent. Two records that compete for the same revision get different
- * IDs.
+ * One of the audit log's own events, such as a checkpoint. Its event ID is derived from `identity`. A retry therefore reuses the same ID,
+ * while a different record at the same revision gets a different ID.
  */
 type AuditRecord = Readonly<{ type: string; data: JsonObject; recordedAt: string; identity: string }>
 

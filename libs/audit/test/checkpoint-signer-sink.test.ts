@@ -96,7 +96,7 @@ describe('a checkpoint signer with external checkpoint storage (a sink)', () => 
     expect(filesIn(directory)).toEqual(['checkpoint-4.txt', 'latest.txt'])
   })
 
-  it('requires the sink for the first checkpoint, but keeps signing during later outages and uploads afterward', async () => {
+  it('needs the sink for the first checkpoint only, and uploads missed checkpoints after an outage', async () => {
     const { store, key } = await setUp()
     let away = true
     const storedNotes = new Map<number | 'latest', string>()

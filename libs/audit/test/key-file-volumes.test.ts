@@ -13,7 +13,7 @@ beforeEach(() => {
   return () => rmSync(directory, { recursive: true })
 })
 
-it('creates a key on a volume without hard links, and never overwrites it', () => {
+it('creates a key file on a volume that does not support hard links, without overwriting an existing key', () => {
   const link = vi.spyOn(fs, 'linkSync').mockImplementation(() => {
     throw Object.assign(new Error('operation not permitted'), { code: 'EPERM' })
   })

@@ -48,11 +48,14 @@ export const nowCursor = 'now'
 /** The maximum expected clock difference between instances. */
 const maxClockSkewMs = 60_000
 
-/** A cursor can point to a foreign event that the feed has skipped. Such an event has no reliable time, so its time is 0. */
+/**
+ * Returns an event's recording time. Returns 0 for an event that another program wrote to the stream, because its timestamp cannot be
+ * trusted.
+ */
 const getRecordedAtMs = ({ metadata, foreign }: RecordedEvent): number =>
   foreign === undefined ? Date.parse(String(metadata['recordedAt'])) : 0
 
-/** Precedes the revision in the cursor of an on-air event. */
+/** The character that marks a cursor as pointing to a room's on-air stream. It is placed before the revision number. */
 const onAirMarker = 'a'
 
 const formatCursor = (event: RecordedEvent): string => {
@@ -172,7 +175,8 @@ export const createCursorResolver = (store: EventStore, timeIndexStream: string 
   }
 
   const locateTime = async (timeMs: number): Promise<FeedLocation> => {
-    // The cursor must point to the preceding event. Search backward, doubling the distance each time, until that event is found.
+    // The result must point to the last event before the given time. Search backward, doubling the distance each time, until that event is
+    // found.
     for (let marker = await findMarkerBefore(timeMs), step = 1; ; marker -= step, step *= 2) {
       const after = await getMarkerPosition(marker)
       let last: RecordedEvent | undefined
@@ -199,7 +203,8 @@ export const createCursorResolver = (store: EventStore, timeIndexStream: string 
       return toLocation(event)
     }
     const place = await locateErasedEvent(cursor)
-    // The exact position is lost, so resume slightly earlier. Some events are then delivered again, but none is missed.
+    // If EventStoreDB has scavenged the cursor's event, resume from a slightly earlier time. Some events may be delivered twice, but none
+    // are missed.
     return !place && event === 'scavenged' ? locateTime(recordedAt - maxClockSkewMs) : place
   }
 

@@ -3,7 +3,7 @@ import type { RecordedEvent, EventStore } from '#store'
 import { decodeFeedCursor, type FeedLocation } from './cursor.js'
 import { readStreamsAfter } from './read-streams.js'
 
-/** The types that a filter can name. */
+/** The event types that a feed filter accepts. */
 export const feedEventTypes: readonly string[] = [...roomEventTypes, ...onAirEventTypes]
 
 export interface FeedFilter {
@@ -20,7 +20,7 @@ export const getStreamPrefixes = ({ types }: FeedFilter): readonly string[] =>
 export const getStreamsOfRoom = (roomId: string, filter: FeedFilter): readonly string[] =>
   getStreamPrefixes(filter).map((prefix) => prefix + roomId)
 
-/** Returns a predicate for the filter. It rejects the events that other programs have written to a room's stream. */
+/** Returns a predicate that tests events against the filter. Events that other programs have written to a room's stream never match. */
 export const createEventMatcher = (filter: FeedFilter): ((event: RecordedEvent) => boolean) => {
   const matchingTypes = new Set<string>(filter.types ?? roomEventTypes)
   const streams = filter.roomId === undefined ? undefined : getStreamsOfRoom(filter.roomId, filter)

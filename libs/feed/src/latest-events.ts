@@ -1,7 +1,7 @@
 import type { EventStore, RecordedEvent } from '#store'
 import { createEventMatcher, getStreamPrefixes, getStreamsOfRoom, type FeedFilter } from './filter.js'
 
-/** The search goes no further back once it has scanned this many events, so that a filter with few matches stays cheap. */
+/** The backward search stops after scanning this many events. This limits the cost of a filter that has few matches. */
 const maxScannedEvents = 50_000
 
 export interface LatestEventsQuery {
@@ -9,7 +9,10 @@ export interface LatestEventsQuery {
   readonly count: number
   /** Events after this log position are ignored. */
   readonly until: bigint
-  /** A stream that is written to regularly. The log can only be read forward, so its events serve as starting points. */
+  /**
+   * A stream that is written to regularly. The log can only be read forward, so the positions of this stream's events are used as starting
+   * points for reading recent events.
+   */
   readonly timeIndexStream: string | undefined
 }
 
@@ -67,7 +70,10 @@ const searchLog = async (store: EventStore, { filter, count, until, timeIndexStr
   return matches
 }
 
-/** Yields log positions from newest to oldest, doubling the distance each time. The last position is the start of the log. */
+/**
+ * Yields positions from which to scan the log, starting near the end and going back twice as far each time. The last position is the start
+ * of the log.
+ */
 async function* listStartingPoints(store: EventStore, timeIndexStream: string | undefined): AsyncGenerator<bigint> {
   if (timeIndexStream !== undefined) {
     let [marker] = await Array.fromAsync(store.readStream(timeIndexStream, { direction: 'backwards', limit: 1 }))

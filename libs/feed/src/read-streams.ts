@@ -2,7 +2,7 @@ import { bisectStream, readStreamFromLog, StreamAccessDeniedError, type EventSto
 
 export interface StreamReadStart {
   readonly position: bigint
-  /** The event at `position`, if it is known. It saves a binary search in that event's stream. */
+  /** The event at `position`, if known. Providing it avoids a binary search in that event's stream. */
   readonly event?: Pick<RecordedEvent, 'stream' | 'revision'> | undefined
 }
 
@@ -20,7 +20,8 @@ export async function* readStreamsAfter(
     yield* readStreamAfter(store, streams[0]!, start, limit)
     return
   }
-  // The streams are read at different moments. Without a common end, a new event in one could move the reader past an event in another.
+  // Read every stream only up to the same log position. The streams are read at different moments, so a newly appended event in one stream
+  // could otherwise make the reader skip an earlier event in another stream.
   const end = await store.head()
   const readers = streams.map((stream) => readStreamAfter(store, stream, start, limit))
   const readNext = async (reader: AsyncGenerator<RecordedEvent>) => {
@@ -39,7 +40,10 @@ export async function* readStreamsAfter(
   }
 }
 
-/** If an ACL protects the stream, its events are read from the log, as for an unfiltered feed. */
+/**
+ * Reads one stream after a log position. If an access control list denies access to the stream, its events are read from the global log
+ * instead.
+ */
 async function* readStreamAfter(
   store: EventStore,
   stream: string,

@@ -144,7 +144,7 @@ describe("a consumer's progress", () => {
     expect((await consumers.find(name))?.progress).toEqual({ acked: 'start', delivered: await cursorOf(3) })
   })
 
-  it('is not lost if the consumer is re-created while an update is reading it', async () => {
+  it('is preserved for a re-created consumer when an update for the old consumer is still in progress', async () => {
     await consumers.markDelivered(name, await place(1))
     let reads = 0
     const between: EventStore = {

@@ -2,7 +2,10 @@ import { UserError } from '../run-command.js'
 import { isIdHeader, isRoomIdHeader, type IdCandidate } from './id-candidate.js'
 
 const commentLine = /^[ \t]*(#|\/\/).*$/gm
-/** A room ID may start with a bracket, as in `[vip]1`, so the character after the bracket must also fit JSON. */
+/**
+ * Detects the start of a JSON document. An opening bracket alone is not enough, because a room ID such as `[vip]1` also starts with a
+ * bracket.
+ */
 const jsonStart = /^(\[[ \t]*(["'{\]\r\n]|-?\d+\s*(,|\]$))|\{[ \t]*["\r\n])/
 
 /**
@@ -29,7 +32,7 @@ export const readJsonIds = (text: string, file: string): readonly IdCandidate[] 
   })
 }
 
-/** Keeps numbers as they are written, because a long numeric ID would lose digits. */
+/** Parses JSON and preserves the original text of each number, so that a long numeric ID does not lose digits. */
 const parseJson = (json: string): unknown => {
   try {
     return JSON.parse(json, (_key, value: unknown, context?: { readonly source: string }) =>
@@ -42,7 +45,10 @@ const parseJson = (json: string): unknown => {
 
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null
 
-/** Unwraps arrays, and objects that have no ID of their own and exactly one nested array or object. */
+/**
+ * Flattens parsed JSON into a list of items. An object is treated as a wrapper if it has no room ID and contains exactly one array or
+ * object.
+ */
 const listItems = (value: unknown): readonly unknown[] => {
   if (Array.isArray(value)) {
     return value.flatMap((item: unknown) => (Array.isArray(item) && item.some((cell) => !isObject(cell)) ? [item] : listItems(item)))

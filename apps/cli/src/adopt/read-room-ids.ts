@@ -6,11 +6,11 @@ import { readJsonIds } from './read-json-ids.js'
 import { readTableIds } from './read-table-ids.js'
 
 const maxReportedErrors = 20
-/** A list that was copied from a chat or a ticket may still be inside a Markdown code block. */
+/** Matches Markdown code fences, which are often left in a list that was copied from a chat or a ticket. */
 const codeFence = /^```\w*[ \t]*$/gm
 
 /**
- * Reads the distinct room IDs from a file that has one per line, from a table, or from JSON. Blank lines and lines that start with
+ * Reads the distinct room IDs from a file. The file may contain one ID per line, a table, or JSON. Blank lines and lines that start with
  * `#` are skipped.
  * @throws UserError that lists the lines without a valid room ID
  */

@@ -9,20 +9,20 @@ interface Row {
   readonly cells: readonly string[]
 }
 
-/** Excel writes this as the first line to declare the delimiter. */
+/** Matches the `sep=` line that declares the delimiter at the top of an Excel CSV file. */
 const delimiterDeclaration = /^"?sep=(.)"?[,;\t ]*$/i
 const defaultDelimiters = [',', ';', '\t', '|']
 /** How many rows to search for the header. */
 const maxTitleRows = 20
 
 /**
- * Reads room IDs from a table or from a list with one per line. They are in the column that the header names, or else in the first one.
- * Each skipped title or header is reported, because it could be a real room ID.
+ * Reads room IDs from a table, or from a list with one ID per line. If no header identifies the room ID column, the first column is used.
+ * Skipped title and header rows are reported to the user, in case they contain real room IDs.
  */
 export const readTableIds = (text: string): readonly IdCandidate[] => {
   const lines = text.split(/\r\n|[\r\n\u0085\u2028\u2029]/)
   const [, declaredDelimiter] = delimiterDeclaration.exec(lines[0]!) ?? []
-  // The declaration is blanked instead of removed, so that line numbers stay correct.
+  // Replace the `sep=` line with an empty line instead of removing it, so that line numbers stay correct.
   const body = declaredDelimiter === undefined ? lines : lines.with(0, '')
   const rows = parseRows(body, declaredDelimiter)
   const header = findHeader(rows)
@@ -35,7 +35,7 @@ export const readTableIds = (text: string): readonly IdCandidate[] => {
   if (rows.some(({ cells }) => cells.length > 1)) {
     printError(`Reading the file as a table with room IDs in ${column === 0 ? 'the first column' : `column ${column + 1}`}.`)
   }
-  // Files that were concatenated repeat their header.
+  // The header appears more than once if several files were concatenated.
   const repeatedHeader = header && rows[header.rowIndex]!.cells[column]
   return rows
     .slice(firstDataRow)
@@ -66,7 +66,7 @@ const parseCsv = (text: string, delimiter: string): readonly Row[] | undefined =
       comment_no_infix: true,
       relax_column_count: true,
     }
-    // A spreadsheet keeps the leading zeros of a value that is written as ="0042".
+    // Remove the leading `=` from cells such as ="0042". That notation stops spreadsheets from dropping leading zeros.
     const csv = text.replace(/(?<=^|[,;\t|])=(?="[^"]*")/gm, '')
     const rows = parse(csv, options) as unknown as { info: { lines: number }; record: string[] }[]
     return rows
@@ -82,7 +82,10 @@ const hasHeaderWithColumns = (rows: readonly Row[]): boolean => {
   return header !== undefined && rows[header.rowIndex]!.cells.length > 1
 }
 
-/** Checks that at least two rows follow the titles, and that they all have the same number of columns, which is at least two. */
+/**
+ * Returns true if the rows below any title rows form a table: at least two rows and two columns, with the same number of cells in every
+ * row.
+ */
 const hasRegularColumns = (rows: readonly Row[]): boolean => {
   const dataRows = rows.slice(countTitleRows(rows))
   const width = dataRows[0]?.cells.length ?? 0
@@ -92,14 +95,14 @@ const hasRegularColumns = (rows: readonly Row[]): boolean => {
 const countFilledCells = ({ cells }: Row): number => cells.filter((cell) => cell !== '').length
 
 /**
- * Finds the header. A name that can only mean the room ID may be in any of the first rows. A name that could also be a value, such as `id`,
- * counts only directly below the titles and above other rows.
+ * Finds the header row and the room ID column. An unambiguous column name, such as `roomId`, may be in any of the first rows. An ambiguous
+ * name, such as `id`, must be in the first row after any title rows, and must be followed by more rows.
  */
 const findHeader = (rows: readonly Row[]): { readonly rowIndex: number; readonly column: number } | undefined => {
   const findColumn = (row: Row | undefined, isHeader: (name: string) => boolean): number => row?.cells.findIndex(isHeader) ?? -1
   const firstRows = rows.slice(0, maxTitleRows)
   const namedRows = firstRows.filter((row) => findColumn(row, isRoomIdHeader) >= 0)
-  // A row with several cells is preferred, because the title above a table may be "Room IDs".
+  // Prefer a row with several cells. A single cell such as "Room IDs" may be the table's title rather than its header.
   const namedRow = namedRows.find((row) => countFilledCells(row) > 1) ?? namedRows[0]
   if (namedRow) {
     return { rowIndex: rows.indexOf(namedRow), column: findColumn(namedRow, isRoomIdHeader) }
@@ -109,19 +112,19 @@ const findHeader = (rows: readonly Row[]): { readonly rowIndex: number; readonly
   return column < 0 || rowIndex === rows.length - 1 ? undefined : { rowIndex, column }
 }
 
-/** Room IDs may contain spaces, so a line counts as a title only if it has a word that titles typically have. */
+/** Matches text that looks like a table's title. It looks for typical title words, because room IDs may contain spaces too. */
 const titleText = /^(?=.*\s).*(\b(rooms|list|report|export(ed)?|generated|table|sheet)\b|:\s)|列表|导出/i
 
-/** Counts the leading rows that are titles. They have fewer columns than the table below them, or a single cell that reads like a title. */
+/** Counts the title rows above a table. A title row has fewer columns than the table, or has a single cell that looks like a title. */
 const countTitleRows = (rows: readonly Row[]): number => {
   const tableWidth = rows.at(-1)?.cells.length ?? 0
   const isTitle = (row: Row): boolean =>
     row.cells.length < tableWidth || (countFilledCells(row) === 1 && titleText.test(row.cells.join('')))
   const titleCount = rows.findIndex((row) => !isTitle(row))
-  // If all or very many rows look like titles, they are the data.
+  // If every row, or an implausible number of rows, looks like a title, treat them all as data.
   return titleCount < 0 || titleCount > maxTitleRows ? 0 : titleCount
 }
 
-/** A table does not have to start in a spreadsheet's first column. */
+/** Returns the index of the first non-empty column. A table does not have to start in a spreadsheet's first column. */
 const findFirstUsedColumn = (rows: readonly Row[]): number =>
   Math.max(0, rows[0]?.cells.findIndex((_, column) => rows.some(({ cells }) => cells[column])) ?? 0)

@@ -9,7 +9,7 @@ export const getBackupFiles = (directory: string) => ({ ledger: join(directory, 
 
 /**
  * Loads the settings, and returns them with the path of the SQLite ledger.
- * @throws UserError with EventStoreDB, even if other settings are invalid, because fixing them would not help
+ * @throws UserError if the ledger is stored in EventStoreDB. This is checked first, because fixing other settings would not help.
  * @throws SettingsError
  */
 export const loadSqliteSettings = (command: 'backup' | 'restore'): { readonly settings: Settings; readonly ledgerPath: string } => {
@@ -32,13 +32,14 @@ export const assertUnusedDirectory = (directory: string): void => {
 }
 
 /**
- * Creates a directory for a copy of the ledger and its private key. Only its owner can open it, and Git ignores it.
+ * Creates a directory for a copy of the ledger and its private key. The directory is accessible only to its owner, and is ignored by Git.
  * @throws UserError
  */
 export const createPrivateDirectory = (directory: string): void => {
   assertUnusedDirectory(directory)
   try {
-    // Parent directories get the default mode, so that the ledger's owner can reach the new directory if root creates them.
+    // Create parent directories with the default permissions. If root creates them, the ledger's owner must still be able to reach the new
+    // directory.
     mkdirSync(join(directory, '..'), { recursive: true })
     mkdirSync(directory, { recursive: true, mode: 0o700 })
     writeFileSync(join(directory, '.gitignore'), '*\n', { mode: 0o600, flag: 'wx' })
@@ -47,7 +48,7 @@ export const createPrivateDirectory = (directory: string): void => {
   }
 }
 
-/** If this process runs as root, gives a directory that it created, and everything in it, to the ledger's owner. */
+/** Recursively transfers ownership of a new directory to the user who owns the ledger. Does nothing unless this process runs as root. */
 export const giveToOwner = (directory: string, { uid, gid }: Stats): void => {
   if (process.geteuid?.() !== 0) {
     return
@@ -57,7 +58,7 @@ export const giveToOwner = (directory: string, { uid, gid }: Stats): void => {
       lchownSync(join(directory, name), uid, gid)
     }
   } catch (error) {
-    // Some volumes, such as FAT drives and network shares, have no owners.
+    // Some volumes, such as FAT drives and network shares, do not support file ownership.
     if (!['EPERM', 'ENOTSUP'].includes(getErrorCode(error))) {
       throw error
     }

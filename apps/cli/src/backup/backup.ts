@@ -38,7 +38,7 @@ export const backUpLedger = async (directoryArgument: string): Promise<void> => 
 /** @returns the number of events in the backup */
 const writeBackup = async (ledgerFile: string, keyFile: string, directory: string): Promise<number> => {
   const backup = getBackupFiles(directory)
-  // The copy gets its final name last, so that an interrupted backup cannot be mistaken for a complete one.
+  // Write to a temporary name and rename the file at the end, so that an interrupted backup cannot be mistaken for a complete backup.
   const partialCopy = `${backup.ledger}.part`
   const eventCount = await createVerifiedCopy(ledgerFile, partialCopy)
   await readLedgerFile(partialCopy, async (log) => {
@@ -46,7 +46,7 @@ const writeBackup = async (ledgerFile: string, keyFile: string, directory: strin
     if (keyProblem !== undefined) {
       throw new UserError(`AUDIT_SIGNING_KEY_FILE: ${keyFile} ${keyProblem}`)
     }
-    // A ledger that conflicts with its checkpoints is still worth a backup, if only as evidence.
+    // Only warn if the ledger conflicts with its checkpoints. The backup is still useful as evidence.
     const { problem } = await inspectAuditLog(log, merkleTreeStreams)
     if (problem !== undefined) {
       printError(`Warning: ${problem}.`)

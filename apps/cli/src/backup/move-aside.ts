@@ -6,22 +6,26 @@ import { getErrorCode, UserError } from '../run-command.js'
 import { assertUnusedDirectory, createPrivateDirectory, getBackupFiles, giveToOwner } from './backup-directory.js'
 import { copySigningKey } from './signing-key.js'
 
-/** The ledger's files, as suffixes of its path. The lock file stays, because the restore holds that lock. */
+/**
+ * The file name suffixes of the SQLite database and its companion files. The lock file is excluded, because the restore command is using
+ * it.
+ */
 const ledgerSuffixes = ['', '-wal', '-shm', '-journal', '-head', '-seal', '-new']
-/** The read models, in their directory and in the places where earlier releases stored them. */
+/** Matches the read-model directory, and the read-model files that earlier releases stored directly in `DATA_DIR`. */
 const derivedNames = /^derived$|^(directory|audit|projections)\.db/
 
-/** Lists the existing data that a restore replaces. Other files in `DATA_DIR`, such as API keys, are not part of it. */
+/** Lists the ledger and read-model files that a restore replaces. Other files in `DATA_DIR`, such as the API keys file, are left alone. */
 const listExistingData = (dataDir: string, ledgerFile: string) => ({
   suffixes: ledgerSuffixes.filter((suffix) => existsSync(ledgerFile + suffix)),
   derived: readdirSync(dataDir).filter((name) => derivedNames.test(name) && !name.startsWith(basename(ledgerFile))),
 })
 
-/** The parent of a volume may be a container's own file system, which is deleted with the container. */
+/** Returns true for a mounted volume. In a container, files in the volume's parent directory may be lost when the container is removed. */
 const isVolume = (directory: string): boolean => statSync(directory).dev !== statSync(dirname(directory)).dev
 
 /**
- * Chooses the directory for the replaced data. It must be outside `DATA_DIR`, because erasures do not reach it.
+ * Chooses the directory to which a restore moves the existing data. Later erasures will not remove personal data from that directory, so
+ * it must be outside `DATA_DIR`.
  * @param requested the value of `--move-to`
  * @throws UserError
  */
@@ -48,9 +52,9 @@ export const chooseDestination = (dataDir: string, backupDirectory: string, requ
 }
 
 /**
- * Moves the ledger and its read models to a new directory, and adds a copy of the signing key. That directory can itself be restored.
- * @param getDestination is called only if there is something to move
- * @param isKeyReplaced true if the restore overwrites the key file, which must then be saved even if there is no ledger
+ * Moves the ledger and its read models to a new directory, and adds a copy of the signing key. The new directory can be used as a backup.
+ * @param getDestination returns the new directory. It is called only if there is something to move.
+ * @param isKeyReplaced true if the restore will overwrite the key file. The old key is then saved even if there is no ledger.
  * @returns the directory, or undefined if there was nothing to move
  */
 export const moveDataAside = (
@@ -77,7 +81,10 @@ export const moveDataAside = (
   return destination
 }
 
-/** Moves files and directories. Across file systems, nothing is deleted until everything has been copied. After a failure, nothing has moved. */
+/**
+ * Moves files and directories, and puts them back if any move fails. When moving to another file system, the originals are deleted only
+ * after everything has been copied.
+ */
 const moveAll = (moves: readonly { readonly from: string; readonly to: string }[]): void => {
   const renamed: (typeof moves)[number][] = []
   try {

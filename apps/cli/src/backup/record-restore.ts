@@ -14,7 +14,10 @@ import { openSqliteEventStore } from '#store/sqlite'
 import { printError } from '../run-command.js'
 import type { ReplacedLedger } from './replaced-ledger.js'
 
-/** Appends the record of this restore to a copy of the backup that is not in use yet. The service signs it when it starts. */
+/**
+ * Records the restore in a temporary copy of the backup, before that copy becomes the live ledger. The service signs a checkpoint that
+ * covers the record when it next starts.
+ */
 export const recordRestore = async (
   settings: Settings,
   ledgerFile: string,
@@ -39,7 +42,10 @@ export const recordRestore = async (
   }
 }
 
-/** An unreadable sink must not prevent a restore. The service reports any checkpoint in it that the record does not account for. */
+/**
+ * Reads the external checkpoint storage (the sink). A read failure is only a warning, because it must not prevent a restore. The service
+ * compares the log with the sink again when it starts.
+ */
 const readSink = async ({ audit: { checkpointSink }, ledgerOrigin }: Settings, knownRestore: number): Promise<SinkState | undefined> => {
   if (checkpointSink === undefined) {
     return undefined

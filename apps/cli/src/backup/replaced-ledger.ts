@@ -5,7 +5,7 @@ import { isSqliteEventStore } from '#store/sqlite'
 import { formatCount, toSingleLine } from '../run-command.js'
 import { readLedgerFile } from '../stores.js'
 
-/** What a restore needs to know about the ledger that it replaces. */
+/** Information from the existing ledger, which is read before a restore replaces that ledger with a backup. */
 export interface ReplacedLedger {
   readonly lastCheckpoint: SignedCheckpoint | undefined
   readonly lastRestoreNumber: number
@@ -16,7 +16,7 @@ export interface ReplacedLedger {
 export const readErasures = async (log: EventLog): Promise<readonly RecordedEvent[]> =>
   (await Array.fromAsync(log.readStream(erasuresStream))).filter(({ type }) => type === 'ErasureRequested')
 
-/** Returns undefined if the ledger is missing or too damaged to read, which is often the reason for the restore. */
+/** Reads the ledger that a restore is about to replace. Returns undefined if it is missing or too damaged to read. */
 export const readReplacedLedger = async (path: string): Promise<ReplacedLedger | undefined> => {
   if (!isSqliteEventStore(path)) {
     return undefined
@@ -28,7 +28,10 @@ export const readReplacedLedger = async (path: string): Promise<ReplacedLedger |
   })).catch(() => undefined)
 }
 
-/** Lists the erasures that the restore has undone. The ledger does not record the accounts, so the operator has to look them up. */
+/**
+ * Lists the erasures that were made after the backup and must be repeated. The ledger does not record which accounts were erased, so the
+ * operator has to look them up elsewhere.
+ */
 export const describeLostErasures = (replaced: ReplacedLedger | undefined, erasuresInBackup: readonly RecordedEvent[]): string => {
   if (!replaced) {
     return 'There is no readable ledger to compare the backup with. Use your own records to repeat any erasure made after the backup.'

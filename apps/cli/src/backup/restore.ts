@@ -20,7 +20,7 @@ interface RestoreOptions {
 }
 
 /**
- * Runs `room-ledger restore`. It prepares and checks a copy of the backup first, so the existing data moves only if the restore can succeed.
+ * Runs `room-ledger restore`. It copies and verifies the backup before touching the existing data, so a bad backup leaves that data intact.
  * @throws UserError
  */
 export const restoreLedger = async (directoryArgument: string, { reason, moveTo }: RestoreOptions): Promise<void> => {
@@ -33,7 +33,7 @@ export const restoreLedger = async (directoryArgument: string, { reason, moveTo 
   }
   const ledgerFile = prepareLedgerLocation(settings.dataDir, configuredPath, backup.ledger)
   if (realpathSync(backup.ledger) === ledgerFile) {
-    throw new UserError(`${directory} contains the ledger itself. Name a directory that room-ledger backup wrote.`)
+    throw new UserError(`${directory} contains the ledger itself. Specify a directory created by room-ledger backup.`)
   }
 
   using _lock = lockLedger(ledgerFile)
@@ -55,7 +55,9 @@ export const restoreLedger = async (directoryArgument: string, { reason, moveTo 
   print(`${lostErasures}\n`)
   const movedTo = moveDataAside(settings, ledgerFile, () => chooseDestination(settings.dataDir, directory, moveTo), isKeyReplaced)
   if (movedTo !== undefined) {
-    print(`Moved the existing data to ${movedTo}\nErasures do not reach that directory. Delete it when you no longer need it.\n`)
+    print(
+      `Moved the existing data to ${movedTo}\nFuture erasures will not remove data from that directory. Delete it when you no longer need it.\n`,
+    )
   }
   renameSync(stagedFile, ledgerFile)
   syncDirectory(dirname(ledgerFile))
@@ -72,7 +74,7 @@ const assertValidReason = (reason: string | undefined): void => {
   }
 }
 
-/** Creates the directories that were lost, and returns the ledger's real path, which is the one that the service locks. */
+/** Creates any missing data directories. Returns the ledger's path with symbolic links resolved, because the service locks that path. */
 const prepareLedgerLocation = (dataDir: string, ledgerPath: string, backupLedger: string): string => {
   for (const directory of [dataDir, dirname(ledgerPath)]) {
     const problem = checkDirectoryWritable(directory)
@@ -82,7 +84,7 @@ const prepareLedgerLocation = (dataDir: string, ledgerPath: string, backupLedger
     if (!existsSync(directory)) {
       mkdirSync(resolve(directory, '..'), { recursive: true })
       mkdirSync(directory, { mode: 0o700 })
-      // Only the backup still shows which user runs the service.
+      // The original directory is gone, so assume that the service runs as the user who owns the backup.
       giveToOwner(directory, statSync(backupLedger))
     }
   }
@@ -100,7 +102,7 @@ const lockLedger = (ledgerFile: string): Disposable => {
 }
 
 /**
- * Checks that the service would start on the backup with the current settings.
+ * Checks that the backup matches the current settings, so that the service can start after the restore.
  * @returns the key that signs the backup's checkpoints
  */
 const checkIdentity = async (log: EventLog, settings: Settings): Promise<NoteVerifier | undefined> => {
@@ -116,7 +118,10 @@ const checkIdentity = async (log: EventLog, settings: Settings): Promise<NoteVer
   return key
 }
 
-/** The current key file stays if it can sign the backup. That way, a restore does not bring back a key that has been rotated out. */
+/**
+ * Returns true if the signing key must be restored too. The current key is kept if it is valid for the backup, so that a restore does not
+ * undo a key rotation.
+ */
 const needsKeyFromBackup = (keyFile: string, backupKeyFile: string, ledgerKey: NoteVerifier | undefined): boolean => {
   if (checkSigningKey(keyFile, ledgerKey) === undefined) {
     return false

@@ -4,8 +4,9 @@ import { canAdoptSigningKey, createNoteVerifier, getRotationFilePath, readKeyFil
 import { decodeText } from '#formats'
 
 /**
- * Checks that the service would accept a key file for a ledger: either the key signs the ledger, or its rotation file links it to that key.
- * @param ledgerKey undefined if the ledger has never been signed
+ * Checks that the service would accept a key file. The file must contain the ledger's signing key, or a newer key that a rotation
+ * statement authorizes.
+ * @param ledgerKey the ledger's signing key, or undefined if the ledger has never been signed
  * @returns the problem, to print after the file name, or undefined if there is none
  */
 export const checkSigningKey = (file: string, ledgerKey: NoteVerifier | undefined): string | undefined => {
@@ -24,7 +25,7 @@ export const checkSigningKey = (file: string, ledgerKey: NoteVerifier | undefine
     : `contains key ${verifier.keyId}, but the ledger is signed with key ${ledgerKey.keyId}`
 }
 
-/** Copies a key file and its rotation file, if they exist, to files that only their owner can read. Existing files are replaced. */
+/** Copies a key file and its rotation file, if they exist. The copies are readable only by their owner, and replace any existing files. */
 export const copySigningKey = (from: string, to: string): void => {
   for (const [source, target] of [
     [from, to],

@@ -24,7 +24,7 @@ interface ConnectOptions {
   readonly url: string
   readonly dryRun?: boolean
   readonly yes?: boolean
-  /** Tells the vendor to let viewers send gifts even if the callback that asks this service to approve a gift fails. */
+  /** Configures the vendor to allow a gift even if the approval callback to this service fails. */
   readonly nonBlocking?: boolean
   /** How many seconds to wait for the first callback. */
   readonly wait: string

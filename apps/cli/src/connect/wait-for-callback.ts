@@ -36,9 +36,9 @@ interface CallbackState {
 }
 
 /**
- * Returns true if a callback arrived after the given state was fetched. Another instance may report an old callback, so the receipt time
- * must not be before `serviceTime`. Because `serviceTime` has only one-second precision, the receipt time is also compared with
- * `lastReceivedAt`, which rules out an earlier callback within the same second.
+ * Returns true if a callback arrived after the given state was fetched. Comparing with `serviceTime` rules out old callbacks that another
+ * instance reports. `serviceTime` has only one-second precision, so comparing with `lastReceivedAt` rules out an earlier callback in the
+ * same second.
  */
 const isNew = (receivedAt: string, { lastReceivedAt, serviceTime }: CallbackState): boolean =>
   receivedAt > (lastReceivedAt ?? '') && Date.parse(receivedAt) >= serviceTime

@@ -10,7 +10,7 @@ interface Readiness {
   readonly details?: Readonly<Record<string, { readonly stuckAt?: { readonly stream: string | null; readonly position: string } }>>
 }
 
-/** Asks the service that uses `DATA_DIR` whether a read model is stuck. Finds nothing if no service is running. */
+/** Asks the running service whether any read model has stopped updating. Returns no findings if no service is using `DATA_DIR`. */
 export const checkReadModels = async ({
   dataDir,
   host,

@@ -6,10 +6,13 @@ import { logger } from '../logger.js'
 import { formatCount } from '../run-command.js'
 import { createNoteFinding, createOkFinding, createSkippedFinding, type DoctorFinding } from './finding.js'
 
-/** The search stops after this long, because it reads every callback in the log. */
+/** The time limit for finding expired data. The search reads every stored callback, so it can be slow on a large ledger. */
 const searchTimeoutMs = 10_000
 
-/** Reports the expired data that the default retention scope leaves in the ledger. It only reads, so the service may be running. */
+/**
+ * Reports data that is past the retention period but is not removed under the default `RETENTION_SCOPE`. This check is read-only, so it is
+ * safe while the service is running.
+ */
 export const checkRetention = async ({
   eventStore,
   retentionDays,

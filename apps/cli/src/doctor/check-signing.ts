@@ -29,7 +29,10 @@ export const checkSigning = async (settings: SigningSettings, store: EventLog): 
   return [...(currentKey ? [checkCurrentKey(settings, currentKey)] : []), ...(await checkCheckpoints(settings, store))]
 }
 
-/** Compares the log with the checkpoints in the store and in the sink. It reads every event, and is safe while the service runs. */
+/**
+ * Compares the log with the checkpoints in the event store and in external storage (the sink). This reads every event, and is safe while
+ * the service is running.
+ */
 export const checkCheckpoints = async ({ audit, ledgerOrigin }: SigningSettings, store: EventLog): Promise<readonly DoctorFinding[]> => {
   const sink = audit.checkpointSink === undefined ? undefined : await checkSink(audit.checkpointSink, ledgerOrigin, store)
   const findings = sink ? [sink.finding] : []
@@ -61,7 +64,10 @@ const checkCurrentKey = ({ audit: { signingKeyFile: file }, ledgerOrigin }: Sign
   )
 }
 
-/** @returns the finding, and the sink's latest checkpoint if the log still has to be compared with it */
+/**
+ * Checks the external checkpoint storage (the sink).
+ * @returns the finding. The sink's latest checkpoint is included if the caller still needs to compare it with the log.
+ */
 const checkSink = async (
   location: string,
   origin: string,
@@ -81,7 +87,7 @@ const checkSink = async (
     const checkpoint = parseSinkNote(sink, note, origin)
     const description = `${sink.name} has a checkpoint that covers ${checkpoint.size} events`
     if (isLostInRestore(checkpoint, (await readRestores(store)).at(-1))) {
-      return { finding: createOkFinding('sink', `${description}, and the restore that lost it has been acknowledged`) }
+      return { finding: createOkFinding('sink', `${description}. It was lost in a restore that has been acknowledged`) }
     }
     const keys = (await readRegisteredSigningKeys(store)).map(({ verifier }) => verifier)
     if (!verifyCheckpoint(note, keys).ok) {

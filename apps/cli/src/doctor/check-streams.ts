@@ -9,10 +9,10 @@ const scanTimeoutMs = 15_000
 const maxFindings = 50
 const roomPrefixes = [roomStreamPrefix, onAirStreamPrefix]
 
-/** These problems are permanent, so there is nothing left to fix. */
+/** The kinds of stream problems that cannot be repaired. */
 const permanentProblems: readonly StreamProblemKind[] = ['foreign-events', 'hard-deleted', 'truncated']
 
-/** Finds the room streams and projection outputs that were changed outside the ledger. */
+/** Finds room streams and projection output streams that another program has modified. */
 export const checkStreams = async (store: EventStore): Promise<readonly DoctorFinding[]> => {
   const { findings, deletedStreams, isComplete } = await scanRoomEvents(store)
   const configuredRooms = (await store.listConfiguredStreams?.(roomPrefixes)) ?? []
@@ -65,7 +65,7 @@ const checkOutputStreams = async (store: EventStore): Promise<readonly DoctorFin
   const findings: DoctorFinding[] = []
   for (const stream of (await store.listConfiguredStreams?.(projectionStreamPrefixes)) ?? []) {
     const restriction = (await store.inspectStream?.(stream))?.restriction
-    // A rebuild truncates the output streams, and only the server writes to them.
+    // Two restrictions are normal for a projection's output streams: a rebuild truncates them, and only the server may write to them.
     if (restriction && restriction !== 'truncated' && restriction !== 'read-only') {
       const remedy = 'remove any limit or ACL, then run room-ledger projections rebuild for its projection'
       findings.push(createErrorFinding('projections', `The output stream ${stream} is ${restriction}: ${remedy}`))

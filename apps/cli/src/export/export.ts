@@ -73,7 +73,7 @@ const parseTimeOption = (option: string, text: string): string => {
   return new Date(time).toISOString()
 }
 
-/** Returns the size of the older checkpoint. The option is either that size or the checkpoint's file. */
+/** Parses `--consistent-with` and returns a checkpoint size. The value is either a number or the path of a checkpoint file. */
 const parseCheckpointOption = (value: string): number => {
   if (/^\d{1,15}$/.test(value)) {
     return Number(value)

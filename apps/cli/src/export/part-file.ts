@@ -64,7 +64,7 @@ export interface PartialExport {
 /**
  * Reads the partial file of an NDJSON export, and truncates an incomplete last line.
  * @param filter the filter that the file's header line must contain
- * @param consistentWith the size of the checkpoint that a filtered export must have a proof for
+ * @param consistentWith the size of an older checkpoint. A filtered export must contain a consistency proof for that size.
  * @returns the progress so far, or undefined if the file has too little content to resume from
  * @throws UserError if the file belongs to a different export
  */

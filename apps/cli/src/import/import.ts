@@ -89,7 +89,7 @@ const importBatch = async (importer: Importer, batch: readonly InputRecord[], pr
   const lineNumbers = readable.map(({ number }) => number)
   const results = (await importer.importLines(texts, lineNumbers)).values()
   const rejected: RejectedLine[] = []
-  // The progress file of an earlier release lacks some counts.
+  // Default each count to zero, because progress files written by earlier releases do not include every count.
   const tally = { ...zeroCounts, ...previousCounts }
   for (const { number, text, why } of lines) {
     const outcome = why === undefined ? results.next().value! : ({ result: 'rejected', why } as const)

@@ -71,7 +71,8 @@ const acquireLock = async (lockPath: string): Promise<() => void> => {
       mkdirSync(lockPath)
       return () => rmdirSync(lockPath)
     } catch (error) {
-      // A writable file can be in a read-only directory, such as when it is mounted into a container. It is then changed without a lock.
+      // Continue without a lock if the lock cannot be created. A writable keys file can be in a read-only directory, such as when the file
+      // is mounted into a container.
       if (getErrorCode(error) !== 'EEXIST') {
         return () => undefined
       }

@@ -54,7 +54,10 @@ export const removeKey = async (id: string, options: KeysOptions): Promise<void>
   print(`Removed the key ${id} from ${file}. A running service stops accepting it within a few seconds.\n`)
 }
 
-/** Reads only `API_KEYS_FILE`, so that keys can be created before the other settings are complete. */
+/**
+ * Returns the path of the API keys file. No setting other than `API_KEYS_FILE` is read, so keys can be created before the setup is
+ * complete.
+ */
 const findKeysFile = (options: KeysOptions): string => {
   if (options.file !== undefined) {
     return options.file

@@ -15,11 +15,10 @@ import { UserError } from '../run-command.js'
 import { compareLogs, computeLogDigest } from './compare-logs.js'
 
 /**
- * Copies the source's entire log to the target, preserving streams, IDs, data, metadata, and order. It is safe to interrupt, and a
- * second call resumes where the target ends. The target may contain unrelated streams.
- *
- * @throws UserError if the ledger's streams in the target are not a prefix of the source, or the source has lost events and
- *   nobody has acknowledged that
+ * Copies the source's entire log to the target, preserving streams, IDs, data, metadata, and order. It is safe to interrupt, and a second
+ * call resumes where the target ends. The target may contain unrelated streams.
+ * @throws UserError if the ledger's streams in the target are not a prefix of the source, or if the source has an unacknowledged loss of
+ * events
  * @throws StoreUnavailableError if a store becomes unreachable. Call the function again to resume.
  */
 export const migrateLog = async (source: EventStore, target: EventStore, runWithProgress: RunWithProgress) => {
@@ -83,7 +82,10 @@ const scanSource = async (source: AsyncIterable<RecordedEvent>, engine: string, 
   return { count, prefixes, gaps }
 }
 
-/** The loss must be on record before the migration, because the target has no scavenge that would make the service look for it. */
+/**
+ * Fails if the source has lost events and no administrator has acknowledged the loss. The service looks for lost events only after an
+ * EventStoreDB scavenge, so it would not notice the loss in the new store.
+ */
 const assertGapsAcknowledged = async (source: EventStore, gaps: MissingEvents): Promise<void> => {
   const restore = (await readRestores(source)).at(-1)
   if (hasUnacknowledgedGaps(gaps, restore)) {
@@ -158,7 +160,7 @@ export const copyLog = async (
   }
 }
 
-/** Appends events at their original revision, even if the source lacks the revisions before it. */
+/** Appends events with their original revision numbers, even if earlier revisions are missing from the source stream. */
 const appendAt = async (target: EventStore, stream: string, events: readonly EventToAppend[], revision: number): Promise<AppendResult> => {
   const result = await target.append(stream, events, revision === 0 ? 'noStream' : revision - 1)
   const hasGap = !result.ok && result.actual < revision - 1

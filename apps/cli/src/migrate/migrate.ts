@@ -36,7 +36,10 @@ export const migrateStore = async (options: { readonly from: string; readonly to
   return difference === undefined ? 0 : 1
 }
 
-/** Reads the process environment only. A `.env` file usually still describes the source store. */
+/**
+ * Reads the target store's URL from `EVENT_STORE_URL` in the process environment. `.env` is ignored, because it usually still points to
+ * the source store.
+ */
 const readConfiguredStoreUrl = (): string => {
   const { secret, problems } = createSettingsReader(process.env)
   const url = secret('EVENT_STORE_URL')

@@ -1,11 +1,11 @@
-/** The past broadcasts of the demo data. */
+/** Sample broadcasts that give the demo ledger some history. */
 
 /** The owners of a broadcast in order, each with the number of minutes that they owned the room. */
 type Owners = Readonly<Record<string, number>>
 type Totals = readonly [viewers: number, giftsSent: number, giftCoins: number, giftSenders: number, likes: number]
 
 interface Extras {
-  /** A co-host, with the minutes after the start at which they took and left their seat. */
+  /** A co-host's account, and when the co-host joined and left, in minutes since the start of the broadcast. */
   readonly coHost?: readonly [account: string, from: number, to: number]
   /** The host left early, and the vendor closed the empty room after its idle period. */
   readonly hostLeftEarly?: true
@@ -28,7 +28,7 @@ const broadcasts: readonly (readonly [roomId: keyof typeof roomNames, daysAgo: n
 ]
 
 const minuteMs = 60_000
-/** The vendor's default idle period. */
+/** How long the vendor waits, by default, before it closes an empty room. */
 const idleMinutes = 30
 const dayMs = 24 * 60 * minuteMs
 
@@ -47,7 +47,7 @@ export const createDemoCallbacks = (now: number): readonly string[] =>
     })
   })
 
-/** A callback body without its time, and the number of minutes after the start of the broadcast at which it is sent. */
+/** A callback body without a timestamp, paired with its send time in minutes since the start of the broadcast. */
 type TimedCallback = readonly [minute: number, body: object]
 
 const listCallbacks = (RoomId: keyof typeof roomNames, owners: Owners, totals: Totals, extras: Extras): readonly TimedCallback[] => {

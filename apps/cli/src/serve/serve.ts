@@ -56,7 +56,7 @@ export const serve = async (): Promise<void> => {
  */
 const start = async (onServiceStart: () => void): Promise<void> => {
   exitWhenNpmExits()
-  // The service keeps writing files after this command has returned.
+  // Restore file ownership when the process exits, because the service keeps writing files after this function returns.
   process.once('exit', snapshotOwnership())
   // If `bin/room-ledger.js` launched this process to switch Node versions, shut down when that launcher exits.
   process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'))

@@ -41,7 +41,10 @@ const minIntervalMs = 50
 /** How long to wait for the final checkpoint. It must fit within the service's ten-second shutdown timeout. */
 const shutdownTimeoutMs = 3_000
 const maxAttempts = 10
-/** How often to check whether the server has scavenged, or another instance has acknowledged a loss. */
+/**
+ * How often to check whether EventStoreDB has run a scavenge (which removes deleted events), or whether another instance has acknowledged
+ * a loss of events.
+ */
 const watchIntervalMs = 5_000
 
 type SigningMode = 'if-due' | 'now'
@@ -69,13 +72,17 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
 
   const dueInMs = (): number => (last ? Date.parse(last.createdAt) + intervalMs - Date.parse(now()) : 0)
 
-  /** Forgets what this process knew about the log if a restore has been acknowledged since, by any instance. */
+  /**
+   * Loads the latest restore record. If any instance has acknowledged a restore since the previous call, the signer's cached state is
+   * reset.
+   */
   const loadLatestRestore = async (): Promise<RestoreRecord | undefined> => {
     const restore = (await readRestores(store)).at(-1)
     if (restore?.number === guard.restore?.number) {
       return restore
     }
-    // An older record means that the store was replaced again. Only the largest checkpoint may reveal that, so keep it.
+    // Discard the cached checkpoint only if the restore number increased. A lower number means that the store was replaced with an older
+    // backup, and the cached checkpoint may be the only evidence of that.
     if ((restore?.number ?? 0) > (guard.restore?.number ?? 0)) {
       largest = undefined
     }
@@ -104,7 +111,7 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
     const { size } = auditLog.status()
     const coversRestore = last?.restore === restore?.number
     if (loss) {
-      // Sign once more when the loss is first noticed, so that the remaining events up to now can still be exported.
+      // Sign one last checkpoint when missing events are first detected, so that the remaining events can still be exported.
       if (refused?.kind !== 'inconsistent' && last?.size !== size && (await saveCheckpoint(size, restore))) {
         await publisher?.publish(last!)
       }
@@ -165,7 +172,7 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
       }
     })
 
-  /** Returns the size of the newest checkpoint in the store that the log still extends, or 0 if there is none. */
+  /** Returns the size of the newest stored checkpoint that is still consistent with the log, or 0 if there is none. */
   const findIntactSize = async (): Promise<number> => {
     const isIntact = ({ size, root }: SignedTreeHead): boolean => size <= auditLog.status().size && auditLog.root(size).equals(root)
     const checkpoint = last && isIntact(last) ? last : await checkpoints.findLast(isIntact)
@@ -183,7 +190,8 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
     const { missing, mismatches } = await guard.measureLoss(heads)
     const lostCheckpoints = mismatches.flatMap(({ checkpoint }) => checkpoint ?? [])
     const keys = (await readRegisteredSigningKeys(store)).map((key) => key.verifier)
-    // A checkpoint by an unknown key blocks signing even if the log extends it.
+    // Treat the sink's checkpoint as lost if an unknown key signed it. Otherwise, it would keep blocking signing even if it matches the
+    // log.
     if (sinkState && !verifyCheckpoint(sinkState.checkpoint.note, keys).ok) {
       lostCheckpoints.push(sinkState.checkpoint)
     }
@@ -214,7 +222,7 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
       }
     }
     const restore = await mutex.runExclusive('sign', () => recordRestore(acknowledgment))
-    // The restore is on record even if signing fails now. The next interval tries again.
+    // The restore has been recorded, so a signing failure must not fail the request. Signing is retried at the next interval.
     await sign('now').catch(ignoreRefusal)
     return restore
   }
@@ -235,7 +243,7 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
         await sign('if-due')
       }
     },
-    // Periodic signing reports the same failures.
+    // Ignore errors here, because the periodic signing task encounters and logs the same errors.
     onError: () => undefined,
   })
   const stopAndSignFinalCheckpoint = async (): Promise<void> => {
@@ -263,7 +271,10 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
         await Promise.race([stopped, sleep(shutdownTimeoutMs, undefined, { ref: false })])
       }
     },
-    /** Waits until the log has been compared with the checkpoints once since startup. Before that, `status` cannot report a restore. */
+    /**
+     * Waits for the first comparison of the log with its checkpoints after startup. Until then, `status` cannot report that the store was
+     * restored from a backup.
+     */
     waitForFirstCheck: async (timeoutMs: number): Promise<void> => {
       const timer = new AbortController()
       await Promise.race([firstAttempt.promise, sleep(timeoutMs, undefined, { ref: false, signal: timer.signal })])
@@ -284,13 +295,16 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
      */
     checkpointNow: async (): Promise<SignedCheckpoint> => (await sign('now'))!,
     /**
-     * Records that the log has lost events, and resumes signing.
+     * Records that an administrator has accepted the loss of events, such as after restoring a backup, and resumes signing.
      * @returns Undefined if there is nothing to acknowledge.
      * @throws CheckpointRefusedError if something else prevents signing, such as an unreachable sink.
      * @throws StoreUnavailableError
      */
     acknowledgeRestore,
-    /** Makes the next signing attempt search the log for missing events. Call it when a read of the log disagrees with the tree. */
+    /**
+     * Makes the next signing attempt scan the log for missing events. Call this when events read from the log do not match the Merkle
+     * tree.
+     */
     suspectLoss: (): void => guard.lossDetector.invalidate(),
   }
 }

@@ -24,8 +24,8 @@ export const readLastCheckpoint = async (store: Pick<EventLog, 'readStream'>): P
 }
 
 /**
- * Reads and appends the checkpoints in the event store. Each checkpoint covers more events than the previous checkpoint, unless a restore
- * was acknowledged between the two.
+ * Reads and appends the checkpoints in the event store. Each checkpoint covers more events than the previous one, unless a loss of events
+ * was acknowledged in between (for example, after restoring a backup).
  */
 export type CheckpointStream = ReturnType<typeof openCheckpointStream>
 
@@ -35,7 +35,10 @@ export const openCheckpointStream = (store: EventStore) => {
     const events = store.readStream(checkpointStreamName, { direction: 'backwards', limit, ...(from !== undefined && { from }) })
     return (await Array.fromAsync(events)).map(toCheckpoint)
   }
-  /** Runs a binary search for the last checkpoint that passes the test. The test must pass for older checkpoints before newer ones. */
+  /**
+   * Uses binary search to find the newest checkpoint that satisfies `test`. All checkpoints that satisfy `test` must precede those that do
+   * not.
+   */
   const findLast = async (test: (checkpoint: SignedCheckpoint) => boolean): Promise<SignedCheckpoint | undefined> => {
     const firstFailing = await bisectStream(store, checkpointStreamName, (event) => test(toCheckpoint(event)))
     return firstFailing === 0 ? undefined : (await page(1, firstFailing - 1))[0]
@@ -43,7 +46,8 @@ export const openCheckpointStream = (store: EventStore) => {
   /** Returns the newest checkpoint that covers at most `size` events. */
   const atMost = async (size: number): Promise<SignedCheckpoint | undefined> => {
     let candidate = await readLastCheckpoint(store)
-    // Sizes are sorted only between two restores, so search each such period in turn, starting with the newest.
+    // Restoring a backup can shrink the log, so checkpoint sizes are sorted only between restores. Search each of those periods
+    // separately, newest first.
     while (candidate && candidate.size > size) {
       const period = candidate.restore ?? 0
       candidate = await findLast(({ restore = 0, size: other }) => restore < period || (restore === period && other <= size))

@@ -18,7 +18,7 @@ export class ContinuityGuard {
   readonly lossDetector: LossDetector
   private hasRebuiltTree = false
 
-  /** @param restore The latest acknowledged restore. Create a new guard when it changes. */
+  /** @param restore The latest restore record. Create a new guard whenever another restore is acknowledged. */
   constructor(
     store: EventStore,
     private readonly auditLog: AuditLog,
@@ -29,8 +29,9 @@ export class ContinuityGuard {
   }
 
   /**
-   * On a mismatch, this rebuilds the Merkle tree once, in case only the tree's file is corrupt or outdated.
-   * @returns An error if the store has removed events, but the tree still extends every head.
+   * Checks the Merkle tree against earlier tree heads (sizes and root hashes). On a mismatch, the tree is rebuilt once, in case its file
+   * is merely corrupt or outdated.
+   * @returns An error if the tree matches every head but events are missing from the store. Otherwise, undefined.
    * @throws UnacknowledgedLossError if the tree conflicts with one of the heads.
    * @throws CheckpointRefusedError if the tree is behind the log.
    */
@@ -54,7 +55,8 @@ export class ContinuityGuard {
   }
 
   /**
-   * Makes the Merkle tree match the events that the store still has, and returns what was lost.
+   * Returns the missing events and the checkpoints that no longer match. If the Merkle tree still contains removed events, it is rebuilt
+   * first.
    * @throws CheckpointRefusedError if the tree is behind the log.
    */
   async measureLoss(heads: TreeHeadsBySource): Promise<{ readonly missing: MissingEvents; readonly mismatches: readonly Mismatch[] }> {

@@ -26,7 +26,7 @@ export class CheckpointRefusedError extends Error {
 
 /** The log has lost or changed events. Signing resumes when an administrator acknowledges this. */
 export class UnacknowledgedLossError extends CheckpointRefusedError {
-  /** @param missingEvents The events that the store removed. It is empty after an ordinary restore. */
+  /** @param missingEvents The events that were deleted from the store. The list is empty if the store was only restored from a backup. */
   constructor(
     message: string,
     readonly missingEvents: readonly MissingEventRange[],
@@ -49,11 +49,11 @@ export interface SigningRefusal {
   readonly kind: SigningRefusalReason
   /** What is wrong. It may contain paths, host names, and room IDs. */
   readonly reason: string
-  /** What to do about it, as a sentence without the final period. It is safe to show to anyone. */
+  /** How to fix the problem, as a sentence without the final period. It contains no sensitive details. */
   readonly remedy: string
-  /** True if acknowledging a restore makes signing resume. */
+  /** True if an administrator can resume signing by acknowledging the loss of events. */
   readonly canAcknowledge: boolean
-  /** The events that the store has removed since the last acknowledgment. */
+  /** The events that were deleted from the store and whose loss has not been acknowledged yet. */
   readonly missingEvents: readonly MissingEventRange[]
 }
 
@@ -70,11 +70,14 @@ export type SignedTreeHead = TreeHead & { readonly note: string }
 /** Earlier states of the log, keyed by a description of their location, such as "the sink". The keys appear in error messages. */
 export type TreeHeadsBySource = Readonly<Record<string, TreeHead | SignedTreeHead>>
 
-/** Returns true if the restore accounts for the log not extending this checkpoint. */
+/** Returns true if the restore record lists this checkpoint as lost. The log is not expected to match a lost checkpoint. */
 export const isLostInRestore = ({ root }: TreeHead, restore: RestoreRecord | undefined): boolean =>
   restore?.lostRoots.includes(root.toString('hex')) ?? false
 
-/** Returns what the log must extend: the checkpoints that no restore has lost, and the log that the latest restore acknowledged. */
+/**
+ * Returns the earlier tree heads (sizes and root hashes) that the log must be consistent with. These are the checkpoints that were not
+ * lost in a restore, plus the head saved in the latest restore record.
+ */
 export const selectBindingHeads = (
   checkpoints: Readonly<Record<string, SignedTreeHead | undefined>>,
   restore: RestoreRecord | undefined,
@@ -93,11 +96,14 @@ export const selectBindingHeads = (
 
 export interface Mismatch {
   readonly description: string
-  /** The signed checkpoint that the log does not extend. Undefined if the log conflicts with a restore record instead. */
+  /** The signed checkpoint that conflicts with the log. Undefined if the conflict is with a restore record instead. */
   readonly checkpoint: SignedTreeHead | undefined
 }
 
-/** Checks that every event under each earlier head is still present and in its original position. */
+/**
+ * Compares the Merkle tree with earlier tree heads (sizes and root hashes), and returns a mismatch for each head that conflicts with the
+ * tree.
+ */
 export const findMismatches = (heads: TreeHeadsBySource, treeSize: number, getRoot: (size: number) => Buffer): readonly Mismatch[] =>
   Object.entries(heads).flatMap(([source, head]) => {
     const { size, root } = head

@@ -11,8 +11,9 @@ import type { CheckpointStream, SignedCheckpoint } from './checkpoint-stream.js'
 const maxBackfill = 500
 
 /**
- * Parses the content of the sink's `latest.txt`. It does not check the signature, because a backup may be older than the key that signed it.
- * @throws CheckpointRefusedError if the note is not a checkpoint of this log. Acknowledging a restore does not fix that.
+ * Parses `latest.txt` from external checkpoint storage (the sink). The signature is not checked, because a store that was restored from an
+ * old backup may not contain the signing key.
+ * @throws CheckpointRefusedError if the file is not a checkpoint of this ledger. Acknowledging a restore does not clear this error.
  */
 export const parseSinkNote = (sink: CheckpointSink, note: string, origin: string): SignedTreeHead => {
   const checkpoint = parseUnverifiedCheckpoint(note)
@@ -23,14 +24,15 @@ export const parseSinkNote = (sink: CheckpointSink, note: string, origin: string
   return { size: checkpoint.size, root: checkpoint.root, note }
 }
 
-/** What a restore record needs to know about the sink. */
+/** The state of external checkpoint storage (the sink), which is needed to record a restore. */
 export interface SinkState {
   readonly checkpoint: SignedTreeHead
   readonly lastRestoreNumber: number
 }
 
 /**
- * Returns undefined if the sink has no checkpoint yet. See `CheckpointSink` for the options.
+ * Reads the latest checkpoint and restore number from external storage (the sink). Returns undefined if the sink has no checkpoint yet.
+ * The options are documented on `CheckpointSink`.
  * @throws CheckpointRefusedError if the sink cannot be read or belongs to another ledger.
  */
 export const readSinkState = async (
@@ -52,7 +54,7 @@ export const readSinkState = async (
 
 /**
  * Publishes checkpoints to external storage (the sink), and tracks the newest checkpoint known to be stored there.
- * @param restore The latest acknowledged restore. Create a new publisher when it changes.
+ * @param restore The latest restore record. Create a new publisher whenever another restore is acknowledged.
  */
 export const createCheckpointPublisher = (
   sink: CheckpointSink,
@@ -72,7 +74,10 @@ export const createCheckpointPublisher = (
     }
     failure = message
   }
-  /** Returns undefined for a checkpoint that was lost in the restore, because the next checkpoint replaces it. */
+  /**
+   * Parses and verifies the sink's checkpoint. Returns undefined if the restore record lists it as lost, since it will be overwritten
+   * anyway.
+   */
   const verifySinkNote = (note: string, verifiers: readonly NoteVerifier[]): SignedTreeHead | undefined => {
     const checkpoint = parseSinkNote(sink, note, origin)
     if (isLostInRestore(checkpoint, restore)) {

@@ -13,8 +13,9 @@ export interface CheckpointSink {
    */
   latest(mustExist: boolean): Promise<string | undefined>
   /**
-   * @param restore The number of the latest acknowledged restore. It is part of the file name, so that a checkpoint of the same size from
-   * before the restore is not overwritten.
+   * Stores a signed checkpoint.
+   * @param restore The number of the latest acknowledged restore. It is included in the file name to avoid overwriting a checkpoint of the
+   * same size from before the restore.
    * @throws Error if the write fails or cannot be confirmed.
    */
   put(size: number, note: string, restore?: number): Promise<void>
@@ -87,7 +88,7 @@ const createDirectorySink = (path: string): CheckpointSink => {
 
 const timeoutMs = 10_000
 
-/** How many restore records a backup may lack before the search for the sink's restore number gives up. */
+/** Limits the search for the restore number in the sink's file names. At most this many numbers after the last known number are tried. */
 const maxLostRestores = 50
 
 /** The response size limit. A valid signed checkpoint is only a few hundred bytes long. */
@@ -126,7 +127,7 @@ const createHttpsSink = (sinkUrl: string): CheckpointSink => {
       const response = await request('GET', 'latest.txt')
       return response && readNote(response, name)
     },
-    // A server cannot list its files, so look for the name under which the latest checkpoint was stored.
+    // Files cannot be listed over HTTP, so try the file name for each possible restore number until one returns the latest checkpoint.
     lastRestoreNumber: async ({ size, note }, knownRestore) => {
       for (let restore = knownRestore; restore <= knownRestore + maxLostRestores; restore += 1) {
         const response = await request('GET', getFileName(size, restore), undefined, [401, 403, 404, 405])

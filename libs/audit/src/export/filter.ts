@@ -4,13 +4,16 @@ import type { RecordedEvent } from '#store/event'
 
 /** Selects the events in an export. An omitted field matches every event. */
 export interface ExportFilter {
-  /** Matches only the events of this room, which are in the stream `room-{roomId}`, and the on-air events that `types` names. */
+  /**
+   * Matches only this room's events, which are in the stream `room-{roomId}`. The room's on-air events match only if they are listed in
+   * `types`.
+   */
   readonly roomId?: string
   /** Matches events that name this account as an owner (previous, new, requested, or last known), an administrator, or the actor. */
   readonly account?: string
   /**
-   * Selects the events that an erasure of this account would change. That depends on other events, so only the service can decide it, and
-   * `matchesExportFilter` ignores this field.
+   * Selects the events that would change if this account were erased. `matchesExportFilter` ignores this field, because a match cannot be
+   * determined from a single event. The service selects these events itself.
    */
   readonly subject?: string
   /** Matches events whose `occurredAt` is at or after this time: an RFC 3339 UTC timestamp with milliseconds. */
@@ -79,7 +82,7 @@ export const parseErasureRecord = ({ data, metadata }: Pick<EventContent, 'data'
  * tampering. Restore records are always selected.
  */
 export const createExportSelector = (filter: ExportFilter) => {
-  /** For each erasure that affected a selected event, tracks whether the erasure's own record is also selected. */
+  /** Maps the ID of each erasure that affected a selected event to a flag. The flag is true once that erasure's record is selected too. */
   const hasRecordByErasureId = new Map<unknown, boolean>()
   const erasuresOfRestores = new Set<unknown>()
   const isRequiredErasureRecord = (event: EventContent): boolean => {
@@ -87,7 +90,8 @@ export const createExportSelector = (filter: ExportFilter) => {
     if (!record || !hasRecordByErasureId.has(record.erasureId)) {
       return false
     }
-    // An erased restore record belongs to no room, so the record of its erasure is in the `erasures` stream.
+    // Restore records do not belong to a room. If an erasure changed a restore record, that erasure is documented in the `erasures`
+    // stream.
     const isForRestore = event.stream === 'erasures' && erasuresOfRestores.has(record.erasureId)
     return isForRestore || matchesExportFilter({ roomId: filter.roomId }, event)
   }

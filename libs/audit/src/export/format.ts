@@ -24,13 +24,13 @@ export interface ExportHeader {
   /** Describes any periods in which the vendor did not report changes to the room. Only single-room exports have notes. */
   readonly notes?: readonly string[]
   /**
-   * The consistency proof, as base64 hashes, from the tree of `size` leaves to the export's checkpoint. Only filtered exports have it, and
-   * only on request.
+   * A proof, as base64 hashes, that the export's checkpoint is consistent with an older tree of `size` leaves. It is included only if it
+   * was requested for a filtered export.
    */
   readonly consistentWith?: { readonly size: number; readonly proof: readonly string[] }
   /**
-   * Present while the ledger has lost events and nobody has acknowledged the loss. It lists the missing events that could have been in this
-   * export.
+   * The lost events that might otherwise have been in this export. This field is present only until an administrator acknowledges the
+   * loss.
    */
   readonly missingEvents?: readonly MissingEventRange[]
 }

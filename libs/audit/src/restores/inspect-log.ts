@@ -7,12 +7,12 @@ import { readRestores, type RestoredLog } from './restore-stream.js'
 import { hasUnacknowledgedGaps, listUnacknowledgedRanges, scanAuditedStreams } from './scan-log.js'
 
 export interface LogInspection extends Omit<RestoredLog, 'lastNumberElsewhere'> {
-  /** Why the service cannot sign checkpoints until a restore is acknowledged, or undefined if it can. */
+  /** The reason why checkpoint signing is blocked until a restore is acknowledged. Undefined if the log has no such problem. */
   readonly problem: string | undefined
 }
 
 /**
- * Compares the log with its checkpoints, as the signer does, but without the service or its stored Merkle tree. It reads every event.
+ * Checks the log against its signed checkpoints by reading every event. This does not require a running service or the stored Merkle tree.
  * @param otherCheckpoints Checkpoints from outside the store, keyed by a description of their location, such as "the sink".
  * @throws StoreUnavailableError
  */

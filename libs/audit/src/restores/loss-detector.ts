@@ -11,8 +11,8 @@ export interface LossReport extends MissingEvents {
 const noLoss: LossReport = { ...noMissingEvents, hasOrphanedLeaves: false }
 
 /**
- * Finds events that the store has removed. The Merkle tree cannot reveal them, because it keeps their leaves. Finding them takes a scan
- * of the whole log, so the result is cached until the server scavenges again.
+ * Detects events that were deleted from the store. Deleted events remain in the Merkle tree, so detecting them requires a scan of the
+ * whole log. The result is cached until the next EventStoreDB scavenge.
  */
 export class LossDetector {
   private cached: { readonly scavenge: string | undefined; readonly report: LossReport } | undefined = {
@@ -59,7 +59,7 @@ export class LossDetector {
       lastEvent = event
     })
     await catchUpOrRefuse(auditLog)
-    // An erasure renames streams. If one ran during the scan, the renamed streams appear to skip revisions.
+    // Scan again if an erasure ran during the scan. An erasure renames streams, which can make revisions appear to be missing.
     if (store.rewriteVersion?.() !== rewriteVersion) {
       return this.scan()
     }

@@ -27,28 +27,33 @@ export type LostCheckpoint = {
 export type RestoreRequester = { readonly kind: string; readonly id: string; readonly onBehalfOf?: string }
 
 /**
- * The data of a `RestoreAcknowledged` event. The hashes that signing depends on are in hex, because an erasure replaces whole words, and
- * base64 contains word boundaries.
+ * The data of a `RestoreAcknowledged` event. Hashes that the signer relies on are stored in hex rather than base64. An erasure replaces
+ * account IDs wherever they appear as whole words, and could mistake part of a base64 string for such a word.
  */
 export type RestoreData = {
-  /** Restores are numbered from 1. A number is skipped if its record was itself lost in a later restore. */
+  /**
+   * The restore's sequence number, starting at 1. Numbers can be skipped, because restoring an older backup discards newer restore
+   * records.
+   */
   readonly number: number
-  /** Absent if an erasure removed it. */
+  /** The reason given for the restore. It is omitted if an erasure has removed it. */
   readonly reason?: string
   readonly requestedBy: RestoreRequester
-  /** The largest checkpoint that the log no longer extends, or null if none is known. */
+  /** The largest checkpoint that no longer matches the log, or null if none is known. */
   readonly checkpoint: LostCheckpoint | null
   /** The root hashes of all checkpoints that were found to conflict with the log. */
   readonly lostRoots: readonly string[]
-  /** The size of a checkpoint that the log still extends. The restore did not affect that checkpoint or any smaller one. */
+  /** The size of a checkpoint that still matches the log. Checkpoints up to this size were not affected by the restore. */
   readonly intactSize: number
-  /** The size and root hash of the log that was acknowledged. All later checkpoints must extend it. */
+  /** The log's size and root hash when the restore was acknowledged. All later checkpoints must be consistent with them. */
   readonly logSize: number
   readonly logRoot: string
-  /** The events that the store had removed, up to a limit. `omittedRanges` counts the ranges beyond that limit. */
+  /**
+   * The ranges of events that were deleted from the store. If the list was truncated, `omittedRanges` is the number of ranges left out.
+   */
   readonly missingEvents: readonly MissingEventRange[]
   readonly omittedRanges: number
-  /** The number of revisions that the remaining streams skip. */
+  /** The total number of revisions that are missing from streams that still exist. */
   readonly skippedRevisions: number
 }
 
@@ -59,7 +64,10 @@ export type RestoreRecord = RestoreData & {
   readonly isErased: boolean
 }
 
-/** Returns undefined for any other event, including one that another program wrote to the same stream. */
+/**
+ * Parses a restore record. Returns undefined if the event is not a valid record, such as an event that another program wrote to the
+ * stream.
+ */
 export const parseRestoreRecord = (event: Omit<RecordedEvent, 'position'>): RestoreRecord | undefined => {
   const { id, stream, revision, type, metadata } = event
   if (stream !== restoresStream || type !== restoreEventType) {

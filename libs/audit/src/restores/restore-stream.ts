@@ -13,7 +13,9 @@ import type { MissingEvents } from './scan-log.js'
 
 export const maxRestoreReasonBytes = 1024
 
-/** Keeps a record well below EventStoreDB's limit of 1 MiB per append. */
+/**
+ * The maximum number of missing event ranges in a restore record. It keeps the record well below EventStoreDB's limit of 1 MiB per append.
+ */
 const maxListedRanges = 2_000
 
 /**
@@ -31,7 +33,7 @@ export interface RestoreAcknowledgment {
   readonly metadata: JsonObject
 }
 
-/** The state of the log that is being acknowledged. */
+/** The state of the log at the time a restore is acknowledged. */
 export interface RestoredLog {
   readonly head: TreeHead
   readonly intactSize: number
@@ -39,7 +41,10 @@ export interface RestoredLog {
   readonly missing: MissingEvents
   /** The latest restore record in the log. */
   readonly previous: RestoreRecord | undefined
-  /** The highest restore number outside the log, such as in the sink's file names. The backup may be older than that restore. */
+  /**
+   * The highest restore number found outside the log, such as in external checkpoint storage. An old backup may not contain the latest
+   * restore records.
+   */
   readonly lastNumberElsewhere: number
 }
 
@@ -60,7 +65,8 @@ export const appendRestore = async (
     reason,
     requestedBy,
     checkpoint: largest ? { size: largest.size, root: largest.root.toString('base64'), note: largest.note } : null,
-    // Only the latest record is consulted, and the sink may still hold a checkpoint that an earlier restore lost.
+    // Carry over the previous record's root hashes, because the signer reads only the latest record. External storage may still contain a
+    // checkpoint that was lost in an earlier restore.
     lostRoots: [...new Set([...(previous?.lostRoots ?? []), ...lostRoots])],
     intactSize,
     logSize: head.size,

@@ -2,16 +2,16 @@ import type { EventLog, RecordedEvent } from '#store'
 import { isAuditedStream } from '../leaf.js'
 import { listsMissingRange, type MissingEventRange, type RestoreRecord } from './restore-record.js'
 
-/** The events that the store has removed from the audited streams, as a scavenge does after a deletion. */
+/** The events that are missing from the audited streams, for example because they were deleted and then scavenged by EventStoreDB. */
 export interface MissingEvents {
   readonly ranges: readonly MissingEventRange[]
-  /** The number of revisions that the remaining streams skip. It excludes streams that are gone entirely. */
+  /** The total number of revisions that are missing from streams that still exist. Streams that were removed entirely are not counted. */
   readonly skippedRevisions: number
 }
 
 export const noMissingEvents: MissingEvents = { ranges: [], skippedRevisions: 0 }
 
-/** Finds the revisions that streams skip. Pass it every event of those streams, in recording order. */
+/** Finds missing revision numbers in streams. Pass it every event of those streams, in recording order. */
 export class RevisionGapFinder implements MissingEvents {
   readonly ranges: MissingEventRange[] = []
   skippedRevisions = 0
@@ -32,7 +32,7 @@ export class RevisionGapFinder implements MissingEvents {
 }
 
 /**
- * Reads all events of the audited streams, and finds the missing ones from the revisions that each stream skips.
+ * Reads all events of the audited streams, and detects missing events by looking for skipped revision numbers.
  * @param onEvent Receives each event, in recording order.
  * @throws StoreUnavailableError
  */
@@ -61,7 +61,7 @@ export const scanAuditedStreams = async (
   return { ranges, skippedRevisions: gaps.skippedRevisions }
 }
 
-/** Returns true if the streams skip more revisions than the latest restore record accounts for. */
+/** Returns true if more revisions are missing than the latest restore record has acknowledged. */
 export const hasUnacknowledgedGaps = ({ skippedRevisions }: MissingEvents, restore: RestoreRecord | undefined): boolean =>
   skippedRevisions > (restore?.skippedRevisions ?? 0)
 

@@ -147,7 +147,7 @@ describe('an export of a ledger with erased events', () => {
     }
   })
 
-  it('lists the erased events that lack an erasure record in line order, even among thousands of events', () => {
+  it('reports erased events that have no erasure record, sorted by line number, in a large export', () => {
     const lines = createErasedEventIndex()
     const hashes = Array.from({ length: 5_000 }, (_, n) => hash('sha256', String(n), 'buffer'))
     for (const [n, hash] of hashes.entries()) {

@@ -68,7 +68,10 @@ export const resolveCallbackCursor = async ({ store, since }: CallbackSourceDeps
   return recordedAt === undefined ? undefined : (await since(new Date(recordedAt).toISOString())).position
 }
 
-/** Reads stored callbacks for delivery, with their original query string and headers. Order is preserved within each lane. */
+/**
+ * Creates a delivery source that reads stored callbacks with their original query string and headers. Order is preserved within each room
+ * or stream.
+ */
 export const createCallbackSource = (deps: CallbackSourceDeps): DeliverySource<ForwardedCallback> => {
   const { store, prefixes } = deps
   let lastRead = { cursor: callbackStartCursor, position: -1n }
@@ -82,7 +85,10 @@ export const createCallbackSource = (deps: CallbackSourceDeps): DeliverySource<F
     }
     return position
   }
-  /** Reads one lane's callbacks. It skips events that are not forwarded, so an empty result always means the end of the lane. */
+  /**
+   * Reads the callbacks of one delivery queue (lane). Events that are not forwarded are skipped, so an empty result always means the end
+   * of the queue.
+   */
   const readLane = async (lane: string, after: string, limit: number) => {
     let start: StreamReadStart = { position: await locate(after), event: parseCursor(after) }
     for (;;) {

@@ -8,7 +8,7 @@ export interface DeliveryItem<Payload> extends LanePosition {
 
 interface ReadOptions {
   readonly after: string
-  /** Restricts the read to this lane. Defaults to all lanes. */
+  /** Restricts the read to one lane (a per-stream delivery queue). Defaults to all lanes. */
   readonly lane?: string
   readonly limit: number
   /** How long to wait if there are no items yet. */

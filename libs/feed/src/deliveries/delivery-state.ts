@@ -20,7 +20,9 @@ export interface StreamRetryState extends FailureStreak {
   readonly after: string
   /** The revision of the last item in the backlog, or -1 if the backlog is empty. */
   readonly upTo: number
-  /** Like `upTo`, for the items from the room's on-air stream. Default: -1. */
+  /**
+   * The revision of the last on-air event in the backlog. On-air events have their own revision numbers. Defaults to -1, which means none.
+   */
   readonly onAirUpTo?: number
   /** The number of items in the backlog. */
   readonly waiting: number
@@ -45,9 +47,8 @@ export const isTargetThrottled = ({ restsUntil = '' }: DeliveryState, now: strin
 export const createDeliveryState = (place: string): DeliveryState => ({ place, lanes: {}, by: null })
 
 /**
- * Returns the per-stream delivery queues (lanes) that have undelivered items before the main cursor. The other lanes can be dropped,
- * because their items will be read again from the main cursor. Keeping those lanes could stall deliveries: reading pauses while too many
- * lanes are waiting, so their items might never be reached.
+ * Returns the per-stream delivery queues (lanes) that have a backlog. The other lanes can be dropped, because their items come after the
+ * main cursor and will be read again. Keeping them could stall deliveries, because reading pauses while too many lanes are waiting.
  */
 export const getStreamsWithBacklog = ({ lanes }: DeliveryState): DeliveryState['lanes'] =>
   Object.fromEntries(Object.entries(lanes).filter(([, { waiting }]) => waiting > 0))

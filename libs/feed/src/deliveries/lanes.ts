@@ -1,6 +1,7 @@
 /**
- * A lane is a queue whose items are delivered in order. It is named after its stream. A room's on-air events share the lane of the room's
- * stream, so that order is preserved per room. The two streams count their revisions separately, so a backlog has one end for each.
+ * A lane is a queue whose items are delivered in order. Each lane is named after a stream. To preserve order within a room, the room's
+ * main stream and its on-air stream share one lane. The two streams have separate revision numbers, so the lane tracks the last backlog
+ * revision of each stream.
  */
 import { onAirStreamPrefix, parseOnAirStreamName, parseRoomStreamName, roomStreamPrefix, toOnAirStreamName, toRoomStreamName } from '#room'
 import type { RecordedEvent } from '#store'
@@ -34,7 +35,7 @@ export const addToBacklog = (state: StreamRetryState, item: LanePosition): Strea
   waiting: state.waiting + 1,
 })
 
-/** Clears the end of the backlog in the item's stream if the item has reached that end. */
+/** Marks the backlog of the item's stream as empty if the item is at or beyond the last revision in that backlog. */
 export const passInBacklog = (state: StreamRetryState, item: LanePosition): StreamRetryState =>
   item.revision >= getBacklogEnd(state, item) ? setBacklogEnd(state, item, -1) : state
 

@@ -2,7 +2,9 @@ import type { RecordedEvent } from '#store'
 import { getStreamsWithBacklog, createStreamRetryState, type DeliveryState } from './delivery-state.js'
 import { addToBacklog, isBacklogEmpty, isInBacklog, passInBacklog, toLanePosition } from './lanes.js'
 
-/** The event to skip, usually one that the target keeps rejecting. All earlier events in its lane are skipped too. */
+/**
+ * The event to skip, usually one that the target keeps rejecting. Earlier undelivered events for the same room or stream are skipped too.
+ */
 interface SkippedEvent extends Pick<RecordedEvent, 'stream' | 'revision' | 'position'> {
   readonly cursor: string
 }
@@ -12,7 +14,7 @@ interface SkipOptions {
   readonly locate: (cursor: string) => Promise<bigint | undefined>
   /** Reads the deliverable events after a position, in recording order. */
   readonly after: (position: bigint) => AsyncIterable<Pick<RecordedEvent, 'stream' | 'revision' | 'position'>>
-  /** Reads the deliverable events that follow the skipped event in its lane. */
+  /** Reads the deliverable events that follow the skipped event in the same delivery queue (lane). */
   readonly rest: () => AsyncIterable<Pick<RecordedEvent, 'stream' | 'revision'>>
   /** The current time in RFC 3339 format. */
   readonly now: string

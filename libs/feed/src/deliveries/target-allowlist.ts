@@ -78,8 +78,9 @@ export const assertHostAllowed = (hostname: string, allowlist: DeliveryAllowlist
 }
 
 /**
- * Checks a host before a proxy is asked to connect to it. The proxy resolves the name again and may pick any of its addresses, so all of
- * them must be allowed. A public name that does not resolve here is accepted, because networks with a proxy often have no public DNS.
+ * Checks a host against the allowlist before connecting through a proxy. Every IP address of the host must be allowed, because the proxy
+ * does its own DNS lookup and may use any of them. A public host name that cannot be resolved locally is accepted, because networks with a
+ * proxy often have no public DNS.
  * @throws Error if the host is private and not in the allowlist.
  */
 export const assertProxiedHostAllowed = async (hostname: string, allowlist: DeliveryAllowlist, lookup: typeof dnsLookup): Promise<void> => {

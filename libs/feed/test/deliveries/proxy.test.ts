@@ -41,7 +41,7 @@ it.each([
   ['has a private address among others', 'hooks.test', ['127.0.0.1', '127.0.0.2']],
   ['is a local name that only the proxy can resolve', 'intranet', []],
   ['is a loopback address', '127.0.0.2', []],
-])('does not ask the proxy for a host that %s', async (_, host, addresses) => {
+])('does not connect through the proxy to a host that %s', async (_, host, addresses) => {
   expect(await postThroughProxy(host, addresses)).toEqual({
     result: { failure: 'the host resolves to a private address' },
     proxiedHosts: [],
@@ -62,7 +62,7 @@ it('still rejects a private address for a host in NO_PROXY', async () => {
   expect(result).toEqual({ failure: 'the host resolves to a private address' })
 })
 
-it('relays a before-hook through the proxy', async () => {
+it('relays a vendor approval request (before-hook) through the proxy', async () => {
   const proxy = await startHttpProxy()
   const receiver = await startReceiver(() => 200)
   onTestFinished(receiver.close)

@@ -5,7 +5,7 @@ import { runDeliveryLoop } from '../../src/deliveries/delivery-loop.js'
 import { createGrowingLog } from './simulation.js'
 import { silentLogger } from '../../../../test/support/test-logger.js'
 
-it('starts the failover timeout only when the active instance has events to deliver', async () => {
+it('does not start the failover timeout until the active instance has events to deliver', async () => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date', 'performance'], fakeNodeBuiltins: true })
   onTestFinished(() => void vi.useRealTimers())
   const store = createMemoryStore()

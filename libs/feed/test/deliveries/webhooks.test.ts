@@ -144,7 +144,7 @@ describe('webhook delivery loops', () => {
     expect(task).toHaveBeenCalledOnce()
   })
 
-  it('do not delay shutdown or start extra reloads while a reload of the webhook list hangs', { timeout: 10_000 }, async () => {
+  it('shut down promptly and avoid overlapping reloads when reloading the webhook list hangs', { timeout: 10_000 }, async () => {
     const { webhooks, consumers } = await setUp()
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
     onTestFinished(() => void vi.useRealTimers())

@@ -20,9 +20,9 @@ export type ExportFindingKind =
   | 'unsealed'
   | 'not-an-export'
   /**
-   * Problems with the ledger. `key`: a signature does not match the provided key. `inconsistent`: the log conflicts with the older
-   * checkpoint. `not-compared`: the export lacks the proof for the older checkpoint. `missing`: the ledger has lost events, and nobody has
-   * acknowledged the loss.
+   * Problems with the ledger. `key`: a signature does not match the provided key. `inconsistent`: the log conflicts with an older
+   * checkpoint that the user provided. `not-compared`: the export has no consistency proof for that checkpoint. `missing`: the ledger has
+   * lost events, and the loss has not been acknowledged.
    */
   | 'key'
   | 'origin'
@@ -36,7 +36,7 @@ export interface ExportFinding {
   readonly line?: number | undefined
   readonly eventId?: string | undefined
   readonly sentence: VerifierMessage
-  /** The English text of the message in `sentence`. */
+  /** The `sentence` field, formatted in English. */
   readonly message: string
 }
 

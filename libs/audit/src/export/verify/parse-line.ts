@@ -80,7 +80,7 @@ const findInvalidField = (fields: Fields, checks: Checks): string | undefined =>
   [...Object.keys(checks), ...Object.keys(fields)].find((name) => !Object.hasOwn(checks, name) || !checks[name]!(fields[name]))
 
 export const isObject = (value: unknown): value is Fields => typeof value === 'object' && value !== null && !Array.isArray(value)
-/** Another program can write an array as an event's data or metadata. */
+/** Arrays are accepted because other programs can store an array as an event's data or metadata. */
 const isObjectOrArray: Check = (value) => typeof value === 'object' && value !== null
 const isString: Check = (value) => typeof value === 'string'
 const isCount: Check = (value) => Number.isSafeInteger(value) && (value as number) >= 0

@@ -2,12 +2,13 @@ import { toBase64 } from '#audit/crypto'
 import { listsMissingRange, type Checkpoint, type MissingEventRange, type RestoreRecord } from '#audit/verify'
 import type { VerifierMessage } from './messages.js'
 
-/** At most this many ranges of missing events are named in the notes. */
+/** The maximum number of missing event ranges to list individually for each restore in the verification report. */
 const maxNamedRanges = 20
 
-/** Returns true if the restore records that these events are missing. */
+/** Returns true if the restore record accounts for this range of missing events. */
 export const isAcknowledgedGap = (gap: MissingEventRange, restore: RestoreRecord): boolean => {
-  // The record's list cannot be relied on if it was cut off, or if an erasure has changed the names in it.
+  // The record's list of missing events is unreliable if it was truncated, or if an erasure may have changed its stream names. Accept any
+  // range in that case.
   const hasIncompleteList = restore.omittedRanges > 0 || (restore.isErased && restore.skippedRevisions > 0)
   return hasIncompleteList || listsMissingRange(restore, gap)
 }
@@ -21,8 +22,8 @@ const describeRestore = ({ number, requestedBy, recordedAt, reason = '(erased)' 
 })
 
 /**
- * Adds the restore that explains why the log does not extend an older checkpoint. Returns the problem unchanged if no restore can have
- * affected a checkpoint of that size.
+ * Extends a checkpoint mismatch message with the restore that may have caused the mismatch. Returns the message unchanged if no restore
+ * could have affected a checkpoint of that size.
  */
 export const addRestoreAsCause = (problem: VerifierMessage, olderSize: number, restores: readonly RestoreRecord[]): VerifierMessage => {
   const candidates = restores.filter(({ intactSize }) => intactSize < olderSize)
@@ -53,8 +54,8 @@ export const addRestoreAsPossibleCause = (
 }
 
 /**
- * Reports every restore, and the events that are permanently missing.
- * @param roomStream The stream of the exported room, if there is one. Its missing events are named first.
+ * Builds the report messages for each restore and for the events that are permanently missing.
+ * @param roomStream The stream of the exported room, if any. That room's missing events are listed first.
  */
 export const buildRestoreNotes = (restores: readonly RestoreRecord[], roomStream: string | undefined): VerifierMessage[] =>
   restores.flatMap((restore, index) => {

@@ -40,7 +40,10 @@ export const scanExport = async (lines: AsyncIterable<RawLine>, findings: Findin
   let lastLine = 0
   let isExport = false
   const restores: RestoreRecord[] = []
-  /** Skipped revisions are reported at the end, because a later restore record may account for them. */
+  /**
+   * The lines at which a stream skips revisions. They are reported only at the end, because a restore record later in the file may account
+   * for them.
+   */
   let gaps: { readonly line: number; readonly eventId: string; readonly flaw: Flaw }[] = []
   let hasAcknowledgedGaps = false
   let lastRoomRevision: number | undefined
@@ -120,9 +123,9 @@ export const scanExport = async (lines: AsyncIterable<RawLine>, findings: Findin
     proofs,
     erasures,
     restores,
-    /** True if a stream in the export skips revisions, and a restore record accounts for that. */
+    /** True if a stream in the export has missing revisions whose loss was acknowledged in a restore record. */
     hasAcknowledgedGaps,
-    /** The revision of the last event of the room that the export is filtered by. */
+    /** For a single-room export, the revision of the room's last event. */
     lastRoomRevision,
   }
 }
@@ -182,7 +185,7 @@ interface Flaw {
   readonly kind: ExportFindingKind
   readonly code: VerifierMessageCode
   readonly values?: VerifierMessage['values']
-  /** The revisions that the line skips, if that is the problem. */
+  /** The range of revisions that are missing before this line. It is set only for that kind of problem. */
   readonly gap?: MissingEventRange | undefined
 }
 

@@ -77,7 +77,10 @@ const checkContinuation = (findings: FindingCollector, scan: ScannedExport, curr
   }
 }
 
-/** Returns undefined if the export is filtered and has no consistency proof for the older checkpoint. */
+/**
+ * Returns true if the export is consistent with the older checkpoint. Returns undefined if a filtered export lacks the proof needed to
+ * check this.
+ */
 const extendsCheckpoint = ({ head, olderRoot }: ScannedExport, current: Checkpoint, older: Checkpoint): boolean | undefined => {
   if (current.size === older.size) {
     return areBytesEqual(current.root, older.root)

@@ -35,8 +35,8 @@ const columns: Readonly<Record<string, readonly string[]>> = {
 export const csvColumns: readonly string[] = Object.keys(columns)
 
 /**
- * Writes an export as CSV, one line at a time. Unlike NDJSON, a CSV export cannot be verified, so it also works without a
- * signed checkpoint. Every row then says so.
+ * Writes an export as CSV, one line at a time. CSV exports cannot be verified, so they do not require a signed checkpoint. If there is no
+ * checkpoint, every row contains a note that says so.
  * @param bom Adds a byte order mark, for programs that otherwise do not recognize UTF-8.
  */
 export async function* writeCsv(source: ExportSource, request: EventSelection, bom = false): AsyncGenerator<string> {

@@ -26,11 +26,16 @@ export interface ExportRequest {
   readonly after?: string | undefined
   /** The size of an older checkpoint. A filtered NDJSON export then includes a consistency proof for it. */
   readonly consistentWith?: number | undefined
-  /** Set while a loss is unacknowledged. It lists the events that the store has removed, whose leaves may still be in the Merkle tree. */
+  /**
+   * The events that are missing from the store but may still be in the Merkle tree. This field is set only until the loss is acknowledged.
+   */
   readonly missingEvents?: readonly MissingEventRange[] | undefined
 }
 
-/** The part of a request that selects events. While signing is suspended, there is only a tree size and no signed `note`. */
+/**
+ * The fields of an export request that determine which events are included. `checkpoint.note` is omitted while checkpoint signing is
+ * suspended.
+ */
 export interface EventSelection extends Pick<ExportRequest, 'filter' | 'subjectEventIds' | 'notes' | 'missingEvents'> {
   readonly checkpoint: { readonly size: number; readonly note?: string }
 }
@@ -55,8 +60,9 @@ export class ErasedAfterCheckpointError extends Error {
 const eventsPerYield = 100
 
 /**
- * Returns a function that reads a room's events, its on-air events if `types` names any, and the restore records, in recording order. Returns undefined if the export needs a scan
- * of the whole log instead: either the room's stream hides events that are still in the log, or a restore record needs its erasure record.
+ * Returns a function that reads the events for a single-room export in recording order. These are the room's events, any requested on-air
+ * events, and all restore records. Returns undefined if the whole log must be scanned instead. That is necessary if the room's earliest
+ * events cannot be read from its streams, or if an erasure has changed a restore record.
  */
 const openRoomReader = async (store: ExportSource['store'], roomId: string, types: ExportFilter['types']) => {
   const stream = toRoomStreamName(roomId)

@@ -70,12 +70,18 @@ export async function* writeNdjson(source: ExportSource, request: ExportRequest)
   yield `${JSON.stringify(end)}\n`
 }
 
-/** No proof exists for a checkpoint that is larger than the log, such as one that was lost in a restore. The verifier reports that case. */
+/**
+ * Builds the consistency proof for an older checkpoint. The proof is empty if that checkpoint is larger than the log, which can happen
+ * after a backup is restored. The verifier then reports the mismatch.
+ */
 const proveConsistency = ({ log }: ExportSource, olderSize: number, size: number): ExportHeader['consistentWith'] => ({
   size: olderSize,
   proof: olderSize > size ? [] : log.consistency(olderSize, size).map((node) => node.toString('base64')),
 })
 
-/** The content of a missing event is unknown, so only the room filter can rule it out. */
+/**
+ * Returns the missing event ranges that could affect this export. Only the room filter is applied, because the content of the missing
+ * events is unknown.
+ */
 const selectMissingEvents = (ranges: readonly MissingEventRange[], { roomId }: ExportFilter): readonly MissingEventRange[] =>
   ranges.filter(({ stream }) => roomId === undefined || stream === toRoomStreamName(roomId))
