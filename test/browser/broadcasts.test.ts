@@ -122,6 +122,28 @@ needing(['chromium'], 'broadcasts and room lists in the console', () => {
       await page.getByRole('heading', { name: 'Week of 10 Feb 2025' }).waitFor()
     })
 
+    it('accepts printed formats in date fields, and explains an invalid date', async () => {
+      await page.goto(`${setup.world.url}/accounts/maya`)
+      const [from, to] = [page.getByLabel('From', { exact: true }), page.getByLabel('To', { exact: true })]
+      await from.fill('12 Feb 2025, 14:05:00 UTC')
+      await page.waitForURL(/from=2025-02-12/)
+      await to.fill('2025年3月')
+      await page.waitForURL(/to=2025-03-31/)
+
+      // The half-typed date 2025-02-2 is before "From", and must not move it.
+      await to.clear()
+      await to.pressSequentially('2025-02-20')
+      await to.press('Enter')
+      await page.getByRole('region', { name: 'Summary' }).getByText('12 Feb 2025 – 20 Feb 2025').waitFor()
+
+      await from.fill('30 Feb 2025')
+      await from.blur()
+      await page.getByRole('alert').getByText('Enter a date such as').waitFor()
+      expect(new URL(page.url()).searchParams.get('from')).toBe('2025-02-12')
+      await page.getByRole('button', { name: 'Last 7 days' }).click()
+      await page.getByRole('alert').waitFor({ state: 'detached' })
+    })
+
     describe('with more than one page of rooms', () => {
       const rooms = 120
       const idOf = (n: number) => `many-${String(n).padStart(3, '0')}`

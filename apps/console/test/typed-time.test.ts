@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import { parseTypedTime } from '../src/preferences/typed-time.js'
+import { parseTypedDays, parseTypedTime } from '../src/preferences/typed-time.js'
 
 const now = new Date('2026-12-26T20:00:00Z')
 
@@ -36,4 +36,23 @@ it.each([
 
 it.each(['', ' ', '5', '30 Feb 2026, 10:00', '25 Foo 2026', '25:00', 'soon 14:05'])('rejects "%s"', (text) => {
   expect(parseTypedTime(text, 'local', now)).toBeUndefined()
+})
+
+it.each([
+  ['25 Dec 2026', '2026-12-25', '2026-12-25'],
+  ['25 Dec', '2026-12-25', '2026-12-25'],
+  ['25 Dec 2026, 20:05:00 UTC', '2026-12-26', '2026-12-26'],
+  ['2026年12月25日星期五', '2026-12-25', '2026-12-25'],
+  ['yesterday', '2026-12-26', '2026-12-26'],
+  ['Week of 28 Sept 2026', '2026-09-28', '2026-10-04'],
+  ['2026年9月28日起的一周', '2026-09-28', '2026-10-04'],
+  ['February 2024', '2024-02-01', '2024-02-29'],
+  ['2026年12月', '2026-12-01', '2026-12-31'],
+  ['1 Feb 2025 – 28 Feb 2025', '2025-02-01', '2025-02-28'],
+])('reads "%s" as the days from %s to %s', (text, first, last) => {
+  expect(parseTypedDays(text, 'local', now)).toEqual({ first, last })
+})
+
+it.each(['', '30 Feb 2026', 'Foo 2026', 'Week of nothing', '1 Feb 2025 –'])('finds no days in "%s"', (text) => {
+  expect(parseTypedDays(text, 'local', now)).toBeUndefined()
 })

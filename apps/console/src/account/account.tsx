@@ -2,10 +2,19 @@ import { Link, useParams } from '@tanstack/react-router'
 import { flattenPages } from '../api/pagination.js'
 import { useHasScope } from '../api/session.js'
 import { BroadcastsTable } from '../broadcasts/broadcasts-table.js'
-import { KeyFigures, Quantity, TotalsSection, useBroadcastTotals, type BroadcastFilter } from '../broadcasts/totals.js'
+import {
+  FigureNotes,
+  KeyFigures,
+  Quantity,
+  TotalsDownload,
+  TotalsSection,
+  useBroadcastTotals,
+  type BroadcastFilter,
+} from '../broadcasts/totals.js'
 import { addDays, usePeriod, usePeriodName, type Period } from '../broadcasts/period.js'
+import { DateField } from '../components/date-field.js'
 import { useFilters } from '../components/filters.js'
-import { Field, Form } from '../components/form.js'
+import { Form } from '../components/form.js'
 import { Button, CopyButton, EmptyState, Page, QueryResult, Section } from '../components/page.js'
 import { DescriptionItem } from '../components/inline.js'
 import { useUiStrings } from '../preferences/preferences.js'
@@ -35,12 +44,13 @@ export const AccountPage = () => {
       }
     >
       <PeriodFields period={period} />
-      <Section title={texts.summary} description={periodName} isCard>
+      <Section title={texts.summary} description={periodName} actions={<TotalsDownload by="owner-day" selection={selection} />} isCard>
         <AccountTotals selection={selection} />
       </Section>
       <OwnedRooms account={account} />
       <BroadcastsTable title={texts.ownedInPeriod} selection={selection} />
       <TotalsSection by="room" title={periodName} selection={selection} />
+      <FigureNotes />
       <PersonalData account={account} />
       {hasScope('audit:read') && <AccountEvents account={account} />}
     </Page>
@@ -52,17 +62,14 @@ const PeriodFields = ({ period: { dates, today } }: { readonly period: Period })
   const [search, setFilters] = useFilters()
   const [first, last] = [dates[0]!, dates.at(-1)!]
   const setDate = (name: 'from' | 'to', date: string) => {
-    if (!date) {
-      return
-    }
     const range = { from: first, to: last, [name]: date }
     const isReversed = range.from > range.to
     setFilters({ ...search, ...(isReversed ? { from: date, to: date } : range) })
   }
   return (
     <Form className="fields">
-      <Field label={texts.from} type="date" max={today} value={first} onChange={({ target }) => setDate('from', target.value)} />
-      <Field label={texts.to} type="date" max={today} value={last} onChange={({ target }) => setDate('to', target.value)} />
+      <DateField label={texts.from} max={today} value={first} onChange={(date) => setDate('from', date)} />
+      <DateField label={texts.to} max={today} value={last} edge="last" onChange={(date) => setDate('to', date)} />
       <Button label={broadcasts.last7Days} onClick={() => setFilters({ period: '7d' })} />
       <Button label={texts.lastWeek} onClick={() => setFilters({ period: 'week', date: addDays(today, -7) })} />
     </Form>

@@ -1,5 +1,5 @@
 import { keepPreviousData, type InfiniteData } from '@tanstack/react-query'
-import { useCallback, useSyncExternalStore } from 'react'
+import { useCallback, useEffect, useSyncExternalStore } from 'react'
 
 interface Page<Item> {
   readonly items: readonly Item[]
@@ -61,6 +61,16 @@ export const useLoadMore = ({ hasNextPage, isFetchingNextPage, fetchNextPage }: 
       void fetchNextPage()
     }
   }, [hasNextPage, isFetchingNextPage, fetchNextPage])
+
+/** Keeps loading pages until the list is complete or a request fails. */
+export const useLoadEveryPage = (query: Omit<PagedQuery, 'data'> & { readonly isFetching: boolean }): void => {
+  const { hasNextPage, isFetching, error, fetchNextPage } = query
+  useEffect(() => {
+    if (hasNextPage && !isFetching && !error) {
+      void fetchNextPage()
+    }
+  }, [hasNextPage, isFetching, error, fetchNextPage])
+}
 
 /** Loads all remaining pages and returns every item. Returns undefined on failure, in which case the page already displays the error. */
 export const loadAllPages = async <Item>(query: PagedQuery<Item>): Promise<readonly Item[] | undefined> => {

@@ -1,32 +1,47 @@
 import { keepPreviousData } from '@tanstack/react-query'
 import { getKnownOwnerPeriods, findLongestServingOwner } from '#room'
-import { withBasePath, api, type Schemas } from '../api/client.js'
-import { paginationOptions } from '../api/pagination.js'
+import { api, type Schemas } from '../api/client.js'
+import { flattenPages, paginationOptions } from '../api/pagination.js'
 import { useFilters } from '../components/filters.js'
 import { DownloadLink, Section } from '../components/page.js'
 import { Badge, RoomLink } from '../components/inline.js'
 import { PagedTable, type TableColumn } from '../components/table.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import { TimeOrRange } from '../room/shared.js'
-import { Quantity, OwnerLink, type BroadcastFilter } from './totals.js'
+import { Quantity, OwnerLink, toCsvUrl, type BroadcastFilter } from './totals.js'
 
 type Broadcast = Schemas['Broadcast']
 
-/**
- * Returns how many seconds of a broadcast fall within the period. If an owner is selected, only that owner's time is counted.
- */
+/** Returns how many seconds of a broadcast fall within the period. If an owner is selected, only that owner's time is counted. */
 const secondsInSelection = (broadcast: Broadcast, { from, to, owner }: BroadcastFilter): number => {
+  if (!owner) {
+    return broadcast.secondsInRange!
+  }
   const [start, end] = [Date.parse(from), Date.parse(to)]
-  const times = getKnownOwnerPeriods(broadcast).filter(({ account }) => owner === undefined || account === owner)
+  const times = getKnownOwnerPeriods(broadcast).filter(({ account }) => account === owner)
   return times.reduce((sum, time) => sum + Math.max(0, Math.min(time.to ?? end, end) - Math.max(time.from, start)), 0) / 1000
+}
+
+/** Shows the time on air of a whole broadcast. If an owner is selected, only that account's time is shown. */
+const OnAirCell = ({ broadcast, owner }: { readonly broadcast: Broadcast; readonly owner: string | undefined }) => {
+  const texts = useUiStrings().onAir
+  const { onAir, onAirSeconds, secondsAtLeast, secondsInRange, status } = broadcast
+  const seconds = owner && onAir ? (onAir.find(({ account }) => account === owner)?.seconds ?? 0) : onAirSeconds
+  const exceedsPeriod = status === 'ended' && secondsInRange! < secondsAtLeast
+  return (
+    <>
+      <Quantity value={seconds} isDuration />
+      {seconds !== null && exceedsPeriod && <span className="line quiet">{texts.wholeBroadcast}</span>}
+    </>
+  )
 }
 
 const keyOf = ({ roomId, life }: Broadcast) => `${roomId} ${life}`
 
 /** Lists the broadcasts that match the filter, showing how much each adds to the totals on the page. */
 export const BroadcastsTable = ({ title, selection }: { readonly title: string; readonly selection: BroadcastFilter }) => {
-  const { broadcasts: texts, rooms, trail, fields, downloadCsv, duration } = useUiStrings()
-  const { to, owner } = selection
+  const { broadcasts: texts, rooms, trail, fields, downloadCsv, duration, onAir } = useUiStrings()
+  const { owner } = selection
   const [{ sort }] = useFilters()
   const params = Object.fromEntries(Object.entries({ ...selection, sort }).flatMap(([name, value]) => (value ? [[name, value]] : [])))
   const options = { ...paginationOptions, placeholderData: keepPreviousData }
@@ -41,9 +56,8 @@ export const BroadcastsTable = ({ title, selection }: { readonly title: string; 
       }
       const value = broadcast.statistics?.[name]
       const longestOwner = findLongestServingOwner(getKnownOwnerPeriods(broadcast))
-      const ended = broadcast.endedAt ?? broadcast.endedWithin?.by
       const countsForOtherOwner = owner !== undefined && longestOwner !== owner
-      const countsAfterPeriod = Boolean(ended && ended >= to)
+      const countsAfterPeriod = !broadcast.totalsInRange
       if (typeof value !== 'number' || !(countsForOtherOwner || countsAfterPeriod)) {
         return <Quantity value={value} />
       }
@@ -55,6 +69,12 @@ export const BroadcastsTable = ({ title, selection }: { readonly title: string; 
       )
     },
   })
+  const hasOnAirTime = query.data && flattenPages(query.data).some(({ onAirSeconds }) => onAirSeconds !== null)
+  const onAirColumn: TableColumn<Broadcast> = {
+    title: onAir.time,
+    className: 'number time',
+    cell: (broadcast) => <OnAirCell broadcast={broadcast} owner={owner} />,
+  }
   const columns: readonly TableColumn<Broadcast>[] = [
     { title: rooms.room, cell: ({ roomId, roomName, life }) => <RoomLink roomId={roomId} name={roomName} life={life} /> },
     {
@@ -74,7 +94,7 @@ export const BroadcastsTable = ({ title, selection }: { readonly title: string; 
       className: 'number time',
       sort: '-seconds',
       cell: (broadcast) => {
-        const { status, seconds, secondsAtLeast } = broadcast
+        const { status, seconds, secondsAtLeast, includesIdleTime } = broadcast
         const counted = secondsInSelection(broadcast, selection)
         const isLowerBound = status === 'ended' && seconds === null
         const isPartlyCounted = status === 'ended' && Math.round(secondsAtLeast) !== Math.round(counted)
@@ -83,10 +103,16 @@ export const BroadcastsTable = ({ title, selection }: { readonly title: string; 
           <>
             <Quantity value={counted} isLowerBound={isLowerBound} isDuration />
             {isPartlyCounted && <span className="line quiet">{texts.ofTotal(isLowerBound ? `${texts.atLeast} ${length}` : length)}</span>}
+            {includesIdleTime && (
+              <span className="line unsure small" title={texts.openTimeNote}>
+                {texts.includesIdleTime}
+              </span>
+            )}
           </>
         )
       },
     },
+    ...(hasOnAirTime ? [onAirColumn] : []),
     {
       title: fields.owner,
       cell: ({ owners }) =>
@@ -109,14 +135,7 @@ export const BroadcastsTable = ({ title, selection }: { readonly title: string; 
   return (
     <Section
       title={title}
-      actions={
-        <DownloadLink
-          kind="plain"
-          label={downloadCsv}
-          href={withBasePath(`/v1/broadcasts?${new URLSearchParams({ ...params, format: 'csv', bom: 'true' })}`)}
-          fileName="broadcasts.csv"
-        />
-      }
+      actions={<DownloadLink kind="plain" label={downloadCsv} href={toCsvUrl('/v1/broadcasts', params)} fileName="broadcasts.csv" />}
     >
       <PagedTable label={title} columns={columns} query={query} keyOf={keyOf} sort="-startedAt" emptyText={texts.empty} />
     </Section>

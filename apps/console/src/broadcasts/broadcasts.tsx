@@ -1,15 +1,15 @@
-import { Download } from 'lucide-react'
 import { flattenPages } from '../api/pagination.js'
 import { BarChart, type Bar } from '../components/bar-chart.js'
 import { SelectFilter, FilterBar, TextFilter, useFilters } from '../components/filters.js'
-import { Field } from '../components/form.js'
+import { DateField } from '../components/date-field.js'
 import { Button, QueryResult, Page, Section } from '../components/page.js'
 import { toLocale, usePreferences, useUiStrings, useTimeZoneName } from '../preferences/preferences.js'
 import { BroadcastsTable } from './broadcasts-table.js'
 import {
   computeGrandTotal,
   KeyFigures,
-  downloadTotals,
+  FigureNotes,
+  TotalsDownload,
   TotalsSection,
   TotalsTable,
   useBroadcastTotals,
@@ -18,6 +18,12 @@ import {
 } from './totals.js'
 import { usePeriod, usePeriodName, type Period } from './period.js'
 
+/** Converts the minimum length in the URL from minutes to seconds. An invalid value selects all broadcasts. */
+const toMinSeconds = (minutes: string | undefined): number | undefined => {
+  const seconds = Math.round(Number(minutes) * 60)
+  return Number.isSafeInteger(seconds) && seconds > 0 ? seconds : undefined
+}
+
 /** Shows the broadcasts of a period as totals per day, totals per owner or room, and a list. */
 export const BroadcastsPage = () => {
   const { layout, broadcasts: texts, rooms, fields } = useUiStrings()
@@ -25,10 +31,16 @@ export const BroadcastsPage = () => {
   const period = usePeriod(search)
   const { from, to, today, previousDate, nextDate } = period
   const by = search['by'] === 'room' ? 'room' : 'owner'
-  const selection = { from, to, owner: search['owner'], roomId: search['roomId'] }
+  const selection = {
+    from,
+    to,
+    owner: search['owner'] || undefined,
+    roomId: search['roomId'] || undefined,
+    minSeconds: toMinSeconds(search['minMinutes']),
+  }
   const setDate = (date: string | undefined) => setFilters({ ...search, date })
   return (
-    <Page title={layout.broadcasts} description={texts.description}>
+    <Page title={layout.broadcasts} description={texts.description} actions={<TotalsDownload by="owner-day" selection={selection} />}>
       <FilterBar>
         <SelectFilter
           name="period"
@@ -38,25 +50,20 @@ export const BroadcastsPage = () => {
         />
         {previousDate && (
           <>
-            <Field
-              label={texts.date}
-              type="date"
-              max={today}
-              value={search['date'] ?? today}
-              onChange={({ target }) => setDate(target.value || undefined)}
-            />
+            <DateField label={texts.date} max={today} value={period.date} onChange={setDate} />
             <Button label={texts.previous} onClick={() => setDate(previousDate)} />
             <Button label={texts.next} onClick={() => setDate(nextDate)} disabled={!nextDate} />
           </>
         )}
         <TextFilter name="owner" label={fields.owner} suggest="accounts" />
         <TextFilter name="roomId" label={fields.roomId} suggest="rooms" />
+        <TextFilter name="minMinutes" label={texts.minMinutes} type="number" />
         <SelectFilter name="by" label={texts.groupBy} options={{ room: rooms.room }} emptyLabel={fields.owner} />
       </FilterBar>
       <PeriodSummary period={period} selection={selection} />
       <TotalsSection by={by} title={by === 'room' ? texts.byRoom : texts.byOwner} selection={selection} />
       <BroadcastsTable title={layout.broadcasts} selection={selection} />
-      <p className="quiet small">{texts.statisticsNote}</p>
+      <FigureNotes />
     </Page>
   )
 }
@@ -66,7 +73,7 @@ const emptyTotals = { ...zeroStatistics, withoutStatistics: 0, uncertain: 0, wit
 
 /** Shows the period's key figures, and the open time per day as a chart and as an equivalent table. */
 const PeriodSummary = ({ period, selection }: { readonly period: Period; readonly selection: BroadcastFilter }) => {
-  const { broadcasts: texts, downloadCsv, showAsTable, duration, room } = useUiStrings()
+  const { broadcasts: texts, showAsTable, duration, room, onAir } = useUiStrings()
   const locale = toLocale(usePreferences().language)
   const zoneName = useTimeZoneName()
   const { name, range } = usePeriodName(period)
@@ -90,10 +97,10 @@ const PeriodSummary = ({ period, selection }: { readonly period: Period; readonl
           <Section
             title={name}
             description={`${range} · ${room.timeZoneHint(zoneName)}`}
-            actions={<Button kind="plain" icon={Download} label={downloadCsv} onClick={() => downloadTotals('days', totals)} />}
+            actions={<TotalsDownload by="day" selection={selection} />}
             isCard
           >
-            <KeyFigures totals={grandTotal} />
+            <KeyFigures totals={grandTotal} onAirNote={selection.owner && onAir.includesEveryone} />
             {totals.length > 1 && (
               <>
                 <BarChart bars={totals.map(toBar)} formatTick={texts.hours} />

@@ -15,6 +15,8 @@ export interface Period {
    */
   readonly to: string
   readonly today: string
+  /** The date that selects a day, a week, or a month. */
+  readonly date: string
   /** The last date of the period, which can be in the future. */
   readonly lastDate: string
   readonly kind: 'last7Days' | 'last30Days' | 'day' | 'week' | 'month' | 'range'
@@ -49,6 +51,7 @@ const isDate = (text = ''): boolean => /^20\d\d-\d\d-\d\d$/.test(text) && !Numbe
  */
 const resolvePeriod = ({ period = '', date, from, to }: SearchParams, zone: TimeZoneChoice, now: Date): Period => {
   const today = formatForDateTimeInput(now.toISOString(), zone).slice(0, 10)
+  const selectedDate = isDate(date) && date! < today ? date! : today
   const span = spans.get(period)
   const hasDateRange = isDate(from) && isDate(to) && from! <= to! && from! <= today
   const defaultKind = period === '7d' ? 'last7Days' : 'last30Days'
@@ -58,7 +61,7 @@ const resolvePeriod = ({ period = '', date, from, to }: SearchParams, zone: Time
       return [from!, (Date.parse(to!) - Date.parse(from!)) / dayMs + 1]
     }
     if (span) {
-      return span(isDate(date) && date! < today ? date! : today)
+      return span(selectedDate)
     }
     return period === '7d' ? [addDays(today, -6), 7] : [addDays(today, -29), 30]
   }
@@ -70,6 +73,7 @@ const resolvePeriod = ({ period = '', date, from, to }: SearchParams, zone: Time
     from: parseTime(first, zone)!,
     to: end < now.toISOString() ? end : now.toISOString(),
     today,
+    date: selectedDate,
     lastDate: addDays(next, -1),
     kind: hasDateRange ? 'range' : namedKind,
     ...(span && { previousDate: addDays(first, -1) }),

@@ -1,27 +1,47 @@
 import { keepPreviousData } from '@tanstack/react-query'
-import { Download } from 'lucide-react'
 import { useMemo, type ReactNode } from 'react'
-import { api, type Schemas } from '../api/client.js'
-import { flattenPages, paginationOptions, loadAllPages, useLoadMore } from '../api/pagination.js'
-import { downloadCsv } from '../components/download.js'
+import { api, withBasePath, type Schemas } from '../api/client.js'
+import { flattenPages, paginationOptions, useLoadMore } from '../api/pagination.js'
 import { Duration } from '../components/duration.js'
 import { Table, type TableColumn } from '../components/table.js'
-import { Button, QueryResult, Section } from '../components/page.js'
+import { DownloadLink, QueryResult, Section } from '../components/page.js'
 import { AccountWithAvatar, DescriptionItem, RoomLink } from '../components/inline.js'
 import { usePreferences, useUiStrings, useTimeZoneName } from '../preferences/preferences.js'
 import type { Period } from './period.js'
 
 export type Totals = Schemas['BroadcastSum']
 
-/** The period, owner, and room by which broadcasts are filtered. */
+/** The period, owner, room, and minimum length by which broadcasts are filtered. */
 export interface BroadcastFilter extends Pick<Period, 'from' | 'to'> {
   readonly owner?: string | undefined
   readonly roomId?: string | undefined
+  readonly minSeconds?: number | undefined
+}
+
+/** Returns the URL that downloads all results of a broadcast endpoint as a CSV file that Excel can open. */
+export const toCsvUrl = (path: string, query: object): string => {
+  const params = Object.entries(query).flatMap(([name, value]) => (value ? [[name, String(value)]] : []))
+  return withBasePath(`${path}?${new URLSearchParams([...params, ['format', 'csv'], ['bom', 'true']])}`)
+}
+
+interface TotalsDownloadProps {
+  readonly by: 'owner' | 'room' | 'day' | 'owner-day'
+  readonly selection: BroadcastFilter
+}
+
+/** Downloads the API's summary as CSV. The summary by owner and day is the pay statement. */
+export const TotalsDownload = ({ by, selection }: TotalsDownloadProps) => {
+  const { broadcasts: texts, downloadCsv } = useUiStrings()
+  const href = toCsvUrl('/v1/broadcasts/summary', { by, ...selection, zone: useTimeZoneName() })
+  if (by === 'owner-day') {
+    return <DownloadLink label={texts.payStatement} title={texts.payStatementHint} href={href} fileName="pay-statement.csv" />
+  }
+  return <DownloadLink kind="plain" label={downloadCsv} href={href} fileName={`${by}s.csv`} />
 }
 
 /** Fetches the totals of the selected broadcasts, grouped by owner, by room, or by day in the displayed time zone. */
-export const useBroadcastTotals = (by: 'owner' | 'room' | 'day', { from, to, owner, roomId }: BroadcastFilter) => {
-  const query = { by, from, to, owner, roomId, zone: useTimeZoneName() }
+export const useBroadcastTotals = (by: 'owner' | 'room' | 'day', selection: BroadcastFilter) => {
+  const query = { by, ...selection, zone: useTimeZoneName() }
   return api.useInfiniteQuery(
     'get',
     '/v1/broadcasts/summary',
@@ -38,26 +58,25 @@ interface TotalsSectionProps {
 
 /** Shows the totals per owner or per room, with a grand total. Renders nothing if no broadcasts match. */
 export const TotalsSection = ({ by, title, selection }: TotalsSectionProps) => {
-  const { fields, rooms, downloadCsv: csvLabel } = useUiStrings()
+  const { fields, rooms, onAir } = useUiStrings()
   const query = useBroadcastTotals(by, selection)
   const loadMore = useLoadMore(query)
-  const save = async () => {
-    const all = await loadAllPages(query)
-    if (all) {
-      downloadTotals(`${by}s`, all)
-    }
-  }
   return (
     <QueryResult query={query}>
       {(data) =>
         flattenPages(data).length > 0 && (
-          <Section title={title} actions={<Button kind="plain" icon={Download} label={csvLabel} onClick={() => void save()} />}>
+          <Section
+            title={title}
+            description={by === 'room' && selection.owner && flattenPages(data).some(hasOnAirTime) && onAir.includesEveryone}
+            actions={<TotalsDownload by={by} selection={selection} />}
+          >
             <TotalsTable
               label={title}
               keyTitle={by === 'room' ? rooms.room : fields.owner}
               totals={flattenPages(data)}
               renderKey={(key) => (by === 'room' ? <RoomLink roomId={key!} /> : <OwnerLink account={key} />)}
               isComplete={!query.hasNextPage}
+              isByOwner={by === 'owner'}
               isDisjoint={by === 'room'}
               onEnd={loadMore}
             />
@@ -79,10 +98,21 @@ interface TotalsTableProps {
   readonly onEnd?: () => void
   /** True if no broadcast is counted in more than one row, in which case the rows' broadcast counts can be summed. */
   readonly isDisjoint?: boolean
+  /** True if the rows are accounts. Several accounts can be on air at once, so their time on air has no total. */
+  readonly isByOwner?: boolean
 }
 
 const statisticFields = ['viewers', 'giftsSent', 'giftCoins', 'likes'] as const
-const summedFields = ['broadcasts', 'seconds', ...statisticFields, 'withoutStatistics', 'uncertain'] as const
+const summedFields = [
+  'broadcasts',
+  'seconds',
+  'onAirSeconds',
+  ...statisticFields,
+  'withoutStatistics',
+  'withoutOnAir',
+  'withIdleTime',
+  'uncertain',
+] as const
 
 type Row = Totals & { readonly isTotal?: boolean }
 
@@ -97,11 +127,18 @@ export const computeGrandTotal = (totals: readonly Totals[]): Row => {
  */
 const hasStatistics = (sum: Totals): boolean => sum.withoutStatistics > 0 || statisticFields.some((name) => sum[name] > 0)
 
+/** Returns whether a seat was recorded for any of the broadcasts in the totals. */
+const hasOnAirTime = ({ onAirSeconds, withoutOnAir, broadcasts }: Totals): boolean => onAirSeconds > 0 || withoutOnAir < broadcasts
+
+const OnAirTime = ({ totals }: { readonly totals: Totals }) => (
+  <Quantity value={totals.onAirSeconds} isLowerBound={totals.withoutOnAir > 0} isDuration />
+)
+
 const keyOf = ({ key, isTotal }: Row): string => (isTotal ? 'total' : `of ${key}`)
 
 /** A table of totals with a grand total row. */
-export const TotalsTable = ({ label, keyTitle, totals, renderKey, isComplete, onEnd, isDisjoint }: TotalsTableProps) => {
-  const { broadcasts: texts, fields } = useUiStrings()
+export const TotalsTable = ({ label, keyTitle, totals, renderKey, isComplete, onEnd, isDisjoint, isByOwner }: TotalsTableProps) => {
+  const { broadcasts: texts, fields, onAir } = useUiStrings()
   const rows = useMemo(
     (): readonly Row[] => (isComplete && totals.length > 1 ? [...totals, computeGrandTotal(totals)] : totals),
     [totals, isComplete],
@@ -113,6 +150,11 @@ export const TotalsTable = ({ label, keyTitle, totals, renderKey, isComplete, on
     cell: (row) =>
       hasStatistics(row) ? <Quantity value={row[name]} isLowerBound={row.withoutStatistics > 0} /> : <span className="quiet">–</span>,
   })
+  const onAirColumn: TableColumn<Row> = {
+    title: onAir.time,
+    className: 'number time',
+    cell: (row) => !(row.isTotal && isByOwner) && <OnAirTime totals={row} />,
+  }
   const columns: readonly TableColumn<Row>[] = [
     { title: keyTitle, cell: ({ key, isTotal }) => (isTotal ? <strong>{texts.total}</strong> : renderKey(key)) },
     {
@@ -125,6 +167,7 @@ export const TotalsTable = ({ label, keyTitle, totals, renderKey, isComplete, on
         </>
       ),
     },
+    ...(totals.some(hasOnAirTime) ? [onAirColumn] : []),
     {
       title: texts.count,
       className: 'number',
@@ -138,23 +181,47 @@ export const TotalsTable = ({ label, keyTitle, totals, renderKey, isComplete, on
   return <Table label={label} columns={columns} rows={rows} keyOf={keyOf} onEnd={onEnd} hasMore={!isComplete} />
 }
 
-/** The key figures of a period. `children` adds more `DescriptionItem` elements. */
-export const KeyFigures = ({ totals, children }: { readonly totals: Totals; readonly children?: ReactNode }) => {
-  const { broadcasts: texts, fields } = useUiStrings()
+interface KeyFiguresProps {
+  readonly totals: Totals
+  /** A remark below the time on air. */
+  readonly onAirNote?: string | undefined
+  /** More `DescriptionItem` elements. */
+  readonly children?: ReactNode
+}
+
+/** The key figures of a period. */
+export const KeyFigures = ({ totals, onAirNote, children }: KeyFiguresProps) => {
+  const { broadcasts: texts, fields, onAir } = useUiStrings()
   const isPartial = totals.withoutStatistics > 0
   return (
     <dl className="pairs figures">
-      <DescriptionItem name={texts.duration} value={<Quantity value={totals.seconds} isLowerBound={totals.uncertain > 0} isDuration />} />
+      <DescriptionItem
+        name={texts.duration}
+        value={<Quantity value={totals.seconds} isLowerBound={totals.uncertain > 0} isDuration />}
+        note={totals.withIdleTime > 0 ? texts.includesIdleTime : undefined}
+      />
+      <DescriptionItem name={onAir.time} value={hasOnAirTime(totals) && <OnAirTime totals={totals} />} note={onAirNote} />
       {children}
-      <DescriptionItem name={fields.totalViewers} value={<Quantity value={totals.viewers} isLowerBound={isPartial} />} />
+      <DescriptionItem
+        name={fields.totalViewers}
+        value={<Quantity value={totals.viewers} isLowerBound={isPartial} />}
+        note={texts.viewersHint}
+      />
       <DescriptionItem name={fields.totalGiftCoins} value={<Quantity value={totals.giftCoins} isLowerBound={isPartial} />} />
     </dl>
   )
 }
 
-/** Downloads the totals as CSV, without rounding. Unknown values become empty cells. */
-export const downloadTotals = (name: string, totals: readonly Totals[]): void =>
-  downloadCsv(`${name}.csv`, ['key', 'broadcasts', 'seconds', ...statisticFields, 'giftSenders', 'withoutStatistics', 'uncertain'], totals)
+/** Explains what the times and the vendor's statistics measure. */
+export const FigureNotes = () => {
+  const texts = useUiStrings().broadcasts
+  return (
+    <p className="quiet small">
+      <span className="line">{texts.openTimeNote}</span>
+      <span className="line">{texts.statisticsNote}</span>
+    </p>
+  )
+}
 
 interface QuantityProps {
   readonly value: number | null | undefined

@@ -96,12 +96,20 @@ export const FieldValue = ({ value }: { readonly value: unknown }) => {
 export const fieldLabel = (names: Readonly<Record<string, string>>, field: string): string =>
   Object.hasOwn(names, field) ? names[field]! : field
 
+interface DescriptionItemProps {
+  readonly name: string
+  readonly value: ReactNode
+  /** A short remark below the value. */
+  readonly note?: string | undefined
+}
+
 /** A name and value for a `dl` element. Renders nothing if the value is empty. */
-export const DescriptionItem = ({ name, value }: { readonly name: string; readonly value: ReactNode }) =>
+export const DescriptionItem = ({ name, value, note }: DescriptionItemProps) =>
   isEmptyValue(value) || value === false ? null : (
     <div>
       <dt>{name}</dt>
       <dd>{value}</dd>
+      {note && <dd className="note">{note}</dd>}
     </div>
   )
 

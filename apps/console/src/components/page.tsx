@@ -77,14 +77,14 @@ export const Button = ({ label, icon: Icon, kind = 'second', ...props }: ButtonP
   </button>
 )
 
-interface DownloadLinkProps extends Pick<ButtonProps, 'label' | 'kind'> {
+interface DownloadLinkProps extends Pick<ButtonProps, 'label' | 'kind' | 'title'> {
   readonly href: string
   readonly fileName: string
 }
 
 /** A link that downloads a file and looks like a button. */
-export const DownloadLink = ({ label, href, fileName, kind = 'second' }: DownloadLinkProps) => (
-  <a className={`button ${kind}`} href={href} download={fileName}>
+export const DownloadLink = ({ label, title, href, fileName, kind = 'second' }: DownloadLinkProps) => (
+  <a className={`button ${kind}`} href={href} title={title} download={fileName}>
     <Download />
     {label}
   </a>

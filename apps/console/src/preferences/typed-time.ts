@@ -1,5 +1,5 @@
 import type { TimeZoneChoice } from './preferences.js'
-import { formatForDateTimeInput, parseTime } from './time-input.js'
+import { formatForDateTimeInput, parseTime, parseTimeCandidates } from './time-input.js'
 
 const monthNames = 'january february march april may june july august september october november december'.split(' ')
 const dayMs = 86_400_000
@@ -11,6 +11,7 @@ const daysAgoByWord = new Map([
   ['昨天', 1],
 ])
 
+const toDate = (time: number): string => new Date(time).toISOString().slice(0, 10)
 const twoDigits = (value: number | string): string => String(value).padStart(2, '0')
 
 /** Parses a relative time such as `3 min ago`, `2小时前`, or `just now`. Returns how long ago it was, in milliseconds. */
@@ -29,7 +30,7 @@ const parseElapsedMs = (text: string): number | undefined => {
 const normalizeDate = (text: string, today: string): string | undefined => {
   const daysAgo = daysAgoByWord.get(text)
   if (daysAgo !== undefined) {
-    return new Date(Date.parse(today) - daysAgo * dayMs).toISOString().slice(0, 10)
+    return toDate(Date.parse(today) - daysAgo * dayMs)
   }
   const match =
     /^(?<year>\d{4})[-/](?<month>\d\d?)[-/](?<day>\d\d?)$/.exec(text) ??
@@ -85,3 +86,34 @@ export const normalizeTypedTime = (typed: string, zone: TimeZoneChoice, now = ne
 /** Returns the instant that the user typed or pasted, in RFC 3339 format, or undefined if the text is invalid or ambiguous. */
 export const parseTypedTime = (typed: string, zone: TimeZoneChoice, now = new Date()): string | undefined =>
   parseTime(normalizeTypedTime(typed, zone, now), zone)
+
+/** A range of days in the displayed time zone, in the form `2026-12-25`. */
+interface Days {
+  readonly first: string
+  readonly last: string
+}
+
+/**
+ * Returns the days that the user typed or pasted, or undefined if the text is invalid. The text is any time that `normalizeTypedTime`
+ * accepts, or a period as the console names it: a week, a month, or two dates with a dash between them.
+ */
+export const parseTypedDays = (typed: string, zone: TimeZoneChoice, now = new Date()): Days | undefined => {
+  const parseDay = (text: string): string | undefined => {
+    const [instant] = parseTimeCandidates(normalizeTypedTime(text, zone, now), zone)
+    return instant && formatForDateTimeInput(instant, zone).slice(0, 10)
+  }
+  const text = typed.trim()
+  const week = /^week of (.+)$/i.exec(text) ?? /^(.+)起的一周$/.exec(text)
+  if (week) {
+    const first = parseDay(week[1]!)
+    return first === undefined ? undefined : { first, last: toDate(Date.parse(first) + 6 * dayMs) }
+  }
+  const isChineseMonth = /^\d{4}年\d\d?月$/.test(text)
+  if (isChineseMonth || /^[a-z]{3,} \d{4}$/i.test(text)) {
+    const first = parseDay(isChineseMonth ? `${text}1日` : `1 ${text}`)
+    return first === undefined ? undefined : { first, last: toDate(Date.UTC(Number(first.slice(0, 4)), Number(first.slice(5, 7)), 0)) }
+  }
+  const days = text.split('–').map(parseDay)
+  const [first, last] = [days[0], days.at(-1)]
+  return first && last && days.length <= 2 ? { first, last } : undefined
+}

@@ -1,6 +1,6 @@
-import { useEffect, useState } from 'react'
+import { useState } from 'react'
 import { api, type Schemas } from '../api/client.js'
-import { livePaginationOptions, flattenPages } from '../api/pagination.js'
+import { livePaginationOptions, flattenPages, useLoadEveryPage } from '../api/pagination.js'
 import { useFilters } from '../components/filters.js'
 import { Select } from '../components/form.js'
 import { Button, Notice, QueryResult, Section } from '../components/page.js'
@@ -8,7 +8,7 @@ import { AccountWithAvatar, Badge } from '../components/inline.js'
 import { Table, type TableColumn } from '../components/table.js'
 import { useIsPrinting } from '../components/use-is-printing.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
-import { TimeOrRange, wasRecordedLate, usePointInTimeParams, ActorLabel, type RoomSectionProps } from './shared.js'
+import { TimeOrRange, wasRecordedLate, usePointInTimeParams, useSelectedLife, ActorLabel, type RoomSectionProps } from './shared.js'
 import { OwnerTimeline } from './owner-timeline.js'
 
 type Owner = Schemas['OwnersItem']
@@ -18,12 +18,7 @@ export const useOwnerTrail = ({ roomId, position }: RoomSectionProps) => {
   const { knownAt } = usePointInTimeParams()
   const params = { path: { roomId }, query: { limit: 500, minPosition: position, ...(knownAt && { knownAt }) } }
   const query = api.useInfiniteQuery('get', '/v1/rooms/{roomId}/owners', { params }, livePaginationOptions)
-  const { hasNextPage, isFetching, fetchNextPage } = query
-  useEffect(() => {
-    if (hasNextPage && !isFetching) {
-      void fetchNextPage()
-    }
-  }, [hasNextPage, isFetching, fetchNextPage])
+  useLoadEveryPage(query)
   return query
 }
 
@@ -40,7 +35,7 @@ export const OwnerTrail = ({ roomId, position, life: latestLife }: RoomSectionPr
   const texts = useUiStrings().trail
   const [search, setFilters] = useFilters()
   const { at } = usePointInTimeParams()
-  const life = Number(search['life'] ?? latestLife)
+  const life = useSelectedLife(latestLife)
   const query = useOwnerTrail({ roomId, position })
   const broadcastOptions = Object.fromEntries(
     Array.from({ length: latestLife }, (_, index) => [index + 1, texts.broadcastNumber(index + 1)]),

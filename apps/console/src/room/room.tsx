@@ -8,8 +8,9 @@ import { RoomOperations } from '../operations/operations.js'
 import { Copyable, EmptyState, ErrorNotice, QueryResult, LoadingIndicator, Page } from '../components/page.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import { RoomActions, ReconcileButton } from './actions.js'
-import { usePointInTimeParams } from './shared.js'
+import { usePointInTimeParams, useSelectedLife } from './shared.js'
 import { RoomHistory } from './history.js'
+import { OnAirSection } from './on-air.js'
 import { PointInTimeForm } from './point-in-time.js'
 import { OwnerTrail } from './owner-trail.js'
 import { RoomSummary } from './room-summary.js'
@@ -27,6 +28,7 @@ export const RoomPage = () => {
   const { data } = room
   const shown = isNow ? room : pastRoom
   const hasState = shown.data || !shown.error
+  const life = useSelectedLife((shown.data ?? data)?.life ?? 1)
   const isNotFound = toProblem(room.error).status === 404
 
   return (
@@ -67,6 +69,16 @@ export const RoomPage = () => {
           </div>
           {/* Before the room's first event, there is no trail or history. */}
           {hasState && <OwnerTrail roomId={roomId} position={data.position} life={(shown.data ?? data).life} />}
+          {/* The on-air endpoint cannot leave out events that were recorded after "Known at". */}
+          {hasState && !asOf.knownAt && (
+            <OnAirSection
+              key={roomId}
+              roomId={roomId}
+              position={data.position}
+              life={life}
+              isLive={data.status === 'active' && life === data.life}
+            />
+          )}
           {hasState && <RoomHistory roomId={roomId} position={data.position} />}
         </>
       )}

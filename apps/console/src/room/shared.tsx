@@ -74,6 +74,12 @@ export const usePointInTimeParams = (): PointInTimeParams => {
   return { ...(at && { at }), ...(knownAt && { knownAt }) }
 }
 
+/** Returns the number of the broadcast that the URL selects, or else `latestLife`. */
+export const useSelectedLife = (latestLife: number): number => {
+  const [{ life }] = useFilters()
+  return Number(life ?? latestLife)
+}
+
 /** Props shared by the sections of the room page. */
 export interface RoomSectionProps {
   readonly roomId: string

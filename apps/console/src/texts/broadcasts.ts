@@ -13,10 +13,19 @@ export const broadcastsTexts = {
     groupBy: ['Group by', '分组方式'],
     byOwner: ['By owner', '按房主'],
     byRoom: ['By room', '按房间'],
-    statisticsNote: [
-      'The vendor reports viewers, gifts, and likes when a broadcast ends. These numbers are attributed to the day it ended and to the account that owned the room the longest.',
-      '观看人数、礼物和点赞由服务商在直播结束时上报，计入结束当天，并归于拥有房间时间最长的账号。',
+    minMinutes: ['Minimum length (min)', '最短时长（分钟）'],
+    payStatement: ['Pay statement (CSV)', '结算明细（CSV）'],
+    payStatementHint: ['One row per account and day', '每个账号每天一行'],
+    openTimeNote: [
+      'Open time is the time that the room was open, even if nobody was on air. The vendor closes an empty room only after an idle period of 10 minutes to 24 hours.',
+      '开放时长是房间处于开放状态的时间，无人在麦时也计入。空房间要空闲 10 分钟至 24 小时后才会被服务商关闭。',
     ],
+    statisticsNote: [
+      'Viewers counts entries into the room, so a viewer who returns is counted again. The vendor reports viewers, gifts, and likes when a broadcast ends. They count toward that day, and toward the account that owned the room longest.',
+      '观看人次按进入房间的次数计算，同一观众再次进入会重复计数。观看人次、礼物和点赞由服务商在直播结束时上报，计入结束当天，并归于拥有房间时间最长的账号。',
+    ],
+    includesIdleTime: ['includes idle time', '含空闲时间'],
+    viewersHint: ['entries into the room', '按进入房间的次数计'],
     perDay: ['Open time per day', '每日开放时长'],
     day: ['Day', '日期'],
     duration: ['Open time', '开放时长'],

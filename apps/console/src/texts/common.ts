@@ -67,7 +67,7 @@ export const commonTexts = {
     customInfo: ['Custom information', '自定义信息'],
     backgroundUrl: ['Background image', '背景图'],
     isUnlimitedRoomEnabled: ['Unlimited members', '不限人数'],
-    totalViewers: ['Viewers', '观看人数'],
+    totalViewers: ['Viewers', '观看人次'],
     totalGiftsSent: ['Gifts', '礼物数'],
     totalGiftCoins: ['Gift coins', '礼物金币'],
     totalUniqueGiftSenders: ['Gift senders', '送礼人数'],
@@ -82,6 +82,8 @@ export const commonTexts = {
     ],
     ambiguous: ['This time occurred twice because clocks were set back. Choose one.', '由于时钟回拨，此时间出现过两次，请选择其一。'],
     nonexistent: ['This time does not exist because clocks were set forward.', '由于时钟拨快，此时间不存在。'],
+    invalidDate: ['Enter a date such as 2026-03-26, 26 Mar 2026, or yesterday.', '请输入日期，例如 2026-03-26、2026年3月26日 或昨天。'],
+    pickDate: ['Open the calendar', '打开日历'],
     pick: ['Pick a time', '选择时间'],
   },
 }

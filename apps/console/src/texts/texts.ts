@@ -8,6 +8,7 @@ import { feedTexts } from './feed.js'
 import { healthTexts } from './health.js'
 import { keysTexts } from './keys.js'
 import { layoutTexts } from './layout.js'
+import { onAirTexts } from './on-air.js'
 import { operationsTexts } from './operations.js'
 import { overviewTexts } from './overview.js'
 import { roomTexts } from './room.js'
@@ -26,6 +27,7 @@ const translations = {
   ...healthTexts,
   ...keysTexts,
   ...layoutTexts,
+  ...onAirTexts,
   ...operationsTexts,
   ...overviewTexts,
   ...roomTexts,
