@@ -3,7 +3,7 @@ import { readdir, readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { expect, it } from 'vitest'
 
-it('lists every document in docs/README.md', async () => {
+it('docs/README.md lists every document', async () => {
   const list = await readFile('docs/README.md', 'utf8')
   const pages = (await readdir('docs', { recursive: true })).filter((file) => /^[\w-]+\/.+\.md$/.test(file))
   expect(pages.filter((page) => !list.includes(`(${page})`))).toEqual([])
@@ -18,7 +18,7 @@ const headingsOf = (text: string) =>
       .replaceAll(' ', '-'),
   )
 
-it('links only to pages and headings that exist', async () => {
+it('the documentation links only to pages and headings that exist', async () => {
   const pages = [
     'README.md',
     'CONTRIBUTING.md',
@@ -52,14 +52,14 @@ it.each(['docs/explanation/architecture.md', 'CONTRIBUTING.md'])('%s mentions on
   expect(paths.filter((path) => !existsSync(path))).toEqual([])
 })
 
-it('describes every library on the architecture page', async () => {
+it('the architecture page describes every library', async () => {
   const [, table] = (await readFile('docs/explanation/architecture.md', 'utf8')).split('## Libraries')
   const named = [...table!.matchAll(/^\| (`.+?`) \|/gm)].flatMap(([, names]) => names!.replaceAll('`', '').split(', '))
   const libs = (await readdir('libs')).filter((name) => existsSync(join('libs', name, 'src')))
   expect(named.toSorted()).toEqual(libs.toSorted())
 })
 
-it('mentions only API routes that exist', async () => {
+it('the documentation mentions only API routes that exist', async () => {
   const { paths } = JSON.parse(await readFile('docs/openapi.json', 'utf8')) as { paths: Record<string, object> }
   const patterns = Object.keys(paths).map((path) => new RegExp(`^${path.replaceAll('.', '\\.').replaceAll(/\{\w+\}/g, '[^/]+')}$`))
   const pages = (await readdir('docs', { recursive: true })).filter((file) => /^(explanation|how-to|reference|tutorial).+\.md$/.test(file))
@@ -69,7 +69,7 @@ it('mentions only API routes that exist', async () => {
   expect(calls.filter((call) => !patterns.some((pattern) => pattern.test(call)))).toEqual([])
 })
 
-it('mentions "npx node@24" on every page with an example that requires Node 24', async () => {
+it('every page with an example that requires Node 24 mentions "npx node@24"', async () => {
   const pages = (await readdir('docs', { recursive: true })).filter((file) => /^(how-to|tutorial|reference).+\.md$/.test(file))
   const texts = await Promise.all(pages.map(async (page) => [page, await readFile(join('docs', page), 'utf8')] as const))
   const demanding = texts.filter(([, text]) => /^import .* from 'node:sqlite'$|\bnode [\w-]+\.ts\b/m.test(text))

@@ -42,7 +42,7 @@ const planted = [
   ['apps-import-no-other-app', 'apps/cli/src/planted.ts', '../../sandbox/src/planted.js'],
 ] as const
 
-describe('import rules', () => {
+describe('the import check', () => {
   it("detects a deliberate violation of each rule, and finds no violations in the project's code", async () => {
     const folder = await copyWith(
       Object.fromEntries(planted.map(([, file, source]) => [file, `import * as other from '${source}'\nexport const a = other\n`])),

@@ -7,7 +7,7 @@ import { expect, it } from 'vitest'
 
 const run = promisify(execFile)
 
-it('builds the documentation site with redirects for moved pages', async () => {
+it('the documentation site builds and includes redirects for moved pages', async () => {
   const site = await mkdtemp(join(tmpdir(), 'room-ledger-site-'))
   try {
     await run('npx', ['vitepress', 'build', 'docs', '--outDir', site])

@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 
-it('writes all CLI output through the module that escapes control characters', () => {
+it('the CLI writes all output through the module that escapes control characters', () => {
   const files = globSync('apps/cli/src/**/*.ts')
   expect(files.length).toBeGreaterThan(30)
   const writing = files.filter((file) => /process\.std(out|err)\.write|console\./.test(readFileSync(file, 'utf8')))

@@ -6,7 +6,7 @@ import { isAll } from '../support/random-cases.js'
 const kills = numberOf('CONSUMER_KILLS', isAll ? 3 : 2)
 
 it(
-  `delivers every event to a named consumer at least once and in order while instances are killed (CHAOS_SEED=${seed})`,
+  `a named consumer receives every event in order and at least once while instances are killed (CHAOS_SEED=${seed})`,
   async () => {
     const { violations, figures } = await runConsumerKillScenario({ seed, kills })
     console.log(`a named consumer, CHAOS_SEED=${seed}:`, figures)

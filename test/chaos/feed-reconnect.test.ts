@@ -8,7 +8,7 @@ const { maxMs, ...size } = sized({
 })
 
 it(
-  `gives each reader every event once and in order across ${size.restarts} restarts and ${size.reconnects} reconnects (CHAOS_SEED=${seed})`,
+  `each feed reader gets every event once and in order across ${size.restarts} restarts and ${size.reconnects} reconnects (CHAOS_SEED=${seed})`,
   async () => {
     const { violations, figures } = await runFeedReconnectScenario({ seed, ...size })
     console.log(`feed reconnect, CHAOS_SEED=${seed}:`, JSON.stringify(figures))

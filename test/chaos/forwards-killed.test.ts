@@ -6,7 +6,7 @@ const callbacks = numberOf('FORWARDED_CALLBACKS', sized({ sample: 200, full: 2_0
 const kills = sized({ sample: 1, full: 10 })
 
 it(
-  `forwards every stored callback in per-room order despite backend failures and killed instances (CHAOS_SEED=${seed})`,
+  `the service forwards each room's callbacks in order despite backend failures and killed instances (CHAOS_SEED=${seed})`,
   async () => {
     const { violations, figures } = await runForwardingKillScenario({ seed, callbacks, kills })
     console.log(`callbacks passed on, CHAOS_SEED=${seed}:`, figures)

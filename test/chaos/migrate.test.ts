@@ -84,7 +84,7 @@ const openTarget = async (): Promise<Target> => {
 }
 
 it(
-  'completes and verifies a migration on the third run after it was killed twice',
+  'a migration that was killed twice completes and passes verification on the third run',
   async () => {
     const target = await openTarget()
     const file = await fillLedger(folder, events, target.kind)
@@ -128,7 +128,7 @@ it(
   timeout,
 )
 
-it('exits with an error that names the option when the arguments are invalid', async () => {
+it('the migration exits with an error that names the invalid option', async () => {
   const refused = async (from: string, to: string, env?: Record<string, string>) => {
     const { code, stdout, stderr } = await runMigration(from, to, env).ended
     expect({ code, stdout }).toEqual({ code: 1, stdout: '' })

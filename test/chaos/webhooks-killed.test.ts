@@ -10,7 +10,7 @@ const size = sized({
 const maxMemoryMb = 600
 
 it(
-  `delivers every event in order to ${size.receivers} webhooks, five of them failing, across ${size.kills} crashes (CHAOS_SEED=${seed})`,
+  `${size.receivers} webhooks, five of them failing, receive every event in order across ${size.kills} crashes (CHAOS_SEED=${seed})`,
   async () => {
     const { violations, figures } = await runWebhookKillScenario({ seed, ...size })
     console.log(`webhooks, CHAOS_SEED=${seed}:`, figures)

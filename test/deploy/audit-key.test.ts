@@ -9,7 +9,7 @@ import { root } from './support/compose-model.js'
 
 const make = (file: string) => promisify(execFile)(process.execPath, [join(root, 'deploy/make-audit-key.mjs'), file])
 
-describe('creating the audit signing key', () => {
+describe('the script that creates the audit signing key', () => {
   let folder: string
   let file: string
   beforeEach(async () => {

@@ -26,7 +26,7 @@ else
 fi
 `
 
-describe('generating certificates', () => {
+describe('the certificate script', () => {
   let folder: string
   beforeEach(async () => {
     folder = await mkdtemp(join(tmpdir(), 'room-ledger-certificates-'))

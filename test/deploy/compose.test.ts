@@ -11,7 +11,7 @@ describe.each([
   ['docker compose up', []],
   ['docker compose --profile cluster up', ['cluster']],
   ['docker compose --profile monitoring up', ['monitoring']],
-])('%s', (_, profiles) => {
+])('the configuration for "%s"', (_, profiles) => {
   const model = resolve(profiles)
   const each = Object.entries(model.services)
   const lasting = each.filter(([, { restart }]) => restart !== undefined)
@@ -24,22 +24,25 @@ describe.each([
     })
   }
 
-  it.each(each)('%s pins its image to an exact tag', (_name, { image, built }) => {
+  it.each(each)('pins the image of %s to an exact tag', (_name, { image, built }) => {
     const tag = /:([^/:]+)$/.exec(image)?.[1]
     expect(tag).toMatch(/^v?\d+\.\d+\.\d+/)
     expect(image).toMatch(built ? `room-ledger:${version}` : /^(?!room-ledger:)/)
   })
 
-  it.each(each)('%s has memory and process limits', (_name, { limited }) => {
+  it.each(each)('sets memory and process limits for %s', (_name, { limited }) => {
     expect(limited).toBe(true)
   })
 
-  it.each(lasting)('%s restarts automatically and has a health check that its dependents wait for', (name, { healthcheck, restart }) => {
-    expect(restart).toBe('unless-stopped')
-    expect(healthcheck?.[0]).toBe('CMD')
-    const conditions = each.flatMap(([, { dependsOn }]) => dependsOn[name] ?? [])
-    expect(conditions.filter((condition) => condition !== 'service_healthy')).toEqual([])
-  })
+  it.each(lasting)(
+    'restarts %s automatically and gives it a health check that its dependents wait for',
+    (name, { healthcheck, restart }) => {
+      expect(restart).toBe('unless-stopped')
+      expect(healthcheck?.[0]).toBe('CMD')
+      const conditions = each.flatMap(([, { dependsOn }]) => dependsOn[name] ?? [])
+      expect(conditions.filter((condition) => condition !== 'service_healthy')).toEqual([])
+    },
+  )
 
   it('runs one-off jobs to completion before their dependents start', () => {
     for (const [name] of each.filter(([, { restart }]) => restart === undefined)) {
@@ -48,11 +51,11 @@ describe.each([
     }
   })
 
-  it.each(each)('%s depends only on services that are enabled', (_name, { dependsOn }) => {
+  it.each(each)('makes %s depend only on services that are enabled', (_name, { dependsOn }) => {
     expect(Object.keys(dependsOn).filter((name) => !(name in model.services))).toEqual([])
   })
 
-  it.each(each.filter(([, { built }]) => built))('%s runs as a non-root user on a read-only file system', (_name, service) => {
+  it.each(each.filter(([, { built }]) => built))('runs %s as a non-root user on a read-only file system', (_name, service) => {
     expect(service.user).toMatch(/^[1-9]\d*:[1-9]\d*$/)
     expect(service).toMatchObject({
       readOnly: true,
@@ -64,14 +67,14 @@ describe.each([
     expect(service.mounts.filter(({ type }) => type === 'bind')).toEqual([])
   })
 
-  it.each(each)('%s cannot gain privileges and publishes ports on loopback only', (_name, { securityOpt, ports }) => {
+  it.each(each)('prevents %s from gaining privileges and publishes its ports on loopback only', (_name, { securityOpt, ports }) => {
     expect(securityOpt).toContain('no-new-privileges:true')
     for (const port of ports) {
       expect(port).toMatch(/^127\.0\.0\.1:\d+:\d+$/)
     }
   })
 
-  it.each(each)('%s mounts only volumes and files that exist', (_name, { mounts }) => {
+  it.each(each)('mounts only existing volumes and files in %s', (_name, { mounts }) => {
     const isThere = ({ type, source }: Mount): boolean =>
       type === 'volume' ? model.volumes.includes(source) : relative(root, source).startsWith('deploy/') && existsSync(source)
     expect(mounts.filter((mount) => !isThere(mount))).toEqual([])

@@ -55,27 +55,27 @@ const startPod = async (container, directory: string, secretDirectory: string) =
   return { program, url: await urlOf(program) }
 }
 
-it("has the package's version", async () => {
+it('the Helm chart has the same version as the npm package', async () => {
   const chart = parse(await readFile(join(chartDirectory, 'Chart.yaml'), 'utf8'))
 
   expect(chart).toMatchObject({ version: packageJson.version, appVersion: packageJson.version })
 })
 
 needing(['helm', 'openssl'], 'the Helm chart', () => {
-  it.each(['sqlite', 'eventstoredb'])('passes helm lint with %s', (store) => {
+  it.each(['sqlite', 'eventstoredb'])('the Helm chart passes helm lint with %s', (store) => {
     const args = ['lint', '--strict', chartDirectory, '--set', `store=${store},ingress.host=ledger.example.org`]
 
     expect(execFileSync('helm', args, { encoding: 'utf8' })).toContain('0 chart(s) failed')
   })
 
-  it('runs one replica with a volume for SQLite', () => {
+  it('the Helm chart runs one replica with a volume for SQLite', () => {
     const resources = renderChart()
 
     expect(Object.keys(resources).toSorted()).toEqual(['Service', 'StatefulSet'])
     expect(resources.StatefulSet.spec).toMatchObject({ replicas: 1, volumeClaimTemplates: [{ metadata: { name: 'data' } }] })
   })
 
-  it("divides the vendor's rate limit among the replicas for EventStoreDB, unless the values set it", () => {
+  it("the Helm chart divides the vendor's rate limit among the replicas, unless LIVE_RATE_LIMIT is set", () => {
     const resources = renderChart('{ store: eventstoredb, replicas: 4 }')
 
     expect(resources).toMatchObject({ StatefulSet: { spec: { replicas: 4 } }, PodDisruptionBudget: { spec: { maxUnavailable: 1 } } })
@@ -83,13 +83,13 @@ needing(['helm', 'openssl'], 'the Helm chart', () => {
     expect(envOf(containerOf(renderChart('env: { LIVE_RATE_LIMIT: 7 }')))['LIVE_RATE_LIMIT']).toBe('7')
   })
 
-  it('renders numbers, zeros, and booleans as the service reads them', () => {
+  it('the Helm chart renders numbers, including zero, and booleans as strings that the service can parse', () => {
     const env = envOf(containerOf(renderChart('env: { LIVE_SDK_APP_ID: 1600012345, RECONCILE_RATE: 0, REQUIRE_REASON: false }')))
 
     expect(env).toMatchObject({ LIVE_SDK_APP_ID: '1600012345', RECONCILE_RATE: '0', REQUIRE_REASON: 'false' })
   })
 
-  it('keeps the volume mounted during maintenance, without the service or its probes', () => {
+  it('the Helm chart keeps the volume mounted in maintenance mode, but does not run the service or its probes', () => {
     const container = containerOf(renderChart('maintenance: true'))
 
     expect(Object.keys(container).filter((name) => name === 'args' || name.endsWith('Probe'))).toEqual([])
@@ -101,11 +101,11 @@ needing(['helm', 'openssl'], 'the Helm chart', () => {
     ['store: postgres', 'store must be sqlite or eventstoredb'],
     ['env: { LIVE_SECRET_KEY: abc }', 'Remove env.LIVE_SECRET_KEY'],
     ['env: { DATA_DIR: /tmp }', 'Remove env.DATA_DIR'],
-  ])('rejects the values %j', (values, message) => {
+  ])('the Helm chart rejects the values %j', (values, message) => {
     expect(() => renderChart(values)).toThrow(message)
   })
 
-  describe.each(['sqlite', 'eventstoredb'])('with %s', (store) => {
+  describe.each(['sqlite', 'eventstoredb'])('a Helm release that uses %s', (store) => {
     it("starts every replica with the guide's values and secret files, passes the probes, and records a room", async () => {
       const directory = await mkdtemp(join(tmpdir(), 'room-ledger-chart-'))
       onTestFinished(() => rm(directory, { recursive: true, force: true }))

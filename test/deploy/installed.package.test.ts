@@ -22,7 +22,7 @@ const fromGit = process.env['INSTALL_FROM'] === 'git'
 
 const minutes = 60_000
 
-describe(`installed from ${fromGit ? 'a Git URL' : 'a tarball'} into an empty directory`, { timeout: 5 * minutes }, () => {
+describe(`the package, installed from ${fromGit ? 'a Git URL' : 'a tarball'} into an empty directory`, { timeout: 5 * minutes }, () => {
   let folder: string
   const run = async (PATH: string, cwd: string, command: string, ...args: string[]): Promise<string> => {
     const { stdout } = await promisify(execFile)(command, args, { cwd, env: { PATH, HOME: process.env['HOME'] } })

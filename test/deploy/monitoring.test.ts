@@ -25,7 +25,7 @@ const namesIn = (text: string): string[] =>
 const promtool = (args: readonly string[], input?: string): string =>
   execFileSync('promtool', args, { cwd: join(root, folder), encoding: 'utf8', input, stdio: ['pipe', 'pipe', 'pipe'] })
 
-describe('metrics, alert rules, and the dashboard', () => {
+describe('the monitoring setup', () => {
   let world: World
   let text: string
   const metrics = async () => (await world.anonymous.get('/metrics').expect(200)).text

@@ -54,7 +54,7 @@ describe('the Nest CLI in a fresh clone', { timeout: 600_000 }, () => {
     expect(expectedFiles.filter((name) => !existsSync(join(clone, 'dist', name)))).toEqual([])
   })
 
-  it('starts the service and the sandbox with nest start, and says how to build the console', async () => {
+  it('starts the service and the sandbox with nest start, and serves a page that explains how to build the console', async () => {
     program = startForeign('npx', ['nest', 'start'], { cwd: clone, env })
     await waitForStart(1)
 
@@ -64,7 +64,7 @@ describe('the Nest CLI in a fresh clone', { timeout: 600_000 }, () => {
     await stopAndExpectClosedPorts()
   })
 
-  it('restarts on the same ports after a change in watch mode, and debugs only the service', async () => {
+  it('restarts the service on the same ports after a change in watch mode, and opens a debugger only for the service', async () => {
     // The address follows the script's final --debug flag. Port 0 avoids a conflict with a developer's own debugger.
     program = startForeign('npm', ['run', 'start:debug', '--', '127.0.0.1:0'], { cwd: clone, env })
     await waitForStart(1)

@@ -8,7 +8,7 @@ const { services } = resolve(['cluster'])
 const nodes = Object.entries(services).filter(([, { environment }]) => environment['EVENTSTORE_CLUSTER_SIZE'] === '3')
 const names = nodes.map(([name]) => name)
 
-it('defines three cluster nodes and generates a certificate for each', () => {
+it('the Compose file defines three cluster nodes and generates a certificate for each', () => {
   expect(names).toEqual(['node1', 'node2', 'node3'])
   expect(services['certificates']!.environment['NODES']!.split(' ')).toEqual(names)
 })
@@ -40,18 +40,18 @@ describe.each(nodes)('%s', (name, { environment, mounts, ports, dependsOn }) => 
   })
 })
 
-it('runs the single node in insecure mode and outside any cluster', () => {
+it('the single-node setup runs EventStoreDB in insecure mode and outside any cluster', () => {
   const { environment, ports } = services['eventstoredb']!
   expect(environment).toMatchObject({ EVENTSTORE_INSECURE: 'true', EVENTSTORE_CLUSTER_SIZE: '1', EVENTSTORE_RUN_PROJECTIONS: 'All' })
   expect(ports).toEqual(['127.0.0.1:2113:2113'])
 })
 
-it('exposes the CA key only to the certificate job', () => {
+it('only the certificate job can access the CA key', () => {
   const seen = Object.entries(services).filter(([, { mounts }]) => mounts.some(({ source }) => source === 'certificate-authority'))
   expect(seen.map(([name]) => name)).toEqual(['certificates'])
 })
 
-it('configures the proxy to load-balance across both instances, check their readiness, and never retry write requests', () => {
+it('the proxy balances load across both instances, checks their readiness, and never retries write requests', () => {
   const text = readFileSync(join(root, 'deploy/cluster/Caddyfile'), 'utf8')
   expect(/reverse_proxy (.*) \{/.exec(text)![1]!.split(' ')).toEqual(['service-a:3000', 'service-b:3000'])
   expect(text).toContain('health_uri /health/ready')

@@ -15,13 +15,13 @@ const createDirectory = (): string => {
   return directory
 }
 
-it.each(Object.entries(packageJson.scripts))('the %s script means the same in sh and in cmd.exe', (_name, script) => {
+it.each(Object.entries(packageJson.scripts))('the %s script uses only syntax that works in both sh and cmd.exe', (_name, script) => {
   for (const command of script.split(' && ')) {
     expect(command).toMatch(/^(exec )?(nest|node|npm|oxfmt|oxlint|vite|vitepress|vitest)( [\w./=:-]+| "[^"$%`]+")*$/)
   }
 })
 
-it('provides exec for cmd.exe, as a batch file that runs its arguments', () => {
+it('exec.cmd emulates exec on Windows by running its arguments', () => {
   const lines = readFileSync(join(root, 'exec.cmd'), 'utf8').trim().split('\r\n')
 
   expect(lines.filter((line) => !line.startsWith('@rem '))).toEqual(['@%*'])
@@ -52,7 +52,7 @@ describe('npm start', () => {
     ['SIGTERM to npm', 'SIGTERM', 1],
     ['SIGINT to npm', 'SIGINT', 1],
     ['Ctrl-C', 'SIGINT', -1],
-  ])('closes the ledger, exits with code 0, and leaves no process after %s', async (_name, signal, sign) => {
+  ])('closes the ledger, exits with code 0, and leaves no process running after %s', async (_name, signal, sign) => {
     const npm = startWithNpm()
     const writeAheadLog = join(npm.dataDir, 'room-ledger.db-wal')
     await expect.poll(npm.output).toContain('Room Ledger is ready')
@@ -79,7 +79,7 @@ describe('an install without development dependencies', () => {
     return (script: string) => spawnSync('npm', ['run', '--silent', script], { cwd: checkout, env: { PATH, HOME }, encoding: 'utf8' })
   }
 
-  it('succeeds, and npm start names the missing step in one sentence', () => {
+  it('succeeds, but npm start then explains how to install the missing dependencies', () => {
     const runScript = createCheckout()
 
     expect(runScript('prepare')).toMatchObject({ status: 0, stderr: '' })
@@ -89,12 +89,12 @@ describe('an install without development dependencies', () => {
     })
   })
 
-  it('starts an existing build', () => {
+  it('can start an existing build', () => {
     expect(createCheckout('dist/apps/cli/src/main.js')('start')).toMatchObject({ status: 0, stdout: 'started\n' })
   })
 })
 
-it('checks out the same bytes with core.autocrlf=true, as on Windows', () => {
+it('Git checks out files unchanged with core.autocrlf=true, the usual setting on Windows', () => {
   const repository = createDirectory()
   const git = (...args: string[]) => execFileSync('git', ['-c', 'core.autocrlf=true', ...args], { cwd: repository, encoding: 'utf8' })
   const files = { 'main.ts': 'a\nb\n', run: 'a\n', 'test/fixtures/windows.csv': 'a\r\nb\n', 'picture.png': 'a\r\n' }

@@ -16,7 +16,7 @@ const secrets = found(
 ).filter((value) => !/^[A-Z_]+$/.test(value))
 const hashes = found(/"sha256": *"([\da-f]{64})"/gi)
 
-describe('secrets published in the documentation and examples', () => {
+describe('the check for secrets that are published in the documentation and examples', () => {
   it('finds the Compose secrets, the Compose API key, and the sandbox key', () => {
     expect(secrets).toEqual(
       expect.arrayContaining(['trying-only-callback-token', 'trying-only-never-in-production', expect.stringMatching(/^0011[\da-f]{60}$/)]),

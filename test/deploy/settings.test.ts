@@ -27,12 +27,12 @@ const loaderText = readdirSync(settingsFolder)
   .join('\n')
 const knownToTheService = (name: string): boolean => loaderText.includes(`'${name}'`)
 
-it('defines one service instance for the single-node setup and two for the cluster, with one sandbox per setup', () => {
+it('the single-node setup has one service instance, the cluster has two, and each setup has one sandbox', () => {
   expect(instances.map(([name]) => name).toSorted()).toEqual(['service', 'service-a', 'service-b'])
   expect(sandboxes.map(([name]) => name).toSorted()).toEqual(['cluster-sandbox', 'sandbox'])
 })
 
-it('sets only environment variables that the service recognizes in the Docker image', () => {
+it('the Docker image sets only environment variables that the service recognizes', () => {
   expect(Object.keys(imageEnvironment).filter((name) => name !== 'NODE_ENV' && !knownToTheService(name))).toEqual([])
 })
 
@@ -84,7 +84,7 @@ describe.each(instances)('%s', (name, { environment, mounts, dependsOn }) => {
   })
 })
 
-it('shares only the signing key and the API keys between the two instances', () => {
+it('the two instances share only the signing key and the API keys', () => {
   const [a, b] = [services['service-a']!, services['service-b']!]
   const shared = a.mounts.filter(({ source }) => b.mounts.some((other) => other.source === source))
   expect(shared.map(({ target }) => target).toSorted()).toEqual(['/keys', '/run/secrets/api-keys.json', '/trusted'])
@@ -103,7 +103,7 @@ it.each(sandboxes)('%s sets only known environment variables and stores its room
   expect(environment['SANDBOX_STATE_FILE']).toMatch(/^\/data\//)
 })
 
-it('gives the demo API key every scope and labels it as a demo key in the guide', () => {
+it('the demo API key has every scope and is labeled as a demo key in the guide', () => {
   const howTo = readFileSync(join(root, 'docs/how-to/run-on-eventstoredb.md'), 'utf8')
   const secret = 'trying-only-never-in-production'
   expect(howTo).toContain(secret)

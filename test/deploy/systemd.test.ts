@@ -9,14 +9,14 @@ const unitFile = 'deploy/systemd/room-ledger.service'
 const unit = Object.fromEntries([...readFileSync(unitFile, 'utf8').matchAll(/^(\w+)=(.*)$/gm)].map(([, name, value]) => [name, value]))
 
 needing(['systemd-analyze'], 'the systemd unit', () => {
-  it('passes systemd-analyze verify without a warning', () => {
+  it('the systemd unit passes systemd-analyze verify without a warning', () => {
     const { status, stderr } = spawnSync('systemd-analyze', ['verify', unitFile], { encoding: 'utf8' })
 
     // The command also reports on the machine's own units.
     expect([status, stderr.split('\n').filter((line) => line.includes('room-ledger'))]).toEqual([0, []])
   })
 
-  it('has an exposure level of at most 2 out of 10', () => {
+  it('the systemd unit has a security exposure score of at most 2 out of 10', () => {
     const args = ['security', '--offline=true', '--threshold=20', unitFile]
     const { status, stdout } = spawnSync('systemd-analyze', args, { encoding: 'utf8' })
 
@@ -24,10 +24,10 @@ needing(['systemd-analyze'], 'the systemd unit', () => {
   })
 })
 
-it('lets the service write to the data directory that the guide configures', async () => {
+it('the systemd unit lets the service write to the data directory that the guide configures', async () => {
   expect(await codeOf('docs/how-to/run-with-systemd.md', 'DATA_DIR=')).toContain(`DATA_DIR=/var/lib/${unit['StateDirectory']}/`)
 })
 
-it('has the same memory limit as the Helm chart', () => {
+it('the systemd unit has the same memory limit as the Helm chart', () => {
   expect(unit['MemoryMax']).toBe(`${readChartMemoryLimitMb() / 1024}G`)
 })

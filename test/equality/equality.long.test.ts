@@ -18,7 +18,7 @@ const countOf = ({ emitted }: ProjectionOutput): number => Object.values(emitted
 const byRoom = ({ outputOf }: ReturnType<typeof createRoomScenario>, { emitted }: ProjectionOutput) =>
   rooms.map(({ what, id }) => ({ what, entries: emitted[outputOf(id)] }))
 
-it('generates a deterministic test data set with at least 200 rooms and 5,000 events', () => {
+it('the generated test data set is deterministic and has at least 200 rooms and 5,000 events', () => {
   expect(rooms.length).toBeGreaterThanOrEqual(200)
   expect(events).toBeGreaterThanOrEqual(5_000)
   expect(generateCorpus()).toEqual(rooms)
@@ -29,7 +29,7 @@ describe.each(esdbTestServers)('$name compared with the embedded engine', (engin
   const bench = useProjectionWorkbench(engine.use())
   afterAll(() => logTestedServers('equality of the projections'))
 
-  it.each(cases)('%s emits the same events and ends in the same state', { timeout: 300_000 }, async (name, definition) => {
+  it.each(cases)('emits the same events and ends in the same state for %s', { timeout: 300_000 }, async (name, definition) => {
     const asked = createRoomScenario(definition, rooms)
     const expected = await runOnEmbeddedEngine(asked.question)
     const began = performance.now()

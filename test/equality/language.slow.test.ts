@@ -40,7 +40,7 @@ const aboutText = ({ source, events, partitions }: LanguageCase): ProjectionScen
 const withoutIds = (answer: unknown): unknown =>
   JSON.parse(JSON.stringify(answer, (key, value: unknown) => (key === '$causedBy' ? 'id' : Object.is(value, -0) ? 'minus zero' : value)))
 
-describe.each(esdbTestServers)('projection language features on $name and on the full-language engine', (engine) => {
+describe.each(esdbTestServers)('$name and the engine that implements the full projection language', (engine) => {
   const bench = useProjectionWorkbench(engine.use())
   afterAll(() =>
     console.log(
@@ -50,7 +50,7 @@ describe.each(esdbTestServers)('projection language features on $name and on the
     ),
   )
 
-  it.each(languageCases)('both engines behave the same for $what', async (text) => {
+  it.each(languageCases)('behave the same for $what', async (text) => {
     const question = aboutText(text)
     const expected = await runOnFullEngine(question)
     const answer = await runOnServer(bench, question)

@@ -161,13 +161,13 @@ describe('the backward compatibility check', () => {
   })
 })
 
-it('verifies an export from release 965de60 by running the verifier at the file path that release documented', () => {
+it('an export from release 965de60 passes the verifier at the path that the release documented', () => {
   const { home } = releases.find(({ release }) => release === '965de60')!
   const program = ['libs/audit-export/verify.mjs', join(home, 'export.ndjson'), '--key', join(home, 'key.pem')]
   expect(execFileSync(process.execPath, program, { encoding: 'utf8' })).toMatch(/^Verified/)
 })
 
-describe.each(releases)('running on the data directory of release $release', ({ home, read, offered }) => {
+describe.each(releases)('the service, on a data directory from release $release', ({ home, read, offered }) => {
   const kept = join(home, 'kept')
   const earlier = join(home, 'data/room-ledger.db')
   let sandbox: Sandbox

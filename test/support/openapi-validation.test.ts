@@ -4,7 +4,7 @@ import { findOpenApiViolations } from './openapi-validation.js'
 const json = { 'content-type': 'application/json; charset=utf-8' }
 const page = { items: [], nextCursor: null }
 
-describe('checking responses against the OpenAPI description', () => {
+describe('the OpenAPI response validator', () => {
   it('accepts a documented response and ignores undocumented paths', () => {
     expect(findOpenApiViolations('get', '/v1/rooms', { status: 200, headers: json, body: page })).toBeUndefined()
     expect(findOpenApiViolations('get', '/elsewhere', { status: 200, headers: json, body: {} })).toBeUndefined()

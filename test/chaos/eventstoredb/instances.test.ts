@@ -4,7 +4,7 @@ import { realServer } from '../../support/test-store.js'
 import { startDouble, type Double } from '../../double/index.js'
 import { seed } from '../../support/chaos/size.js'
 
-describe(`two service instances that share a store (CHAOS_SEED=${seed})`, () => {
+describe(`a pair of service instances that share a store (CHAOS_SEED=${seed})`, () => {
   let double: Double | undefined
   let eventStoreUrl: string
   beforeAll(async () => {

@@ -4,7 +4,7 @@ import { createWorld, type World } from '../../support/world.js'
 
 const soon = { timeout: 60_000, interval: 50 }
 
-describe('a cluster that loses its leader while the service runs', () => {
+describe('the service on an EventStoreDB cluster that loses its leader', () => {
   let cluster: Cluster
   let world: World
   beforeAll(async () => {

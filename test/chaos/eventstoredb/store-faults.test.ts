@@ -8,7 +8,7 @@ const { maxMs, ...size } = sized({
 })
 
 it(
-  `stores each acknowledged event once and in order despite ${size.faults} random store failures (CHAOS_SEED=${seed})`,
+  `the service stores each acknowledged event once and in order despite ${size.faults} random store failures (CHAOS_SEED=${seed})`,
   async () => {
     const { violations, figures, met } = await runStoreFaultScenario({ seed, ...size })
     console.log(`store faults, CHAOS_SEED=${seed}:`, figures)

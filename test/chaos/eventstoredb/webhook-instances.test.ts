@@ -28,7 +28,7 @@ afterAll(async () => {
   await Promise.all([field.close(), receiver.close(), double?.close()])
 })
 
-it('delivers webhooks from only one of two instances, and fails over to the other within 10 s without losing events', async () => {
+it('only one of two instances delivers webhooks, and the other takes over within 10 s without losing events', async () => {
   const { callback } = createChaosClients(field)
   const roomId = `${field.run}-followed`
   const arrived = (): number[] => receiver.deliveries.map(({ body }) => (JSON.parse(body) as { revision: number }).revision)

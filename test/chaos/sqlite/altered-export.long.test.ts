@@ -7,7 +7,7 @@ const events = numberOf('ALTERED_EXPORT_EVENTS', size.events)
 const times = numberOf('ALTERED_EXPORT_TIMES', size.times)
 
 it(
-  `detects and locates each of ${times} alterations to an export of ${events} events (CHAOS_SEED=${seed})`,
+  `the verifier detects and locates each of ${times} alterations to an export of ${events} events (CHAOS_SEED=${seed})`,
   async () => {
     const { violations, figures, peakMb } = await runAlteredExportScenario({ seed, events, times })
     console.log(`altered export, CHAOS_SEED=${seed}:`, figures)

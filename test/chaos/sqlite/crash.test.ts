@@ -9,7 +9,7 @@ const { livesMs, maxMs, ...size } = sized({
 const kills = numberOf('CRASH_KILLS', size.kills)
 
 it(
-  `stores each acknowledged event once and matches the vendor's state after ${kills} crashes under load (CHAOS_SEED=${seed})`,
+  `the ledger has each acknowledged event once and matches the vendor's state after ${kills} crashes under load (CHAOS_SEED=${seed})`,
   async () => {
     const { violations, figures } = await runCrashScenario({ seed, kills, livesMs })
     console.log(`crash, CHAOS_SEED=${seed}:`, JSON.stringify(figures))

@@ -7,7 +7,7 @@ import { eventually } from '../../support/eventually.js'
 import { callWith, settingsFor, writeKey } from '../../support/settings-for.js'
 import { serve, urlOf, type Program } from '../../support/program.js'
 
-describe('starting the service with damaged files', () => {
+describe('a service that starts with damaged files', () => {
   let folder: string
   let secret: string
   const programs: Program[] = []

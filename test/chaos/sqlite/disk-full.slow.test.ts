@@ -14,7 +14,7 @@ import { adminAccount, sdkAppId, secretKey, token } from '../../support/world.js
 
 const rooms = 5
 
-describe.each(listFullDiskSimulations())('on $name', ({ make }: FullDiskSimulation) => {
+describe.each(listFullDiskSimulations())('the service on $name', ({ make }: FullDiskSimulation) => {
   let above: string
   let disk: FillableDisk
   let sandbox: Sandbox
@@ -119,4 +119,4 @@ describe.each(listFullDiskSimulations())('on $name', ({ make }: FullDiskSimulati
   })
 })
 
-it('has at least one way to simulate a full disk on this machine', () => expect(listFullDiskSimulations().length).toBeGreaterThan(0))
+it('this machine has at least one way to simulate a full disk', () => expect(listFullDiskSimulations().length).toBeGreaterThan(0))

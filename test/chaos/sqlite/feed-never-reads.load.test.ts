@@ -9,7 +9,7 @@ const { maxMb, maxMs, ...size } = sized({
 })
 
 it(
-  `uses less than ${maxMb} MB for each of ${size.still} subscribers that never read, and keeps serving the others`,
+  `the feed uses less than ${maxMb} MB for each of ${size.still} subscribers that never read, and keeps serving the others`,
   async () => {
     const { violations, figures, eachMb, droppedAfter, p99 } = await runStalledSubscriberScenario({ ...size })
     console.log('feed, never read:', JSON.stringify(figures))

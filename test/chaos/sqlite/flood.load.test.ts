@@ -5,7 +5,7 @@ import { isFull, numberOf } from '../../support/chaos/size.js'
 if (isFull) {
   const minutes = numberOf('FLOOD_MINUTES', 5)
   it(
-    `keeps memory stable and stores exactly the accepted callbacks under twice the maximum load for ${minutes} minutes`,
+    `the service keeps memory stable and stores exactly the accepted callbacks under twice the maximum load for ${minutes} minutes`,
     async () => {
       const { violations, figures, p99, slope } = await runFloodScenario({ seconds: minutes * 60, measureSeconds: 10, times: 2 })
       console.log(`flood, ${minutes} minutes:`, figures)
@@ -17,7 +17,7 @@ if (isFull) {
     minutes * 60_000 + 300_000,
   )
 } else {
-  it('accepts or rejects every callback under overload, and stores exactly the accepted ones', async () => {
+  it('an overloaded service accepts or rejects every callback, and stores exactly the accepted ones', async () => {
     const { violations, figures, p99, memory } = await runFloodScenario({ seconds: 5, measureSeconds: 1, times: 3 })
     console.log('flood:', figures)
     expect(violations).toEqual([])

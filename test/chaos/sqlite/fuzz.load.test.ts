@@ -9,7 +9,7 @@ const { quietMs, maxMs, ...size } = sized({
 const requests = numberOf('FUZZ_REQUESTS', size.requests)
 
 it(
-  `handles ${requests} fuzzed requests without an internal error and stores only those it acknowledged (CHAOS_SEED=${seed})`,
+  `the service handles ${requests} fuzzed requests without an internal error and stores only those it acknowledged (CHAOS_SEED=${seed})`,
   async () => {
     const { violations, figures, grownMb } = await runFuzzScenario({ seed, requests, warmUp: requests / 2, quietMs })
     console.log(`fuzz, CHAOS_SEED=${seed}:`, JSON.stringify(figures))

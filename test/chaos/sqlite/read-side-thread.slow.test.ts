@@ -36,7 +36,7 @@ afterEach(async () => {
   await rm(folder, { recursive: true })
 })
 
-it('restarts the read-model worker thread after repeated crashes without missing an event', async () => {
+it('the read-model worker thread restarts after repeated crashes without missing an event', async () => {
   const call = callWith((await writeKey(folder)).secret)
   await writeFile(join(folder, 'planted.mjs'), planted)
   program = serve(folder, { ...settingsFor(folder), NODE_OPTIONS: `--import ${pathToFileURL(join(folder, 'planted.mjs')).href}` })

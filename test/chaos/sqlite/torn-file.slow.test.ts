@@ -9,7 +9,7 @@ const { wholeServiceEvery, maxMs, ...size } = sized({
 const places = numberOf('TORN_FILE_PLACES', size.places)
 
 it(
-  `never opens a ledger file with corrupt data when the file is truncated or altered at ${places} offsets (CHAOS_SEED=${seed})`,
+  `a ledger file that is truncated or altered at ${places} offsets is never opened with corrupt data (CHAOS_SEED=${seed})`,
   async () => {
     const { figures, violations, tellings } = await runTornFileScenario({ seed, places, wholeServiceEvery })
     console.log(`torn file, ${places} places, CHAOS_SEED=${seed}:`, figures, `\n${tellings.join('\n')}`)

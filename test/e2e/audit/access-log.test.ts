@@ -160,7 +160,7 @@ describe('the access log', () => {
     expect([status, events.map(({ data }) => data['status'])]).toEqual([expected, [method === 'get' ? expected : undefined]])
   })
 
-  it('logs a valid credential that lacks the scope, and ignores missing or invalid credentials', async () => {
+  it('logs a request whose credential lacks the scope, but not one with a missing or invalid credential', async () => {
     const anonymous = await recordsOf((id) => world.anonymous.get(path).set('X-Request-Id', id))
     const wrong = await recordsOf((id) => world.anonymous.get(path).set('X-Request-Id', id).set('Authorization', 'Bearer wrong'))
     const reader = await recordsOf((id) => world.reader('get', path).set('X-Request-Id', id))
@@ -214,7 +214,7 @@ describe('the access log', () => {
     expect(feed.filter(({ type }: { type: string }) => type.includes('AuditAccessed'))).toEqual([])
   })
 
-  it('reports the projections and the room index as caught up after audit requests', async () => {
+  it('does not make the projections or the room index appear to lag after audit requests', async () => {
     for (let i = 0; i < 20; i += 1) {
       await world.api('get', path).expect(200)
     }
@@ -229,7 +229,7 @@ describe('the access log', () => {
     )
   })
 
-  it('continues the log after a restart', async () => {
+  it('keeps its entries and adds new ones after a restart', async () => {
     const { requestId } = await recordsOf(get('/v1/projections'))
     await world.restart()
     const { items } = (await world.api('get', `${path}?limit=1`).expect(200)).body
@@ -251,7 +251,7 @@ describe('the access log', () => {
 // The tests cannot make a real server unavailable.
 if (realServer === undefined || engineUnderTest !== 'eventstoredb') {
   describe('while the store rejects writes', () => {
-    it('responds to admin requests with 503 without calling the vendor or returning data, and recovers afterward', async () => {
+    it('makes admin requests fail with 503 until the store recovers, without calling the vendor or returning data', async () => {
       const world = await createWorld()
       const steps = stepsIn(world)
       try {

@@ -5,7 +5,7 @@ import { createWorld, eventually, type World } from '../../support/world.js'
 
 const path = '/v1/audit/anomalies'
 
-describe('anomalies', () => {
+describe('the anomalies endpoint', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   const start = Date.now() - 300_000
@@ -78,7 +78,7 @@ describe('anomalies', () => {
   })
   afterAll(() => world.close())
 
-  it("reports a missing owner change with the previous and next changes, and flags an account's first change to the room", async () => {
+  it('reports a gap with the owner changes before and after it, and flags a change by an account that is new to the room', async () => {
     const eventIds = [await idOf('odd-gap', 'OwnerChanged', 0), await idOf('odd-gap', 'OwnerChanged', 1)]
     const { items, nextCursor } = await ask('roomId=odd-gap&kind=owner-gap,operator-new-to-room')
     expect(nextCursor).toBeNull()
@@ -165,7 +165,7 @@ describe('anomalies', () => {
     expect(walked.toSorted(byText)).toEqual((await all('limit=500')).toSorted(byText))
   })
 
-  it('returns an ownership gap that a late callback revealed after the "since" time, even if the gap itself is older', async () => {
+  it('returns an older gap in the owner trail if a late callback revealed it after the "since" time', async () => {
     await created('odd-later', 0)
     await changed('odd-later', 5000, ['anna', 'ben'])
     const { recordedAt } = (await world.api('get', '/v1/rooms/odd-later/history?order=desc')).body.items[0]

@@ -8,7 +8,7 @@ import { createWorld, eventually, type World } from '../../support/world.js'
 const bytes = (text: string): Buffer => Buffer.from(text, 'base64')
 const sizeOf = (note: string): number => parseCheckpoint(note.slice(0, note.indexOf('\n\n') + 1))!.size
 
-describe('checkpoints and proofs over HTTP', () => {
+describe('the audit API for checkpoints and proofs', () => {
   let world: World
   let verifier: NoteVerifier
   beforeAll(async () => {

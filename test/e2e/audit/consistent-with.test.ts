@@ -5,7 +5,7 @@ import { auditStepsIn } from '../../support/audit-steps.js'
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
-describe('a filtered export that is verified against an older checkpoint', () => {
+describe('verifying a filtered export against an older checkpoint', () => {
   let world: World
   let audit: ReturnType<typeof auditStepsIn>
   let older: { note: string; size: number }
@@ -18,20 +18,20 @@ describe('a filtered export that is verified against an older checkpoint', () =>
   })
   afterAll(() => world.close())
 
-  it('passes with a proof for that checkpoint', async () => {
+  it('succeeds if the export has a consistency proof for that checkpoint', async () => {
     expect(await audit.verify(`roomId=consistent&consistentWith=${older.size}`, older)).toMatchObject({
       code: 0,
       stdout: expect.stringContaining(`consistent with the older checkpoint, which covers ${older.size} events`),
     })
   })
 
-  it('fails without a proof, and with a proof for another size', async () => {
+  it('fails if the consistency proof is missing or is for a checkpoint of another size', async () => {
     const notCompared = { code: 1, stdout: expect.stringMatching(new RegExp(`did not compare.*consistentWith=${older.size}`)) }
     expect(await audit.verify('roomId=consistent', older)).toMatchObject(notCompared)
     expect(await audit.verify(`roomId=consistent&consistentWith=${older.size - 1}`, older)).toMatchObject(notCompared)
   })
 
-  it('fails if the proof was altered', async () => {
+  it('fails if the consistency proof was altered', async () => {
     await audit.verify(`roomId=consistent&consistentWith=${older.size}`, older)
     const file = join(world.folder, 'export.ndjson')
     await writeFile(file, (await readFile(file, 'utf8')).replace(/"proof":\["[^"]+"/, `"proof":["${Buffer.alloc(32).toString('base64')}"`))
@@ -41,7 +41,7 @@ describe('a filtered export that is verified against an older checkpoint', () =>
     expect({ code, stdout }).toEqual({ code: 1, stdout: expect.stringContaining('do not match the older checkpoint') })
   })
 
-  it.each(['size', 'file'])('gets its proof from room-ledger export --consistent-with, given as a %s', async (form) => {
+  it.each(['size', 'file'])('succeeds if the checkpoint was passed to export --consistent-with as a %s', async (form) => {
     await audit.verify('roomId=consistent', older)
     const option = form === 'size' ? String(older.size) : 'older.txt'
     const exportArguments = ['--url', world.url, '--key-env', 'KEY', '--room', 'consistent', '--consistent-with', option, '--out', form]
@@ -50,9 +50,12 @@ describe('a filtered export that is verified against an older checkpoint', () =>
     expect(await audit.run(['verify', form, '--key', 'public.pem', '--checkpoint', 'older.txt'])).toMatchObject({ code: 0 })
   })
 
-  it.each(['consistentWith=999999999', 'consistentWith=-1', 'consistentWith=1&format=csv'])('rejects %s', async (query) => {
-    const { body } = await world.api('get', `/v1/audit/export?roomId=consistent&${query}`).expect(400)
+  it.each(['consistentWith=999999999', 'consistentWith=-1', 'consistentWith=1&format=csv'])(
+    'is not possible with the invalid export parameters %s',
+    async (query) => {
+      const { body } = await world.api('get', `/v1/audit/export?roomId=consistent&${query}`).expect(400)
 
-    expect(body.errors).toHaveProperty('consistentWith')
-  })
+      expect(body.errors).toHaveProperty('consistentWith')
+    },
+  )
 })

@@ -3,7 +3,7 @@ import { createWorld, eventually, type World } from '../../support/world.js'
 
 const anomalies = '/v1/audit/anomalies'
 
-describe('anomaly reviews', () => {
+describe('the anomaly review endpoint', () => {
   let world: World
   let odd: string
   const begun = Date.now() - 10_000

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
-describe('an event dated after the room was destroyed', () => {
+describe('the service, when a room may have been destroyed', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   beforeAll(async () => {
@@ -20,7 +20,7 @@ describe('an event dated after the room was destroyed', () => {
       RoomInfo: { RoomId: roomId, RoomName: 'Late' },
     })
 
-  it('triggers a reconciliation check that is retried after a restart if the vendor was unavailable', async () => {
+  it('checks the room after an event dated later than its destruction, and retries after a restart if the vendor was unavailable', async () => {
     await steps.prepare('destroy-room', 'ended')
     expect((await steps.destroy('ended').set('Prefer', 'wait=10')).status).toBe(200)
     await steps.faults({ timeout: 1, commands: ['get_room_info'] })
@@ -56,7 +56,7 @@ describe('an event dated after the room was destroyed', () => {
     )
   })
 
-  it('also triggers reconciliation when the event arrives before the destroy callback', async () => {
+  it('also checks the room if the later event arrives before the destroy callback', async () => {
     await steps.act('create', 'swapped', { roomName: 'First' })
     await eventually(
       () => steps.room('swapped'),

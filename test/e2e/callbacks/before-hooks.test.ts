@@ -32,7 +32,7 @@ const waitForStored = (world: World, marker: string, count: number): Promise<Sto
   )
 const countRequests = ({ deliveries }: Backend, marker: string): number => deliveries.filter(({ body }) => body.includes(marker)).length
 
-describe('before-hooks with forward targets', () => {
+describe('a service that forwards before-hooks to a backend', () => {
   let world: World
   let first: Backend
   let second: Backend
@@ -174,7 +174,7 @@ describe('before-hooks with forward targets', () => {
   })
 })
 
-describe('before-hooks without forward targets', () => {
+describe('a service that has no backend for before-hooks', () => {
   let world: World
   beforeAll(async () => {
     world = await createWorld({ LIVE_CALLBACK_KEEP: giftCommand })

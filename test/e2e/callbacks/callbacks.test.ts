@@ -5,7 +5,7 @@ import { createWorld, token, type World } from '../../support/world.js'
 const acknowledged = { ActionStatus: 'OK', ErrorInfo: '', ErrorCode: 0 }
 const at = 1_774_546_156_000
 
-describe('callbacks', () => {
+describe('the callback endpoint', () => {
   let world: World
   beforeAll(async () => void (world = await createWorld()))
   afterAll(() => world.close())
@@ -102,7 +102,7 @@ describe('callbacks', () => {
     expect((await room('cb-5')).status).toBe(404)
   })
 
-  describe('rejected callbacks', () => {
+  describe('when a request is invalid', () => {
     const refused = async (
       test: PromiseLike<{ status: number; headers: Record<string, string>; body: { status: number } }>,
       status: number,

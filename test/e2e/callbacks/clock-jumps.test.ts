@@ -16,7 +16,7 @@ afterEach(async () => {
 const jump = (hours: number) => vi.setSystemTime(Date.now() + hours * hour)
 const timeOf = ({ metadata }: StoredEvent) => Date.parse(String(metadata['recordedAt']))
 
-it('never decreases recordedAt and keeps events in order when the clock jumps by hours', async () => {
+it('recordedAt never decreases, and events stay in order, when the clock jumps by hours', async () => {
   const roomId = `jumping-${Date.now()}`
   const begun = Date.now() - 100 * hour
   const owners = ['anna', 'ben', 'carol', 'dora', 'emil', 'fay']
@@ -52,7 +52,7 @@ it('never decreases recordedAt and keeps events in order when the clock jumps by
   expect(body).toMatchObject({ continuous: true, gaps: [] })
 })
 
-it('resolves open operations on time when the clock is set back or frozen', async () => {
+it('open operations are resolved on time when the clock is set back or frozen', async () => {
   await fetch(`${world.sandbox.url}/_sandbox/faults`, { method: 'PUT', body: JSON.stringify({ drop: 1 }) })
   const create = (roomId: string) => world.api('post', '/v1/rooms').send({ roomId, seatTemplate: 'Karaoke', owner: 'anna' }).expect(202)
   const first = await create(`before-${Date.now()}`)

@@ -10,7 +10,7 @@ const updated = (RoomId: string, EventTime: number) => ({
   EventTime,
 })
 
-describe('unusual callback requests', () => {
+describe('the callback endpoint, given an unusual request', () => {
   let world: World
   beforeAll(async () => void (world = await createWorld()))
   afterAll(() => world.close())
@@ -56,7 +56,7 @@ describe('unusual callback requests', () => {
     expect(await refused()).toBe(before + 1)
   })
 
-  it('counts an unsigned callback once', async () => {
+  it('counts a callback with an invalid signature as one rejection', async () => {
     const before = await refused()
     await world.callback(updated('edge', 2), { query: { Sign: '0'.repeat(64) } }).expect(401)
     expect(await refused()).toBe(before + 1)

@@ -4,7 +4,7 @@ import { stepsIn } from '../../support/steps.js'
 
 const hour = 3_600_000
 
-describe('implausible vendor times', () => {
+describe('the ledger, given an implausible vendor timestamp', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   beforeAll(async () => {
@@ -43,23 +43,20 @@ describe('implausible vendor times', () => {
     ['an hour ahead', hour],
     ['the year 9999', Date.UTC(9999, 11, 31) - Date.now()],
     ['only just believed', 55_000],
-  ])(
-    'overrides a false future-dated event through reconciliation, and stores nothing when reconciliation runs again (%s)',
-    async (name, ahead) => {
-      const roomId = `times-look ${name}`
-      await steps.create(roomId).set('Prefer', 'wait=10').expect(200)
-      await changed(roomId, Date.now() + ahead, 'anna', 'eve')
-      await renamed(roomId, Date.now() + ahead, 'Wrong')
-      expect((await steps.room(roomId)).owner).toBe('eve')
+  ])('corrects a false future-dated event in one reconciliation check, and stores nothing in the next (%s)', async (name, ahead) => {
+    const roomId = `times-look ${name}`
+    await steps.create(roomId).set('Prefer', 'wait=10').expect(200)
+    await changed(roomId, Date.now() + ahead, 'anna', 'eve')
+    await renamed(roomId, Date.now() + ahead, 'Wrong')
+    expect((await steps.room(roomId)).owner).toBe('eve')
+    await steps.reconcile(roomId).expect(200)
+    expect(await steps.room(roomId)).toMatchObject({ owner: 'anna', info: { roomName: 'First' }, life: 1 })
+    const { revision } = await steps.room(roomId)
+    for (let i = 0; i < 3; i += 1) {
       await steps.reconcile(roomId).expect(200)
-      expect(await steps.room(roomId)).toMatchObject({ owner: 'anna', info: { roomName: 'First' }, life: 1 })
-      const { revision } = await steps.room(roomId)
-      for (let i = 0; i < 3; i += 1) {
-        await steps.reconcile(roomId).expect(200)
-      }
-      expect((await steps.room(roomId)).revision).toBe(revision)
-    },
-  )
+    }
+    expect((await steps.room(roomId)).revision).toBe(revision)
+  })
 
   it('eventually applies a real owner change after reconciliation has corrected a future-dated change', async () => {
     const roomId = 'times-behind'

@@ -14,7 +14,7 @@ const handOver = (roomId: string, from: string, to: string, at: number): string 
     Operator_Account: from,
   })
 
-it('does not mark imported rooms as missing at the vendor while the import is running', async () => {
+it('imported rooms are not marked as missing at the vendor while the import is running', async () => {
   const world = await createWorld({ RECONCILE_RATE: '100' })
   onTestFinished(() => world.close())
   const at = Date.now() - 3_600_000

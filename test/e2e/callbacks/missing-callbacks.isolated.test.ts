@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
-describe('missing callbacks', () => {
+describe('the detection of missing callbacks', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   beforeAll(async () => {

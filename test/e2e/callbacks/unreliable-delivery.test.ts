@@ -4,7 +4,7 @@ import { createWorld, eventually, type World } from '../../support/world.js'
 
 type Entry = { type: string; eventId: string; afterDestroy: boolean; source: string; occurredAt: string }
 
-describe('late, duplicated, reordered, and lost callbacks', () => {
+describe('the ledger, given late, duplicated, reordered, or lost callbacks', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   beforeAll(async () => {

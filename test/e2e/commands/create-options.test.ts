@@ -2,7 +2,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { stepsIn } from '../../support/steps.js'
 import { adminAccount, createWorld, type World } from '../../support/world.js'
 
-describe('options that apply only to room creation', () => {
+describe('the handling of room creation options', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   const uniqueId = (name: string): string => `${world.startedAt}-${name}`

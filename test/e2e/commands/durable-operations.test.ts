@@ -19,7 +19,7 @@ const factTypes = {
 
 const apiOf = (path: string): string => /\/(\w+)\?/.exec(path)?.[1] ?? path
 
-describe('the event log during a vendor call', () => {
+describe('the service, while running an operation', () => {
   let world: World
   let line: Relay
   let steps: ReturnType<typeof stepsIn>
@@ -46,7 +46,7 @@ describe('the event log during a vendor call', () => {
     await line.close()
   })
 
-  it.each(commandKinds)('contains the %s request, but not its outcome, by the time the vendor receives the call', async (kind) => {
+  it.each(commandKinds)('stores the %s request, but no outcome, before the vendor receives the call', async (kind) => {
     const roomId = `${world.startedAt}-durable-${kind}`
     await steps.prepare(kind, roomId)
     let found: string[] = []
@@ -121,7 +121,7 @@ describe('the event log during a vendor call', () => {
     ).toMatchObject({ destroyCause: 'DestroyByUser' })
   })
 
-  it('confirms a destroy request that got no response, without retrying, once the vendor reports the room as missing (100004)', async () => {
+  it('confirms an unanswered destroy request without retrying it once the vendor reports that the room is missing (100004)', async () => {
     const roomId = `${world.startedAt}-unknown`
     await steps.prepare('destroy-room', roomId)
     await steps.faults({ acceptThenTimeout: 1, drop: 1, commands: ['destroy_room'] })

@@ -48,7 +48,7 @@ describe('an Idempotency-Key', () => {
     ['refused', { failWith: 100002 }],
     ['left without an answer', { acceptThenTimeout: 1 }],
     ['never done', { timeout: 1 }],
-  ] as const)('does not run a command again when it is resent after a restart (first attempt: %s)', async (name, faults) => {
+  ] as const)('prevents a command from running again when it is resent after a restart (first attempt: %s)', async (name, faults) => {
     const rooms = commandKinds.map((kind) => ({ kind, roomId: room(`${name.length}-${kind}`) }))
     for (const { kind, roomId } of rooms) {
       await steps.prepare(kind, roomId)
@@ -78,7 +78,7 @@ describe('an Idempotency-Key', () => {
     }
   })
 
-  it('returns 422 without side effects when reused after a restart with a different body, reason, room, or command', async () => {
+  it('causes a 422 without side effects when reused after a restart with a different body, reason, room, or command', async () => {
     const [one, other] = [room('body'), room('body-2')]
     for (const roomId of [one, other]) {
       await steps.prepare('update-room', roomId)
@@ -122,7 +122,7 @@ describe('an Idempotency-Key', () => {
     expect(theirs.body.operationId).not.toBe(mine.body.operationId)
   })
 
-  it('returns 422 when reused with a different or missing On-Behalf-Of user, and stores only the first request', async () => {
+  it('causes a 422 when reused with a different or missing On-Behalf-Of user, and only the first request is stored', async () => {
     const roomId = room('person')
     await steps.prepare('change-owner', roomId)
     const give = (onBehalfOf?: string) => {
@@ -161,7 +161,7 @@ describe('an Idempotency-Key', () => {
 
   // A SQLite file belongs to one process, so only EventStoreDB can have several instances.
   if (engineUnderTest === 'eventstoredb') {
-    it('returns the same operation on another instance', async () => {
+    it('identifies the same operation on another instance', async () => {
       const roomId = room('instance')
       await steps.prepare('change-owner', roomId)
       const made = await giveAsOther(world.url, roomId, roomId)

@@ -8,7 +8,7 @@ const cases: readonly [CommandKind, string][] = [
   ['destroy-room', 'RoomDestroyed'],
 ]
 
-describe('a command whose callback was lost', () => {
+describe("the ledger, when a command's callback was lost", () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   beforeAll(async () => {

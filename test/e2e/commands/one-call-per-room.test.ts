@@ -3,7 +3,7 @@ import { createSlowVendor } from '../../support/slow-vendor.js'
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
-describe('concurrent vendor calls for one room', () => {
+describe('the per-room lock on vendor calls', () => {
   let vendor: Awaited<ReturnType<typeof createSlowVendor>>
   let world: World
   let steps: ReturnType<typeof stepsIn>

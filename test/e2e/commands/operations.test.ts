@@ -23,7 +23,7 @@ const recorded: Record<CommandKind, readonly string[]> = {
 const unknown = { type: '/problems/not-found' }
 const untouched = { status: 'active', owner: 'anna', info: { roomName: 'First' }, pendingOperations: [] }
 
-describe('operation outcomes', () => {
+describe('the service, when determining the outcome of an operation', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   beforeAll(async () => {

@@ -86,7 +86,7 @@ needing(['curl'], 'the production and backup guides', () => {
     await rm(directory, { recursive: true, force: true })
   })
 
-  it('creates the keys, starts, and records a room', async () => {
+  it('the documented setup creates API keys and starts a service that records a room', async () => {
     await run(`${(await codeOf(productionGuide, 'keys add operator')).trim()} > operator.key`)
     await run('npx room-ledger keys add auditor --scopes audit:read > auditor.key')
     operatorKey = (await readFile(join(directory, 'operator.key'), 'utf8')).trim()
@@ -99,7 +99,7 @@ needing(['curl'], 'the production and backup guides', () => {
     expect(await save('/v1/audit/public-key', 'ledger.pem')).toContain('PUBLIC KEY')
   })
 
-  it('backs up while callbacks keep arriving', async () => {
+  it('the documented backup succeeds while callbacks keep arriving', async () => {
     const vendor = createCallbackClient(url, 4, '/callbacks/live/a-path-secret-of-32-characters-00')
     const startedAt = Date.now()
     const recordedRooms: string[] = []
@@ -124,7 +124,7 @@ needing(['curl'], 'the production and backup guides', () => {
     expect(recordedRooms.length).toBeGreaterThan(roomsBeforeBackup.length)
   })
 
-  it('restores after the data is lost, and reports that signing has stopped', async () => {
+  it('the documented restore recovers the backed-up rooms, and the service reports that checkpoint signing has stopped', async () => {
     await createRoomAtVendor('after')
     await saveCheckpoint('after-backup.txt')
     await stop('SIGKILL')
@@ -149,13 +149,13 @@ needing(['curl'], 'the production and backup guides', () => {
     expect(await runShell(`${verify} after-backup.txt`)).toEqual({ code: 1, output: expect.stringContaining('lost in a restore') })
   }
 
-  it('verifies a new export against the checkpoint from before the backup, once the restore is acknowledged', async () => {
+  it('after the restore is acknowledged, a new export verifies against a checkpoint from before the backup', async () => {
     expect(await run(await codeOf(backupGuide, '/v1/audit/restores'))).toContain('"number":1')
 
     await expectExportToVerify('first.ndjson', 'acknowledged by operator')
   })
 
-  it('needs no acknowledgment if the restore command has a reason', async () => {
+  it('a restore needs no separate acknowledgment if the command is run with a reason', async () => {
     await stop('SIGTERM')
 
     const output = await run(`from=${await getBackupPath()}\n${await codeOf(backupGuide, 'restore "$from"')}`)
@@ -165,7 +165,7 @@ needing(['curl'], 'the production and backup guides', () => {
     await expectExportToVerify('second.ndjson', 'Disk failure on ledger-1')
   })
 
-  it('copies the events of an EventStoreDB ledger into a file and verifies them', async () => {
+  it('the documented EventStoreDB backup copies the events into a file and verifies them', async () => {
     await stop('SIGTERM')
     const server = await startDouble()
     const backUp = (await codeOf(backupGuide, 'migrate --from')).replace(/esdb:[^']*/, server.url)

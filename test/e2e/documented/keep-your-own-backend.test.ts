@@ -7,7 +7,7 @@ import { createWorld, eventually } from '../../support/world.js'
 const page = 'docs/how-to/keep-your-own-backend.md'
 
 needing(['curl'], 'the lines of the page on backends', () => {
-  it('has working example commands for viewing and skipping a forwarded callback that the backend rejects', async () => {
+  it('the guide has working commands for viewing and skipping a forwarded callback that the backend rejects', async () => {
     const backend = await startReceiver(() => 403)
     const [, setting] = (await codeOf(page, 'LIVE_CALLBACK_FORWARD_URL')).match(/^(\w+)=/)!
     const world = await createWorld({ [setting!]: backend.url })

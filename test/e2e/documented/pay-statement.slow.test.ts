@@ -43,7 +43,7 @@ needing(['curl'], 'the pay statement guide', () => {
     })
     afterAll(() => world.close())
 
-    it('downloads one row for each account and day of November', async () => {
+    it('has a command that downloads one row per account and day for November', async () => {
       expect(await download('statement.csv')).toMatchObject([
         { day: '2026-11-10', account: 'anna', seconds: '3660', onAirSeconds: '1860', withIdleTime: '1' },
         { day: '2026-11-10', account: 'ben', seconds: '0', onAirSeconds: '1200', broadcasts: '0' },
@@ -51,7 +51,7 @@ needing(['curl'], 'the pay statement guide', () => {
       ])
     })
 
-    it('leaves the rest of the last broadcast, and its coins, to December', async () => {
+    it("has a command that assigns a broadcast's gift coins and its time after midnight on November 30 to December", async () => {
       const december = await download('statement.csv', (command) =>
         command.replace('from=2026-11-01&to=2026-12-01', 'from=2026-12-01&to=2026-12-02'),
       )
@@ -59,7 +59,7 @@ needing(['curl'], 'the pay statement guide', () => {
       expect(december).toMatchObject([{ day: '2026-12-01', account: 'anna', seconds: '600', onAirSeconds: '600', giftCoins: '500' }])
     })
 
-    it('lists the broadcasts that add up to the statement', async () => {
+    it("has a command that lists the broadcasts behind the statement's totals", async () => {
       const broadcasts = await download('broadcasts.csv')
 
       expect(broadcasts.reduce((total, row) => total + Number(row['secondsInRange']), 0)).toBe(3660 + 14_400)

@@ -36,7 +36,7 @@ needing(['bash', 'curl', 'jq', 'node'], 'the tutorials', () => {
 
   const found = (pattern: RegExp) => pattern.exec(program.stdout())![1]!
 
-  describe('the tutorials and the README', () => {
+  describe('the service, when the documented examples are run', () => {
     /** Runs one code block of a page against this service, with its API key, and returns the output. */
     const run = async (page: string, part: string): Promise<string> => {
       const code = (await codeOf(page, part))
@@ -81,7 +81,7 @@ needing(['bash', 'curl', 'jq', 'node'], 'the tutorials', () => {
     })
   })
 
-  it('produces a proof and detects a forged record when the audit tutorial is followed exactly', async () => {
+  it('the steps of the audit tutorial produce a proof and detect a forged record', async () => {
     // This works regardless of the state that earlier tests left the sandbox in.
     await fetch(`${found(/Sandbox\s+(http\S+)/)}/_sandbox/faults`, { method: 'PUT', body: '{"drop":1}' })
     await writeFile(join(folder, 'walk.sh'), await walkOf(walkPage))

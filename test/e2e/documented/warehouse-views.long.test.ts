@@ -145,14 +145,14 @@ const span = ['since_earliest', 'since_latest', 'until_earliest', 'until_latest'
 
 /** @param query Runs SQL and returns one line per row, with `|` between the values. */
 const defineTests = (query: (sql: string) => readonly string[]): void => {
-  it("returns the same owners as the API's owner history", () => {
+  it("the views return the same owners as the API's owner trail", () => {
     const expected = trails.flatMap(({ roomId, items }) =>
       items.map((item) => line(roomId, item.life, item.to, ...spanOf(item), item.eventId)),
     )
     expect(inOrder(query(`SELECT room, life, account, ${span}, event FROM ownerships`))).toEqual(inOrder(expected))
   })
 
-  it('never reports the wrong owner when up to three consecutive owner changes are lost', () => {
+  it('the views never report the wrong owner when up to three consecutive owner changes are lost', () => {
     const rows = query(`SELECT room, account, ${ms('since_latest')}, ${ms('until_earliest')} FROM ownerships WHERE room LIKE 'vendor %'`)
     const owned = Map.groupBy(
       rows.map((row) => row.split('|')),
@@ -171,7 +171,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     expect(inOrder(claims.map(({ said }) => said))).toEqual(inOrder(claims.map((claim) => claim.true)))
   })
 
-  it('returns the same owner as the API at the time of every event', async () => {
+  it('the views return the same owner as the API at the time of every event', async () => {
     const sql = (await codeOf(page, 'AS certain'))
       .replace(/SELECT TIMESTAMPTZ '.*?' AS moment/, 'SELECT DISTINCT room AS asked_room, occurred AS moment FROM events')
       .replace(/room = '.*?'/, 'room = asked_room')
@@ -189,7 +189,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     expect(inOrder(query(sql))).toEqual(inOrder(expected))
   })
 
-  it('returns the same broadcast start and end times as the API, and the same end reason for the latest broadcast', () => {
+  it("the views match the API's broadcast start and end times, and its end reason for the latest broadcast", () => {
     expect(inOrder(query(`SELECT room, life, ${span} FROM room_lives`))).toEqual(
       inOrder(lives.map(({ roomId, life, span: bounded }) => line(roomId, life, ...bounded))),
     )
@@ -203,7 +203,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     expect(inOrder(newest)).toEqual(inOrder(causes))
   })
 
-  it("returns ownership periods that add up to each account's total time as owner", () => {
+  it("the views return ownership periods that add up to each account's total time as owner", () => {
     const rows = query(`SELECT account, rooms, round(seconds * 1000), round(seconds_at_most * 1000) FROM time_owned`)
     const items = trails.flatMap((trail) => trail.items.map((item) => ({ ...item, roomId: trail.roomId })))
     const expected = [...Map.groupBy(items, ({ to }) => to)].map(([account, owned]) => {
@@ -217,7 +217,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     expect(inOrder(rows.map((row) => line(...row.split('|').map((value) => value.replace(/\.0$/, '')))))).toEqual(inOrder(expected))
   })
 
-  it('lists a multi-day room on every day that it was active', () => {
+  it('the views list a multi-day room on every day that it was active', () => {
     const rows = query(`SELECT day, rooms, rooms_at_most FROM rooms_by_day WHERE day BETWEEN '2026-03-20' AND '2026-04-01'`)
     const expected = Array.from({ length: 13 }, (_, index) => Date.UTC(2026, 2, 20 + index)).flatMap((from) => {
       const to = from + 86_400_000
@@ -229,7 +229,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     expect(inOrder(rows)).toEqual(inOrder(expected))
   })
 
-  it('returns the same broadcasts as the API and the CSV', () => {
+  it('the views return the same broadcasts as the API and the CSV export', () => {
     const durations = ['seconds', 'seconds_at_least'].map(durationMs).join()
     const rows = query(`SELECT room, life, name, status, ${ms('started')}, ${ms('ended')}, ${durations}, cause, gift_coins FROM broadcasts`)
     const fromApi = broadcasts.map(({ roomId, life, roomName, status, startedAt, endedAt, seconds, secondsAtLeast, cause, statistics }) => {
@@ -244,7 +244,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     expect(inOrder(rows)).toEqual(inOrder(fromCsv))
   })
 
-  it('returns the same owner periods as the API', () => {
+  it('the views return the same ownership periods as the API', () => {
     const rows = query(`SELECT room, life, account, ${ms('since')}, ${ms('until')}, ${durationMs('seconds')} FROM broadcast_owners`)
     const expected = broadcasts.flatMap(({ roomId, life, owners }) =>
       owners.map(({ account, since, until, seconds }) => line(roomId, life, account, parseTime(since), parseTime(until), toMs(seconds))),
@@ -252,7 +252,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     expect(inOrder(rows)).toEqual(inOrder(expected))
   })
 
-  it("attributes an ended broadcast's statistics to the same owner as the API does", () => {
+  it("the views attribute an ended broadcast's statistics to the same owner as the API does", () => {
     // The random facts are unrelated to the random requests, whose responses report viewers.
     const requested = new Set(events.flatMap(({ type, subject }) => (type === 'room-ledger.RequestAccepted' ? [subject] : [])))
     const rows = query(`SELECT room, life, owner,
@@ -271,7 +271,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     expect(inOrder(rows)).toEqual(inOrder(expected))
   })
 
-  it('returns the same broadcast time and gift coins per owner as the summary endpoint', () => {
+  it('the views return the same broadcast time and gift coins per owner as the summary endpoint', () => {
     const times = query(
       `SELECT account, ${durationMs('sum(seconds_at_least)')} FROM broadcast_owners GROUP BY account HAVING sum(seconds_at_least) > 0`,
     )
@@ -280,7 +280,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     expect(inOrder(coins)).toEqual(inOrder(totalsByOwner.flatMap(({ key, giftCoins }) => (giftCoins > 0 ? [line(key, giftCoins)] : []))))
   })
 
-  it('returns the same certain time on air as the API', () => {
+  it('the views match the API on the periods in which an account is known to have been on air', () => {
     const rows = query(`SELECT room, life, account, seat, ${ms('since')}, ${ms('until')}, ended_by FROM on_air WHERE since < until`)
     const expected = onAirPeriods.flatMap(({ roomId, life, seat, endedBy, ...period }) => {
       const { account, from, to } = getCertainOnAirTime({ seat, endedBy, ...period })
@@ -290,7 +290,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     expect(inOrder(rows)).toEqual(inOrder(expected))
   })
 
-  it("returns the same figures for last month as the API's summary by owner", async () => {
+  it("the views return the same figures for last month as the API's summary by owner", async () => {
     const lastMonth = /WITH month AS[^;]*/.exec(await codeOf(page, 'in the last calendar week'))![0]
     const rows = query(
       asOfThen(`SELECT account, ${durationMs('hours * 3600')}, coins FROM (${lastMonth}) AS totals WHERE hours > 0 OR coins > 0`),
@@ -300,7 +300,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     expect(inOrder(rows)).toEqual(inOrder(expected))
   })
 
-  it("returns the same pay statement as the API's summary by owner and day", async () => {
+  it("the views return the same pay statement as the API's summary by owner and day", async () => {
     const statement = (await codeOf('docs/how-to/produce-a-pay-statement.md', 'WITH days AS'))
       .replace('2026-11-01', '2026-03-01')
       .replace('2026-11-30', '2026-03-31')
@@ -317,7 +317,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
     expect(inOrder(rows)).toEqual(inOrder(expected))
   })
 
-  it('returns at least one row for each of the remaining example queries in the warehouse guide', async () => {
+  it('each remaining example query in the warehouse guide returns at least one row', async () => {
     const queries = (await codeOf(page, 'in the last calendar week')).split(/;$/m).filter((sql) => sql.includes('SELECT'))
     expect(queries.filter((sql) => query(asOfThen(sql)).length === 0)).toEqual([])
   })

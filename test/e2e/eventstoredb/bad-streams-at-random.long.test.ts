@@ -44,70 +44,74 @@ const readResponses = (server: SharedServer, roomId: string) =>
     server.get(`/v1/events?after=start&roomId=${roomId}`).then(({ events }) => events.map(({ id }: { id: string }) => id)),
   ])
 
-it(`confines random interventions to their rooms, and names every affected room (CHAOS_SEED=${seed})`, { timeout: 400_000 }, async () => {
-  const random = createSeededRandom(seed)
-  const pick = <Item>(items: readonly Item[]): Item => items[Math.floor(random() * items.length)]!
-  const server = await startSharedServer()
-  onTestFinished(() => server.close())
-  for (const roomId of [...quietRooms, ...busyRooms, ...targets]) {
-    await server.create(roomId)
-    await server.changeOwner(roomId, 'anna', 'owner0')
-  }
-  const templates = new Map(await Promise.all(targets.map(async (roomId) => [roomId, await server.readFirst(`room-${roomId}`)] as const)))
-  await server.waitForReadModels()
-  const quietResponses = await Promise.all(quietRooms.map((roomId) => readResponses(server, roomId)))
-  const affectedRooms = new Set<string>()
-  const hardDeletedRooms = new Set<string>()
-  let { cursor } = await server.get('/v1/events?after=now')
-
-  const intervene = async (): Promise<void> => {
-    const roomId = pick(targets.filter((id) => !hardDeletedRooms.has(id)))
-    const kind = pick(['foreign', 'foreign', 'foreign', 'output', ...Object.keys(interventions)])
-    if (kind === 'output') {
-      await pick(outputInterventions)(server, pick([...quietRooms, ...busyRooms]))
-      return
+it(
+  `random damage to streams affects only the rooms of those streams, and each room is reported (CHAOS_SEED=${seed})`,
+  { timeout: 400_000 },
+  async () => {
+    const random = createSeededRandom(seed)
+    const pick = <Item>(items: readonly Item[]): Item => items[Math.floor(random() * items.length)]!
+    const server = await startSharedServer()
+    onTestFinished(() => server.close())
+    for (const roomId of [...quietRooms, ...busyRooms, ...targets]) {
+      await server.create(roomId)
+      await server.changeOwner(roomId, 'anna', 'owner0')
     }
-    if (kind === 'foreign') {
-      await server.admin.appendToStream(`room-${roomId}`, pick(Object.values(foreignEvents))(templates.get(roomId)!))
-    } else {
-      await interventions[kind]!(server, roomId)
-    }
-    affectedRooms.add(roomId)
-    if (kind === 'hardDelete') {
-      hardDeletedRooms.add(roomId)
-    }
-  }
-
-  for (let round = 1; round <= rounds; round += 1) {
-    for (let count = 0; count < interventionsPerRound; count += 1) {
-      await intervene()
-    }
-    const [from, to] = [`owner${round - 1}`, `owner${round}`]
-    for (const roomId of [...busyRooms, ...targets]) {
-      await server.changeOwner(roomId, from, to)
-    }
-    if (random() < 0.5) {
-      await server.scavenge()
-    }
-    await pick([async () => undefined, () => server.world.restart(), server.restartEmpty])()
-
-    for (const roomId of busyRooms) {
-      await server.expectOwner(roomId, to)
-      expect((await server.get(`/v1/rooms/${roomId}/owners`)).items).toHaveLength(round + 2)
-    }
+    const templates = new Map(await Promise.all(targets.map(async (roomId) => [roomId, await server.readFirst(`room-${roomId}`)] as const)))
     await server.waitForReadModels()
-    expect(await Promise.all(quietRooms.map((roomId) => readResponses(server, roomId)))).toEqual(quietResponses)
+    const quietResponses = await Promise.all(quietRooms.map((roomId) => readResponses(server, roomId)))
+    const affectedRooms = new Set<string>()
+    const hardDeletedRooms = new Set<string>()
+    let { cursor } = await server.get('/v1/events?after=now')
 
-    // The cursor usually points into an affected room. After a scavenge, the feed may repeat events, but it must not miss any.
-    const page = await server.get(`/v1/events?after=${cursor}&limit=500`)
-    cursor = page.cursor
-    for (const roomId of busyRooms) {
-      expect(page.events).toContainEqual(expect.objectContaining({ subject: roomId, data: expect.objectContaining({ to }) as object }))
+    const intervene = async (): Promise<void> => {
+      const roomId = pick(targets.filter((id) => !hardDeletedRooms.has(id)))
+      const kind = pick(['foreign', 'foreign', 'foreign', 'output', ...Object.keys(interventions)])
+      if (kind === 'output') {
+        await pick(outputInterventions)(server, pick([...quietRooms, ...busyRooms]))
+        return
+      }
+      if (kind === 'foreign') {
+        await server.admin.appendToStream(`room-${roomId}`, pick(Object.values(foreignEvents))(templates.get(roomId)!))
+      } else {
+        await interventions[kind]!(server, roomId)
+      }
+      affectedRooms.add(roomId)
+      if (kind === 'hardDelete') {
+        hardDeletedRooms.add(roomId)
+      }
     }
 
-    const listNamedRooms = async (): Promise<Set<string>> =>
-      new Set((await server.get('/v1/status')).streamProblems.map(({ stream }: { stream: string }) => stream.slice('room-'.length)))
-    await expect.poll(listNamedRooms, { timeout: 20_000 }).toEqual(affectedRooms)
-    await server.world.anonymous.get('/health/ready').expect(200)
-  }
-})
+    for (let round = 1; round <= rounds; round += 1) {
+      for (let count = 0; count < interventionsPerRound; count += 1) {
+        await intervene()
+      }
+      const [from, to] = [`owner${round - 1}`, `owner${round}`]
+      for (const roomId of [...busyRooms, ...targets]) {
+        await server.changeOwner(roomId, from, to)
+      }
+      if (random() < 0.5) {
+        await server.scavenge()
+      }
+      await pick([async () => undefined, () => server.world.restart(), server.restartEmpty])()
+
+      for (const roomId of busyRooms) {
+        await server.expectOwner(roomId, to)
+        expect((await server.get(`/v1/rooms/${roomId}/owners`)).items).toHaveLength(round + 2)
+      }
+      await server.waitForReadModels()
+      expect(await Promise.all(quietRooms.map((roomId) => readResponses(server, roomId)))).toEqual(quietResponses)
+
+      // The cursor usually points into an affected room. After a scavenge, the feed may repeat events, but it must not miss any.
+      const page = await server.get(`/v1/events?after=${cursor}&limit=500`)
+      cursor = page.cursor
+      for (const roomId of busyRooms) {
+        expect(page.events).toContainEqual(expect.objectContaining({ subject: roomId, data: expect.objectContaining({ to }) as object }))
+      }
+
+      const listNamedRooms = async (): Promise<Set<string>> =>
+        new Set((await server.get('/v1/status')).streamProblems.map(({ stream }: { stream: string }) => stream.slice('room-'.length)))
+      await expect.poll(listNamedRooms, { timeout: 20_000 }).toEqual(affectedRooms)
+      await server.world.anonymous.get('/health/ready').expect(200)
+    }
+  },
+)

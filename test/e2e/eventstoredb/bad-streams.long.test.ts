@@ -13,7 +13,7 @@ const faultingSource = (name: string): string =>
 
 const waitLonger = { timeout: 20_000 }
 
-describe('one bad stream on a shared EventStoreDB', () => {
+describe('the service, when one stream on a shared EventStoreDB is damaged or restricted', () => {
   let server: SharedServer
   beforeAll(async () => {
     server = await startSharedServer(async (admin) => {
@@ -49,7 +49,7 @@ describe('one bad stream on a shared EventStoreDB', () => {
   const doctorLinesAbout = async (text: string): Promise<string[]> =>
     (await server.runCommand('doctor')).stdout.split('\n').filter((line) => line.includes(text))
 
-  it('replaces projections that a foreign event faulted before the upgrade', async () => {
+  it("replaces projections that failed on another program's event before the upgrade", async () => {
     await expectProjectionsToCatchUp()
     await expectOtherRoomsToWork()
     await server.expectProblems('type-9', ['foreign-events'])
@@ -80,7 +80,7 @@ describe('one bad stream on a shared EventStoreDB', () => {
     },
   )
 
-  it("skips foreign events in the ledger's other audited streams, and writes exports that verify", async () => {
+  it("skips other programs' events in audited streams other than room streams, and still writes valid exports", async () => {
     await server.admin.appendToStream('auditAccess', jsonEvent({ type: 'AuditAccessed', data: {} }))
     await server.admin.appendToStream('callbackQuarantine-x', jsonEvent({ type: 'CallbackQuarantined', data: {} }))
     await server.get('/v1/audit/access-log?by=all')
@@ -96,7 +96,7 @@ describe('one bad stream on a shared EventStoreDB', () => {
     expect(await download('/v1/audit/export?format=csv')).toContain('foreign12')
   })
 
-  it('erases an account from rooms that contain foreign events', async () => {
+  it('erases an account from rooms that contain events written by other programs', async () => {
     await server.world
       .api('post', '/v1/erasures')
       .send({ account: 'eve', reason: 'Request 12' })
@@ -127,7 +127,7 @@ describe('one bad stream on a shared EventStoreDB', () => {
     await server.expectOwner('locked', 'ben')
   })
 
-  it('starts again although an ACL protects the last event that was indexed', async () => {
+  it('restarts even if an ACL denies access to the last indexed event', async () => {
     await server.create('last')
     await server.expectOwner('last', 'anna')
     await server.admin.setStreamMetadata('room-last', { acl: { readRoles: ['$admins'] } })
@@ -136,7 +136,7 @@ describe('one bad stream on a shared EventStoreDB', () => {
     await expectOtherRoomsToWork()
   })
 
-  it('keeps serving a room whose ACL denies only writing', async () => {
+  it('keeps serving a room whose ACL denies only write access', async () => {
     await server.create('frozen')
     await server.admin.setStreamMetadata('room-frozen', { acl: { writeRoles: ['$admins'] } })
     await server.expectProblems('frozen', ['read-only'])
@@ -145,7 +145,7 @@ describe('one bad stream on a shared EventStoreDB', () => {
     expect(await ownersOf('frozen')).toEqual(['anna'])
   })
 
-  it('reports nothing for settings that do not restrict the service', async () => {
+  it('reports no problem for stream metadata that does not restrict the service', async () => {
     await server.create('allowed')
     await server.admin.setStreamMetadata('room-allowed', { acl: { readRoles: ['ledger'], writeRoles: ['ledger'] }, team: 'live' })
     await server.changeOwner('allowed', 'anna', 'ben')
@@ -193,7 +193,7 @@ describe('one bad stream on a shared EventStoreDB', () => {
   it.each([
     ['maxCount', { maxCount: 1 }, 'limited'],
     ['truncateBefore', { truncateBefore: 2 }, 'truncated'],
-  ])('reports %s at once, and does not record a hidden callback again', async (roomId, metadata, kind) => {
+  ])('reports a %s setting immediately, and does not store duplicates of the callbacks that it hides', async (roomId, metadata, kind) => {
     const callbacks = [
       await server.create(roomId),
       await server.changeOwner(roomId, 'anna', 'ben'),
@@ -223,7 +223,7 @@ describe('one bad stream on a shared EventStoreDB', () => {
     expect((await server.get('/v1/broadcasts?roomId=aged')).items).toEqual([])
   })
 
-  it("serves a room's history after its output stream was deleted, and reports the stream until a rebuild", async () => {
+  it("serves a room's history after its projected stream is deleted, and reports the problem until the projection is rebuilt", async () => {
     await server.create('output')
     await expectProjectionsToCatchUp()
     await eventually(async () => (await countInLog('roomHistory-output')) > 0)
@@ -239,7 +239,7 @@ describe('one bad stream on a shared EventStoreDB', () => {
     await expect.poll(() => doctorLinesAbout('roomHistory-output'), waitLonger).toEqual([])
   })
 
-  it('serves every owner trail while a foreign write to one output stream has faulted the projection', async () => {
+  it('keeps serving owner trails after another program faults the projection by writing to its output stream', async () => {
     await server.create('invaded')
     await eventually(async () => (await countInLog('ownerTrail-invaded')) > 0)
     await server.admin.appendToStream('ownerTrail-invaded', jsonEvent({ type: 'Note', data: {} }))
@@ -277,7 +277,7 @@ describe('one bad stream on a shared EventStoreDB', () => {
     expect((await server.world.anonymous.get('/health/ready').expect(200)).body.directory).toBeUndefined()
   })
 
-  it('names the stream and position at which the Merkle tree keeps failing, until it recovers', async () => {
+  it('reports the stream and position at which updates to the Merkle tree are stuck, until they succeed', async () => {
     using db = new DatabaseSync(getReadModelFilePath(server.world.folder, 'audit'), { timeout: 5_000 })
     await server.waitForReadModels()
     db.exec(`CREATE TRIGGER fail BEFORE UPDATE ON tree BEGIN SELECT RAISE(ABORT, 'The disk is broken'); END`)

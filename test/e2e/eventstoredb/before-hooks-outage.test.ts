@@ -7,7 +7,7 @@ import { createWorld, type World } from '../../support/world.js'
 const command = 'Live.CallbackBeforeSendGift'
 const decline = '{"ActionStatus":"OK","ErrorInfo":"balance too low","ErrorCode":102100}'
 
-describe('before-hooks while EventStoreDB is failing', () => {
+describe('the service, while EventStoreDB is failing', () => {
   let double: Double
   let backend: Awaited<ReturnType<typeof startReceiver>>
   let world: World
@@ -32,7 +32,7 @@ describe('before-hooks while EventStoreDB is failing', () => {
     return events.filter(({ metadata }) => JSON.stringify(metadata['callback']).includes(roomId)).length
   }
 
-  it('relays hooks to the backend during an outage, and stores them afterward without forwarding them again', async () => {
+  it('relays before-hooks to the backend during an outage, and stores them afterward without forwarding them again', async () => {
     await double.stop()
     await sendGift('outage')
     await sendGift('outage')
@@ -41,11 +41,14 @@ describe('before-hooks while EventStoreDB is failing', () => {
     expect(backend.deliveries).toHaveLength(2)
   })
 
-  it.each(['drop-after', 'timeout-after'] as const)('stores a hook only once when the write to the store results in %s', async (kind) => {
-    double.faults.next({ kind, on: 'append' }, 3)
-    await sendGift(kind)
-    await expect.poll(() => countStored(kind)).toBeGreaterThan(0)
-    await world.restart()
-    expect(await countStored(kind)).toBe(1)
-  })
+  it.each(['drop-after', 'timeout-after'] as const)(
+    'stores a before-hook only once when the write to the store results in %s',
+    async (kind) => {
+      double.faults.next({ kind, on: 'append' }, 3)
+      await sendGift(kind)
+      await expect.poll(() => countStored(kind)).toBeGreaterThan(0)
+      await world.restart()
+      expect(await countStored(kind)).toBe(1)
+    },
+  )
 })

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { verifyExportOf } from '../../support/verify-export-of.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
-describe('erasing an account on an EventStoreDB server that others use too', () => {
+describe('erasing an account on an EventStoreDB server that is shared with other programs', () => {
   let world: World
   let admin: EventStoreDBClient
   let eventTime = Date.now() - 3_600_000
@@ -34,7 +34,7 @@ describe('erasing an account on an EventStoreDB server that others use too', () 
   const toText = (events: readonly object[]): string =>
     JSON.stringify(events, (_, value: unknown) => (typeof value === 'bigint' ? String(value) : value))
 
-  it("neither counts nor copies other applications' events, and does not store the account in clear text", async () => {
+  it("ignores other applications' events and does not store the account name in plain text", async () => {
     const account = createAccountId()
     await recordLife(`show-${randomUUID()}`, account)
     const streams = [`orders-${account}`, 'webhook-billing', 'webhooksOfBilling', 'erasuresOfBilling', 'roomService-1']
@@ -79,7 +79,7 @@ describe('erasing an account on an EventStoreDB server that others use too', () 
     })
   })
 
-  it("finishes although other programs have written malformed events to the ledger's streams", async () => {
+  it("finishes even if other programs have written malformed events to the ledger's streams", async () => {
     const account = createAccountId()
     const roomId = `show-${randomUUID()}`
     await recordLife(roomId, account)
@@ -106,7 +106,7 @@ describe('erasing an account on an EventStoreDB server that others use too', () 
     expect(await verifyExportOf(world)).toMatchObject({ ok: true, findings: [] })
   })
 
-  it('finishes an erasure that an earlier release recorded in clear text and left unfinished', async () => {
+  it('completes an unfinished erasure that an earlier release recorded in plain text', async () => {
     const account = createAccountId()
     await recordLife(`live_${account}`, account)
     const erasureId = randomUUID()

@@ -4,7 +4,7 @@ import { stepsIn } from '../../support/steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
 /** An administrator of the server changes the ledger's streams and projections while the service runs. */
-describe('changes made directly on the EventStoreDB server', () => {
+describe('the service, after a manual change on the EventStoreDB server', () => {
   let world: World
   let admin: EventStoreDBClient
   let steps: ReturnType<typeof stepsIn>

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
-describe('an EventStoreDB that is restored from an older backup while the service runs', () => {
+describe('a running service whose EventStoreDB is restored from an older backup', () => {
   let world: World
   beforeAll(async () => void (world = await createWorld({ AUDIT_CHECKPOINT_INTERVAL_MS: '100' }, {}, 'eventstoredb')))
   afterAll(() => world.close())

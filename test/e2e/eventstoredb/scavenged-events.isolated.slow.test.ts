@@ -42,7 +42,7 @@ describe.each<[string, Intervention, RegExp]>([
 ])('a stream that was %s and then scavenged', (_, intervene, missingEvents) => {
   const namesMissingEvents = expect.stringMatching(missingEvents)
 
-  it('is named everywhere, while the remaining events can still be exported', async () => {
+  it('is reported by the verifier, the status endpoint, and doctor, and the remaining events can still be exported', async () => {
     const { world, audit } = await setUp(intervene)
 
     const { status, text } = await audit.download('/v1/audit/export')
@@ -61,7 +61,7 @@ describe.each<[string, Intervention, RegExp]>([
     expect(await audit.run(['doctor'])).toMatchObject({ code: 1, stdout: namesMissingEvents })
   })
 
-  it.each([false, true])('stays on record after the acknowledgment (with an empty DATA_DIR: %s)', async (isCacheEmpty) => {
+  it.each([false, true])('is still reported by the verifier after the loss is acknowledged (empty DATA_DIR: %s)', async (isCacheEmpty) => {
     const { audit, beforeDamagedRoom, beforeScavenge, restartWithEmptyCache } = await setUp(intervene)
     if (isCacheEmpty) {
       await restartWithEmptyCache()
@@ -85,7 +85,7 @@ describe.each<[string, Intervention, RegExp]>([
   })
 })
 
-describe('a scavenge', () => {
+describe('an EventStoreDB scavenge', () => {
   it('does not affect signing if it removes none of the audited events', async () => {
     const { audit, beforeScavenge } = await setUp(async () => undefined)
 
@@ -93,13 +93,13 @@ describe('a scavenge', () => {
     await audit.acknowledge('nothing').expect(409)
   })
 
-  it('is noticed without any audit request', async () => {
+  it('is detected even if nobody calls the audit API', async () => {
     const { audit } = await setUp(softDelete)
 
     expect(await eventually(audit.readiness, ({ signing }) => signing !== 'ok')).toMatchObject({ signing: 'inconsistent' })
   })
 
-  it('does not keep events that no checkpoint covered yet out of the export', async () => {
+  it('does not exclude recent events from the export, even if no checkpoint covers them yet', async () => {
     const { steps, audit, scavengeAfter } = await setUp(async () => undefined)
     await steps.create('recent').set('Prefer', 'wait=10').expect(200)
 
@@ -108,7 +108,7 @@ describe('a scavenge', () => {
     expect((await audit.download('/v1/audit/export')).text).toContain('"stream":"room-recent"')
   })
 
-  it('needs another acknowledgment if it removes more events', async () => {
+  it('must be acknowledged again if it removes more events after the first acknowledgment', async () => {
     const { audit, scavengeAfter } = await setUp(limitToTwo)
     await audit.acknowledge('first').expect(201)
 

@@ -5,7 +5,7 @@ import { createWorld, eventually, type World } from '../../support/world.js'
 const roomCount = 20
 const startedAt = Date.now() - 10_000
 
-describe('callbacks for rooms that the instance has not cached', () => {
+describe('an instance that receives callbacks for uncached rooms', () => {
   let world: World
   beforeAll(async () => {
     world = await createWorld({}, {}, 'eventstoredb')
@@ -30,7 +30,7 @@ describe('callbacks for rooms that the instance has not cached', () => {
   }
   const countRoomReads = (): number => world.store.double!.countStreamReads('room')
 
-  it('appends and indexes them without reading their streams', async () => {
+  it("stores and indexes the events without reading the rooms' streams", async () => {
     await sendRound(0)
     await restart()
     const readsBefore = countRoomReads()

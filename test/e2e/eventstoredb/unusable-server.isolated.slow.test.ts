@@ -30,7 +30,7 @@ interface Case {
   readonly waits?: true
 }
 
-describe('starting with an unusable EventStoreDB', () => {
+describe('a service that starts with an unusable EventStoreDB', () => {
   let folder: string
   let key: string
   let acls: Double

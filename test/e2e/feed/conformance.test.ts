@@ -171,7 +171,7 @@ describe('the events in the feed', () => {
     expect(events.filter((event) => 'notbefore' in event && event['timesource'] !== 'observed')).toEqual([])
   })
 
-  it('have no schema for an unknown type or version', async () => {
+  it('have a schema for each known type, and the schema URL of an unknown type or version returns 404', async () => {
     for (const path of ['/schemas/Nothing/1', '/schemas/OwnerChanged/2', '/schemas/__proto__/1']) {
       const { status, body, headers } = await world.anonymous.get(path)
       expect([status, body.type, headers['content-type']]).toEqual([

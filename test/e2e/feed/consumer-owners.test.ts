@@ -4,7 +4,7 @@ import { createWorld, eventually, type World } from '../../support/world.js'
 import { join } from 'node:path'
 import { writeFile } from 'node:fs/promises'
 
-describe('consumer ownership', () => {
+describe('the feed API', () => {
   let world: World
   beforeAll(async () => {
     world = await createWorld()
@@ -34,7 +34,7 @@ describe('consumer ownership', () => {
   const subjects = async (key: string, name: string): Promise<string[]> =>
     (await as(key, 'get', `/${name}/events`).expect(200)).body.events.map(({ subject }: { subject: string }) => subject)
 
-  it('does not let another credential see, read, move, or delete a consumer', async () => {
+  it("does not let one credential see, read, move, or delete another credential's consumer", async () => {
     await as('analytics', 'put', '/daily').send({ from: 'start' }).expect(201)
     const before = (await as('analytics', 'get', '/daily')).body
     for (const answer of [
@@ -112,7 +112,7 @@ describe('consumer ownership', () => {
     await as('warehouse', 'post', '/unknown/seek').send({ to: 'now' }).expect(404)
   })
 
-  it('starts at the first event stored at or after the timestamp in the after parameter', async () => {
+  it('returns the events stored at or after the timestamp given in the "after" parameter', async () => {
     const page = (after: string) =>
       world.anonymous.get(`/v1/events?after=${encodeURIComponent(after)}`).set('Authorization', 'Bearer warehouse')
     const before = new Date().toISOString()

@@ -14,7 +14,7 @@ interface Event {
 const typesOf = (events: readonly Event[]) => events.map(({ type }) => type.replace('room-ledger.', ''))
 const idsOf = (events: readonly Event[]) => events.map(({ id }) => id)
 
-describe('named consumers', () => {
+describe('the API for named consumers', () => {
   let world: World
   beforeAll(async () => void (world = await createWorld()))
   afterAll(() => world.close())
@@ -65,7 +65,7 @@ describe('named consumers', () => {
     expect((await find('depot')).body).toMatchObject({ position: second.cursor, lag: 0, oldestWaiting: null })
   })
 
-  it('returns only the selected event types, and lets the consumer acknowledge a cursor past events that do not match', async () => {
+  it('returns only the selected event types, and lets the consumer acknowledge past the events that were filtered out', async () => {
     const before = await lastCursor()
     await put('rejections', { from: before, types: ['RequestRejected', 'RoomCreated', 'RequestRejected'] }).expect(201)
     await twoEvents('consumed-3')
@@ -117,7 +117,7 @@ describe('named consumers', () => {
     expect((await put('restarted', { from: 'now' }).expect(200)).body.position).toBe(page.cursor)
   })
 
-  it('accepts a repeated registration with the same settings and rejects different settings, even under concurrency', async () => {
+  it('accepts a repeated registration only if the settings are the same, even for concurrent requests', async () => {
     await put('settings', { from: 'start', types: ['RoomCreated', 'OwnerChanged'] }).expect(201)
     await put('settings', { from: 'start', types: ['OwnerChanged', 'RoomCreated'] }).expect(200)
     for (const other of [
@@ -192,7 +192,7 @@ describe('named consumers', () => {
     expect((await world.api('get', '/v1/quarantine')).body.items).toEqual([])
   })
 
-  describe('invalid requests', () => {
+  describe('when validating a request', () => {
     const unheld = () => encryptCursor(`${decodeFeedCursor(cursor)!.recordedAt}.900000@consumed-8`)
     const foreign = () => '1774546156000_12-sDQ9VwSYRQ7exoV-SJ8woxtT7KiZUCXrS74IH6IgqPfA'
     let cursor: string

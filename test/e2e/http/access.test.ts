@@ -38,7 +38,7 @@ const isOpen = ({ url, method }: Route): boolean => method === 'OPTIONS' || open
 const addressOf = ({ url }: Route): string => url.replaceAll(/:\w+/g, 'some-thing').replaceAll('*', 'some-thing')
 type Method = 'get' | 'post' | 'put' | 'patch' | 'delete' | 'head'
 
-describe('route access', () => {
+describe('the access policy', () => {
   let world: World
   let routes: readonly Route[]
   beforeAll(
@@ -52,7 +52,7 @@ describe('route access', () => {
     return key === undefined ? request : request.set('Authorization', `Bearer ${key}`)
   }
 
-  it("discovers the service's routes for the access tests", () => {
+  it('is tested against the routes that the service actually registers', () => {
     const known = routes.map(({ method, url }) => `${method} ${url}`)
     expect(known).toEqual(expect.arrayContaining(['POST /v1/rooms', 'DELETE /v1/rooms/:roomId', 'GET /v1/quarantine', 'GET /metrics']))
     expect(routes.length).toBeGreaterThan(25)

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
-describe('requests as real clients send them', () => {
+describe('the API, given input that real clients send', () => {
   let world: World
   beforeAll(async () => {
     world = await createWorld()

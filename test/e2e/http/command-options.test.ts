@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
-describe('command headers', () => {
+describe('a command endpoint', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   beforeAll(async () => {
@@ -52,7 +52,7 @@ describe('command headers', () => {
   })
 })
 
-describe('settings for commands and callbacks', () => {
+describe('a service with optional command and callback settings', () => {
   const secret = 'kept-secret.of-the-path'
   const kept = 'Live.CallbackAfterEndBattle'
   let world: World

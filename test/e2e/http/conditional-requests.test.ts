@@ -2,7 +2,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
-describe('conditional requests and preferences', () => {
+describe('the API, given conditional and Prefer headers', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   beforeAll(async () => {

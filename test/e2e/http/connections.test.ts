@@ -7,7 +7,7 @@ const problemOf = ({ head, body }: { head: string; body: string }) => {
   return JSON.parse(body)
 }
 
-describe('clients that abuse connections', () => {
+describe('the server, when clients abuse connections', () => {
   let world: World
   beforeAll(async () => void (world = await createWorld()))
   afterAll(() => world.close())

@@ -4,7 +4,7 @@ import { startIssuer } from '../../../libs/platform/test/support/issuer.js'
 import { allScopes, writeKeysFile } from '../../support/keys-file.js'
 import { createWorld, type World } from '../../support/world.js'
 
-describe('forged tokens', () => {
+describe('token authentication', () => {
   let world: World
   let issuer: Awaited<ReturnType<typeof startIssuer>>
   beforeAll(async () => {
@@ -69,7 +69,7 @@ describe('forged tokens', () => {
   })
 })
 
-describe('guessed credentials', () => {
+describe('the protection against credential guessing', () => {
   let world: World
   beforeAll(async () => void (world = await createWorld()))
   afterAll(() => world.close())

@@ -6,7 +6,7 @@ import { createWorld, type World } from '../../support/world.js'
 /** In milliseconds. The service waits 3 s, but a busy machine takes longer. */
 const aFewSeconds = 10_000
 
-describe('connections after an early response', () => {
+describe('the server, when it rejects a request before reading the body', () => {
   let world: World
   beforeAll(async () => void (world = await createWorld()))
   afterAll(() => world.close())

@@ -19,13 +19,13 @@ describe('room-ledger/client', () => {
   })
   afterAll(() => world.close())
 
-  it('has one method for each operation, and no helper hides one', () => {
+  it('has one method for each OpenAPI operation, and no helper method has a conflicting name', () => {
     const operationIds = Object.values(document.paths).flatMap((path) => Object.values(path).map(({ operationId }) => operationId))
 
     expect(Object.keys(ledger).toSorted()).toEqual([...operationIds, 'followEvents', 'http', 'pages', 'paginate'].toSorted())
   })
 
-  it('sends each parameter in the path, the query, or the body', async () => {
+  it('puts each parameter where it belongs: in the path, the query string, or the body', async () => {
     const operation = await ledger.changeOwner({ roomId, newOwner: 'ben', reason: 'Hosting tonight' }, confirmed)
     const owners = await ledger.getRoomOwners({ roomId, minPosition: operation.position })
     await ledger.eraseAccount({ account: 'somebody-else', reason: 'Checking', dryRun: true })

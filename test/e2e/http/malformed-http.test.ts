@@ -7,7 +7,7 @@ const secret = 'a-path-secret-of-a-test'
 const uriReference = /^\/(?!\/)(?:[\w.~!$&'()*+,;=:@/-]|%[\da-f]{2})*$/i
 
 /** Node or Fastify would respond to these requests by themselves, before routing. */
-describe('requests that fail before routing', () => {
+describe('the server, when a request fails before routing', () => {
   let world: World
   beforeAll(async () => void (world = await createWorld({ LIVE_CALLBACK_PATH_SECRET: secret })))
   afterAll(() => world.close())

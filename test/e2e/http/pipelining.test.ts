@@ -5,7 +5,7 @@ import { createWorld, eventually, type World } from '../../support/world.js'
 const statusesIn = (text: string): number[] => [...text.matchAll(/HTTP\/1\.1 (\d{3}) /g)].map(([, status]) => Number(status))
 const idsIn = (text: string): string[] => [...text.matchAll(/\r\nx-request-id: (\S+)\r\n/gi)].map(([, id]) => id!)
 
-describe('HTTP pipelining', () => {
+describe('the server, given pipelined HTTP requests', () => {
   let world: World
   beforeAll(async () => void (world = await createWorld()))
   afterAll(() => world.close())

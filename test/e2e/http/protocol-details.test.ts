@@ -6,7 +6,7 @@ import { createWorld, eventually, type World } from '../../support/world.js'
 const dashboard = 'https://dashboard.example.org'
 const at = 1_774_546_156_000
 
-describe('HTTP behavior that clients rely on', () => {
+describe('the HTTP API', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   beforeAll(async () => {
@@ -137,7 +137,7 @@ describe('HTTP behavior that clients rely on', () => {
     }
   })
 
-  it('exposes errors raised before routing, and their request IDs, to cross-origin clients', async () => {
+  it('lets cross-origin clients read errors that occur before routing, including their request IDs', async () => {
     for (const [method, path, status] of [
       ['get', '/v1/rooms?limit=1&limit=2', 400],
       ['delete', '/v1/rooms', 405],

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { writeKeysFile } from '../../support/keys-file.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
-describe('quotas per API key', () => {
+describe('the quota check for API keys', () => {
   let world: World
   const sockets: Socket[] = []
   beforeAll(async () => {

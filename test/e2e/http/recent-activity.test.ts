@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
-describe('recent activity', () => {
+describe('the API for recent activity', () => {
   let world: World
   const get = async (path: string) => (await world.api('get', path).expect(200)).body
   beforeAll(async () => {
@@ -36,7 +36,7 @@ describe('recent activity', () => {
     },
   )
 
-  it.each(['', '&lateMs=3600000'])('marks only the handover by the owner as routine (%s)', async (options) => {
+  it.each(['', '&lateMs=3600000'])('marks an owner change as routine only if the previous owner made it (%s)', async (options) => {
     const list = async (routine: boolean) => (await get(`/v1/audit/anomalies?routine=${routine}${options}`)).items
     expect(await list(true)).toMatchObject([{ roomId: 'own', actor: { id: 'anna' }, newOwner: 'ben', routine: true }])
     expect(await list(false)).toContainEqual(expect.objectContaining({ roomId: 'taken', newOwner: 'ben' }))
@@ -48,7 +48,7 @@ describe('recent activity', () => {
     expect(await get('/v1/audit/anomalies/open?routine=false')).toEqual({ open: open - 1 })
   })
 
-  it('names the room of a recent callback until an erasure', async () => {
+  it('shows the room ID of a recent callback until the account named in that ID is erased', async () => {
     expect((await get('/v1/callbacks')).recent[0]).toMatchObject({ result: 'recorded', roomId: 'live_frank' })
     await world.api('post', '/v1/erasures').send({ account: 'frank', reason: 'A request' }).expect(202)
     expect(JSON.stringify(await get('/v1/callbacks'))).not.toContain('frank')

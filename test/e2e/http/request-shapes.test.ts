@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
-describe('the shape of requests and history entries', () => {
+describe('the rooms API', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   beforeAll(async () => {
@@ -25,7 +25,7 @@ describe('the shape of requests and history entries', () => {
     await steps.destroy('shapes-3').set('Content-Type', 'application/json').set('Prefer', 'wait=10').expect(200)
   })
 
-  it('gives request and outcome entries the same fields as other history entries', async () => {
+  it('returns the same fields for command requests and outcomes as for other history entries', async () => {
     const { body } = await world.api('get', '/v1/rooms/shapes/history?include=operations').expect(200)
     const shape = ({ type, life, late, afterDestroy, changes }: Record<string, unknown>) => ({ type, life, late, afterDestroy, changes })
     const request = { life: null, late: false, afterDestroy: false, changes: [] }

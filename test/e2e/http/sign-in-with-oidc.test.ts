@@ -4,7 +4,7 @@ import { createWorld, type World } from '../../support/world.js'
 
 type Answer = Awaited<ReturnType<World['anonymous']['get']>>
 
-describe('signing in with OIDC', () => {
+describe('OIDC sign-in', () => {
   let world: World
   let issuer: Awaited<ReturnType<typeof startIssuer>>
   beforeAll(async () => {
@@ -26,7 +26,7 @@ describe('signing in with OIDC', () => {
   const begin = (to = '/rooms?status=active&q=a') => world.anonymous.get('/session/oidc').query({ to }).redirects(0).expect(302)
   const comeBack = (address: URL, cookie: string) => world.anonymous.get(`${address.pathname}${address.search}`).set('Cookie', cookie)
 
-  it('tells the console that OIDC is available', async () => {
+  it('is advertised to the console as available', async () => {
     expect((await world.anonymous.get('/session').expect(200)).body.oidc).toBe(true)
   })
 
@@ -126,7 +126,7 @@ describe('signing in with OIDC', () => {
     await begin()
   })
 
-  it('does not offer OIDC without a client ID', async () => {
+  it('is not offered without a client ID', async () => {
     await world.restart({ OIDC_CLIENT_ID: '', OIDC_CLIENT_SECRET: '' })
     expect((await world.anonymous.get('/session').expect(200)).body.oidc).toBe(false)
     await world.anonymous.get('/session/oidc').expect(404)

@@ -34,7 +34,7 @@ describe('time parameters', () => {
     }
   })
 
-  it('accept Unix milliseconds as a JSON number where a position in the feed is expected', async () => {
+  it("accept Unix milliseconds as a JSON number when setting a consumer's position", async () => {
     await world
       .api('put', '/v1/consumers/timed')
       .send({ from: Date.now() + 3_600_000 })
@@ -50,7 +50,7 @@ describe('time parameters', () => {
     await world.api('post', '/v1/consumers/timed/seek').send({ to: 1_774_546_156 }).expect(400)
   })
 
-  it("read a date as midnight in the request's zone", async () => {
+  it('interpret a date without a time as midnight in the requested time zone', async () => {
     const room = { RoomId: 'overnight', Owner_Account: 'ben' }
     await world.callback({ CallbackCommand: 'Live.CallbackAfterCreateRoom', RoomInfo: room, EventTime: Date.parse('2025-03-01T15:00Z') })
     await world.callback({ CallbackCommand: 'Live.CallbackAfterDestroyRoom', RoomInfo: room, EventTime: Date.parse('2025-03-01T19:00Z') })

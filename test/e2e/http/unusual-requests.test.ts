@@ -7,7 +7,7 @@ import { createWorld, type World } from '../../support/world.js'
 const natural = ['__proto__', 'constructor', 'prototype', 'toString', 'hasOwnProperty']
 const at = 1_774_546_156_000
 
-describe('unusual requests', () => {
+describe('the API, given an unusual request', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   beforeAll(async () => {
@@ -22,7 +22,7 @@ describe('unusual requests', () => {
   const credential = (): string => (world.api('get', '/') as unknown as { header: Record<string, string> }).header['Authorization']!
   const get = (path: string) => getRaw(world.url, path, { Authorization: credential() })
 
-  describe('room IDs in a path', () => {
+  describe('with a room ID in the path', () => {
     it.each([
       ['a path traversal', '..%2f..%2f..%2fetc%2fpasswd'],
       ['a double-encoded path traversal', '%252e%252e%252fetc%252fpasswd'],
@@ -94,7 +94,7 @@ describe('unusual requests', () => {
     })
   })
 
-  describe('keys of Object.prototype', () => {
+  describe('with a key of Object.prototype', () => {
     const poisonous = (key: string) => `"${key}":{"polluted":true,"prototype":{"polluted":true}}`
 
     it.each(natural)('rejects %s at any depth of a command body and names it in the error', async (key) => {

@@ -25,7 +25,7 @@ const broadcast = (roomId: string, host: string, coHost: string, from: number) =
 const expectedPeriods = (host: string, coHost: string): string[] => [`${host} 1-4 offline`, `${coHost} 1-3 offline`]
 const toLines = (bodies: readonly object[]): string[] => bodies.map((body) => JSON.stringify(body))
 
-describe('on-air events over the life of a ledger', () => {
+describe('a ledger with on-air events', () => {
   let world: World
   afterEach(() => world.close())
   const importLines = async (bodies: readonly object[]): Promise<string[]> => {
@@ -44,7 +44,7 @@ describe('on-air events over the life of a ledger', () => {
     return response.text()
   }
 
-  it('erases a co-host and a host, and an import does not bring them back', async () => {
+  it('erases a co-host and a host, and does not restore them when their callbacks are imported again', async () => {
     world = await createWorld(settings)
     const bodies = broadcast('live_xyzzy', 'xyzzy', 'plugh', start)
     await sendCallbacks(world, ...bodies)
@@ -65,7 +65,7 @@ describe('on-air events over the life of a ledger', () => {
     expect(await verifyExportOf(world, `?roomId=live_erased:2&${onAirTypes}`)).toMatchObject({ ok: true })
   }, 90_000)
 
-  it('drops the buffered reports about an erased account', async () => {
+  it('discards buffered member callbacks about an account when that account is erased', async () => {
     world = await createWorld(settings)
     await sendCallbacks(world, ...broadcast('earlier', 'anna', 'plugh', start))
     await sendCallbacks(world, memberBody('show', 'Leave', ['plugh'], start))
@@ -76,7 +76,7 @@ describe('on-air events over the life of a ledger', () => {
     expect((await world.store.events('onAir-show')).map(({ type }) => type)).toEqual(['SeatsChanged'])
   }, 60_000)
 
-  it('empties the events of expired rooms, and with the scope all those of expired lives and unknown rooms', async () => {
+  it('purges the events of expired rooms, and also those of expired broadcasts and unknown rooms with RETENTION_SCOPE=all', async () => {
     world = await createWorld(settings)
     const oldLife = broadcast('reused', 'anna', 'plugh', daysAgo(90))
     await sendCallbacks(world, ...broadcast('gone', 'anna', 'xyzzy', daysAgo(90)), ...oldLife, ...broadcast('reused', 'anna', 'ben', start))
@@ -97,7 +97,7 @@ describe('on-air events over the life of a ledger', () => {
     expect(await verifyExportOf(world)).toMatchObject({ ok: true })
   }, 90_000)
 
-  it('imports a file while the service is stopped, and keeps the events in a migration to the other store', async () => {
+  it('imports the events from a file while the service is stopped, and keeps them when migrating to another store', async () => {
     world = await createWorld(settings)
     const bodies = broadcast('show', 'anna', 'ben', start)
     const file = join(world.folder, 'callbacks.ndjson')

@@ -15,7 +15,7 @@ import { createWorld, eventually, type World } from '../../support/world.js'
 const start = Date.now() - 3_600_000
 const minute = (minutes: number): number => start + minutes * 60_000
 
-describe('recording seats and presence', () => {
+describe('on-air recording', () => {
   let world: World
   let backend: Awaited<ReturnType<typeof startReceiver>>
   const send = (...bodies: readonly object[]) => sendCallbacks(world, ...bodies)
@@ -32,7 +32,7 @@ describe('recording seats and presence', () => {
     await backend.close()
   })
 
-  it('shows a period right after its callback, without changing the room', async () => {
+  it("shows an on-air period as soon as its callback arrives, without changing the room's ETag", async () => {
     await send(createBody('show', 'anna', minute(0)))
     const { headers } = await world.api('get', '/v1/rooms/show').expect(200)
 
@@ -49,7 +49,7 @@ describe('recording seats and presence', () => {
     await world.api('get', '/v1/rooms/conference').expect(404)
   })
 
-  it('stores neither viewers nor the body of a member callback', async () => {
+  it("does not store viewers' accounts or the raw body of a member callback", async () => {
     await send(createBody('mixed', 'anna', minute(0)), memberBody('mixed', 'Enter', ['viewer-1', 'anna'], minute(1)))
 
     const [event] = await readEvents('mixed')
@@ -58,7 +58,7 @@ describe('recording seats and presence', () => {
     expect(JSON.stringify((await world.store.events('')).map(({ data, metadata }) => [data, metadata]))).not.toContain('viewer-1')
   })
 
-  it('records a buffered report when a late seat callback makes its account relevant', async () => {
+  it('records a buffered member callback once a late seat callback shows that the account had a seat', async () => {
     await send(createBody('late', 'anna', minute(0)), memberBody('late', 'Leave', ['ben', 'viewer-2'], minute(9)))
     await send(seatsBody('late', { 1: 'ben' }, minute(2)))
 
@@ -76,7 +76,7 @@ describe('recording seats and presence', () => {
     expect((await readData('twice')).map((data) => data['accounts'])).toEqual([undefined, ['anna'], ['ben']])
   })
 
-  it('keeps every digit of a bare number, and accepts integers as strings', async () => {
+  it('preserves every digit of a numeric account ID, and accepts integers that are sent as strings', async () => {
     const body = `{"RoomId":42,"SeatList":[{"Index":"3","Member_Account":144115188075855873},{"Index":4,"Member_Account":""}],"EventTime":"${minute(1)}"}`
     await world.callback(body, { command: seatsCommand }).expect(200)
 
@@ -87,7 +87,7 @@ describe('recording seats and presence', () => {
     expect(await readData('42')).toEqual([{ roomId: '42', seats }])
   })
 
-  it('orders a report with an implausible time by its receipt, and still detects its duplicate', async () => {
+  it('uses the receipt time for a member callback with an implausible timestamp, and still detects duplicates', async () => {
     const report = memberBody('future', 'Leave', ['anna'], minute(600))
     await send(createBody('future', 'anna', minute(0)), report, report)
 
@@ -95,7 +95,7 @@ describe('recording seats and presence', () => {
     expect(metadata).toMatchObject([{ timeSource: 'received', claimedAt: new Date(minute(600)).toISOString() }])
   })
 
-  it('quarantines invalid bodies, and withholds those that may name a viewer', async () => {
+  it('quarantines invalid callbacks, but omits the body if it may name a viewer', async () => {
     const badSeats = { ...seatsBody('invalid', {}, minute(1)), SeatList: [{ Index: 0, Member_Account: {} }] }
     const aboutOwner = { ...memberBody('invalid', 'Leave', ['anna'], minute(2)), EventType: 'Away' }
     const aboutViewer = { ...memberBody('invalid', 'Leave', ['viewer-3'], minute(2)), EventType: 'Away' }
@@ -111,7 +111,7 @@ describe('recording seats and presence', () => {
     await eventually(() => [badSeats, aboutOwner, aboutViewer].every((invalid) => countForwarded(invalid) === 1))
   })
 
-  it('forwards a seat callback once, and a member callback each time it arrives', async () => {
+  it('forwards a duplicate seat callback only once, but forwards every copy of a member callback', async () => {
     const seats = seatsBody('forwarded', { 0: 'anna' }, minute(1))
     const member = memberBody('forwarded', 'Leave', ['anna'], minute(2))
     const end = destroyBody('forwarded', minute(3))
@@ -121,7 +121,7 @@ describe('recording seats and presence', () => {
     expect(countForwarded(seats)).toBe(1)
   })
 
-  it('also keeps the bodies that LIVE_CALLBACK_KEEP names, and forwards each of them once', async () => {
+  it('also stores the raw callbacks listed in LIVE_CALLBACK_KEEP, and forwards each of them once', async () => {
     await world.restart({ LIVE_CALLBACK_KEEP: `${seatsCommand},${memberCommand}` })
     const seats = seatsBody('kept', { 0: 'anna' }, minute(1))
     const member = memberBody('kept', 'Leave', ['anna', 'viewer-4'], minute(2))

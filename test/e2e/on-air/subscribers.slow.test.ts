@@ -18,7 +18,7 @@ const broadcastIn = (roomId: string) => [
 ]
 const toShortType = ({ type }: { type: string }): string => type.replace('room-ledger.', '')
 
-describe('subscribers and on-air events', () => {
+describe('event delivery with on-air recording enabled', () => {
   let world: World
   let receiver: Awaited<ReturnType<typeof startReceiver>>
   const accepted: Delivery[] = []
@@ -50,12 +50,12 @@ describe('subscribers and on-air events', () => {
     await receiver.close()
   })
 
-  it.each(['', '&roomId=show'])('includes them in the feed only if types names them (%s)', async (filter) => {
+  it.each(['', '&roomId=show'])('includes on-air events in the feed only if the "types" parameter lists them (%s)', async (filter) => {
     expect(await readTypes(`/v1/events?after=start${filter}`)).toEqual(['RoomCreated', 'RoomDestroyed'])
     expect(await readTypes(`/v1/events?types=${types.join()}${filter}`)).toEqual(typesInOrder)
   })
 
-  it.each(['', '&roomId=show'])('resumes from the cursor of every event, also after a restart (%s)', async (filter) => {
+  it.each(['', '&roomId=show'])('resumes from the cursor of any event, even after a restart (%s)', async (filter) => {
     const { events } = await get(`/v1/events?types=${types.join()}`)
     await world.restart()
 
@@ -67,14 +67,14 @@ describe('subscribers and on-air events', () => {
     expect(await readTypes(`/v1/events?after=${events[2].cursor}${filter}`)).toEqual(['RoomDestroyed'])
   })
 
-  it('publishes them with their room and schema', async () => {
+  it('publishes on-air events with their room ID and schema', async () => {
     const { events } = await get('/v1/events?types=PresenceChanged')
 
     expect(events).toMatchObject([{ subject: 'show', origin: 'callback', data: { accounts: ['ben'], online: false, cause: 'Leave' } }])
     expect((await get(new URL(events[0].dataschema).pathname)).title).toBe('PresenceChanged')
   })
 
-  it('counts and delivers them only for the consumers that ask for them', async () => {
+  it('delivers on-air events only to consumers that subscribe to their types', async () => {
     await world.api('put', '/v1/consumers/rooms').send({ from: 'start' }).expect(201)
     await world
       .api('put', '/v1/consumers/seats')
@@ -85,12 +85,12 @@ describe('subscribers and on-air events', () => {
     expect(await readTypes('/v1/consumers/seats/events')).toEqual(['SeatsChanged', 'SeatsChanged'])
   })
 
-  it('includes them in the export of a room only if types names them, and the export verifies', async () => {
+  it('includes on-air events in a room\'s export only if the "types" parameter lists them, and the export passes verification', async () => {
     expect(await verifyExportOf(world, '?roomId=show')).toMatchObject({ ok: true, events: 2 })
     expect(await verifyExportOf(world, `?roomId=show&types=${types.join()}`)).toMatchObject({ ok: true, events: 5 })
   })
 
-  it('forwards the room and seat callbacks of a room in order, even if one of them fails at first', async () => {
+  it("forwards a room's lifecycle and seat callbacks in order, even if one of them fails at first", async () => {
     rejectedText = '"Index":0'
     await sendCallbacks(world, ...broadcastIn('forwarded'))
     await eventually(async () => (await get('/v1/forwards')).items[0].waiting.length === 1)
@@ -101,7 +101,7 @@ describe('subscribers and on-air events', () => {
     expect(listStored()).toEqual(broadcastIn('forwarded').filter((body) => !('MemberList' in body)))
   })
 
-  it('blocks the whole room behind a rejected on-air event, and continues in order when that event is skipped', async () => {
+  it("holds back a room's later events when a webhook rejects an on-air event, and resumes in order once it is skipped", async () => {
     rejectedText = '"index":0'
     await world
       .api('put', '/v1/webhooks/all')

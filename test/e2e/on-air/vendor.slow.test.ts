@@ -6,7 +6,7 @@ import { settingsFor } from '../../support/settings-for.js'
 import { stepsIn } from '../../support/steps.js'
 import { adminAccount, createWorld, eventually, sdkAppId, secretKey, type World } from '../../support/world.js'
 
-describe('on-air recording and the vendor', () => {
+describe('on-air recording', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   const readPeriods = async (roomId: string) => (await world.api('get', `/v1/rooms/${roomId}/on-air`).expect(200)).body.items
@@ -34,7 +34,7 @@ describe('on-air recording and the vendor', () => {
   })
   afterAll(() => world.close())
 
-  it('records a lost seat change once, bounded by the previous check, without changing the ETag', async () => {
+  it("records a missed seat change once, dates it after the previous reconciliation check, and keeps the room's ETag", async () => {
     await startBroadcast('checked')
     const beforeLastCheck = new Date().toISOString()
     const { body, headers } = await steps.reconcile('checked').expect(200)
@@ -55,7 +55,7 @@ describe('on-air recording and the vendor', () => {
     expect((await steps.reconcile('checked')).body.reconciliation.seats).toBe('unchanged')
   })
 
-  it('finds a lost seat change in the drift scan', async () => {
+  it('detects a missed seat change during the drift scan', async () => {
     await startBroadcast('scanned')
     await loseLeaveCallback('scanned')
 
@@ -64,7 +64,7 @@ describe('on-air recording and the vendor', () => {
     await eventually(async () => (await findPeriodOfBen('scanned')).endedBy === 'reconciliation')
   })
 
-  it('has doctor report the two callbacks as missing, and connect subscribe to them, only if recording is on', async () => {
+  it('makes the doctor and connect commands require the seat and member callbacks only when it is enabled', async () => {
     const connect = ['connect', '--url', world.url, '--yes', '--wait=0']
     const vendor = createLiveEngine({ baseUrl: world.sandbox.url, sdkAppId, adminAccount, secretKey, timeoutMs: 5000 })
     await vendor.setCallback({ url: `${world.url}/callbacks/live`, commands: Object.values(callbackCommands) }, false).finally(vendor.close)

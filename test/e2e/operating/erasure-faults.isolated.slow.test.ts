@@ -188,7 +188,7 @@ describe('an erasure interrupted by a store failure', () => {
     )
   })
 
-  it('stays in the running state with deliveries paused, then also erases data that was written during the interruption', async () => {
+  it('keeps running with deliveries paused until the store recovers, and also erases data written in the meantime', async () => {
     const fixture = await openFixture()
     const { account, recordFact, append } = fixture
     const { traces, sharedId } = await fill(fixture)
@@ -249,7 +249,7 @@ describe('an erasure interrupted by a store failure', () => {
     await expectErased(fixture, [fixture.account], 6)
   })
 
-  it('does not replace the pseudonym a second time on resuming when the account is named "erased"', async () => {
+  it('does not replace the pseudonym again when it resumes, even if the account is named "erased"', async () => {
     const fixture = await openFixture()
     await fixture.recordLife(`${fixture.unique}_erased`, 'erased')
     const { faultyStore } = withWriteFault(fixture.store, { write: 2, when: 'after' })
@@ -261,7 +261,7 @@ describe('an erasure interrupted by a store failure', () => {
   })
 })
 
-describe('retention', () => {
+describe('the retention job', () => {
   /** @param roomIds the destroyed rooms that the index lists, oldest first */
   const startRetention = (store: EventStore, { parts }: Fixture, roomIds: readonly string[], scope?: 'all') => {
     const listRooms = ({ limit, cursor }: { readonly limit: number; readonly cursor?: string | undefined }) => {
@@ -308,7 +308,7 @@ describe('retention', () => {
   }
 
   it.each(['before', 'after'] as const)(
-    'empties and records expired lives and callbacks when a write fails %s it takes effect',
+    'purges expired broadcasts and callbacks, and records the purge, when a write fails %s it takes effect',
     async (when) => {
       const writes = await forEachWrite(when, async (fixture, fault) => {
         await fillRoomInUse(fixture)
@@ -326,7 +326,7 @@ describe('retention', () => {
     },
   )
 
-  it('records emptied lives at the next startup if a crash interrupted their batch', async () => {
+  it('records the purge of expired broadcasts at the next startup if a crash interrupted the batch', async () => {
     const fixture = await openFixture()
     const { store, parts } = fixture
     await fillRoomInUse(fixture)
@@ -340,7 +340,7 @@ describe('retention', () => {
     expect(fixture.forgotten.isRebuilt).toBe(true)
   })
 
-  it('empties the on-air events of expired rooms and lives, and keeps those of the current life', async () => {
+  it('purges the on-air events of expired rooms and broadcasts, and keeps those of the current broadcast', async () => {
     const fixture = await openFixture()
     const { store, account, unique, recordLife } = fixture
     const takeSeat = async (roomId: string, seatAccount: string, occurredAt: string): Promise<void> => {

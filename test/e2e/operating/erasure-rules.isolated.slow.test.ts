@@ -31,12 +31,12 @@ afterAll(async () => {
   await backend.close()
 })
 
-it('rejects the erasure of the admin account, and reports it in a dry run', async () => {
+it('the admin account cannot be erased, and a dry run reports why', async () => {
   expect((await erase(adminAccount).expect(409)).body.type).toBe('/problems/account-in-use')
   expect((await preview(adminAccount)).blockers).toEqual([{ cause: 'admin-account', roomId: null }])
 })
 
-it("is blocked by another person's active room only if a replaced mention would rename it", async () => {
+it("another person's active room blocks an erasure only if the erasure would change that room's ID", async () => {
   await create('live_sri_2', 'sri_2')
   await create('stage', 'sri')
   expect((await preview('sri')).blockers).toEqual([{ cause: 'owns-active-room', roomId: 'stage' }])
@@ -52,7 +52,7 @@ it("is blocked by another person's active room only if a replaced mention would 
   expect(await get('/v1/rooms/live_sri_2')).toMatchObject({ owner: 'sri_2', status: 'active' })
 })
 
-it('keeps operations confirmed and credentials unchanged when a request loses its text', async () => {
+it('an erasure that removes text from a command leaves the operation confirmed and its credential ID unchanged', async () => {
   const command = (method: 'post' | 'patch', path: string, body: object) => world.api(method, path).set('Prefer', 'wait=10').send(body)
   await command('post', '/v1/rooms', { roomId: 'managed', owner: 'ben', seatTemplate: 'VideoDynamicGrid9Seats' }).expect(200)
   // The test's API key has the ID `all`.
@@ -64,7 +64,7 @@ it('keeps operations confirmed and credentials unchanged when a request loses it
   expect(await get('/v1/rooms/managed')).toMatchObject({ info: { roomName: 'New name' }, pendingOperations: [] })
 })
 
-it('removes the name and the old event IDs from the access log, and does not record them again', async () => {
+it('an erasure removes the account name and old event IDs from the access log, and later requests do not add them back', async () => {
   await create('logged', 'quux')
   await destroy('logged')
   const [{ eventId }] = (await get('/v1/rooms/logged/owners')).items
@@ -85,7 +85,7 @@ it('removes the name and the old event IDs from the access log, and does not rec
   expect(await verifyExportOf(world)).toMatchObject({ ok: true, findings: [] })
 })
 
-it('serves a room whose new ID is longer than the vendor allows', async () => {
+it('a room stays accessible if an erasure makes its ID longer than the vendor allows', async () => {
   const suffix = 'x'.repeat(45)
   await create(`42_${suffix}`, '42')
   await destroy(`42_${suffix}`)
@@ -103,7 +103,7 @@ it('serves a room whose new ID is longer than the vendor allows', async () => {
   }
 })
 
-it("does not log a search for an erased account that equals the ID of someone else's room", async () => {
+it("the access log hides an erased account in a search filter, even if another person's room has the same ID", async () => {
   await create('10086', 'ben')
   await create('hosted', '10086')
   await destroy('hosted')
@@ -112,13 +112,13 @@ it("does not log a search for an erased account that equals the ID of someone el
   expect((await get('/v1/audit/access-log?limit=1')).items[0].filter).toEqual({ format: 'csv', account: '[unknown]', roomId: '10086' })
 })
 
-it('still logs the options of a request after an erasure', async () => {
+it('the access log still records the query options of a request after an erasure', async () => {
   await erase('nobody').expect(202)
   await get('/v1/audit/anomalies?routine=true')
   expect((await get('/v1/audit/access-log?limit=1')).items[0].filter).toEqual({ routine: 'true' })
 })
 
-it('exports the events of a subject with the CLI, and skips them when the CLI imports them through the service', async () => {
+it("the CLI exports a person's events, and skips them in an import through the service after that person is erased", async () => {
   const directory = mkdtempSync(join(tmpdir(), 'room-ledger-subject-'))
   onTestFinished(() => rmSync(directory, { recursive: true }))
   writeFileSync(join(directory, 'secret'), world.secret)
@@ -142,7 +142,7 @@ it('exports the events of a subject with the CLI, and skips them when the CLI im
   expect(await preview(account)).toMatchObject({ events: 0, mentions: { total: 0 } })
 })
 
-it('includes a before-hook that was received but not yet stored', async () => {
+it('an erasure also covers a before-hook that was received but not yet stored', async () => {
   const backendResponse = Promise.withResolvers<number>()
   hookResponse = backendResponse.promise
   const { url } = world.callback('', { command: hookCommand })

@@ -30,7 +30,7 @@ describe('the metrics for projections and the room index', () => {
   })
 })
 
-it('omits projection metrics instead of blocking while EventStoreDB is down, and reports them again when it recovers', async () => {
+it('the service omits projection metrics instead of blocking while EventStoreDB is down, and reports them again afterward', async () => {
   const double = await startDouble()
   const world = await createWorld({ EVENT_STORE_URL: double.url })
   const scrape = async () => (await world.anonymous.get('/metrics').expect(200)).text

@@ -11,7 +11,7 @@ const daysAgo = (days: number): number => startedAt - days * dayMs
 const oldOwner = 'xyzzy'
 const giftCommand = 'Live.CallbackAfterSendGift'
 
-describe('RETENTION_SCOPE', () => {
+describe('retention for a room ID that is still in use', () => {
   let world: World
   let oldCursor: string
   let roomBefore: object
@@ -67,7 +67,7 @@ describe('RETENTION_SCOPE', () => {
   })
   afterAll(() => world.close())
 
-  it('leaves the old data of a room ID in use by default, and doctor reports it', async () => {
+  it('keeps expired data by default, and the doctor command reports that data', async () => {
     await world.restart({ RETENTION_DAYS: '30' })
     await eventually(async () => (await get('/v1/status')).retention.rooms === 1)
     expect((await getLives('/v1/broadcasts?roomId=host')).toSorted()).toEqual([1, 2, 3, 4])
@@ -76,7 +76,7 @@ describe('RETENTION_SCOPE', () => {
     ])
   })
 
-  it('empties the expired lives with the scope "all", and the newer lives keep their numbers', async () => {
+  it('purges expired broadcasts with RETENTION_SCOPE=all, and does not renumber the newer ones', async () => {
     await restartWithFullScope(30, 2)
     await eventually(() => filesWith(world.folder, oldOwner).length === 0)
     // The last recorded fact belonged to an emptied life.
@@ -95,23 +95,23 @@ describe('RETENTION_SCOPE', () => {
     expect(await runDoctorCheck()).toMatchObject([{ verdict: 'ok' }])
   })
 
-  it('empties kept and quarantined callbacks by age', async () => {
+  it('purges expired raw callbacks, including quarantined ones', async () => {
     expect((await get('/v1/quarantine')).items).toMatchObject([{ callback: { body: expect.stringContaining('carla') } }])
     expect(await world.store.events('callbackKept-')).toMatchObject([{ type: 'Emptied' }, { type: 'CallbackKept' }])
   })
 
-  it('removes the events from the feed without notifying subscribers, and accepts their cursors', async () => {
+  it('removes purged events from the feed without notifying subscribers, and still accepts their cursors', async () => {
     const { events } = await get('/v1/events?limit=500')
     expect(events).toHaveLength(83)
     expect((await get(`/v1/events?limit=500&after=${oldCursor}`)).events).toEqual(events)
   })
 
-  it.each(['', '?roomId=host', '?types=Emptied'])('has an export "%s" that verifies', async (query) => {
+  it.each(['', '?roomId=host', '?types=Emptied'])('leaves an export that passes verification (query: "%s")', async (query) => {
     expect(await verifyExportOf(world, query)).toMatchObject({ ok: true, findings: [] })
     await world.api('get', `/v1/audit/export${query || '?'}&format=csv`).expect(200)
   })
 
-  it('does not record a fact of an emptied life again, and continues the numbering', async () => {
+  it('ignores callbacks for a purged broadcast, and gives the next broadcast the next number', async () => {
     await recordLife('host', oldOwner, daysAgo(300))
     await recordLife('host', oldOwner, daysAgo(500))
     await create('host', 'ben', startedAt)
@@ -119,7 +119,7 @@ describe('RETENTION_SCOPE', () => {
     expect((await get('/v1/events?limit=500')).events.slice(83)).toMatchObject([{ life: 5 }])
   })
 
-  it('empties further lives later, and an erasure then still leaves a verifiable room', async () => {
+  it("purges more broadcasts when they expire, and the room's export still passes verification after an erasure", async () => {
     await restartWithFullScope(10, 3)
     expect(await getLives('/v1/rooms/host/owners')).toEqual([4, 5])
     await send('DestroyRoom', startedAt + 1, { RoomId: 'host', EventType: 'DestroyByUser' })

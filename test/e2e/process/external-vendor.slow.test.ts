@@ -45,7 +45,7 @@ describe('the service process with an external vendor', () => {
   }
   const operationsOf = async (url: string, roomId: string) => (await call(`${url}/v1/rooms/${roomId}/operations`, 'GET')).body.items
 
-  it('responds to all waiting requests and exits with 0 in time on SIGTERM, even if the vendor hangs', async () => {
+  it('responds to all waiting requests and exits with code 0 promptly on SIGTERM, even if the vendor hangs', async () => {
     const { program, url } = await startWith()
     for (const roomId of ['held', 'hanging']) {
       await create(url, roomId)

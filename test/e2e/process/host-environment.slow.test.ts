@@ -14,7 +14,7 @@ import { startedPrograms } from '../../support/started-programs.js'
 const { start, folder } = startedPrograms()
 const namesOf = (program: Program) => [...program.stderr().matchAll(/^ {2}(\S+) /gm)].map(([, name]) => name!)
 
-describe('settings that only the file system or network can validate', () => {
+describe('the service, when checking settings against the file system and network at startup', () => {
   it('reports missing files and invalid hosts in the same message as malformed settings', async () => {
     const { file } = await writeKey(folder())
     const key = join(folder(), 'key.pem')
@@ -77,7 +77,7 @@ describe('settings that only the file system or network can validate', () => {
     expect(await readdir(folder())).toEqual(['file'])
   })
 
-  it('starts with PORT=0 and receives callbacks even if other programs immediately take any port that it releases', async () => {
+  it('starts with PORT=0 and receives callbacks, even if other programs take every port that it releases', async () => {
     const program = start({ PORT: '0', NODE_OPTIONS: `--import=${new URL('../../support/take-released-ports.mjs', import.meta.url)}` })
     const [, sandbox] = await program.shows(/Sandbox +(http\S+)/)
     const { items } = (await (await fetch(`${sandbox}/_sandbox/callbacks`)).json()) as { items: unknown[] }
@@ -96,7 +96,7 @@ describe('settings that only the file system or network can validate', () => {
   })
 })
 
-describe.runIf(process.platform !== 'win32')('files', () => {
+describe.runIf(process.platform !== 'win32')('the service, when setting file permissions', () => {
   /** Maps each path in the directory tree to its mode. A running service replaces files, so a file that vanishes after the listing has none. */
   const modesIn = async (root: string): Promise<Record<string, string>> => {
     const names = ['', ...(await readdir(root, { recursive: true }))]

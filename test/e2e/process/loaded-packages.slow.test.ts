@@ -19,7 +19,7 @@ beforeAll(async () => {
 })
 afterAll(() => rm(folder, { recursive: true, force: true }))
 
-it('loads only the packages each thread needs when running on SQLite without OIDC or tracing', async () => {
+it('each thread loads only the packages that it needs when the service runs on SQLite without OIDC or tracing', async () => {
   const { secret } = await writeKey(folder)
   const list = join(folder, 'modules')
   const env = { ...settingsFor(folder), NODE_OPTIONS: `--import=${listing}`, LOADED_MODULES: list }

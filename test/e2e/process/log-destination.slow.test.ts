@@ -130,7 +130,7 @@ describe('a log destination that does not accept writes', () => {
     await service.stop()
   })
 
-  it('resumes with whole lines when a closed pipe gets a new reader', async () => {
+  it('receives complete lines again when a closed pipe gets a new reader', async () => {
     const { path, reader, writer } = createPipe()
     closeSync(reader)
     const service = await startService(writer)
@@ -141,7 +141,7 @@ describe('a log destination that does not accept writes', () => {
     await expectRecovery(service, collect(newReader))
   })
 
-  it('resumes with whole lines when a stalled socket is read again', async () => {
+  it('receives complete lines again when reading resumes on a stalled socket', async () => {
     const service = await startService('pipe')
     await expectResponsive(service)
 

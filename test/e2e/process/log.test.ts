@@ -17,7 +17,7 @@ const wrong = ['hidden-guess-3', 'hidden-basic-4', 'hidden-query-5', 'hidden-pat
 const at = 1_774_546_156_000
 
 /** Checks everything that the process logs at the most verbose level, during normal use, misuse, and a key reload. */
-describe('the process log', () => {
+describe('the service process', () => {
   let folder: string
   let store: TestStore
   let sandbox: Sandbox
@@ -77,7 +77,7 @@ describe('the process log', () => {
     EventTime: at,
   })
 
-  it('never contains a secret, regardless of where it appears in the request', async () => {
+  it('never logs a secret, regardless of where it appears in the request', async () => {
     const call = callWith(apiKey)
     expect((await call(`${url}/v1/rooms`, 'POST', { roomId: 'logged', seatTemplate: 'Karaoke', owner: 'anna' })).status).toBe(202)
     expect(await callback(updated('logged'))).toBe(200)
@@ -117,7 +117,7 @@ describe('the process log', () => {
     expect(program.output()).not.toMatch(/Sign=(?!\[redacted\])/i)
   })
 
-  it('writes each entry as one line of plain-text JSON, despite line breaks, escape sequences, and bidi controls', async () => {
+  it('writes each log entry as one line of JSON, even if it contains line breaks, escape sequences, or bidi controls', async () => {
     const evil = ['\n', '\r\n', '\u001b[31m', '\u009b31m', '\u0085', '\u2028', '\u202e', '\u0000', '\u007f']
     const entry = '{"level":60,"msg":"evil"}'
     const raw = (path: string, more = '') => sendRaw(url, `GET ${path} HTTP/1.1\r\nHost: x\r\nConnection: close\r\n${more}\r\n`)

@@ -44,7 +44,7 @@ const startIssuerAndSink = async () => {
   return { url, uploads, accessToken, caFile: certificate.caFile }
 }
 
-it('sends vendor calls, webhooks, forwards, checkpoints, traces, and OIDC requests through the proxy', async () => {
+it('the service sends vendor calls, webhooks, forwarded callbacks, checkpoints, traces, and OIDC requests through the proxy', async () => {
   const proxy = await startHttpProxy()
   const secure = await startIssuerAndSink()
   const [webhook, backend, collector] = [await startReceiver(), await startReceiver(), await startReceiver(() => 200)]

@@ -10,13 +10,13 @@ import { startedPrograms } from '../../support/started-programs.js'
 import { connectStubbornClient } from '../../support/stubborn-client.js'
 import { eventually } from '../../support/world.js'
 
-describe('shutdown', () => {
+describe('the service at shutdown', () => {
   const { start, folder } = startedPrograms()
   let sink: TestCheckpointSink
   beforeEach(async () => void (sink = await createDirectoryTestSink()))
   afterEach(() => sink.close())
 
-  it('exits with 0 in time despite stalled and slow clients, and covers all events with a checkpoint', async () => {
+  it('exits promptly with code 0 despite stalled and slow clients, and signs a checkpoint that covers all events', async () => {
     const { secret } = await writeKey(folder())
     const program = start({
       ...settingsFor(folder()),

@@ -67,7 +67,7 @@ describe('the signing key', () => {
     return { code: (await rotation.ended).code, stdout: rotation.stdout(), stderr: rotation.stderr() }
   }
 
-  it('is replaced at the next startup after a rotation, and the old key stays listed and signs the rotation statement', async () => {
+  it('changes at the next startup after a rotation, and the old key remains listed as the signer of the rotation', async () => {
     const first = await start()
     expect(statSync(key).mode & 0o777).toBe(0o600)
     const old = verifierOf(await first.text('public-key?format=vkey'))
@@ -100,7 +100,7 @@ describe('the signing key', () => {
     expect(await refusal()).toMatch(/AUDIT_SIGNING_KEY_FILE .*contains key .*signed with key/)
   })
 
-  it('causes a startup error that names the setting if it is wrong, missing, from another ledger, or has a different origin', async () => {
+  it('is rejected at startup, with the name of the setting, if it is missing or does not match the ledger or its origin', async () => {
     await start()
     await stop()
     const kept = `${key}.kept`
@@ -142,7 +142,7 @@ describe('the signing key', () => {
     expect(readFileSync(key).equals(before)).toBe(true)
   })
 
-  it('produces a single error naming the setting when it cannot be created', async () => {
+  it('causes a single error that names the setting if the key file cannot be created', async () => {
     writeFileSync(join(folder, 'file'), '')
     expect(await refusal({ AUDIT_SIGNING_KEY_FILE: join(folder, 'file', 'key.pem') })).toMatch(/AUDIT_SIGNING_KEY_FILE .*(ENOTDIR|EEXIST)/)
   })
@@ -157,7 +157,7 @@ describe('the signing key', () => {
     }
   })
 
-  it('causes rotate-key to fail if its file is missing, unless --key specifies another file', async () => {
+  it('cannot be rotated if the key file is missing, unless --key specifies another file', async () => {
     expect(await rotate()).toMatchObject({ code: 1, stderr: expect.stringMatching(/AUDIT_SIGNING_KEY_FILE: .*does not exist/) })
     const own = join(folder, 'own.pem')
     createKeyFile(own)

@@ -13,7 +13,7 @@ interface Given {
   readonly cause?: string
 }
 
-describe('broadcasts', () => {
+describe('the broadcasts API', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   const tell = (command: string, at: string, body: object) =>
@@ -212,7 +212,7 @@ describe('broadcasts', () => {
     await world.api('get', '/v1/broadcasts?bom=true').expect(400)
   })
 
-  describe('across the end of a month in Jakarta', () => {
+  describe('when a broadcast spans the end of a month in Jakarta', () => {
     const november = { from: '2025-11-01T00:00:00+07:00', to: '2025-12-01T00:00:00+07:00', zone: 'Asia/Jakarta' }
     const december = { from: november.to, to: '2026-01-01T00:00:00+07:00', zone: 'Asia/Jakarta' }
     const jakarta = (time: string) => `2025-${time}:00+07:00`
@@ -224,7 +224,7 @@ describe('broadcasts', () => {
       await show('j-short', '11-29T10:00', '11-29T10:20', 3)
     })
 
-    it("splits a broadcast's time between the months, and counts its totals in only one", async () => {
+    it("splits the broadcast's time between the two months, and counts its statistics in only one of them", async () => {
       const rows = async (range: object) =>
         (await get('', { ...range, sort: 'startedAt', owner: 'siti' })).items.map((row: Record<string, unknown>) => [
           row['roomId'],
@@ -246,7 +246,7 @@ describe('broadcasts', () => {
       expect(text).toMatch(/,secondsAtLeast,secondsInRange,totalsInRange,.*\r\n.*,15000,600,true,/)
     })
 
-    it('returns one item per account and day, without short broadcasts, and counts overlapping rooms once', async () => {
+    it('returns one item per account and day, omits short broadcasts, and counts overlapping time once', async () => {
       const statement = { by: 'owner-day', owner: 'siti', minSeconds: 1800 }
       expect((await get('/summary', { ...statement, ...november })).items).toMatchObject([
         {

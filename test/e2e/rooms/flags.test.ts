@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, type World } from '../../support/world.js'
 
-describe('flags and filters in lists', () => {
+describe('a list endpoint', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   beforeAll(async () => {

@@ -92,7 +92,7 @@ describe('a room with a long history', () => {
     return room
   }
 
-  it('responds correctly and rebuilds the snapshot if the snapshot was corrupted', async () => {
+  it('is served correctly, and its snapshot is rebuilt, if the snapshot was corrupted', async () => {
     const { roomId } = await summarisedRoom()
     using db = openIndex()
     db.prepare(`UPDATE room_states SET state = json_set(state, '$.life.life', 70) WHERE room_id = ?`).run(roomId)
@@ -100,7 +100,7 @@ describe('a room with a long history', () => {
     expect(await eventually(() => summaryOf(roomId))).toMatchObject({ state: { life: { life: 8 } } })
   })
 
-  it("rebuilds a snapshot that has a valid checksum but the wrong content after the room's full history is read", async () => {
+  it('gets a new snapshot after a full history read if the old one has a valid checksum but the wrong content', async () => {
     const { roomId } = await summarisedRoom()
     const { state, ...place } = summaryOf(roomId)!
     using db = openIndex()
@@ -111,7 +111,7 @@ describe('a room with a long history', () => {
     expect(summaryOf(roomId)).toMatchObject({ state: { life: { life: 8 } } })
   })
 
-  it('accepts callbacks and builds the snapshots if they are missing at startup', async () => {
+  it('accepts callbacks and gets new snapshots if its snapshots are missing at startup', async () => {
     const { roomId, send } = await summarisedRoom()
     await world.restart({}, () => rmSync(join(world.folder, 'derived'), { recursive: true }))
     await send(75)

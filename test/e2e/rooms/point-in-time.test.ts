@@ -6,7 +6,7 @@ const t0 = Date.UTC(2026, 2, 3, 12)
 /** Returns the time that is this many seconds after noon on March 3. */
 const at = (seconds: number): string => new Date(t0 + 1000 * seconds).toISOString()
 
-describe('point-in-time queries', () => {
+describe('a point-in-time query', () => {
   let world: World
   beforeAll(async () => {
     world = await createWorld()
@@ -212,7 +212,7 @@ describe('point-in-time queries', () => {
     expect(await owned('dorit', { at: at(25) })).toMatchObject([{ roomId, life: 2, since: at(20) }])
   })
 
-  it('includes an owner change made after the room was destroyed if knownAt is before the destroy callback arrived', async () => {
+  it("includes an owner change dated after the room's destruction if the destroy callback had not arrived by knownAt", async () => {
     const roomId = 'two-times lost end'
     await created(roomId, 0)
     await changed(roomId, 6, 'agnes', 'zelda')

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
-describe('the room lifecycle', () => {
+describe('the service, over the lifecycle of a room', () => {
   let world: World
   beforeAll(async () => void (world = await createWorld()))
   afterAll(() => world.close())

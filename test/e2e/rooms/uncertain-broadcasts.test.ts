@@ -5,7 +5,7 @@ import { createWorld, type World } from '../../support/world.js'
 
 const at = (clock: string): string => `2026-02-01T${clock}:00.000Z`
 
-describe('broadcasts with lost callbacks', () => {
+describe('the broadcasts API, when callbacks are lost', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   const send = (command: string, clock: string, body: object) =>
@@ -68,7 +68,7 @@ describe('broadcasts with lost callbacks', () => {
     expect(row!.split(',')[header!.split(',').indexOf('secondsAtLeast')]).toBe('7800')
   })
 
-  it('counts airtime up to the last reconciliation check that saw the room active when the destroy callback is lost', async () => {
+  it('counts airtime up to the last reconciliation check that found the room active if the destroy callback is lost', async () => {
     await steps.create('lost-destroy').set('Prefer', 'wait=10').expect(200)
     await steps.reconcile('lost-destroy').expect(200)
     const { revision } = await steps.room('lost-destroy')

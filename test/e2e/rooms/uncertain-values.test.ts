@@ -6,7 +6,7 @@ const t0 = Date.UTC(2026, 2, 26, 12)
 /** Returns the time that is this many seconds after noon. */
 const at = (seconds: number): string => new Date(t0 + 1000 * seconds).toISOString()
 
-describe('uncertain values', () => {
+describe('the ledger, when a value is uncertain', () => {
   let world: World
   let steps: ReturnType<typeof stepsIn>
   beforeAll(async () => {
@@ -107,7 +107,7 @@ describe('uncertain values', () => {
     })
   })
 
-  it('marks a field as uncertain for the period in which it may have changed when reconciliation finds a new value', async () => {
+  it('marks a field that reconciliation corrected as uncertain for the period in which it may have changed', async () => {
     await steps.create('unknown-look').set('Prefer', 'wait=10').expect(200)
     const before = new Date().toISOString()
     await steps.faults({ drop: 1 })

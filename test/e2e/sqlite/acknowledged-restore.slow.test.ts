@@ -38,8 +38,8 @@ const setUp = async ({ hasSink = true } = {}) => {
   return { world, steps, audit, sink, beforeBackup, afterBackup, restore, readSink }
 }
 
-describe('a restored backup that is older than the last checkpoint in the sink', () => {
-  it('stops signing, names the remedy, and keeps CSV exports and reports working', async () => {
+describe('the service, after restoring a backup that is older than the last published checkpoint', () => {
+  it('stops signing checkpoints, explains how to resume, and keeps serving CSV exports and reports', async () => {
     const { world, audit, restore } = await setUp()
     await restore()
 
@@ -60,7 +60,7 @@ describe('a restored backup that is older than the last checkpoint in the sink',
     }
   })
 
-  it('resumes signing after exactly one acknowledgment, and records who made it, why, and what was lost', async () => {
+  it('resumes signing after a single acknowledgment, and records who acknowledged the restore, why, and what was lost', async () => {
     const { world, audit, sink, beforeBackup, restore } = await setUp()
     expect((await audit.acknowledge('too early').expect(409)).body.type).toBe('/problems/nothing-to-acknowledge')
     await restore()
@@ -82,7 +82,7 @@ describe('a restored backup that is older than the last checkpoint in the sink',
     expect((await audit.download('/v1/audit/report?roomId=show')).text).toMatch(/Restore 1 was acknowledged[^]*covered by this signed/)
   })
 
-  it('includes the restore in every export, and names it as the cause for a lost checkpoint', async () => {
+  it('includes the restore in every export, so that the verifier can explain why a lost checkpoint does not match', async () => {
     const { world, steps, audit, beforeBackup, afterBackup, restore } = await setUp()
     await restore()
     await audit.acknowledge('disk failure').expect(201)
@@ -101,7 +101,7 @@ describe('a restored backup that is older than the last checkpoint in the sink',
     await world.api('get', `/v1/audit/export?size=${beforeBackup.size}`).expect(400)
   })
 
-  it('names the restore if a filtered export has no proof for a checkpoint from the middle of the lost part', async () => {
+  it('lets the verifier cite the restore when a filtered export has no proof for one of the lost checkpoints', async () => {
     const { steps, audit, afterBackup, restore } = await setUp()
     await steps.giveTo('show', 'carla').set('Prefer', 'wait=10').expect(200)
     await audit.signCheckpoint()
@@ -116,7 +116,7 @@ describe('a restored backup that is older than the last checkpoint in the sink',
     })
   })
 
-  it('overwrites no checkpoint in the sink, even if the same backup is restored twice', async () => {
+  it('never overwrites a published checkpoint, even if the same backup is restored twice', async () => {
     const { audit, restore, readSink } = await setUp()
     for (const number of [1, 2]) {
       await restore()
@@ -134,7 +134,7 @@ describe('a restored backup that is older than the last checkpoint in the sink',
     }
   })
 
-  it("cannot be acknowledged while the sink holds something other than this ledger's checkpoint", async () => {
+  it("rejects the acknowledgment if the checkpoint sink contains something other than this ledger's checkpoint", async () => {
     const { audit, sink, restore } = await setUp()
     await restore()
     writeFileSync(join(sink, 'latest.txt'), 'hello')
@@ -156,7 +156,7 @@ describe('a restored backup that is older than the last checkpoint in the sink',
 })
 
 describe('room-ledger restore --reason', () => {
-  it.each([true, false])('records the restore, so that signing never stops (with a sink: %s)', async (hasSink) => {
+  it.each([true, false])('records the restore so that checkpoint signing continues (with a checkpoint sink: %s)', async (hasSink) => {
     const { world, audit, beforeBackup, afterBackup, restore } = await setUp({ hasSink })
 
     expect(await restore('--reason', 'wrong import')).toContain('Recorded restore 1')
@@ -168,7 +168,7 @@ describe('room-ledger restore --reason', () => {
     expect(items[0].checkpoint.size).toBeGreaterThanOrEqual(afterBackup.size)
   })
 
-  it('lists the erasures that the backup lacks', async () => {
+  it('lists the erasures that are missing from the backup', async () => {
     const { world, restore } = await setUp()
     const { erasureId } = (await world.api('post', '/v1/erasures').send({ account: 'anna', reason: 'request 7' }).expect(202)).body
 

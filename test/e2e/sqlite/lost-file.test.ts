@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
-describe('a ledger file that is lost while the service runs', () => {
+describe('a running service that loses its ledger file', () => {
   let world: World
   let file: string
   beforeEach(async () => {

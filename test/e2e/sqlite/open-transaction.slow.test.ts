@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { filesWith } from '../../support/files-with.js'
 import { createWorld, eventually } from '../../support/world.js'
 
-it("explains why another program's transaction keeps erasures running, accepts further ones, and finishes them afterward", async () => {
+it("erasures report that another program's open transaction is blocking them, and finish once it ends", async () => {
   const world = await createWorld()
   onTestFinished(() => world.close())
   const accounts = ['xyzzy', 'plugh']

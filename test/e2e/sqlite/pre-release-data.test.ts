@@ -23,7 +23,7 @@ const fixture = fileURLToPath(new URL('../../fixtures/data-folder-before-bounds.
 const T = Date.UTC(2026, 2, 26, 12)
 const at = (seconds: number): string => new Date(T + 1000 * seconds).toISOString()
 
-describe('a data directory from a pre-release version', () => {
+describe('the service, on a data directory from a pre-release version', () => {
   let folder: string
   let service: RunningService
   let sandbox: Sandbox

@@ -37,7 +37,7 @@ describe.each<[string, () => Promise<TestCheckpointSink>, Start]>([
   ['a directory', createDirectoryTestSink, inThisProcess],
   // Node loads extra certificate authorities only at process start.
   ['an HTTPS endpoint', startHttpsTestSink, asProgram],
-])('checkpoints that are copied to %s', (_, openSink, usual) => {
+])('a service that copies its checkpoints to %s', (_, openSink, usual) => {
   let folder: string
   let file: string
   let sink: TestCheckpointSink
@@ -141,7 +141,7 @@ describe.each<[string, () => Promise<TestCheckpointSink>, Start]>([
     expect(await sink.read('latest.txt')).toBe(last)
   })
 
-  it('gives each acknowledged restore its own file names, even if the same backup is restored again', async () => {
+  it('uses new checkpoint file names after each acknowledged restore, even if the same backup is restored again', async () => {
     await start()
     await stop()
     copyFileSync(file, `${file}.backup`)

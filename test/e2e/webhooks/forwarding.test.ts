@@ -100,8 +100,8 @@ describe('callback forwarding', () => {
   })
 })
 
-describe('a backend that keeps rejecting a callback', () => {
-  it('blocks only that room, which continues once an administrator skips the callback', async () => {
+describe('the forwarder, when a backend keeps rejecting a callback', () => {
+  it('blocks only the affected room, and resumes once an administrator skips the callback', async () => {
     const backend = await startReceiver(({ body }) => (body.includes('poison') ? 500 : 204))
     const world = await createWorld({ LIVE_CALLBACK_FORWARD_URL: `${backend.url}?key=hidden` })
     const listed = async () => (await world.api('get', '/v1/forwards').expect(200)).body.items[0]
@@ -154,7 +154,7 @@ describe('a backend that keeps rejecting a callback', () => {
   })
 })
 
-describe('several backends', () => {
+describe('the forwarder, with several backends', () => {
   it("keeps delivering to other backends when one hangs or a new one is added, and tracks each backend's position separately", async () => {
     let hangs = true
     const never = new Promise<number>(() => undefined)

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { webhookSteps, type DeliveredEvent } from '../../support/webhook-steps.js'
 import { eventually } from '../../support/world.js'
 
-describe('skipping webhook events', () => {
+describe('webhook delivery', () => {
   const { as, put, post, look, rename, eventsOf, arrived, receiver } = webhookSteps()
 
   it('blocks only the affected room until an undeliverable event is skipped', async () => {

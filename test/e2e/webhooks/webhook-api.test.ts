@@ -142,7 +142,7 @@ describe('the webhook API', () => {
     expect((await post('sought/seek', { to: 'nowhere' }).expect(400)).body.errors).toHaveProperty('to')
   })
 
-  it('delivers events for rooms named like Object.prototype keys, also after a failure', async () => {
+  it('delivers events for rooms named after Object.prototype keys, even after a failure', async () => {
     const rooms = ['constructor', '__proto__', 'toString']
     const one = await receiver((_, count) => (count === 2 ? 500 : 204))
     await put('odd', { url: one.url, from: 'now', types: ['RoomUpdated'] }).expect(201)

@@ -5,7 +5,7 @@ import { startReceiver } from '../../support/receiver.js'
 import { stepsIn } from '../../support/steps.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
 
-describe('webhooks', () => {
+describe('the webhook service', () => {
   let world: World
   beforeAll(async () => void (world = await createWorld({ DELIVERY_ALLOW: '127.0.0.1' })))
   afterAll(() => world.close())

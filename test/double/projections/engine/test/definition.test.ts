@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { project } from './run.js'
 
-describe('EventStoreDB compatibility: definition phase', () => {
+describe('EventStoreDB compatibility: the projection compiler', () => {
   it('removes the functions that define a projection from the global scope once the script has run', () => {
     const run = project(`fromAll().when({ Happened: function (s, e) {
       s.types = [typeof fromAll, typeof fromStream, typeof fromStreams, typeof fromCategory, typeof fromCategories, typeof options, typeof on_event, typeof on_any]
@@ -98,7 +98,7 @@ describe('EventStoreDB compatibility: definition phase', () => {
   })
 })
 
-describe('unsupported projection features', () => {
+describe('an unsupported projection definition', () => {
   it.each([
     ['options({ biState: true })', /biState/],
     ['options({ reorderEvents: true })', /reorderEvents/],
@@ -111,7 +111,7 @@ describe('unsupported projection features', () => {
     [`fromStream('$ce-room').when({ A: function () {} })`, /system streams/],
     ['fromAll().outputState()', /without when/],
     [`fromAll().when({ A: function () {} }); fromStream('x')`, /one source/],
-  ])('rejects %s with a specific error', (source, message) => {
+  ])('is rejected with a specific error: %s', (source, message) => {
     expect(() => project(source)).toThrow(message)
   })
 })

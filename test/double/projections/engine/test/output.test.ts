@@ -3,7 +3,7 @@ import { project } from './run.js'
 
 const handling = (body: string, options = {}) => project(`fromAll().when({ Happened: function (s, e) { ${body} } })`, options)
 
-describe('EventStoreDB compatibility: emitting events', () => {
+describe('EventStoreDB compatibility: a projection that emits events', () => {
   it('writes the stream, type, body, and metadata passed to emit', () => {
     const run = handling(`emit('out', 'Said', { a: e.body.a }, { extra: 1 })`)
     run.feed({ data: { a: [1] } })
@@ -24,7 +24,7 @@ describe('EventStoreDB compatibility: emitting events', () => {
     expect(() => handling(call).feed({})).toThrow(message)
   })
 
-  it('linkTo() writes a link event (type "$>") with the body "revision@stream"', () => {
+  it('writes a link event (type "$>") with the body "revision@stream" for linkTo()', () => {
     const run = handling(`linkTo('out', e, { why: 'x' })`)
     run.feed({ stream: 'room-1' }, { stream: 'room-1' })
     expect(run.emitted.map(({ type, data, metadata }) => [type, data, metadata])).toEqual([
@@ -33,7 +33,7 @@ describe('EventStoreDB compatibility: emitting events', () => {
     ])
   })
 
-  it('linkStreamTo() writes a stream link event (type "$@"), and throws if called with three arguments', () => {
+  it('writes a stream link event (type "$@") for linkStreamTo(), which throws if called with three arguments', () => {
     const run = handling(`linkStreamTo('out', e.streamId)`)
     run.feed({ stream: 'room-1' })
     expect(run.emitted).toMatchObject([{ stream: 'out', type: '$@', data: 'room-1' }])
@@ -60,7 +60,7 @@ describe('EventStoreDB compatibility: emitting events', () => {
   })
 })
 
-describe('EventStoreDB compatibility: results', () => {
+describe('EventStoreDB compatibility: a projection that produces results', () => {
   it('writes a result only when it has changed, and after any events that the handler emitted', () => {
     const run = project(`fromAll().when({ Set: function (s, e) { s.v = e.body.v; emit('out', 'Said', {}) } }).outputState()`)
     run.feed({ type: 'Set', data: { v: 1 } }, { type: 'Set', data: { v: 1 } }, { type: 'Set', data: { v: 2 } })

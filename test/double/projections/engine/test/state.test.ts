@@ -5,7 +5,7 @@ const a = { stream: 'room-a' }
 const b = { stream: 'room-b' }
 const perStream = (handlers: string, options = {}) => project(`fromCategory('room').foreachStream().when(${handlers})`, options)
 
-describe('EventStoreDB compatibility: state', () => {
+describe('EventStoreDB compatibility: the projection state', () => {
   it('starts as an empty object if there is no $init handler', () => {
     const run = perStream('{ Happened: function (s) { s.was = JSON.stringify(s) } }')
     run.feed(a)
@@ -89,7 +89,7 @@ describe('EventStoreDB compatibility: state', () => {
   })
 })
 
-describe('EventStoreDB compatibility: $created', () => {
+describe('EventStoreDB compatibility: the $created handler', () => {
   const handlers = `{ $init: function () { return {} }, $created: function (s, e) { s.by = e.eventId; emit('begun', 'Begun', { of: e.partition }); return { not: 'used' } },
     Happened: function (s) { emit('begun', 'Handled', {}) } }`
 
@@ -109,7 +109,7 @@ describe('EventStoreDB compatibility: $created', () => {
   })
 })
 
-describe('EventStoreDB compatibility: partitioning', () => {
+describe('EventStoreDB compatibility: a partitioned projection', () => {
   it('accepts a string or number from partitionBy, and skips the event for any other value', () => {
     const run = project(
       `fromAll().partitionBy(function (e) { return e.body.key }).when({ Happened: function (s, e) { s.partition = e.partition } })`,
@@ -133,7 +133,7 @@ describe('EventStoreDB compatibility: partitioning', () => {
   })
 })
 
-describe('EventStoreDB compatibility: faults', () => {
+describe('EventStoreDB compatibility: a running projection', () => {
   it('faults with the error and the event when a handler throws', () => {
     const run = project(`fromAll().when({ Happened: function () { null.x } })`)
     expect(() => run.feed({ stream: 'room-9' })).toThrow(/TypeError: .*event 0@room-9, Happened/)
