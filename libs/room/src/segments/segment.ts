@@ -1,7 +1,7 @@
 /**
  * A room's timeline is divided into short segments by event time, so that a query reads only the facts that it needs. A segment does not
  * store the facts themselves. It stores their revisions, a snapshot of the room at its start, and any information that affects earlier
- * segments. See docs/adr/024-timeline-segments.md.
+ * segments. See docs/adr/025-timeline-segments.md.
  */
 import { findUncertainPeriods, getOwnerSpans, groupByRoomLife, type TimeInterval, type UncertainPeriod } from '../as-of.js'
 import type { RecordedFact, RoomEvent } from '../events.js'
