@@ -14,7 +14,7 @@ describe('the OpenAPI document', () => {
 
   it('matches the code (run `npm run schemas` to update it)', () => expect(text).toMatchFileSnapshot(`../../../${file}`))
 
-  it('matches the generated files of the client (run `npm run schemas` to update them)', async () => {
+  it('matches the generated client files (run `npm run schemas` to update them)', async () => {
     for (const [path, source] of Object.entries(await generateClientFiles(text, eventSchemas))) {
       await expect(await formatGeneratedFile(path, source)).toMatchFileSnapshot(`../../../${path}`)
     }

@@ -58,7 +58,7 @@ describe('time on air in simulated rooms with late, duplicate, and lost callback
     }
   })
 
-  it('counts no time off the air as certain, except after an undetected loss or during an outage that the vendor had not noticed', () => {
+  it('never overcounts confirmed time on air, unless a lost callback or an outage went undetected', () => {
     const overcountedRooms = rooms.filter(
       ({ roomId, truth, undetectedLosses, unnoticedOutages }) =>
         countExcessSeconds(roomId, [...truth, ...undetectedLosses, ...unnoticedOutages]) > 0,
@@ -66,7 +66,7 @@ describe('time on air in simulated rooms with late, duplicate, and lost callback
     expect(overcountedRooms.map(({ roomId }) => roomId)).toEqual([])
   })
 
-  it('is tested with every situation in at least 1% of the rooms', () => {
+  it('covers each scenario in at least 1% of the simulated rooms', () => {
     const situations = rooms.flatMap(({ roomId, cases, lives, truth, undetectedLosses, unnoticedOutages }) => {
       const periodKinds = (periodsByRoom.get(roomId) ?? []).flatMap(({ account, sinceWithin, untilWithin, endedBy }) => [
         account === 'anna' ? 'host' : 'co-host',

@@ -13,7 +13,7 @@ describe('parseTime', () => {
     '2026-12-01 05:30:00 05:30',
     '2026-12-01 05:30:00  0530',
     '1796083200000',
-  ])('reads %j', (text) => {
+  ])('parses %j', (text) => {
     expect(parseTime(text)).toBe('2026-12-01T00:00:00.000Z')
   })
 
@@ -34,7 +34,7 @@ describe('parseTime', () => {
     expect(parseTime(text)).toBeNull()
   })
 
-  it('accepts the smallest number of milliseconds', () => {
+  it('accepts the smallest allowed Unix timestamp in milliseconds', () => {
     expect(parseTime('100000000000')).toBe('1973-03-03T09:46:40.000Z')
   })
 })

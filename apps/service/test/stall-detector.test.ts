@@ -14,7 +14,7 @@ const findStall = async (positionAt: (second: number) => number, headAt: (second
 }
 
 describe('StallDetector', () => {
-  it('reports a read model that ignores new events without failing', async () => {
+  it('reports a stall if a read model has no errors but does not process new events', async () => {
     expect(
       await findStall(
         () => 5,
@@ -23,7 +23,7 @@ describe('StallDetector', () => {
     ).toBe(60)
   })
 
-  it('does not report a read model while the log is idle', async () => {
+  it('does not report a stall while there are no new events', async () => {
     expect(
       await findStall(
         () => 5,
@@ -32,7 +32,7 @@ describe('StallDetector', () => {
     ).toBeUndefined()
   })
 
-  it('does not report a read model that is far behind but advancing', async () => {
+  it('does not report a stall if a read model is far behind but making progress', async () => {
     expect(
       await findStall(
         (second) => Math.floor(second / 20),
@@ -41,7 +41,7 @@ describe('StallDetector', () => {
     ).toBeUndefined()
   })
 
-  it('gives a read model time for the first event after a long pause', async () => {
+  it('does not report a stall as soon as an event arrives after a long idle period', async () => {
     expect(
       await findStall(
         (second) => (second < 100 ? 5 : 9),
@@ -53,7 +53,7 @@ describe('StallDetector', () => {
   it.each([
     [2, false],
     [3, true],
-  ])('decides that %i failures in a row are a stall: %s', async (failures, isStalled) => {
+  ])('reports a stall only from the third consecutive failure (failures: %i, stalled: %s)', async (failures, isStalled) => {
     expect(await new StallDetector().isStalled({ position: 5n, failures }, async () => 5n)).toBe(isStalled)
   })
 })

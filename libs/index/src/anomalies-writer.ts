@@ -20,7 +20,7 @@ export const createAnomaliesWriter = (db: DatabaseSync): TableWriter => {
     if (!previous) {
       return []
     }
-    // If the room's state is compacted, only the anomalies of events that are still in memory can have changed.
+    // If the room's older events were compacted into a snapshot, their anomalies cannot change. Compare only the remaining anomalies.
     if (state.snapshot) {
       return findRoomAnomalies(roomId, previous, options).map(toRow)
     }

@@ -28,7 +28,7 @@ export const anomalyConditions = ({ kinds, roomId, reviewed, routine, since }: A
   ...optionalCondition(since, 'known_at >= ?'),
 ]
 
-/** Newest first. */
+/** The sort order of the anomaly list: newest first. */
 export const anomalyOrder = { order: ['known_at', 'occurred_at', 'room_id', 'event_id', 'kind'], descending: true } as const
 
 /**

@@ -21,7 +21,7 @@ const columnTypes = {
   latest: Float64Array,
   seconds: Float64Array,
   cause: Uint32Array,
-  /** The account that owned the broadcast the longest. */
+  /** The account that owned the room for the longest time during the broadcast. */
   leader: Uint32Array,
   viewers: Float64Array,
   giftsSent: Float64Array,
@@ -107,8 +107,8 @@ export const createBroadcastColumns = (db: DatabaseSync) => {
 
   return {
     /**
-     * The columns, indexed by broadcast number. A `life` of 0 marks an unused entry. Do not keep a reference to an array across a call of
-     * `loadNextBatch`, which may replace it.
+     * One array per column, indexed by broadcast number. An entry is unused if its `life` column is 0. `loadNextBatch` may replace the
+     * arrays, so do not keep references to them.
      */
     columns: columns as Readonly<Columns>,
     /** The interned strings, indexed by ID. */
@@ -116,9 +116,9 @@ export const createBroadcastColumns = (db: DatabaseSync) => {
     findStringId: (text: string): number | undefined => stringIds.get(text),
     /** Returns the highest broadcast number plus 1. */
     size: (): number => size,
-    /** Returns the owner periods of a broadcast, or undefined if its `leader` owned it from start to end. */
+    /** Returns the ownership periods of a broadcast, or undefined if one account (the `leader` column) owned the room throughout. */
     ownersOf: (broadcast: number): readonly AccountPeriod[] | undefined => owners.get(broadcast),
-    /** Returns the periods in which accounts were certainly on air. */
+    /** Returns the periods in which accounts are known to have been on air during a broadcast. */
     onAirOf: (broadcast: number): readonly AccountPeriod[] => onAir.get(broadcast) ?? [],
     /** Loads the next batch of changed rows. Returns true if there may be more. */
     loadNextBatch: (): boolean => {

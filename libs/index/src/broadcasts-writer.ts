@@ -82,7 +82,7 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
     replaceFigures.run(roomId, life, ...Object.values(figures))
   }
 
-  /** Removes the room's broadcasts whose number is greater than `life`. By default, removes all of them. */
+  /** Keeps the room's first `life` broadcasts and removes the rest. By default, removes all of them. */
   const remove = (roomId: string, life = 0): void => {
     markFiguresDeleted.run(roomId, life)
     deleteBroadcasts.run(roomId, life)
@@ -90,7 +90,7 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
 
   return {
     remove,
-    /** Recomputes the on-air periods of the room's broadcasts that had not ended at `since`, in Unix milliseconds. */
+    /** Recomputes the on-air periods of the room's broadcasts, skipping those that ended before `since` (Unix milliseconds). */
     updateOnAir: (roomId: string, since: number): void => {
       for (const row of selectEndingAfter.all(roomId, since)) {
         write(parseViewColumn<StoredBroadcast>(row))
@@ -115,8 +115,8 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
 const parseTime = (time: string | null | undefined): number | null => (time ? Date.parse(time) : null)
 
 /**
- * Returns false if the new events cannot affect any broadcast. That is the case if they arrived in order, did not re-create the room, and
- * are all of types that broadcasts do not depend on.
+ * Returns true if the new events may affect a broadcast. Events have no effect if they arrived in order, did not re-create the room, and
+ * have types that are irrelevant to broadcasts.
  */
 const mayChangeBroadcasts = (
   { facts: previousFacts, life: previousLife, operations: previousOperations }: RoomState,

@@ -8,7 +8,7 @@ import { encodePageCursor, parseViewColumn, decodePageCursor, type PageResult, t
 
 export type BroadcastSort = 'startedAt' | 'seconds' | 'viewers' | 'coins' | '-startedAt' | '-seconds' | '-viewers' | '-coins'
 
-/** Times are RFC 3339, in UTC, with milliseconds. */
+/** The filters and sort order of the broadcast list. Times are RFC 3339, in UTC, with milliseconds. */
 export interface BroadcastFilter {
   /** Matches broadcasts that were, or may have been, live at or after this time. */
   readonly from?: string | undefined
@@ -41,7 +41,10 @@ export const createBroadcastReader = (db: DatabaseSync) => {
     }
   }
 
-  /** @param now the current time in Unix milliseconds, used to compute the duration of broadcasts that are still live */
+  /**
+   * Returns one page of matching broadcasts.
+   * @param now The current time in Unix milliseconds, used to compute the duration of broadcasts that are still live.
+   */
   const listBroadcasts = (request: BroadcastFilter & PageRequest, now = Date.now()): PageResult<Broadcast> => {
     const { limit, cursor, sort = '-startedAt', ...filter } = request
     const listName = `broadcasts:${sort}`
@@ -107,7 +110,7 @@ export const createBroadcastReader = (db: DatabaseSync) => {
         if (life[broadcast] !== 0 && from[broadcast]! < first) {
           first = from[broadcast]!
         }
-        // If the create callback was lost, an account can be on air before the broadcast's first fact.
+        // If the callback for the room's creation was lost, an on-air period can begin before the broadcast's recorded start.
         if (hasOnAir[broadcast] === 1) {
           first = Math.min(first, figures.onAirOf(broadcast)[0]?.from ?? Infinity)
         }
@@ -116,10 +119,10 @@ export const createBroadcastReader = (db: DatabaseSync) => {
     },
     /**
      * Computes the totals of broadcasts. A broadcast's duration is split across the time buckets that it overlaps. The vendor's statistics
-     * are added to the bucket in which the broadcast ended, and are credited to the account that owned it the longest.
-     * @param buckets in chronological order
-     * @param now Unix milliseconds; a live broadcast counts up to this time
-     * @param filter selects one room or one owner. With an owner, only that owner's time is counted.
+     * are added to the bucket in which the broadcast ended, and are credited to the account that owned the room the longest.
+     * @param buckets The time buckets, in chronological order.
+     * @param now The current time in Unix milliseconds. Live broadcasts are measured up to this time.
+     * @param filter Selects one room or one owner. With an owner, only that owner's time is counted.
      */
     sumBroadcasts: (by: TotalsGrouping, buckets: readonly TimeBucket[], now: number, filter: TotalsFilter = {}): TotalsCalculation => {
       loadChanges()
@@ -158,7 +161,7 @@ const createMatcher = (
   return (broadcast) =>
     life[broadcast] !== 0 &&
     !(latest[broadcast]! <= from! && !(earliest[broadcast]! >= from!)) &&
-    // A broadcast that starts and ends exactly at `to` is listed, because its totals belong to this range.
+    // Include a zero-length broadcast that occurs exactly at `to`, because the summary counts its statistics in this range.
     !(earliest[broadcast]! >= to! && latest[broadcast] !== to) &&
     !(recorded[broadcast]! < since!) &&
     (minSeconds === undefined || secondsAtLeast(broadcast) >= minSeconds) &&

@@ -62,8 +62,9 @@ export const operationConditions = ({ status, roomId, requestedBy, since }: Oper
 ]
 
 /**
- * With several statuses, the status index cannot return rows in order, so the `+` prevents SQLite from using it. Open operations are rare
- * and have their own partial index. The other statuses are common, so scanning another index finds them quickly.
+ * Builds the conditions that filter operations by status. With several statuses, the status index cannot return rows in order, so the unary
+ * `+` stops SQLite from using it. Open operations are rare, so they have their own partial index. The other statuses are common, so
+ * scanning another index finds them quickly.
  */
 const statusConditions = (status: readonly OperationStatus[]): readonly SqlCondition[] => {
   if (status.length === 1) {

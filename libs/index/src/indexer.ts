@@ -40,9 +40,9 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
   let newestRecordedAt = String(db.prepare(newestRecordedAtSql).get()?.['recorded_at'] ?? '')
 
   /**
-   * Instances have their own clocks, so an event can have an earlier `recordedAt` than one before it in the log. Such an event is indexed
-   * with the later time. Otherwise, a client that polls with `recordedSince` would miss it.
-   * @returns the corrected times by stream
+   * Corrects for clock skew between instances. If an event's `recordedAt` is earlier than that of a preceding event, it is indexed with the
+   * later time. Otherwise, a client that polls with `recordedSince` would miss the event.
+   * @returns The corrected times, keyed by stream name.
    */
   const correctClockSkew = (events: readonly RecordedEvent[]): ReadonlyMap<string, string> => {
     const corrections = new Map<string, string>()
@@ -72,7 +72,10 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
     return compacted
   }
 
-  /** Hands a room that cannot be read or indexed to the watcher, so that it does not hold up the others. Rethrows any other error. */
+  /**
+   * If the error affects only one room, passes that room's stream to the stream watcher, so that indexing can continue for the other rooms.
+   * Rethrows any other error.
+   */
   const isolateRoom = (error: unknown): undefined => {
     if (error instanceof StreamAccessDeniedError) {
       watcher.watch(error.deniedStream)
@@ -185,7 +188,7 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
     const room = await builder.foldUpTo(stream, indexedUpTo)
     inTransaction(db, () => {
       writer.remove(parseRoomStreamName(stream))
-      // A client that polls with `recordedSince` must see the change, although the room may have no new event.
+      // Advance `recordedAt` even if the room has no new event, so that clients that poll with `recordedSince` see the change.
       writeRooms(room ? [{ ...room, recordedAt: maxTimestamp(room.recordedAt, newestRecordedAt) }] : [])
     })
     builder.evict(stream)
@@ -200,7 +203,7 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
     reindex,
     remove: (stream) => removeStreams([stream]),
   })
-  /** The initial build writes rooms ahead of `indexedUpTo`, so watched streams wait until it has ended. */
+  /** Returns true during the initial build. The stream watcher must wait, because the build writes rooms beyond `indexedUpTo`. */
   const isBuilding = (): boolean => initialBuildEnd !== undefined && indexedUpTo < initialBuildEnd
 
   return {
@@ -217,15 +220,15 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
       remove(rooms)
       await onAirWriter.reload(streams, end).catch(isolateRoom)
       await writeFullRooms(rooms, end)
-      // A stream whose events were all moved away stays forgotten.
+      // Resume watching the streams, except those that are now empty because an erasure moved their events to a renamed stream.
       const movedAway = new Set(selectUnindexedRooms.all(JSON.stringify(watchedRooms.map(parseRoomStreamName))).map(({ value }) => value))
       watchedRooms.filter((stream) => !movedAway.has(parseRoomStreamName(stream))).forEach(watcher.watch)
     },
     writeBatch: async (events) => {
-      // `last` finds nothing if all room streams were deleted.
+      // `store.last` returns undefined if all room streams were deleted.
       const end = (initialBuildEnd ??= (await store.last(indexedStreamPrefixes))?.position ?? -1n)
       watcher.reportForeignEvents(events)
-      // Writing an on-air event twice changes nothing, so it need not share a transaction with the checkpoint.
+      // Writing on-air events is idempotent, so it does not have to be in the same transaction as the checkpoint.
       onAirWriter.write(events.filter(({ stream }) => !watcher.isWatched(stream)))
       const initialEvents = events.filter(({ position }) => position <= end)
       const newEvents = events.slice(initialEvents.length)

@@ -12,7 +12,10 @@ const toOnAirEvent = ({ id, type, data, metadata }: RecordedEvent): OnAirEvent =
   return { id, type, data, metadata: { occurredAt, occurredAfter, recordedAt, source } } as unknown as OnAirEvent
 }
 
-/** A copy of the on-air events, ordered by room and time. A late fact can move a life's start or end, so the events are kept. */
+/**
+ * Stores a copy of the on-air events, ordered by room and time. They are needed to recompute on-air periods when a late event changes the
+ * start or end of a broadcast.
+ */
 export const createOnAirEventTable = (db: DatabaseSync) => {
   const insertEvent = db.prepare('INSERT OR REPLACE INTO on_air_events VALUES (?, ?, ?, ?)')
   const selectEvents = db.prepare('SELECT view FROM on_air_events WHERE room_id = ? AND occurred_at >= ? AND occurred_at < ?')

@@ -5,11 +5,14 @@ import { decodePageCursor, encodePageCursor, parseViewColumn, type PageRequest, 
 /** @schemaName OnAirPeriod */
 export interface RoomOnAirPeriod extends OnAirPeriod {
   readonly life: number
-  /** Present only if the request has `at`. It is false if `at` lies within the bounds of the period's start or end. */
+  /**
+   * Whether the account is known to have been on air at the requested time (`at`). It is false if the period's exact start or end is
+   * unknown and could be on either side of that time. Present only if the request includes `at`.
+   */
   readonly certain?: boolean
 }
 
-/** Times are RFC 3339, in UTC, with milliseconds. */
+/** The filters for listing on-air periods. Times are RFC 3339, in UTC, with milliseconds. */
 export interface OnAirFilter {
   /** Matches periods that may have lasted beyond this time. */
   readonly from?: string | undefined
@@ -23,7 +26,7 @@ const listName = 'on-air'
 
 /** Creates the query that lists the on-air periods of a room. */
 export const createOnAirReader = (db: DatabaseSync) => {
-  // The numeric columns rule out broadcasts that ended too early, so that their JSON is never parsed.
+  // Filter on the numeric time columns, so that the JSON of broadcasts outside the time range is never parsed.
   const selectBroadcasts = db.prepare(`
     SELECT view FROM broadcasts JOIN broadcast_figures ON broadcast = id
     WHERE broadcasts.room_id = :roomId AND on_air IS NOT NULL
@@ -37,7 +40,7 @@ export const createOnAirReader = (db: DatabaseSync) => {
     }
   }
 
-  /** Lists periods by their start. The cursor contains no account, so it stays valid after an erasure. */
+  /** Lists on-air periods, sorted by start time. The cursor contains no account ID, so it stays valid after an account is erased. */
   const listOnAirPeriods = (roomId: string, { limit, cursor, ...filter }: OnAirFilter & PageRequest): PageResult<RoomOnAirPeriod> => {
     const cursorKey = cursor === undefined ? ['0', '0'] : decodePageCursor(cursor, listName, 2)
     const [cursorStart = NaN, cursorSeat = NaN] = cursorKey?.map(Number) ?? []

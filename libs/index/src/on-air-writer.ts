@@ -10,7 +10,7 @@ const isOnAirStream = (stream: string): boolean => stream.startsWith(onAirStream
 const isOnAirEvent = ({ stream, type, foreign }: RecordedEvent): boolean =>
   foreign === undefined && isOnAirStream(stream) && isOnAirEventType(type)
 
-/** Copies on-air events into the index, and updates the broadcasts that they belong to. Each method ignores other streams. */
+/** Copies on-air events into the index, and updates the broadcasts that they belong to. Other kinds of events are ignored. */
 export const createOnAirWriter = (db: DatabaseSync, store: Pick<EventLog, 'readStream'>) => {
   const eventTable = createOnAirEventTable(db)
   const broadcasts = createBroadcastsWriter(db)
@@ -43,7 +43,7 @@ export const createOnAirWriter = (db: DatabaseSync, store: Pick<EventLog, 'readS
   return {
     write,
     remove,
-    /** Replaces the copies of streams that were rewritten with their current events, up to the log position `end`. */
+    /** Reloads the index's copy of these streams after their events were rewritten. Events after the log position `end` are skipped. */
     reload: async (streams: readonly string[], end: bigint): Promise<void> => {
       remove(streams)
       for (const stream of streams.filter(isOnAirStream)) {

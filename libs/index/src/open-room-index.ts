@@ -27,7 +27,7 @@ export const openIndexWriter = (options: RoomIndexOptions): Promise<Projector> =
 
 /**
  * Opens the read side of the index.
- * @param projector the write side. Stopping the reader also stops it.
+ * @param projector The write side of the index. Stopping the reader also stops the projector.
  */
 export const openIndexReader = (projector: Projector, options: ReadModelFileOptions) => {
   const { logger } = options
@@ -35,7 +35,7 @@ export const openIndexReader = (projector: Projector, options: ReadModelFileOpti
   /** Wraps a query so that it always runs against the current file, even after a rebuild. */
   const query = <Name extends keyof IndexQueries>(name: Name) =>
     ((...args: unknown[]) => read((reader) => Reflect.apply(reader[name], reader, args))) as IndexQueries[Name]
-  /** Returns undefined if the index is unavailable. Rooms can be loaded without the index, and callbacks must not depend on it. */
+  /** Runs a query, and returns undefined if the index is unavailable. Loading rooms and handling callbacks must work without the index. */
   const tryRead = <Result>(run: (reader: IndexQueries) => Result): Result | undefined => {
     try {
       return read(run)
@@ -63,10 +63,10 @@ export const openIndexReader = (projector: Projector, options: ReadModelFileOpti
     listBroadcasts: query('listBroadcasts'),
     firstBroadcastStart: query('firstBroadcastStart'),
     listOnAirPeriods: query('listOnAirPeriods'),
-    /** Returns undefined if the index is unavailable. */
+    /** Returns whether the account has ever owned the room or held one of its seats, or undefined if the index is unavailable. */
     isParticipant: (roomId: string, account: string) => tryRead((reader) => reader.isParticipant(roomId, account)),
     listParticipants: query('listParticipants'),
-    /** Returns undefined if the index is unavailable. */
+    /** Returns the highest participant ID, or undefined if the index is unavailable. */
     lastParticipantId: () => tryRead((reader) => reader.lastParticipantId()),
     listRooms: query('listRooms'),
     search: query('search'),
@@ -84,7 +84,7 @@ export const openIndexReader = (projector: Projector, options: ReadModelFileOpti
     ownerships: query('ownerships'),
     listStreamProblems: query('listStreamProblems'),
     countStreamProblems: query('countStreamProblems'),
-    /** Returns true if the server is known to hide or protect events of the stream. */
+    /** Returns true if the event store is known to restrict the stream, for example through an ACL, a deletion, or a length limit. */
     isRestricted: (stream: string): boolean => tryRead((reader) => reader.isRestricted(stream)) ?? false,
     roomsPossiblyOwnedBy: query('roomsPossiblyOwnedBy'),
     /** Preloads all broadcasts into memory in batches. Otherwise, the first query would load them all at once and block the event loop. */
@@ -111,7 +111,10 @@ export const openIndexReader = (projector: Projector, options: ReadModelFileOpti
       const snapshot = readSnapshot(roomId)
       return snapshot?.state.snapshot && snapshot
     },
-    /** Returns the room as it was last indexed, or `empty` if the index has not seen it. Returns undefined if the index cannot tell. */
+    /**
+     * Returns the room's last indexed state, which may be outdated, or `empty` if the room is not in the index. Returns undefined if the
+     * index is still catching up or does not store a snapshot of every room.
+     */
     guessRoom: (roomId: string) => {
       if (!needsSnapshotOfEveryRoom(options.store) || !lifecycle.status().caughtUp) {
         return undefined

@@ -2,7 +2,7 @@ import type { DatabaseSync } from 'node:sqlite'
 
 /** An account that has ever owned a room or held one of its seats. */
 export interface Participant {
-  /** Grows with each participant that is added to the index. */
+  /** A sequence number that increases with each participant that is added to the index. */
   readonly id: number
   readonly roomId: string
   readonly account: string

@@ -12,7 +12,7 @@ import { newestRecordedAtSql } from './schema.js'
 import { createSearchQueries } from './search.js'
 import { createStreamProblemReader } from './stream-problems.js'
 
-/** SQLite reads both tables in index order and merges them, so the cost depends only on the page size. */
+/** Selects a page of room IDs. SQLite reads both tables in index order and merges them, so the cost depends only on the page size. */
 export const roomIdsSql = `
   SELECT room_id FROM room_views WHERE room_id > :after UNION SELECT room_id FROM operations WHERE room_id > :after
   ORDER BY room_id LIMIT :limit`

@@ -6,7 +6,7 @@ export interface RoomFilter {
   readonly category?: number
   readonly activityStatus?: number
   readonly isPublicVisible?: boolean
-  /** RFC 3339, in UTC, with milliseconds. */
+  /** Matches rooms that changed at or after this time (RFC 3339, UTC, with milliseconds). */
   readonly updatedSince?: string
   /** Matches rooms with an event recorded at or after this time, regardless of when it occurred. RFC 3339, in UTC, with milliseconds. */
   readonly recordedSince?: string
@@ -22,7 +22,7 @@ export interface OperationFilter {
   readonly status?: readonly OperationStatus[]
   readonly roomId?: string
   readonly requestedBy?: string
-  /** RFC 3339, in UTC, with milliseconds. */
+  /** Matches operations that were requested at or after this time (RFC 3339, UTC, with milliseconds). */
   readonly since?: string
 }
 

@@ -12,11 +12,11 @@ export interface RoomChange {
 /** Updates one or more tables after a room has changed. */
 export type TableWriter = (change: RoomChange) => void
 
-/** One room's events cannot be indexed. A retry will not help, and other rooms are not affected. */
+/** Thrown when a room's events cannot be indexed. A retry will not help, and other rooms are not affected. */
 export class RoomIndexingError extends Error {
   override readonly name = 'RoomIndexingError'
   readonly stream: string
-  /** The log position of the event that failed, or of the room's last event if the culprit is unknown. */
+  /** The log position of the event that failed. If that event is unknown, this is the position of the room's last event. */
   readonly position: bigint
 
   constructor({ stream, position }: { readonly stream: string; readonly position: bigint }, cause: unknown) {

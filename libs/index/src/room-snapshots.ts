@@ -3,7 +3,7 @@ import type { DatabaseSync } from 'node:sqlite'
 import type { EventLog, VersionedState } from '#store'
 import type { RoomState } from '#room'
 
-/** Reading a stream from a server costs more than appending to it, so every room then gets a snapshot, however short its history. */
+/** On EventStoreDB, every room gets a snapshot, even if its history is short, because reading a stream from the server is expensive. */
 export const needsSnapshotOfEveryRoom = ({ engine }: Pick<EventLog, 'engine'>): boolean => engine === 'eventstoredb'
 
 /**
@@ -18,7 +18,10 @@ export const createRoomSnapshotStore = (db: DatabaseSync) => {
       const json = JSON.stringify(state)
       upsertSnapshot.run(roomId, revision, position, json, checksumOf(roomId, revision, json))
     },
-    /** @param onDamaged is called if the snapshot's checksum does not match */
+    /**
+     * Returns the room's snapshot, or undefined if it is missing or corrupt.
+     * @param onDamaged Called if the snapshot's checksum does not match.
+     */
     read: (roomId: string, onDamaged?: () => void): VersionedState<RoomState> | undefined => {
       const row = selectSnapshot.get(roomId)
       if (!row) {

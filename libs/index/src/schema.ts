@@ -116,5 +116,5 @@ export const perRoomTables = [
 /** Increment `formatVersion` whenever the tables above or their contents change. */
 export const roomIndexSchema: ReadModelSchema = { formatVersion: 22, tables }
 
-/** Selects the newest `recorded_at`. The indexer never stores an earlier time for a subsequent event. */
+/** Selects the newest `recorded_at`. This value never decreases, because the indexer corrects for clock skew. */
 export const newestRecordedAtSql = 'SELECT max(recorded_at) AS recorded_at FROM room_views'

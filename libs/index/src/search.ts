@@ -6,7 +6,7 @@ import { parseViewColumn } from './paging.js'
 
 const [containsTextSql] = textSearchCondition('')
 
-/** The sort order matches an index, so the scan stops as soon as it has enough rows. */
+/** Builds the SQL that searches rooms by text. The sort order matches an index, so the scan stops as soon as it has enough rows. */
 export const searchRoomsSql = (status: RoomView['status']): string => `
   SELECT room_id FROM rooms WHERE status = '${status}' AND ${containsTextSql} ORDER BY updated_at DESC LIMIT ?`
 

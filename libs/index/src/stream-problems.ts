@@ -2,8 +2,7 @@ import type { DatabaseSync } from 'node:sqlite'
 import type { StreamRestriction } from '#store'
 
 /**
- * What is wrong with a room's stream, besides the server's restrictions:
- *
+ * The kinds of problems that a room's stream can have. These are the server's restrictions (`StreamRestriction`) and two more:
  * - `foreign-events`: another program has written to the stream. Those events are skipped.
  * - `unreadable`: an event cannot be indexed, for example because a newer release wrote it.
  */
@@ -12,7 +11,7 @@ export type StreamProblemKind = StreamRestriction | 'foreign-events' | 'unreadab
 export interface StreamProblem {
   readonly stream: string
   readonly kind: StreamProblemKind
-  /** The log position of the event that is foreign or unreadable. Null for other kinds. */
+  /** The log position of the event that caused the problem. Null unless `kind` is `foreign-events` or `unreadable`. */
   readonly position: string | null
   /** Explains the effect on the room and what to do. */
   readonly message: string
@@ -34,7 +33,10 @@ const explanations: Readonly<Record<StreamProblemKind, string>> = {
 
 export const streamProblemKinds = Object.keys(explanations) as readonly StreamProblemKind[]
 
-/** @param reason describes the event that caused the problem */
+/**
+ * Returns a message that explains a stream's problem to an operator.
+ * @param reason A description of the event that caused the problem.
+ */
 export const describeStreamProblem = (stream: string, kind: StreamProblemKind, reason?: string | null): string =>
   `Stream ${stream} ${explanations[kind]}${reason ? ` (${reason})` : ''}`
 
@@ -46,7 +48,7 @@ interface ProblemRow extends Omit<StreamProblem, 'message'> {
   readonly reason: string | null
 }
 
-/** Creates the queries for the streams that someone else has changed. */
+/** Creates the queries that report problems with room streams, such as a deletion by a database administrator. */
 export const createStreamProblemReader = (db: DatabaseSync) => {
   const selectProblems = db.prepare(`SELECT * FROM (${problemsSql}) WHERE :kind IS NULL OR kind = :kind ORDER BY stream, kind LIMIT :limit`)
   const selectCounts = db.prepare(`SELECT kind, count(*) AS count FROM (${problemsSql}) GROUP BY kind`)

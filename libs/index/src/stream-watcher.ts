@@ -8,8 +8,8 @@ export interface StreamWatcherDeps {
   readonly store: EventLog
   readonly logger?: Logger | undefined
   /**
-   * Replaces a room's rows with what its stream contains now.
-   * @throws RoomIndexingError in which case the rows are unchanged
+   * Rebuilds a room's rows from the current contents of its stream.
+   * @throws RoomIndexingError if the room cannot be indexed. The existing rows are then left unchanged.
    */
   readonly reindex: (stream: string) => Promise<void>
   readonly remove: (stream: string) => void
@@ -22,17 +22,20 @@ interface StreamCondition {
   readonly reason?: string | null
 }
 
-/** These problems can change without a trace in the log: events expire, users get other roles, and the service is upgraded. */
+/**
+ * The problems that are rechecked periodically, because they can change without any new event in the log. For example, old events expire, a
+ * user's permissions change, or an upgrade makes an event readable.
+ */
 const changingProblems = `'access-denied', 'read-only', 'limited', 'unreadable'`
 const recheckIntervalMs = 5_000
 const maxRechecksPerRound = 50
 
 /**
- * Tracks the room streams that cannot be indexed event by event, because the server hides some of their events or because indexing failed.
- * The room of such a *watched* stream is rebuilt from the stream after every change, until the problem is gone.
+ * Tracks the room streams that cannot be indexed incrementally, because the server hides some of their events or because indexing failed.
+ * These are called watched streams. Until the problem is resolved, the room is fully reindexed whenever its stream changes.
  */
 export const createStreamWatcher = (db: DatabaseSync, { store, logger, reindex, remove }: StreamWatcherDeps) => {
-  // A row without `checked_at` has a change that is not indexed yet.
+  // A null `checked_at` means that the stream has changed and must be reindexed.
   const markChanged = db.prepare('INSERT INTO watched_streams (stream) VALUES (?) ON CONFLICT DO UPDATE SET checked_at = NULL')
   const selectDue = db.prepare(`
     SELECT stream, problem, first_revision AS firstRevision, checked_at IS NULL AS hasChanged FROM watched_streams
@@ -78,7 +81,7 @@ export const createStreamWatcher = (db: DatabaseSync, { store, logger, reindex, 
     }
   }
 
-  /** @returns true if cached copies of the room are outdated */
+  /** Inspects a stream, and reindexes its room if anything has changed. Returns true if cached copies of the room are outdated. */
   const check = async (stream: string, previous: StreamCondition, hasChanged: boolean): Promise<boolean> => {
     const inspection: StreamInspection = (await store.inspectStream?.(stream)) ?? { restriction: undefined, firstRevision: 0 }
     const inspected = { problem: inspection.restriction ?? null, firstRevision: inspection.firstRevision }
@@ -99,7 +102,8 @@ export const createStreamWatcher = (db: DatabaseSync, { store, logger, reindex, 
     } else if (problem !== previous.problem) {
       logger?.info({ stream }, `Stream ${stream} is back to normal`)
     }
-    // Under `$maxCount`, every append hides an event. Clearing the caches each time would slow down all other rooms.
+    // If a stream has `$maxCount` set, every append hides its oldest event. Do not clear the caches for that, because clearing them on
+    // every append would slow down all other rooms.
     const isSlidingWindow = streamsWithNewEvents.delete(stream) && problem === 'limited'
     return problem !== previous.problem || (problem !== null && firstRevision !== previous.firstRevision && !isSlidingWindow)
   }
@@ -115,10 +119,7 @@ export const createStreamWatcher = (db: DatabaseSync, { store, logger, reindex, 
     isWatched: (stream: string): boolean => watchedStreams.has(stream),
     isCheckDue: (): boolean => watchedStreams.size > 0 && selectDue.get(Date.now() - recheckIntervalMs, 1) !== undefined,
 
-    /**
-     * Checks the streams that have changed or are due for another check.
-     * @returns true if cached copies of rooms are outdated
-     */
+    /** Checks the watched streams that have changed or are due for a recheck. Returns true if cached copies of rooms are outdated. */
     refresh: async (): Promise<boolean> => {
       let isCacheOutdated = false
       const rows = watchedStreams.size > 0 ? selectDue.all(Date.now() - recheckIntervalMs, maxRechecksPerRound) : []
@@ -128,7 +129,7 @@ export const createStreamWatcher = (db: DatabaseSync, { store, logger, reindex, 
       return isCacheOutdated
     },
 
-    /** Records and logs the last foreign event of each stream in a batch. */
+    /** Reports events that another program wrote to our streams. For each stream in the batch, the last such event is stored and logged. */
     reportForeignEvents: (events: readonly RecordedEvent[]): void => {
       const lastByStream = new Map(events.filter(({ foreign }) => foreign !== undefined).map((event) => [event.stream, event]))
       for (const [stream, { revision, position, foreign }] of lastByStream) {
@@ -141,7 +142,7 @@ export const createStreamWatcher = (db: DatabaseSync, { store, logger, reindex, 
       }
     },
 
-    /** Deletes all mentions of a stream, because its name may contain an erased account. */
+    /** Deletes the watcher's records of a stream, because the stream name may contain the ID of an erased account. */
     forget: (stream: string): void => {
       unwatch(stream)
       deleteForeignEvents.run(stream)

@@ -97,7 +97,7 @@ describe("an account's ownership periods", () => {
     expect(of('anna')).toEqual([['r1', 2, at(10), null]])
   })
 
-  it("finds the account's room with a knownAt filter as soon as any event that mentions the account was recorded", async () => {
+  it('includes a room once knownAt reaches the first recorded event that mentions the account', async () => {
     const { roomIndex } = await setUp({
       r1: [roomEvent(ownerChanged('r1', 'anna', 'berta'), 10), roomEvent(created('r1', 'anna'), 0, { recordedAt: at(30) })],
     })

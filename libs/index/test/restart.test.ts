@@ -68,7 +68,7 @@ describe('reopening the index', () => {
     await roomIndex.stop()
   })
 
-  it('opens without reading the log if the server hides the last indexed event', async () => {
+  it('does not scan the log if the stream of the last indexed event was deleted', async () => {
     const { store, file } = await buildIndex()
     const readAll = vi.fn<EventStore['readAll']>(store.readAll)
     const restricted: EventStore = {

@@ -108,7 +108,7 @@ describe('listed rooms', () => {
     })
   })
 
-  it('does not list a room that has only a request and no events from the vendor', async () => {
+  it('does not list a room that has a pending command but no events from the vendor', async () => {
     const roomIndex = await setUp((store) => record(store, 'r1', roomEvent(updateRequested('r1', 'op'), 0)))
     expect(allOf(roomIndex)).toEqual([])
     expect(roomIndex.findOperation('op')).toEqual({ roomId: 'r1' })

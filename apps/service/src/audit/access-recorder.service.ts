@@ -63,7 +63,7 @@ export class AccessRecorder implements NonNullable<GuardRoutesOptions['accessLog
       return
     }
     const requester = request.requester ?? request.identified!
-    // Stop logging rejections once the rate limit is reached. At that point, `recordFailure` returns its own error instead of ours.
+    // Stop logging rejections once the rate limit is reached. `recordFailure` signals this by returning a different error.
     if (rejection && this.rejectedAttempts.recordFailure(`${requester.kind} ${requester.id}`, rejection) !== rejection) {
       return
     }

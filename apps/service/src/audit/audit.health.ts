@@ -4,7 +4,7 @@ import type { HealthCheck } from '#platform'
 import { AUDIT_LOG } from '../infrastructure/tokens.js'
 import { CHECKPOINT_SIGNER } from './tokens.js'
 
-/** Right after startup, the check waits this long for the signer. It is short, because probes have their own timeout. */
+/** How long the health check waits for the checkpoint signer right after startup. It is short, because health probes time out quickly. */
 const firstCheckTimeoutMs = 300
 
 /** Reports whether checkpoints are being signed and copied to `AUDIT_CHECKPOINT_SINK`. */

@@ -16,7 +16,7 @@ import { CHECKPOINT_SIGNER, CHECKPOINT_STREAM } from './tokens.js'
 /** How long to wait for the Merkle tree to reach the size of a checkpoint. */
 const catchUpTimeoutMs = 10_000
 
-/** Converts the signer's refusal to an error result, and rethrows any other error. */
+/** Converts a `CheckpointRefusedError` to an API error result, and rethrows any other error. */
 export const toSigningError = (error: unknown): ApiErrorResult => {
   if (!(error instanceof CheckpointRefusedError)) {
     throw error
@@ -51,7 +51,7 @@ export class CheckpointsService {
   async findLatest(): Promise<SignedCheckpoint | ApiErrorResult> {
     await this.signer.waitForFirstCheck(catchUpTimeoutMs)
     const { refused } = this.signer.status()
-    // Try again after a refusal, because another instance may have acknowledged the loss.
+    // Signing stopped because events were lost. Try again, because an administrator may have acknowledged the loss on another instance.
     if (refused?.kind === 'inconsistent') {
       return this.signNow()
     }
@@ -59,8 +59,8 @@ export class CheckpointsService {
   }
 
   /**
-   * Returns the last signed checkpoint if the store has removed events, but the Merkle tree still has their leaves. The tree can then still
-   * prove the remaining events.
+   * Returns the last checkpoint that was signed before events were removed from the store. It can still be used to prove the remaining
+   * events. Returns undefined if no events are missing, or if the Merkle tree no longer matches the checkpoint.
    */
   async findLastBeforeLoss(): Promise<SignedCheckpoint | undefined> {
     const { last } = this.signer.status()
@@ -71,7 +71,10 @@ export class CheckpointsService {
     return isRefusal(checkpoint) ? undefined : checkpoint
   }
 
-  /** Returns the events that the store has removed, or undefined if there are none or the loss was acknowledged. */
+  /**
+   * Returns the ranges of events that are missing from the store. Returns undefined if there are none, or if an administrator has
+   * acknowledged the loss.
+   */
   listMissingEvents(): readonly MissingEventRange[] | undefined {
     const missingEvents = this.signer.status().refused?.missingEvents
     return missingEvents?.length ? missingEvents : undefined

@@ -9,7 +9,7 @@ export interface AccessDescription {
   /** The path as the client sent it. */
   readonly path: string
   readonly query: Readonly<Record<string, string>>
-  /** Present if anything was truncated. */
+  /** True if any part of the request was truncated to fit the length limits. */
   readonly cut?: boolean
 }
 
@@ -70,5 +70,5 @@ export const maskErasedIdentifiers = async (
   return { ...access, path: maskedSegments.join('/'), query: Object.fromEntries(maskedParameters) }
 }
 
-/** Truncation may split a surrogate pair, which `toWellFormed` repairs. */
+/** Shortens a string to `length`. If the cut splits a surrogate pair, `toWellFormed` replaces the leftover half. */
 const truncate = (text: string, length: number): string => (text.length <= length ? text : text.slice(0, length).toWellFormed())

@@ -1,23 +1,23 @@
 import type { LostCheckpoint, MissingEventRange, RestoreRecord, RestoreRequester } from '#audit'
 
 /**
- * The record of an acknowledged loss of events.
+ * A record that events were lost, for example when a backup was restored, and that an administrator acknowledged the loss.
  * @schemaName Restore
  */
 export interface PresentedRestore {
-  /** Counts the restores from 1. After restore N, the files in the sink are named `checkpoint-SIZE.N.txt`. */
+  /** The sequence number of the restore, starting at 1. After restore N, checkpoint copies are named `checkpoint-SIZE.N.txt`. */
   readonly number: number
   /** The ID of the `RestoreAcknowledged` event in the audit log. */
   readonly eventId: string
   readonly acknowledgedAt: string
   readonly acknowledgedBy: RestoreRequester
-  /** Null if an erasure removed it. */
+  /** The administrator's explanation of the loss, or null if it was removed when personal data was erased. */
   readonly reason: string | null
-  /** The largest signed checkpoint that the log no longer extends, or null if none is known. */
+  /** The largest signed checkpoint that is no longer consistent with the log, or null if none is known. */
   readonly checkpoint: LostCheckpoint | null
-  /** Checkpoints up to this size were not affected. */
+  /** The tree size up to which checkpoints were not affected by the loss. */
   readonly intactSize: number
-  /** The events that EventStoreDB had removed in a scavenge. At most 2,000 ranges are listed. */
+  /** The ranges of events that an EventStoreDB scavenge had permanently removed. At most 2,000 ranges are listed. */
   readonly missingEvents: readonly MissingEventRange[]
 }
 

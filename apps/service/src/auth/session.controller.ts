@@ -15,7 +15,7 @@ interface SessionState {
   /** Whether users can sign in through an OIDC issuer. */
   readonly oidc: boolean
   readonly user: ReturnType<typeof presentUser> | null
-  /** Null unless a user is signed in. */
+  /** Details about this service. Null unless a user is signed in. */
   readonly service: { version: string; sdkAppId: number; store: Settings['eventStore']['kind']; publicUrl: string } | null
 }
 

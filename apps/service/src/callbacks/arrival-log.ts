@@ -13,7 +13,10 @@ export interface Arrival {
   readonly result: string
   /** The time from when the event occurred until its callback arrived. Null if the callback had no timestamp or produced no new event. */
   readonly delayMs: number | null
-  /** The room of the recorded event. It is absent for other results, and for callbacks from before the last restart or erasure. */
+  /**
+   * The ID of the room that the callback was about. It is absent if the callback produced no new event, or if the callback arrived before
+   * the last restart or data erasure.
+   */
   readonly roomId?: string
 }
 

@@ -46,7 +46,10 @@ export class BeforeHookService {
     private readonly now: () => string,
   ) {}
 
-  /** @throws Problem 400 if the body is not JSON. In that case, the hook is not forwarded or stored. */
+  /**
+   * Forwards the callback to the backend, and records it together with the response.
+   * @throws Problem 400 if the body is not JSON. In that case, the callback is not forwarded or stored.
+   */
   handle(request: BeforeHookRequest): Promise<BeforeHookOutcome> {
     const outcome = this.relayAndRecord(request).finally(() => this.inFlight.delete(outcome))
     this.inFlight.add(outcome)

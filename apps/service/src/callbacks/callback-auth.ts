@@ -44,7 +44,7 @@ export interface IncomingCallback {
 /** Marks a route as the vendor's webhook endpoint. The route needs no API key, receives the raw body, and has its own concurrency limit. */
 export const CallbackRoute = (): ClassDecorator => RouteFlags({ access: 'public', rawBody: true, unbounded: true })
 
-/** Injects the `IncomingCallback`. */
+/** A parameter decorator that injects the verified callback (`IncomingCallback`) into a route handler. */
 export const VerifiedCallback = createParamDecorator((_: unknown, context: ExecutionContext): IncomingCallback => {
   const request = context.switchToHttp().getRequest<FastifyRequest>()
   if (!request.verifiedCallback) {

@@ -8,7 +8,7 @@ const decompressGzip: Decompress = promisify(gunzip)
 const decompressZlib: Decompress = promisify(inflate)
 const decompressRawDeflate: Decompress = promisify(inflateRaw)
 
-/** `deflate` means the zlib format, but some senders leave out its header (RFC 9110, section 8.4.1.2). */
+/** Detects the zlib header. `Content-Encoding: deflate` requires this header, but some senders omit it (RFC 9110, section 8.4.1.2). */
 const hasZlibHeader = (body: Buffer): boolean => body.length > 1 && (body[0]! & 15) === 8 && body.readUInt16BE(0) % 31 === 0
 
 const decompressors = new Map<string, Decompress>([
@@ -19,7 +19,10 @@ const decompressors = new Map<string, Decompress>([
   ['deflate', (body, options) => (hasZlibHeader(body) ? decompressZlib : decompressRawDeflate)(body, options)],
 ])
 
-/** @throws Problem 413 if the result exceeds 256 KiB, 415 for an encoding other than gzip or deflate, and 400 for corrupt data. */
+/**
+ * Decompresses a callback body according to its `Content-Encoding`.
+ * @throws Problem 413 if the result exceeds 256 KiB, 415 for an encoding other than gzip or deflate, and 400 for corrupt data.
+ */
 export const decompressBody = async (body: Buffer, contentEncoding = ''): Promise<Buffer> => {
   const decompress = decompressors.get(contentEncoding.trim().toLowerCase())
   if (!decompress) {

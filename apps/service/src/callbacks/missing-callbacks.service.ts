@@ -8,7 +8,7 @@ import { CallbackMonitor } from './callback-monitor.js'
 export interface UnreportedChanges {
   readonly lastHour: number
   readonly lastFoundAt: string | null
-  /** True if a change without a callback was found in the last hour, or if no callback has arrived since the latest such change. */
+  /** True if an unreported change was found in the last hour, or if no callback has arrived since the last one was found. */
   readonly callbacksMissing: boolean
 }
 

@@ -23,7 +23,10 @@ export const PathParameter =
 /** The maximum room ID length that the vendor allows, in UTF-8 bytes. */
 export const maxRoomIdBytes = 48
 
-/** An erasure can make a room ID longer than the vendor allows. To check an ID's length, count each alias as one character. */
+/**
+ * Replaces each alias of an erased account (`erased:N`) with one character, so that the length of a room ID can be validated. An alias can
+ * make the ID longer than the vendor allows.
+ */
 export const collapseAliases = (roomId: string): string => roomId.replace(/erased(?::|%3A)\d{1,10}/g, '_')
 
 /** Returns an error message, or undefined if the room ID is valid. */

@@ -6,7 +6,7 @@ import { memoizeByObject } from './memoize.js'
 export interface PresentedRoom extends NonNullable<ReturnType<typeof toResponse>> {}
 
 /**
- * A field is null if its value at the requested time is unknown.
+ * The attributes of a room. An attribute is null if its value at the requested time is unknown.
  * @schemaName KnownInfo
  */
 type NullableRoomInfo = { readonly [Field in keyof RoomInfo]: RoomInfo[Field] | null }

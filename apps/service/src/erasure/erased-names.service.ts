@@ -7,7 +7,7 @@ import { ERASURES } from './tokens.js'
 
 const uuidPattern = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i
 
-/** Detects request parameters that may have been erased, so that later requests do not write them back into the access log. */
+/** Detects request parameters that may contain an erased ID, so that the ID is not written to the access log again. */
 @Injectable()
 export class ErasedIdentifierDetector {
   constructor(
@@ -17,9 +17,9 @@ export class ErasedIdentifierDetector {
   ) {}
 
   /**
-   * Erased IDs are not stored anywhere. After the first erasure, any room, account, person, or event that the ledger does not know is
-   * treated as possibly erased.
-   * @param parameter the name of a path or query parameter
+   * Returns true if the value may be an erased ID. Erased IDs are not stored anywhere, so once any account has been erased, this is true
+   * for every room, account, person, or event that is not in the ledger.
+   * @param parameter The name of a path or query parameter.
    * @throws StoreUnavailableError
    */
   async mayBeErased(parameter: string, value: string, accessLog: Pick<AccessLog, 'list'>): Promise<boolean> {
@@ -39,7 +39,7 @@ export class ErasedIdentifierDetector {
     }
     // An exact match is always the first search result.
     const { rooms, accounts } = this.roomIndex.search(value, 1)
-    // An erased account can equal the ID of someone else's room, and the old ID of a renamed room can equal someone else's account.
+    // Match only IDs of the right kind. An erased account ID may also be the ID of an unrelated room, and vice versa.
     const isKnownRoom = kind !== 'account' && rooms[0]?.roomId === value
     const isKnownAccount = kind !== 'room' && accounts[0]?.account === value
     return !isKnownRoom && !isKnownAccount

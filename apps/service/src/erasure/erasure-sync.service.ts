@@ -99,7 +99,7 @@ export class ErasureSync {
     this.pollTask.start()
   }
 
-  /** Does not wait for a poll in flight, because the store may be unavailable. */
+  /** Stops polling. It does not wait for a poll in flight, because the store may be unavailable. */
   stop(): void {
     void this.pollTask.stop()
   }
@@ -156,8 +156,8 @@ export class ErasureSync {
   }
 
   /**
-   * A rebuild may take any amount of time, but a read model that cannot process an event would never catch up.
-   * @throws StoreUnavailableError if the read models stop making progress
+   * Waits until the read models have applied the erasure. There is no overall timeout, because a rebuild can take a long time.
+   * @throws StoreUnavailableError if the read models stop making progress.
    */
   private async waitForReadModels(): Promise<void> {
     const getProgress = (): string =>

@@ -113,7 +113,7 @@ export abstract class SubscriberRegistry {
     return outcome
   }
 
-  /** Returns false if the subscriber does not exist. */
+  /** Deletes a subscriber. Returns false if it does not exist. */
   remove(name: string, requester: Requester): Promise<boolean> {
     return this.consumers.remove(name, { ...requester })
   }

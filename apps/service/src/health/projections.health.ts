@@ -12,10 +12,10 @@ const statusTimeoutMs = 2_000
 const gracePeriodMs = 10_000
 
 /**
- * Fails once a projection has been faulted or stopped for 10 s. The delay is needed because all instances share the same projections, so
- * a brief fault would otherwise mark every instance as unready. The check passes if the projection status is unavailable, for example
- * during a leader election, because `StoreHealthCheck` covers that case. It also passes if one room's output stream caused the fault, so
- * that one stream cannot take every instance out of service.
+ * Fails once a projection has been faulted or stopped for 10 s. All instances share the same projections, so without the delay, a brief
+ * fault would mark every instance as unready. The check still passes in two cases:
+ * - The projection status is unavailable, for example during a leader election. `StoreHealthCheck` covers that case.
+ * - The fault was caused by a single room's output stream. One room must not take every instance out of service.
  */
 @Injectable()
 export class ProjectionsHealthCheck implements HealthCheck {

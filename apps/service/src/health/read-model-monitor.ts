@@ -13,9 +13,9 @@ import { StallDetector } from './stall-detector.js'
 export const readModelNames = ['directory', 'tree'] as const
 export type ReadModelName = (typeof readModelNames)[number]
 
-/** The event that a read model cannot get past. */
+/** Identifies the event at which a read model is stuck. */
 export interface StuckLocation {
-  /** Null if the read model fails before it reaches an event. */
+  /** The event's stream, or null if the event could not be identified. */
   readonly stream: string | null
   readonly position: string
 }
@@ -30,14 +30,14 @@ interface MonitoredReadModel {
 
 const checkIntervalMs = 1_000
 
-/** Detects a room index or Merkle tree that has stopped following the log, whatever the cause. */
+/** Detects when the room index or the Merkle tree has stopped processing new events. */
 @Injectable()
 export class ReadModelMonitor {
   private readonly models: Readonly<Record<ReadModelName, MonitoredReadModel>>
   private readonly task = new PeriodicTask({
     intervalMs: checkIntervalMs,
     run: () => this.checkAll(),
-    // `StoreHealthCheck` reports an unavailable store.
+    // Log at debug level only, because `StoreHealthCheck` already reports when the store is unavailable.
     onError: (err) => this.logger.debug({ context: 'health', err }, 'Could not check the read models'),
   })
 
@@ -57,12 +57,12 @@ export class ReadModelMonitor {
     this.task.start()
   }
 
-  /** Does not wait for a check in flight, because a check only reads and can take long if the store is unavailable. */
+  /** Stops monitoring. It does not wait for a running check, which writes nothing and can be slow if the store is unavailable. */
   stop(): void {
     void this.task.stop()
   }
 
-  /** Returns where a read model is stuck. The room index also counts as stuck if it cannot index one room. */
+  /** Returns the event at which a read model is stuck, if any. The room index counts as stuck even if only one room cannot be indexed. */
   findStuckLocation(name: ReadModelName): StuckLocation | undefined {
     const { stuckAt } = this.models[name]
     if (stuckAt || name !== 'directory') {
@@ -72,7 +72,7 @@ export class ReadModelMonitor {
       const [room] = this.roomIndex.listStreamProblems(1, 'unreadable')
       return room && { stream: room.stream, position: room.position! }
     } catch {
-      // The index is being replaced. If that fails, the periodic check notices.
+      // The query fails while the index file is being replaced. If the replacement fails, the periodic check reports it.
       return undefined
     }
   }
@@ -97,7 +97,7 @@ export class ReadModelMonitor {
 
   private async reportStuck(name: string, model: MonitoredReadModel): Promise<void> {
     const after = model.source.position()
-    // The read may fail for the same reason as the read model.
+    // Ignore errors here, because whatever blocks the read model may also make this read fail.
     const [next] = await Array.fromAsync(this.store.readAll({ after, prefixes: model.prefixes, limit: 1 })).catch(() => [])
     model.stuckAt = { stream: next?.stream ?? null, position: String(next?.position ?? after) }
     this.logger.error(

@@ -1,11 +1,11 @@
-/** A read model is stuck after this many failures in a row. With their backoff, that takes about a second. */
+/** A read model is considered stuck after this many consecutive failures. With retry backoff, they take about a second. */
 const maxFailures = 3
-/** How long a read model may ignore new events without failing. A large batch or a compaction can take many seconds. */
+/** How long a read model may make no progress while events are waiting. A large batch or a compaction can take many seconds. */
 const maxIdleMs = 30_000
 
 /** Decides whether a read model has stopped making progress. */
 export class StallDetector {
-  /** The read model's position, and the end of the log when that position was last compared with it. */
+  /** The most recent measurement: the read model's position, the position of the end of the log, and when they were measured. */
   private sample: { readonly position: bigint; readonly head: bigint; readonly at: number } | undefined
   private readonly now: () => number
 
@@ -13,7 +13,10 @@ export class StallDetector {
     this.now = now
   }
 
-  /** @param readHead returns the end of the log. It is called only while the read model's position does not change. */
+  /**
+   * Returns true if the read model keeps failing, or has made no progress for too long while events are waiting.
+   * @param readHead Returns the position of the end of the log. It is called only if the read model has not advanced.
+   */
   async isStalled(
     { position, failures }: { readonly position: bigint; readonly failures: number },
     readHead: () => Promise<bigint>,

@@ -4,8 +4,8 @@ import type { HealthCheck, HealthResult } from '#platform'
 import { ROOM_INDEX } from '../infrastructure/tokens.js'
 
 /**
- * Counts the room streams that someone else has changed. They affect only their own rooms, so the instance stays ready. The streams are
- * named in `GET /v1/status` instead of here, because this endpoint is public.
+ * Counts the room streams that were changed outside this service. Each affects only one room, so the instance stays ready. This endpoint is
+ * public, so the stream names appear only in `GET /v1/status`.
  */
 @Injectable()
 export class StreamsHealthCheck implements HealthCheck {

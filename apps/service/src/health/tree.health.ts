@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common'
 import type { HealthCheck, HealthResult } from '#platform'
 import { ReadModelMonitor } from './read-model-monitor.js'
 
-/** Reports whether the Merkle tree is stuck. That does not affect readiness, because the instance can still handle room requests. */
+/** Reports whether the Merkle tree has stopped updating. The instance stays ready, because it can still handle room requests. */
 @Injectable()
 export class TreeHealthCheck implements HealthCheck {
   readonly name = 'tree'

@@ -23,10 +23,13 @@ export interface Resources {
   close(): Promise<void>
 }
 
-/** @param whileWaiting A task to run on the main thread while the worker thread starts. */
+/**
+ * Opens the event store, the signing key, and the read models.
+ * @param whileWaiting A task to run on the main thread while the worker thread starts.
+ */
 export const openResources = async (settings: Settings, logger: Logger, whileWaiting: () => Promise<unknown>): Promise<Resources> => {
   const { dataDir, eventStore } = settings
-  // This goes to stderr, like other startup failures, so that it is visible at any log level.
+  // Write to stderr, as for other startup failures, so that the message is visible at any log level.
   const reportWaiting = (message: string): void => void process.stderr.write(`EVENT_STORE_URL: ${message}. Waiting for it\n`)
   const { store, projections: openProjections } = await openLedger(settings, logger.child({ context: 'store' }), reportWaiting)
   try {

@@ -5,8 +5,8 @@ import { onAirProviders } from './on-air.providers.js'
 import { ListOnAirHandler } from './queries/list-on-air.handler.js'
 
 /**
- * Records and reports which hosts and co-hosts were on air. No other module depends on this one. It is global only so that it can supply
- * two optional extensions.
+ * Records and reports which hosts and co-hosts were on air. No other module depends on this one. It is global only so that it can provide
+ * the optional `CALLBACK_EXTENSION` and `SEAT_CHECK` tokens.
  */
 @Global()
 @Module({

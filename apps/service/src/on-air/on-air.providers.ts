@@ -9,7 +9,7 @@ import { CacheRegistry } from '../infrastructure/cache-registry.js'
 import { Clock } from '../infrastructure/clock.js'
 import { CALLBACK_EXTENSION, EVENT_STORE, LIVE_ENGINE, ROOM_INDEX, ROOM_LEDGER, SEAT_CHECK, SETTINGS } from '../infrastructure/tokens.js'
 
-/** Both extensions are undefined unless `LIVE_RECORD_ON_AIR` is on. */
+/** The providers for on-air tracking. `CALLBACK_EXTENSION` and `SEAT_CHECK` are undefined unless `LIVE_RECORD_ON_AIR` is enabled. */
 export const onAirProviders: Provider[] = [
   {
     provide: OnAirStreams,

@@ -48,7 +48,7 @@ export const createApp = async (options: InfrastructureOptions): Promise<App> =>
   const connections = createConnectionManager()
   const app = await NestFactory.create<NestFastifyApplication>(AppModule.forRoot(options), createAdapter(settings, connections), {
     logger: new NestLoggerAdapter(logger),
-    // `registerStrictJson` parses the bodies.
+    // Nest's body parser is disabled, because `registerStrictJson` installs our own.
     bodyParser: false,
     abortOnError: false,
   })

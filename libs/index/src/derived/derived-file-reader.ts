@@ -6,8 +6,8 @@ import type { Projector } from './projector.js'
 
 /**
  * Opens a read-only connection to a read-model database. The projector has its own connection, possibly in another thread.
- * @param projector writes the file. Stopping the reader also stops the projector.
- * @param createReader prepares the queries. It is called again whenever the file has been replaced.
+ * @param projector The projector that writes the database. Stopping the reader also stops the projector.
+ * @param createReader Prepares the queries. It is called again whenever the database file has been replaced.
  */
 export const openReadModelReader = <Reader>(
   projector: Projector,

@@ -54,7 +54,10 @@ export const openReadModelFile = async (options: ReadModelFileOptions, schema: R
       }
       db = createReadModelFile(file, schema)
     },
-    /** @param isTrusted pass false to force a full integrity check the next time the file is opened */
+    /**
+     * Closes the database.
+     * @param isTrusted Pass false to force a full integrity check the next time the file is opened.
+     */
     close: (isTrusted: boolean): void => {
       // If `replace` failed, the database is already closed.
       if (db.isOpen) {
@@ -79,7 +82,7 @@ const lockDerivedFile = (file: string): Disposable => {
   }
 }
 
-/** Returns undefined if the file is missing or must be rebuilt. */
+/** Opens an existing database file. Returns undefined if the file is missing or must be rebuilt. */
 const openIfUsable = async ({ file, store, logger }: ReadModelFileOptions, schema: ReadModelSchema): Promise<DatabaseSync | undefined> => {
   if (!existsSync(file)) {
     return undefined

@@ -8,7 +8,7 @@ export type LogCheckpoint = Pick<RecordedEvent, 'position' | 'stream' | 'revisio
 export const logCheckpointTable =
   'CREATE TABLE checkpoint (position TEXT NOT NULL, stream TEXT NOT NULL, revision INTEGER NOT NULL, event_id TEXT NOT NULL) STRICT;'
 
-/** Returns undefined if the file has no checkpoint yet. */
+/** Returns the last event that was applied to the database, or undefined if no checkpoint has been saved yet. */
 export const readLogCheckpoint = (db: DatabaseSync): LogCheckpoint | undefined => {
   const row = db.prepare('SELECT position, stream, revision, event_id AS id FROM checkpoint').get()
   return row && ({ ...row, position: BigInt(String(row['position'])) } as LogCheckpoint)
@@ -36,7 +36,7 @@ export const isBuiltFromStore = async (store: EventLog, db: DatabaseSync): Promi
   }
   const { stream, revision, id, position } = checkpoint
   const event = await readVisibleEventAt(store, stream, revision)
-  // Finding a hidden event takes a read of the whole log, and startup must not wait for that.
+  // The server no longer returns this event from its stream. Searching the whole log would delay startup, so compare only positions.
   if (event === 'hidden') {
     return (await store.head()) >= position
   }

@@ -18,7 +18,7 @@ const compactionCatchUpTimeoutMs = 10_000
  */
 const walCheckpointPages = { following: 1_000, catchingUp: 15_000 }
 
-/** How often watched streams are checked while the log is idle. */
+/** How often the projector checks whether `ReadModelWriter.refresh` is due while no new events arrive. */
 const refreshIntervalMs = 1_000
 
 /** Applies events to the tables of a read-model database. */
@@ -29,11 +29,11 @@ export interface ReadModelWriter {
   rewrite(change: RewriteSummary): void | Promise<void>
   /** Removes the rows of streams that were permanently deleted. Without this method, the rows are kept. */
   remove?(streams: readonly string[]): void
-  /** Notes that streams were deleted or reconfigured on the server. Without this method, the read model keeps their events. */
+  /** Marks streams for `refresh` after they were deleted or reconfigured on the server. If omitted, the read model keeps their events. */
   watch?(streams: readonly string[]): void
   /** Returns true if `refresh` has work to do. */
   isRefreshDue?(): boolean
-  /** Brings the rows of watched streams up to date. Resolves to true if copies of the old rows must be discarded. */
+  /** Reindexes the streams that were passed to `watch`. Resolves to true if cached copies of their rows are now outdated. */
   refresh?(): Promise<boolean>
 }
 
@@ -47,10 +47,10 @@ export interface ProjectorOptions extends ReadModelFileOptions {
 /**
  * Opens a projector. Once started, it keeps a read-model database (see `openReadModelFile`) up to date with the event log. Use
  * `openReadModelReader` to query the database.
- * @param prefixes selects the streams that the file is built from
- * @param createWriter is called again whenever the file has been replaced
+ * @param prefixes The name prefixes of the streams that the database is built from.
+ * @param createWriter Creates the writer. It is called again whenever the database file has been replaced.
  * @throws StoreUnavailableError
- * @throws Error if another process has the file open, or its directory is not writable
+ * @throws Error if another process has the file open, or its directory is not writable.
  */
 export const openProjector = async (
   options: ProjectorOptions,

@@ -1,7 +1,7 @@
 /**
  * Tracks how far a projector has read the log, and lets callers wait for a position.
- * @param position the last position that has been processed, or -1n before the first event
- * @param onWait is called whenever a caller starts to wait
+ * @param position The last position that has been processed, or -1n before the first event.
+ * @param onWait Called whenever a caller starts to wait.
  */
 export const createPositionTracker = (position: bigint, onWait?: () => void) => {
   const waiters = new Set<{ readonly target: bigint; readonly resolve: (reached: boolean) => void }>()

@@ -18,8 +18,8 @@ export type ProjectorThreadMessage =
 
 /**
  * Opens the projectors in the worker thread.
- * @param logDestination the destination for the thread's logger. It passes each line to the main thread's logger.
- * @param onStatusChange must be called after each change of a projector's status
+ * @param logDestination The destination for the thread's logger. It passes each line to the main thread's logger.
+ * @param onStatusChange Must be called whenever a projector's status changes.
  */
 export type ProjectorHostFactory = (logDestination: DestinationStream, onStatusChange: (name: string) => void) => Promise<ProjectorHost>
 

@@ -9,15 +9,15 @@ interface RowIntervals {
 }
 
 /**
- * Measures each account's open time and time on air, with overlaps counted once. This needs all periods of an account at the same time,
- * so it is a second pass that collects them only for the rows of the requested page.
+ * Measures how long each account owned an open room and how long it was on air. Overlapping periods are counted once, which requires all of
+ * an account's periods in memory. This therefore runs as a second pass, and only for the accounts on the requested page.
  */
 export class AccountTime {
   private readonly broadcasts: BroadcastColumns
   private readonly query: TotalsQuery
   private readonly table: TotalsTable
   private readonly intervalsByRow = new Map<number, RowIntervals>()
-  /** Indexed by the string ID of an account. */
+  /** Flags the accounts that appear on the requested page. It is indexed by the account's interned string ID. */
   private readonly isOnPage: Uint8Array
 
   constructor(broadcasts: BroadcastColumns, query: TotalsQuery, table: TotalsTable, rows: readonly number[]) {

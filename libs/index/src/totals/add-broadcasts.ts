@@ -1,4 +1,4 @@
-/** Adds the open time and the vendor's statistics of broadcasts to a summary. */
+/** Adds each broadcast's duration and audience statistics to the summary totals. */
 import type { BroadcastColumns } from '../broadcast-columns.js'
 import { findBucket, forEachBucket, getOwnerPeriods, isGroupedByOwner, isSelected, type TotalsQuery } from './totals-query.js'
 import { totalsOffsets, totalsRowWidth, type TotalsTable } from './totals-table.js'
@@ -8,7 +8,7 @@ const vendorStatistics = ['viewers', 'giftsSent', 'giftCoins', 'giftSenders', 'l
 /**
  * The fast path, which covers nearly all broadcasts. Adds each broadcast in `[startIndex, endIndex)` that fits in one time bucket and does
  * not have to be split by owner. Keep the loop small, because V8 compiles a small loop to faster code.
- * @returns the broadcasts that need `addSplitBroadcast`
+ * @returns The remaining broadcasts, which must be added with `addSplitBroadcast`.
  */
 const addSimpleBroadcasts = (
   columns: BroadcastColumns['columns'],
@@ -88,8 +88,8 @@ const addSplitBroadcast = (broadcasts: BroadcastColumns, query: TotalsQuery, tab
 }
 
 /**
- * Credits the vendor's statistics to the longest owner, in the time bucket in which the broadcast ended. A broadcast that ends exactly at
- * midnight belongs to the day before, as it does in the list (`totalsInRange`).
+ * Credits the vendor's statistics to the account that owned the room the longest, in the time bucket in which the broadcast ended. A
+ * broadcast that ends exactly at midnight counts toward the previous day. The broadcast list uses the same rule for `totalsInRange`.
  */
 const addStatistics = (
   { columns }: BroadcastColumns,

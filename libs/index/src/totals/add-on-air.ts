@@ -1,10 +1,10 @@
-/** Adds time on air to a summary. */
+/** Adds the time that accounts spent on air to the summary totals. */
 import { mergeIntervals } from '#room'
 import type { BroadcastColumns } from '../broadcast-columns.js'
 import { forEachBucket, getEndOrNow, getOwnerPeriods, isGroupedByOwner, isSelected, type TotalsQuery } from './totals-query.js'
 import { totalsOffsets, type TotalsTable } from './totals-table.js'
 
-/** Adds the broadcasts in `[startIndex, endIndex)` that have on-air periods. */
+/** Adds the on-air periods of the broadcasts in `[startIndex, endIndex)` to the totals. */
 export const addOnAirToTotals = (
   broadcasts: BroadcastColumns,
   query: TotalsQuery,
@@ -24,8 +24,8 @@ export const addOnAirToTotals = (
 }
 
 /**
- * Gives every account that was on air a row, even if it never owned a room. `AccountTime` measures the time later, because an account's
- * periods in different rooms can overlap.
+ * Creates a row for every account that was on air, even if it never owned a room. The durations are filled in by a second pass, because an
+ * account's periods in different rooms can overlap.
  */
 const addRowsOfAccounts = ({ columns, onAirOf }: BroadcastColumns, query: TotalsQuery, table: TotalsTable, broadcast: number): void => {
   for (const period of onAirOf(broadcast)) {

@@ -20,18 +20,18 @@ export interface TimeBucket {
  * @schemaName BroadcastSum
  */
 export interface BroadcastTotals {
-  /** The account, room ID, day, or `DAY/ACCOUNT`. With `by=owner`, `null` collects the time for which the owner is unknown. */
+  /** The account, room ID, day, or `DAY/ACCOUNT` of this group. With `by=owner`, time with an unknown owner is grouped under `null`. */
   readonly key: string | null
-  /** Present only with `by=owner-day`. It is `null` for the time for which the owner is unknown. */
+  /** The account of this group, or `null` if the owner is unknown. Present only with `by=owner-day`. */
   readonly account?: string | null
-  /** Present only with `by=owner-day`. */
+  /** The date of this group. Present only with `by=owner-day`. */
   readonly day?: string
   readonly broadcasts: number
   /** How long the rooms are known to have been open, in seconds. @fraction */
   readonly seconds: number
-  /** Like `seconds`, but time in which the account owned several rooms counts once. Present only when grouping by owner. @fraction */
+  /** Like `seconds`, but overlapping time in several rooms is counted only once. Present only when grouping by owner. @fraction */
   readonly distinctSeconds?: number
-  /** The number of entries into the rooms. A viewer who returns is counted again. */
+  /** The number of times that viewers entered the rooms. A viewer who returns is counted again. */
   readonly viewers: number
   readonly giftsSent: number
   readonly giftCoins: number
@@ -39,33 +39,33 @@ export interface BroadcastTotals {
   readonly likes: number
   /** The number of ended broadcasts for which the vendor reported no statistics. */
   readonly withoutStatistics: number
-  /** The number of broadcasts whose exact start, end, or time of an owner change is unknown. */
+  /** The number of broadcasts for which the exact time of the start, the end, or an owner change is unknown. */
   readonly uncertain: number
-  /** The number of broadcasts whose open time includes the idle period after which the vendor closed the room. */
+  /** The number of broadcasts that the vendor ended for inactivity. Their duration includes the idle period. */
   readonly withIdleTime: number
   /**
-   * Certain time on air. When grouping by owner, it is the account's own time, also as a co-host, with overlaps counted once. Otherwise, it
-   * is the sum of the broadcasts' `onAirSeconds`. @fraction
+   * The confirmed time on air, in seconds. When grouping by owner, this is the time that the account spent on air as a host or co-host,
+   * with overlaps counted once. Otherwise, it is the sum of the broadcasts' `onAirSeconds`. @fraction
    */
   readonly onAirSeconds: number
-  /** The number of broadcasts for which no seat was recorded, so that their time on air is unknown. */
+  /** The number of broadcasts whose time on air is unknown, because no seat data was recorded. */
   readonly withoutOnAir: number
 }
 
 export interface TotalsFilter {
   readonly owner?: string | undefined
   readonly roomId?: string | undefined
-  /** Leaves out broadcasts with a smaller `secondsAtLeast`. */
+  /** Includes only broadcasts that are known to have lasted at least this many seconds. */
   readonly minSeconds?: number | undefined
   /** The number of leading rows to skip. */
   readonly skip?: number
-  /** Default: no limit. */
+  /** The maximum number of rows to return. Default: no limit. */
   readonly limit?: number
 }
 
 /**
- * A calculation that pauses after each short step, so that its caller can let the event loop run. If a broadcast changes during the
- * calculation, its values are read at the time its step runs.
+ * A calculation that yields after each short step, so that it does not block the event loop. It does not work on a snapshot, so the result
+ * may include changes that are made while it runs.
  */
 export type TotalsCalculation = Generator<void, readonly BroadcastTotals[]>
 
@@ -73,7 +73,7 @@ export type TotalsCalculation = Generator<void, readonly BroadcastTotals[]>
 const broadcastsPerStep = 20_000
 const resultRowsPerStep = 100
 
-/** Creates the function that starts a summary. */
+/** Creates a function that calculates broadcast totals in small steps. */
 export const createTotalsCalculator = (broadcasts: BroadcastColumns) => {
   // The buffer is reused by the next calculation, because allocations of this size cause long garbage collection pauses.
   let spareBuffer: Float64Array = new Float64Array()
@@ -138,7 +138,10 @@ function* splitIntoSteps(size: number): Generator<readonly [start: number, end: 
   }
 }
 
-/** Returns the rows of the requested page. Days are in chronological order, then by account. Owners and rooms are by descending time. */
+/**
+ * Returns the rows of the requested page. Rows that are grouped by day are sorted by date and then by account. Other rows are sorted by
+ * total duration, longest first.
+ */
 function* selectPage(
   { strings }: BroadcastColumns,
   by: TotalsGrouping,

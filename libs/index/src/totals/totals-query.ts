@@ -7,9 +7,9 @@ export interface TotalsQuery {
   readonly by: TotalsGrouping
   readonly owner: number | undefined
   readonly roomId: number | undefined
-  /** The `cause` of broadcasts that include idle time. */
+  /** The `cause` value that marks a broadcast as ended for inactivity. */
   readonly idleCause: number
-  /** Broadcasts that are not known to have lasted this long are left out. */
+  /** Only broadcasts that are known to have lasted at least this long are included. */
   readonly minDurationMs: number
   readonly now: number
   /** The bounds of the time buckets. They are in typed arrays because reading numbers from objects is slow. */
@@ -21,10 +21,10 @@ export const isGroupedByOwner = (by: TotalsGrouping): boolean => by === 'owner' 
 
 export const isGroupedByDay = (by: TotalsGrouping): boolean => by === 'day' || by === 'owner-day'
 
-/** Returns the end of a period. A period that has not ended (`to` is NaN) counts up to now. */
+/** Returns the end of a period, or the current time if the period has not ended yet (`to` is NaN). */
 export const getEndOrNow = (from: number, to: number, now: number): number => (Number.isNaN(to) ? Math.max(now, from) : to)
 
-/** Checks the filters that apply to a whole broadcast. The time range and the owner apply to its periods instead. */
+/** Returns true if a broadcast matches the room and minimum duration filters. The time and owner filters are applied separately. */
 export const isSelected = ({ life, room, from, to }: BroadcastColumns['columns'], query: TotalsQuery, broadcast: number): boolean =>
   life[broadcast] !== 0 &&
   (query.roomId === undefined || room[broadcast] === query.roomId) &&
@@ -48,7 +48,9 @@ export const findBucket = (time: number, starts: Float64Array): number => {
   return low
 }
 
-/** Calls `visit` with the part of a period that lies in each time bucket. An empty period belongs to the bucket that contains its start. */
+/**
+ * Splits a period across the time buckets, and calls `visit` for each part. A zero-length period belongs to the bucket that contains it.
+ */
 export const forEachBucket = (
   { starts, ends, now }: TotalsQuery,
   period: { readonly from: number; readonly to: number },

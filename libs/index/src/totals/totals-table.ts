@@ -22,14 +22,13 @@ export const totalsOffsets = {
 export const totalsRowWidth = 14
 
 /**
- * The running totals of a summary, with one row per group. The rows lie next to each other in one typed array, because a summary can have
- * hundreds of thousands of groups.
- *
- * A row's number is the index of its day, or the string ID of its room or account. Rows for an account and a day are numbered as they
- * appear, because most accounts do not broadcast on most days.
+ * The running totals of a summary, with one row per group. All rows are stored in one typed array, because a summary can have hundreds of
+ * thousands of groups.
+ * The row number is the index of the day, or the interned string ID of the room or account. When grouping by both account and day, rows are
+ * allocated on demand instead, because most accounts do not broadcast on most days.
  */
 export class TotalsTable {
-  /** Replaced by a larger array when the table grows. */
+  /** The values of all rows. The array is replaced with a larger one when the table grows. */
   values: Float64Array
   rowCount = 0
   private readonly by: TotalsGrouping
@@ -37,7 +36,7 @@ export class TotalsTable {
   private readonly ownerDayRows = new Map<number, number>()
   private readonly ownerDayKeys: number[] = []
 
-  /** @param buffer an array of zeros to use until it is too small */
+  /** @param buffer A zero-filled array to use as the initial storage. */
   constructor(by: TotalsGrouping, bucketCount: number, buffer: Float64Array) {
     this.by = by
     this.bucketCount = bucketCount
@@ -54,7 +53,7 @@ export class TotalsTable {
     }
   }
 
-  /** Returns the number of a group's row, or undefined if the row for an account and a day does not exist yet. */
+  /** Returns the row number of a group. When grouping by account and day, returns undefined if the row has not been allocated yet. */
   findRow(bucket: number, room: number, account: number): number | undefined {
     switch (this.by) {
       case 'day':

@@ -65,7 +65,8 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
     if (after !== undefined && !this.isInTree(after, size)) {
       return afterNotInExport
     }
-    // A checkpoint that was lost in a restore can be larger than the log. The verifier then explains the difference.
+    // After a backup is restored, a client may have a checkpoint that is larger than the current log. Accept its size, so that the verifier
+    // can report which events were lost.
     if (consistentWith !== undefined && consistentWith > Math.max(size, ...restores.map((restore) => restore.checkpoint?.size ?? 0))) {
       return { refused: 'out-of-range', field: 'consistentWith', message: `must be at most ${size}, the size of the export's checkpoint` }
     }
@@ -88,8 +89,8 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
   }
 
   /**
-   * Signs a checkpoint. If the log has lost events, a CSV export needs no checkpoint and gets only the size of the tree. An NDJSON export
-   * then uses the last checkpoint before the loss, if the tree still matches it.
+   * Returns the checkpoint to base the export on, which is normally a newly signed one. Signing is not possible if the log has lost events.
+   * In that case, a CSV export uses the current tree size, and an NDJSON export uses the last checkpoint before the loss, if still valid.
    */
   private async findCurrentCheckpoint(format: 'ndjson' | 'csv'): Promise<{ size: number; note?: string } | ApiErrorResult> {
     const result = await this.checkpoints.signNow()
@@ -103,7 +104,10 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
     return lastCheckpoint && !(await this.hasErasureAfter(lastCheckpoint.size)) ? lastCheckpoint : result
   }
 
-  /** Tells the signer if the log turns out not to match the Merkle tree, so that the next request names the missing events. */
+  /**
+   * Passes the export's lines through. If the log turns out not to match the Merkle tree, this notifies the checkpoint signer, so that the
+   * next request can report which events are missing.
+   */
   private async *reportLoss(lines: AsyncGenerator<string>): AsyncGenerator<string> {
     try {
       yield* lines
@@ -115,7 +119,7 @@ export class ExportEventsHandler implements IQueryHandler<ExportEventsQuery> {
     }
   }
 
-  /** A room whose events the store has removed is still known, so that its export can say what is missing. */
+  /** Returns true if the room has events, or had events that are now missing from the store. Its export can then report the loss. */
   private async isKnownRoom(roomId: string, restores: readonly RestoreRecord[]): Promise<boolean> {
     const roomStream = toRoomStreamName(roomId)
     const events = await Array.fromAsync(this.store.readStream(roomStream, { limit: 1 }))

@@ -31,7 +31,7 @@ export interface ReportPage {
   readonly contentSecurityPolicy: string
 }
 
-/** The verification code depends only on the recorded events, so the same report always has the same code. */
+/** Computes the report's verification code. It depends only on the recorded events, so the same report always has the same code. */
 const computeVerificationCode = async ({ room: { roomId, status, info }, owners, ends, gaps }: OwnerReport): Promise<string> => {
   // This hashes the canonical JSON of all these fields, with sorted keys. The lists can be long, so they are hashed one item at a time.
   const digest = createHash('sha256')
@@ -83,7 +83,7 @@ export const renderOwnerReport = async (report: OwnerReport): Promise<ReportPage
   const formatTimes = createTimeFormatter(zone)
   const code = await computeVerificationCode(report)
   const style = buildStylesheet(code)
-  /** @param value Null if the value is not known. */
+  /** Formats a room field for display. A null value is shown as "unknown". */
   const describeField = (field: string, value: unknown): string => {
     const candidates = uncertain.find((entry) => entry.field === field)?.candidates
     if (candidates) {
@@ -139,7 +139,7 @@ ${checkpoint !== undefined && renderCheckpoint(roomId, checkpoint)}
   return { page: page.text, contentSecurityPolicy }
 }
 
-/** Renders one table body for each life. */
+/** Renders one table body for each life of the room (the period from its creation to its destruction). */
 const renderTableBodies = async (rows: readonly (OwnerRow | RoomDestroyedRow)[], formatTimes: TimeFormatter): Promise<readonly Html[]> => {
   const renderedRows = await mapInSlices(rows, (row) => ({
     life: row.life,

@@ -5,7 +5,7 @@ import type { TimeFormatter } from '../time-formatter.js'
 
 type OwnersItem = OwnersPage['items'][number]
 
-/** The event behind a report row. It shows either who owned the room or that the room was destroyed. */
+/** The event that a report row is based on. The event shows either who owned the room or that the room was destroyed. */
 type Evidence = Pick<OwnersItem, 'eventId' | 'requestedBy' | 'reason'> &
   Pick<RoomEventMetadata, 'actor' | 'source' | 'timeSource' | 'claimedAt' | 'recordedAt' | 'attribution'> & {
     readonly late?: boolean
@@ -86,7 +86,10 @@ const formatDuration = (ms: number): string => {
   return `${Number((ms / unitMs).toFixed(1))}\u00a0${unit}`
 }
 
-/** @param occurredAt Null if the exact time is not known. */
+/**
+ * Renders the details of the event that a row is based on.
+ * @param occurredAt When the event occurred, or null if the exact time is not known.
+ */
 const renderEvidence = (evidence: Evidence, occurredAt: string | null, formatTimes: TimeFormatter): Html => {
   const { source, timeSource, claimedAt, recordedAt, late, eventId, index } = evidence
   const delayMs = occurredAt === null ? 0 : Date.parse(recordedAt) - Date.parse(occurredAt)

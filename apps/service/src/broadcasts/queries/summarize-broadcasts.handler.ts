@@ -43,9 +43,10 @@ export class SummarizeBroadcastsHandler implements IQueryHandler<SummarizeBroadc
     await this.roomIndex.loadBroadcasts()
     const to = options.to === undefined ? now + 1 : Math.min(Date.parse(options.to), now + 1)
     let from = options.from === undefined ? -Infinity : Date.parse(options.from)
-    // If the range might exceed the day limit, start it at the earliest broadcast. That lookup is slow, so it is skipped otherwise.
+    // If the range might exceed `maxDays`, shorten it to start at the earliest broadcast. Finding that broadcast is slow, so do it only
+    // when needed.
     if (isGroupedByDay(by) && to - from >= maxDays * shortestDayMs) {
-      // Start just before it, because a broadcast that ends exactly at `from` belongs to the range before.
+      // Subtract 1 ms, because a broadcast that ends exactly at `from` would not be counted in this range.
       from = Math.max(from, (this.roomIndex.firstBroadcastStart() ?? now) - 1)
     }
     const periods = isGroupedByDay(by) ? splitIntoDays(from, to, zone, maxDays) : [{ key: '', from, to }]

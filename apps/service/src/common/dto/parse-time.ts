@@ -1,6 +1,6 @@
 // Parses the times in requests. The result is in the ledger's format, UTC with milliseconds, or null if the text is invalid.
 
-/** A smaller number is before March 1973 in milliseconds, so it is most likely in seconds. */
+/** The smallest accepted Unix timestamp in milliseconds (March 1973). A smaller number is most likely in seconds by mistake. */
 export const minUnixMs = 1e11
 
 const dayMs = 24 * 3_600_000
@@ -23,19 +23,19 @@ export const parseTime = (text: string): string | null => {
   return toTimestamp(Date.parse(`${date}T${time}${sign === '-' ? '-' : '+'}${offsetHours}:${offsetMinutes}`))
 }
 
-/** Parses a date such as `2026-03-29` as the first moment of that day in a valid time zone. */
+/** Parses a date such as `2026-03-29`, and returns the start of that day in `zone`. The caller must validate the time zone. */
 export const parseDate = (text: string, zone: string): string | null => {
   if (!isCalendarDate(text)) {
     return null
   }
   const utcMidnight = Date.parse(text)
-  // If the clocks change near midnight, the day starts either with the earlier offset or with the later one.
+  // If a daylight saving change occurs near midnight, the day may start under the old UTC offset or the new one, so try both.
   const candidates = [utcMidnight - dayMs, utcMidnight + dayMs].map((time) => utcMidnight - getOffsetMs(time, zone))
   const timesInDay = candidates.filter((time) => time + getOffsetMs(time, zone) >= utcMidnight)
   return toTimestamp(Math.min(...timesInDay))
 }
 
-/** `Date.parse` alone would accept February 30 and treat it as a day in March. */
+/** Checks that the text is a real date. `Date.parse` alone would accept February 30 and treat it as a day in March. */
 const isCalendarDate = (text: string): boolean => /^\d{4}-\d\d-\d\d$/.test(text) && toTimestamp(Date.parse(text))?.startsWith(text) === true
 
 const getOffsetMs = (time: number, timeZone: string): number => {
@@ -45,7 +45,7 @@ const getOffsetMs = (time: number, timeZone: string): number => {
   return (sign === '-' ? -offsetSeconds : offsetSeconds) * 1000
 }
 
-/** Returns null outside the years 0000 to 9999, because such timestamps would not sort correctly as strings. */
+/** Formats a time as RFC 3339. Returns null outside the years 0000 to 9999, because such timestamps do not sort correctly as strings. */
 const toTimestamp = (unixMs: number): string | null => {
   const timestamp: string | null = new Date(unixMs).toJSON()
   return timestamp !== null && /^\d{4}-/.test(timestamp) ? timestamp : null

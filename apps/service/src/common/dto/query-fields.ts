@@ -11,7 +11,10 @@ import { parseDate, parseTime } from './parse-time.js'
 const ParseWith = (parse: (text: string) => unknown): PropertyDecorator =>
   Transform(({ value }: { value: unknown }) => (typeof value === 'string' ? parse(value) : value))
 
-/** @param maxLength The limit in characters. Pass Infinity for account IDs, because the vendor does not limit their length. */
+/**
+ * Declares an optional string field.
+ * @param maxLength The limit in characters. Pass Infinity for account IDs, because the vendor does not limit their length.
+ */
 export const OptionalString = (maxLength: number, description: string): PropertyDecorator =>
   OptionalField({ type: String, ...(maxLength < Infinity && { maxLength }), description }, IsString(), MaxLength(maxLength))
 
@@ -73,7 +76,7 @@ const unambiguousAbbreviations = ['UTC', 'UCT', 'GMT', 'WET', 'CET', 'MET', 'EET
 const isUnambiguousTimeZone = (zone: unknown): boolean =>
   isTimeZone(zone) && (!/^[a-z]{3}$/i.test(String(zone)) || unambiguousAbbreviations.includes(String(zone).toUpperCase()))
 
-/** A plus sign that was not percent-encoded arrives as a space. */
+/** Restores the plus sign in an offset such as `+08:00`. In a query string, an unencoded plus sign is decoded as a space. */
 const restorePlusSign = (zone: string): string => zone.replace(/^ (?=\d)/, '+')
 
 export const QueryTimeZone = (description: string): PropertyDecorator =>

@@ -24,7 +24,7 @@ const HasRoomIdByteLength = (): PropertyDecorator =>
     },
   })
 
-/** The ID of an existing room. It can exceed the vendor's limit if an erasure has renamed the room. */
+/** Declares an optional room ID field. The ID may exceed the vendor's length limit if it contains the alias of an erased account. */
 export const OptionalRoomId = (description: string): PropertyDecorator =>
   OptionalField({ type: String, description }, IsString(), HasRoomIdLength())
 
@@ -32,7 +32,7 @@ export const OptionalRoomId = (description: string): PropertyDecorator =>
 export const RequiredRoomId = (description: string): PropertyDecorator =>
   applyDecorators(ApiProperty({ type: String, description }), IsString(), HasRoomIdLength())
 
-/** Like `OptionalRoomId`, for a body field that is stored. It also rejects IDs that no room can have. */
+/** Like `OptionalRoomId`, but for a body field whose value is stored. It also rejects empty IDs and IDs with control characters. */
 export const OptionalStoredRoomId = (description: string): PropertyDecorator =>
   OptionalField(
     {

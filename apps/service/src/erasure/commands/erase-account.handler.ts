@@ -15,7 +15,7 @@ import { ERASURES } from '../tokens.js'
 
 interface ErasureDetails {
   readonly mentions?: MentionCounts & {
-    /** The first 100 mentions. Only a dry run lists them. */
+    /** The first 100 places where the account is mentioned. Present only for a dry run. */
     readonly items?: readonly Mention[]
   }
   /** The manual steps that remain after the erasure. */
@@ -23,7 +23,8 @@ interface ErasureDetails {
 }
 
 /**
- * The result of an erasure, with the manual steps that remain. A dry run returns only the counts, the mentions, the blockers, and the steps.
+ * The result of erasing an account, with the manual steps that remain. A dry run returns only a preview: the counts, the mentions of the
+ * account, anything that blocks the erasure, and the manual steps.
  * @schemaName ErasureAnswer
  */
 export type ErasureResult = Omit<ErasurePreview, 'mentions'> &

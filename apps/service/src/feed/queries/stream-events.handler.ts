@@ -11,7 +11,7 @@ import { FEED } from '../tokens.js'
 export class StreamEventsQuery extends Query<EventStream | ApiErrorResult> {
   constructor(
     readonly params: StreamEventsDto,
-    /** An empty header means that the client has not read any event yet. */
+    /** The `Last-Event-ID` header. An empty value means that the client has not read any event yet. */
     readonly lastEventIdHeader: string | undefined,
   ) {
     super()

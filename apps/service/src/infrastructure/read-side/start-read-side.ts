@@ -20,14 +20,14 @@ export const startReadSide = async (settings: ReadSideSettings, store: EventStor
       ...getReadModelFileOptions('audit', settings, store, logger),
       streams: merkleTreeStreams,
     }),
-    /** Call this after all readers have stopped. */
+    /** Stops the worker thread. Call this after all readers have stopped. */
     stop,
   }
 }
 
 /**
- * A worker thread can load only compiled files. When tests run the TypeScript sources, the projectors run on the calling thread
- * instead.
+ * Runs the projectors in a worker thread. When tests run the TypeScript sources, it uses the current thread instead, because a worker
+ * thread can load only compiled files.
  */
 const spawn = (readSide: ReadSideSettings): ProjectorThread =>
   import.meta.url.endsWith('.ts') ? runOnCurrentThread(readSide) : runInWorker(readSide)

@@ -80,7 +80,7 @@ export const createTracing = (endpoint: string, vendorUrl: string, logger: Logge
   return {
     /** Call this before registering routes. A request that is rejected before its body is read is not traced. */
     traceRequests: (fastify: FastifyInstance): void => {
-      // An earlier hook would not work, because the async context is lost while the body is read.
+      // Use `preValidation`, which runs after the body is read. An async context that is set in an earlier hook would be lost.
       fastify.addHook('preValidation', (request, reply, done) => {
         if (request.is404 || /^(GET|HEAD|OPTIONS)$/.test(request.method)) {
           return done()
@@ -112,7 +112,7 @@ export const createTracing = (endpoint: string, vendorUrl: string, logger: Logge
   }
 }
 
-/** The response to a command has the operation's URL in its `Location` header. */
+/** Extracts the operation ID from the `Location` header of a command's response. */
 const findOperationId = (reply: FastifyReply): string | undefined =>
   /\/v1\/operations\/([\da-f-]{36})$/.exec(String(reply.getHeader('location')))?.[1]
 

@@ -7,8 +7,8 @@ import { RECONCILER } from '../tokens.js'
 
 export interface DriftReport extends DriftScanState {
   /**
-   * How many of the missing rooms in the latest hold have not been marked as destroyed yet. The number decreases once an administrator
-   * accepts the deletions. Null if the scan has never been on hold.
+   * The drift scan pauses when too many rooms are missing at the vendor. This is the number of those rooms that are not marked as destroyed
+   * yet. It decreases once an administrator confirms the deletions. Null if the scan has never been paused.
    */
   readonly remaining: number | null
 }

@@ -9,7 +9,7 @@ import { LIVE_ENGINE } from '../../infrastructure/tokens.js'
 /** The vendor's maximum page size (Tencent Cloud document 1071/76888). */
 const maxPageSize = 20
 
-/** A field is null if the vendor did not report it. */
+/** Converts a room from the vendor's list to our response format. A field is null if the vendor did not report it. */
 const presentVendorRoom = ({ roomId, owner, info, createdAt, viewCount }: VendorRoom) => ({
   roomId,
   owner: owner ?? null,
