@@ -374,7 +374,8 @@ components:
     PresenceChanged:
       name: room-ledger.PresenceChanged
       title: PresenceChanged
-      summary: Accounts that have owned the room or held one of its seats went online or offline.
+      summary: One or more accounts went online or offline. Only accounts that have owned the room or occupied one of its seats are
+        tracked.
       contentType: application/cloudevents+json
       correlationId:
         location: $message.payload#/correlationid
@@ -746,7 +747,8 @@ components:
               $ref: '#/components/schemas/SeatsChanged'
     PresenceChangedEvent:
       title: PresenceChangedEvent
-      description: Accounts that have owned the room or held one of its seats went online or offline.
+      description: One or more accounts went online or offline. Only accounts that have owned the room or occupied one of its seats are
+        tracked.
       allOf:
         - $ref: '#/components/schemas/CloudEvent'
         - properties:
@@ -956,7 +958,7 @@ components:
           type:
             - string
             - 'null'
-          description: Null if an erasure has removed it.
+          description: The reason that the client gave for the command, or `null` if the reason was erased.
         requestedBy:
           $ref: '#/components/schemas/Requester'
       required:
@@ -980,7 +982,7 @@ components:
           type:
             - string
             - 'null'
-          description: Null if an erasure has removed it.
+          description: The reason that the client gave for the command, or `null` if the reason was erased.
         requestedBy:
           $ref: '#/components/schemas/Requester'
       required:
@@ -1004,7 +1006,7 @@ components:
           type:
             - string
             - 'null'
-          description: Null if an erasure has removed it.
+          description: The reason that the client gave for the command, or `null` if the reason was erased.
         requestedBy:
           $ref: '#/components/schemas/Requester'
       required:
@@ -1028,7 +1030,7 @@ components:
           type:
             - string
             - 'null'
-          description: Null if an erasure has removed it.
+          description: The reason that the client gave for the command, or `null` if the reason was erased.
         requestedBy:
           $ref: '#/components/schemas/Requester'
       required:
@@ -1064,8 +1066,9 @@ components:
           $ref: '#/components/schemas/VendorAnswer'
         cause:
           type: string
-          description: Set if the ledger rejected the request rather than the vendor. The value is `not-as-requested` after an unclear
-            response. It is `accepted-but-not-done` after a success response, and `vendor` then contains that response.
+          description: Set if the ledger, rather than the vendor, marked the request as failed. The value is `not-as-requested` if the
+            vendor's response was unclear. It is `accepted-but-not-done` if the vendor reported success, in which case `vendor`
+            contains that response.
       required:
         - operationId
         - vendor
@@ -1119,7 +1122,8 @@ components:
       additionalProperties: false
     PresenceChanged:
       title: PresenceChanged
-      description: Accounts that have owned the room or held one of its seats went online or offline.
+      description: One or more accounts went online or offline. Only accounts that have owned the room or occupied one of its seats are
+        tracked.
       type: object
       properties:
         roomId:
@@ -1188,7 +1192,8 @@ components:
         isUnlimitedRoomEnabled:
           type: boolean
       additionalProperties: false
-      description: The attributes of a room. An attribute that was not reported is omitted. Text is `null` only if an erasure has removed it.
+      description: The attributes of a room. Attributes that were not reported are omitted. A string attribute is `null` only if its
+        value was erased.
     Statistics:
       title: Statistics
       type: object
@@ -1301,7 +1306,7 @@ components:
           type:
             - string
             - 'null'
-          description: '`null` if the seat is free.'
+          description: The account that occupies the seat, or `null` if the seat is free.
       required:
         - index
         - account

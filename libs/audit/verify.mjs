@@ -30,8 +30,8 @@ var __toESM = (mod, isNodeMode, target) => (target = mod != null ? __create(__ge
 }) : target, mod));
 // libs/formats/src/decode-text.ts
 /**
-* Decodes a text file in UTF-8 or UTF-16, and removes its byte order mark. Without a mark, the first character must be ASCII. In UTF-16,
-* one of its two bytes is then 0, and the position of that byte reveals the byte order.
+* Decodes a UTF-8 or UTF-16 text file and removes its byte order mark. If the file has no byte order mark, its first character must be
+* ASCII. In UTF-16, an ASCII character contains a zero byte, whose position reveals the byte order.
 */
 var decodeText = (bytes) => {
 	const [first, second] = bytes;
@@ -995,7 +995,10 @@ var collectTrustedKeys = (first, statements) => {
 };
 // libs/audit/src/restores/restore-record.ts
 var restoresStream = "restores";
-/** Returns undefined for any other event, including one that another program wrote to the same stream. */
+/**
+* Parses a restore record. Returns undefined if the event is not a valid record, such as an event that another program wrote to the
+* stream.
+*/
 var parseRestoreRecord = (event) => {
 	const { id, stream, revision, type, metadata } = event;
 	if (stream !== "restores" || type !== "RestoreAcknowledged") return;
@@ -1070,7 +1073,7 @@ var parseErasureRecord = ({ data, metadata }) => {
 * tampering. Restore records are always selected.
 */
 var createExportSelector = (filter) => {
-	/** For each erasure that affected a selected event, tracks whether the erasure's own record is also selected. */
+	/** Maps the ID of each erasure that affected a selected event to a flag. The flag is true once that erasure's record is selected too. */
 	const hasRecordByErasureId = /* @__PURE__ */ new Map();
 	const erasuresOfRestores = /* @__PURE__ */ new Set();
 	const isRequiredErasureRecord = (event) => {
@@ -1249,7 +1252,7 @@ var matchesStringified = (fields, text) => {
 /** Returns the name of the first field that is missing, is unknown, or has the wrong type. */
 var findInvalidField = (fields, checks) => [...Object.keys(checks), ...Object.keys(fields)].find((name) => !Object.hasOwn(checks, name) || !checks[name](fields[name]));
 var isObject = (value) => typeof value === "object" && value !== null && !Array.isArray(value);
-/** Another program can write an array as an event's data or metadata. */
+/** Arrays are accepted because other programs can store an array as an event's data or metadata. */
 var isObjectOrArray = (value) => typeof value === "object" && value !== null;
 var isString = (value) => typeof value === "string";
 var isCount = (value) => Number.isSafeInteger(value) && value >= 0;
@@ -1576,9 +1579,9 @@ var createFindingCollector = () => {
 	};
 };
 // libs/audit/src/export/verify/restores.ts
-/** At most this many ranges of missing events are named in the notes. */
+/** The maximum number of missing event ranges to list individually for each restore in the verification report. */
 var maxNamedRanges = 20;
-/** Returns true if the restore records that these events are missing. */
+/** Returns true if the restore record accounts for this range of missing events. */
 var isAcknowledgedGap = (gap, restore) => {
 	return restore.omittedRanges > 0 || restore.isErased && restore.skippedRevisions > 0 || listsMissingRange(restore, gap);
 };
@@ -1603,8 +1606,8 @@ var describeRestore = ({ number, requestedBy, recordedAt, reason = "(erased)" })
 	}
 });
 /**
-* Adds the restore that explains why the log does not extend an older checkpoint. Returns the problem unchanged if no restore can have
-* affected a checkpoint of that size.
+* Extends a checkpoint mismatch message with the restore that may have caused the mismatch. Returns the message unchanged if no restore
+* could have affected a checkpoint of that size.
 */
 var addRestoreAsCause = (problem, olderSize, restores) => {
 	const candidates = restores.filter(({ intactSize }) => intactSize < olderSize);
@@ -1636,8 +1639,8 @@ var addRestoreAsPossibleCause = (problem, older, restores) => {
 	};
 };
 /**
-* Reports every restore, and the events that are permanently missing.
-* @param roomStream The stream of the exported room, if there is one. Its missing events are named first.
+* Builds the report messages for each restore and for the events that are permanently missing.
+* @param roomStream The stream of the exported room, if any. That room's missing events are listed first.
 */
 var buildRestoreNotes = (restores, roomStream) => restores.flatMap((restore, index) => {
 	const { number, checkpoint, missingEvents, omittedRanges } = restore;
@@ -1777,7 +1780,10 @@ var scanExport = async (lines, findings, olderSize) => {
 	let lastLine = 0;
 	let isExport = false;
 	const restores = [];
-	/** Skipped revisions are reported at the end, because a later restore record may account for them. */
+	/**
+	* The lines at which a stream skips revisions. They are reported only at the end, because a restore record later in the file may account
+	* for them.
+	*/
 	let gaps = [];
 	let hasAcknowledgedGaps = false;
 	let lastRoomRevision;
@@ -1843,9 +1849,9 @@ var scanExport = async (lines, findings, olderSize) => {
 		proofs,
 		erasures,
 		restores,
-		/** True if a stream in the export skips revisions, and a restore record accounts for that. */
+		/** True if a stream in the export has missing revisions whose loss was acknowledged in a restore record. */
 		hasAcknowledgedGaps,
-		/** The revision of the last event of the room that the export is filtered by. */
+		/** For a single-room export, the revision of the room's last event. */
 		lastRoomRevision
 	};
 };
@@ -1996,7 +2002,10 @@ var checkContinuation = (findings, scan, current, older) => {
 		values: { older: size }
 	}, size, scan.restores));
 };
-/** Returns undefined if the export is filtered and has no consistency proof for the older checkpoint. */
+/**
+* Returns true if the export is consistent with the older checkpoint. Returns undefined if a filtered export lacks the proof needed to
+* check this.
+*/
 var extendsCheckpoint = ({ head, olderRoot }, current, older) => {
 	if (current.size === older.size) return areBytesEqual(current.root, older.root);
 	if (!head?.filtered) return olderRoot !== void 0 && areBytesEqual(olderRoot, older.root);

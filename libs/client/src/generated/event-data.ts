@@ -4,7 +4,7 @@ export type paths = Record<string, never>
 export type webhooks = Record<string, never>
 export interface components {
   schemas: {
-    /** @description The attributes of a room. An attribute that was not reported is omitted. Text is `null` only if an erasure has removed it. */
+    /** @description The attributes of a room. Attributes that were not reported are omitted. A string attribute is `null` only if its value was erased. */
     RoomInfo: {
       roomName?: string | null
       maxMemberCount?: number
@@ -69,7 +69,7 @@ export interface components {
     Seat: {
       /** @description The seat's number, starting at 0. */
       index: number
-      /** @description `null` if the seat is free. */
+      /** @description The account that occupies the seat, or `null` if the seat is free. */
       account: string | null
     }
     EventDataByType: {
@@ -177,7 +177,7 @@ export interface components {
         operationId: string
         roomId: string
         parameters: components['schemas']['OperationParameters']
-        /** @description Null if an erasure has removed it. */
+        /** @description The reason that the client gave for the command, or `null` if the reason was erased. */
         reason?: string | null
         requestedBy: components['schemas']['Requester']
       }
@@ -189,7 +189,7 @@ export interface components {
         operationId: string
         roomId: string
         parameters: components['schemas']['OperationParameters']
-        /** @description Null if an erasure has removed it. */
+        /** @description The reason that the client gave for the command, or `null` if the reason was erased. */
         reason?: string | null
         requestedBy: components['schemas']['Requester']
       }
@@ -201,7 +201,7 @@ export interface components {
         operationId: string
         roomId: string
         parameters: components['schemas']['OperationParameters']
-        /** @description Null if an erasure has removed it. */
+        /** @description The reason that the client gave for the command, or `null` if the reason was erased. */
         reason?: string | null
         requestedBy: components['schemas']['Requester']
       }
@@ -213,7 +213,7 @@ export interface components {
         operationId: string
         roomId: string
         parameters: components['schemas']['OperationParameters']
-        /** @description Null if an erasure has removed it. */
+        /** @description The reason that the client gave for the command, or `null` if the reason was erased. */
         reason?: string | null
         requestedBy: components['schemas']['Requester']
       }
@@ -233,7 +233,7 @@ export interface components {
       RequestRejected: {
         operationId: string
         vendor: components['schemas']['VendorAnswer']
-        /** @description Set if the ledger rejected the request rather than the vendor. The value is `not-as-requested` after an unclear response. It is `accepted-but-not-done` after a success response, and `vendor` then contains that response. */
+        /** @description Set if the ledger, rather than the vendor, marked the request as failed. The value is `not-as-requested` if the vendor's response was unclear. It is `accepted-but-not-done` if the vendor reported success, in which case `vendor` contains that response. */
         cause?: string
       }
       /**
@@ -265,7 +265,7 @@ export interface components {
       }
       /**
        * PresenceChanged
-       * @description Accounts that have owned the room or held one of its seats went online or offline.
+       * @description One or more accounts went online or offline. Only accounts that have owned the room or occupied one of its seats are tracked.
        */
       PresenceChanged: {
         roomId: string

@@ -1850,10 +1850,10 @@ export interface components {
       /** Format: date-time */
       at: string
       by: components['schemas']['Requester']
-      /** @description Null if an erasure has removed it. */
+      /** @description The reviewer's note, or `null` if the note was erased. */
       note: string | null
     }
-    /** @description The bounds of an unknown time. It is later than `after` and no later than `by`. If `after` is `null`, there is no known lower bound. */
+    /** @description The range in which an unknown time falls: later than `after` and no later than `by`. If `after` is `null`, there is no known lower bound. */
     Within: {
       /** Format: date-time */
       after: string | null
@@ -2185,17 +2185,17 @@ export interface components {
       receivedFrom: string
       /**
        * Format: date-time
-       * @description When the callback was received. Set only if it was recorded later: replayed from quarantine, or imported with its receipt time.
+       * @description When the callback was originally received. Set only if the callback was replayed from quarantine, or imported with a receipt time.
        */
       receivedAt?: string
       bodySha256: string
       /** @description The SHA-256 hash of the body's content, ignoring key order, whitespace, and escapes. Used to detect duplicates. Older events may not have it. */
       contentSha256?: string
-      /** @description Empty if an erasure has removed it. */
+      /** @description The body of the callback, or an empty string if the body was erased. */
       body: string
-      /** @description The `RoomId` in the erased body of a kept or quarantined callback. An import uses it to skip that callback. */
+      /** @description The callback's `RoomId`. It is saved when the body of a callback that produced no room event is erased, so that a later import can recognize and skip the callback. */
       roomId?: string
-      /** @description The `EventTime` in the erased body of a kept or quarantined callback. An import uses it to skip that callback. */
+      /** @description The callback's `EventTime`. It is saved when the body of a callback that produced no room event is erased, so that a later import can recognize and skip the callback. */
       eventTime?: string
       /** @description The rest of the HTTP request. Stored only if callback forwarding is enabled. */
       request?: components['schemas']['CallbackRequest']
@@ -2277,12 +2277,12 @@ export interface components {
       account: string | null
       /**
        * Format: date-time
-       * @description `null` if the period began before the room's first recorded event.
+       * @description When the period began, or `null` if it began before the room's first recorded event.
        */
       since: string | null
       /**
        * Format: date-time
-       * @description `null` if the period is ongoing, or lasted until the room ended at an unknown time.
+       * @description When the period ended. It is `null` if the period is ongoing, or if it lasted until the room was destroyed at an unknown time.
        */
       until: string | null
       /** @description The duration in seconds, or `null` if `since` or `until` is `null`. */
@@ -2297,16 +2297,17 @@ export interface components {
     }
     AccountOnAir: {
       account: string
+      /** @description The minimum time that the account is known to have been on air, in seconds. */
       seconds: number
     }
     Broadcast: {
-      /** @description How long the room is known to have been open. A live broadcast counts up to now. Summaries add up this value. */
+      /** @description The minimum time that the room is known to have been open, in seconds. A live broadcast is measured up to the current time. Broadcast summaries add up this value. */
       secondsAtLeast: number
       /** @description True if the vendor closed the room after an idle period of 10 minutes to 24 hours. That period is part of `seconds`. */
       includesIdleTime: boolean
-      /** @description The part of `secondsAtLeast` that lies between `from` and `to`. Present only if the request has one of them. */
+      /** @description The part of `secondsAtLeast` that lies in the requested time range. Present only if the request specifies `from` or `to`. */
       secondsInRange?: number
-      /** @description True if `statistics` count toward the requested range, because the broadcast ended after `from` and no later than `to`. Present only if the request has one of them. */
+      /** @description True if the broadcast ended after `from` and no later than `to`, so its `statistics` count toward the requested time range. Present only if the request specifies `from` or `to`. */
       totalsInRange?: boolean
       roomId: string
       life: number
@@ -2332,12 +2333,12 @@ export interface components {
       uncertain: boolean
       /**
        * Format: date-time
-       * @description The latest recording time of the events that this broadcast may depend on.
+       * @description When the most recent event that may affect this broadcast was recorded.
        */
       recordedAt: string
-      /** @description Each account's certain time on air, longest first. It is `null` if no seat was recorded for this broadcast. */
+      /** @description How long each account is known to have been on air, longest first. It is `null` if no seat events were recorded for this broadcast. */
       onAir: components['schemas']['AccountOnAir'][] | null
-      /** @description The time during which at least one account was certainly on air. It is `null` if no seat was recorded for this broadcast. */
+      /** @description The number of seconds in which at least one account is known to have been on air. It is `null` if no seat events were recorded for this broadcast. */
       onAirSeconds: number | null
     }
     BroadcastsPage: {
@@ -2693,7 +2694,7 @@ export interface components {
       delivered: string
       lag: number | null
     }
-    /** @description The attributes of a room. An attribute that was not reported is omitted. Text is `null` only if an erasure has removed it. */
+    /** @description The attributes of a room. Attributes that were not reported are omitted. A string attribute is `null` only if its value was erased. */
     RoomInfo: {
       roomName?: string | null
       maxMemberCount?: number
@@ -2739,7 +2740,7 @@ export interface components {
       operationId: string
       roomId: string
       parameters: components['schemas']['OperationParameters']
-      /** @description Null if an erasure has removed it. */
+      /** @description The reason that the client gave for the command, or `null` if the reason was erased. */
       reason?: string | null
       requestedBy: components['schemas']['Requester']
     }
@@ -2752,7 +2753,7 @@ export interface components {
     Seat: {
       /** @description The seat's number, starting at 0. */
       index: number
-      /** @description `null` if the seat is free. */
+      /** @description The account that occupies the seat, or `null` if the seat is free. */
       account: string | null
     }
     /** @description A feed event: a CloudEvent 1.0 in structured mode, with extension attributes defined by the ledger. `npm run schemas` generates the published schemas from this definition. */
@@ -2904,7 +2905,7 @@ export interface components {
         | {
             operationId: string
             vendor: components['schemas']['VendorAnswer']
-            /** @description Set if the ledger rejected the request rather than the vendor. The value is `not-as-requested` after an unclear response. It is `accepted-but-not-done` after a success response, and `vendor` then contains that response. */
+            /** @description Set if the ledger, rather than the vendor, marked the request as failed. The value is `not-as-requested` if the vendor's response was unclear. It is `accepted-but-not-done` if the vendor reported success, in which case `vendor` contains that response. */
             cause?: string
           }
         | {
@@ -2958,18 +2959,18 @@ export interface components {
       seat: number
       /**
        * Format: date-time
-       * @description `null` if the start is known only within `sinceWithin`.
+       * @description When the period began, or `null` if the exact time is unknown. In that case, `sinceWithin` gives the range of possible times.
        */
       since: string | null
       sinceWithin?: components['schemas']['Within']
       /**
        * Format: date-time
-       * @description `null` while the account is on air, and if the end is known only within `untilWithin`.
+       * @description When the period ended. It is `null` if the account is still on air, or if the exact time is unknown (see `untilWithin`).
        */
       until: string | null
       untilWithin?: components['schemas']['Within']
       /**
-       * @description `null` while the account is on air.
+       * @description Why the period ended, or `null` if the account is still on air.
        * @enum {string|null}
        */
       endedBy: 'reconciliation' | 'left-seat' | 'offline' | 'room-ended' | null
@@ -3129,7 +3130,7 @@ export interface components {
        */
       timeSource: 'eventTime' | 'createTime' | 'received' | 'observed'
       /**
-       * @description How this entry relates to the previous one. `gap` means that an owner change is missing: either the vendor reported an unexpected previous owner, or a reconciliation check discovered this owner (`from` is then `null`). `inferred` means that this owner is known only because the event `eventId` names the account as the previous owner, or as the owner when the room was destroyed.
+       * @description How this entry relates to the previous entry. - `gap`: an owner change is missing. Either the vendor reported an unexpected previous owner, or a reconciliation check discovered this owner. In the second case, `from` is `null`. - `inferred`: no event made this account the owner, but the event `eventId` names it as the previous or final owner. For example, a change from Anna to Ben implies that Anna was the owner.
        * @enum {string}
        */
       link: 'first' | 'continuous' | 'gap' | 'inferred'
@@ -3294,7 +3295,7 @@ export interface components {
     /** @description A change that an event made to one field. Administrators count as a single field, whose value is the list of accounts. */
     Change: {
       field: string
-      /** @description The previous value in event-time order. It is `null` if that value is unknown or the change was not applied. */
+      /** @description The value that the field had just before the event occurred. It is `null` if that value is unknown or the change was not applied. */
       before: null | string | number | boolean | (string | number)[]
       after: null | string | number | boolean | (string | number)[]
       /** @description Whether the change took effect. It is false if the room had already been destroyed, or if a newer value of the field had already been recorded for the same broadcast. */
@@ -3329,7 +3330,7 @@ export interface components {
           type: string
           /**
            * Format: date-time
-           * @description If `timeSource` is `observed`, the last time at which the previous value was known to be current.
+           * @description The last time at which the previous value was known to be current. Set only if `timeSource` is `observed`.
            */
           occurredAfter?: string
           /**
@@ -3351,7 +3352,7 @@ export interface components {
            * @enum {string}
            */
           attribution?: 'unique' | 'ambiguous'
-          /** @description The number of additional values that the event reported but that are not shown. */
+          /** @description The number of values that were left out of `values` because the event reported too many. */
           omitted?: number
         }
       | {
@@ -3420,7 +3421,7 @@ export interface components {
       eventId: string
       /**
        * Format: date-time
-       * @description If `timeSource` is `observed`, the last time at which the previous value was known to be current.
+       * @description The last time at which the previous value was known to be current. Set only if `timeSource` is `observed`.
        */
       occurredAfter?: string
       /**
@@ -3445,7 +3446,7 @@ export interface components {
       sinceWithin?: components['schemas']['Within']
       reason?: string
       /**
-       * @description How this entry relates to the previous one. `gap` means that an owner change is missing: either the vendor reported an unexpected previous owner, or a reconciliation check discovered this owner (`from` is then `null`). `inferred` means that this owner is known only because the event `eventId` names the account as the previous owner, or as the owner when the room was destroyed.
+       * @description How this entry relates to the previous entry. - `gap`: an owner change is missing. Either the vendor reported an unexpected previous owner, or a reconciliation check discovered this owner. In the second case, `from` is `null`. - `inferred`: no event made this account the owner, but the event `eventId` names it as the previous or final owner. For example, a change from Anna to Ben implies that Anna was the owner.
        * @enum {string}
        */
       link: 'first' | 'continuous' | 'gap' | 'inferred'
