@@ -85,8 +85,8 @@ const maxClockSkewMs = 3_600_000
 
 /**
  * Reads the access log from newest to oldest. Only the part of the stream that can match the filter's time range is read.
- * @param before starts below this revision. By default, reading starts at the end of the stream.
- * @returns the revision of every scanned event, with its entry if it matches the filter
+ * @param before Only events below this revision are read. By default, reading starts at the end of the stream.
+ * @returns The revision of every scanned event, with its entry if the event matches the filter.
  */
 async function* readAccesses(store: EventStore, filter: AccessFilter, before?: number) {
   const { from, to } = filter

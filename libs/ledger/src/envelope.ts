@@ -17,7 +17,7 @@ export interface EnvelopeContext {
 
 /**
  * Adds the standard metadata to a new domain event.
- * @param life the number of the room's life (creation to destruction) that the event belongs to, based on the events known so far
+ * @param life The number of the room's life (creation to destruction) that the event belongs to, based on the events known so far.
  */
 export const addEventMetadata = (
   { id, event, metadata }: UncommittedRoomEvent,

@@ -1,9 +1,9 @@
-/** The hooks through which an optional feature takes part in recording. The ledger works without them. */
+/** Extension points that let an optional feature, such as seat tracking, record its own events. The ledger works without extensions. */
 import type { ParsedCallback } from '#live-engine'
 import type { RoomState } from '#room'
 import type { CallbackReceipt } from './callbacks/receipt.js'
 
-/** A callback whose own event, if it has one, is already durable. */
+/** A callback that the ledger has finished processing. If the callback produced an event, that event is already durable. */
 export interface ProcessedCallback {
   readonly callback: ParsedCallback
   readonly receipt: CallbackReceipt
@@ -19,13 +19,13 @@ export interface CallbackExtension {
   stop(): Promise<void>
 }
 
-/** `unanswered` means that the vendor did not return the seats, and `skipped` means that it was not asked for them. */
+/** The result of a seat check. `unanswered` means that the vendor did not return the seats. `skipped` means that no request was sent. */
 export type SeatCheckOutcome = 'changed' | 'unchanged' | 'unanswered' | 'skipped'
 
 /** Compares a room's seats with the vendor's, after the room itself has been reconciled. */
 export interface SeatCheck {
-  /** For a check that a client has requested. */
+  /** Checks the seats as part of a reconciliation check that a client requested. */
   check(roomId: string, room: RoomState): Promise<SeatCheckOutcome>
-  /** For the drift scan. It skips rooms without an occupied seat, and calls the vendor at low priority. */
+  /** Checks the seats as part of the drift scan. It skips rooms without an occupied seat, and calls the vendor at low priority. */
   checkInBackground(roomId: string, room: RoomState): Promise<SeatCheckOutcome>
 }

@@ -121,7 +121,10 @@ export const createRoomLedger = (
     /** Returns the log position of the newest event that this ledger has written, or -1n before its first write. */
     lastWrittenPosition: (): bigint => newestPosition,
 
-    /** Makes reads wait for an event that this process has written to another stream that the room index follows. */
+    /**
+     * Notes the position of an event that this process wrote outside a room's stream, such as a seat event. Later reads wait for the room
+     * index to reach that position.
+     */
     noteWrittenPosition,
 
     /**
@@ -136,7 +139,7 @@ export const createRoomLedger = (
     /** Returns the revision of the room's last event, or -1 if it has none. */
     revisionOf: async (roomId: string): Promise<number> => (await rooms.load(toRoomStreamName(roomId))).revision,
 
-    /** Finds an operation. The room's timeline is read only if compaction has removed the operation. */
+    /** Finds an operation. The room's timeline is read only if the operation is too old to be in the room's current state. */
     findOperation: async (roomId: string, operationId: string): Promise<Operation | undefined> => {
       const room = await loadCurrent(roomId)
       const operation = room.operations.find((candidate) => candidate.operationId === operationId)

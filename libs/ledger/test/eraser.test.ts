@@ -109,8 +109,8 @@ describe('erasing an account from event data', () => {
   })
 })
 
-describe('an event that names the account', () => {
-  it('loses its free text, and keeps its other attributes', () => {
+describe('erasing an account from an event that names it', () => {
+  it('clears the free-text fields and keeps the other attributes', () => {
     const info = { roomName: 'Siti Live', coverUrl: 'https://x.test/siti.png', notice: 'Hi', customInfo: '{}', maxMemberCount: 5 }
     const data = { from: 'ann', to: 'ben', info, entries: { city: 'Bandung' } }
     expect(eraseEvent(fact(0, data))?.data).toEqual({
@@ -132,19 +132,19 @@ describe('an event that names the account', () => {
     ['a neighboring long number', '12345678901234567891', '{"Member_Account":12345678901234567892}', false],
     ['the first value of a repeated key', 'ann', '{"To_Account":"ann","To_Account":"ben"}', true],
     ['a number that is not an account', '10086', '{"To_Account":["ben"],"Coins":10086}', false],
-  ])('is recognized in a stored body: %s', (_, account, body, isNamed) => {
+  ])('matches the account in a callback body only if an account field has the exact value (%s)', (_, account, body, isNamed) => {
     const event = fact(0, { command: 'Live.X' }, { callback: { command: 'Live.X', receivedFrom: '::1', body } }, 'callbackKept-Live.X')
     expect(createEraser({ ...erasure, account, mentions: 'keep' }).eraseIn([event])).toHaveLength(Number(isNamed))
   })
 
-  it("is recognized by its callback's operator, but not by a credential with the same name", () => {
+  it("replaces the account as a callback's actor, but keeps a credential with the same name", () => {
     const actor = { kind: 'apiClient', id: 'ann' }
     expect(eraseEvent(fact(0, { to: 'ben' }, { actor }))?.metadata['actor']).toEqual({ kind: 'apiClient', id: 'erased:7' })
     expect(eraseEvent(fact(0, { to: 'ben' }, { actor, source: 'command' }))).toBeUndefined()
   })
 })
 
-describe('mentions', () => {
+describe('erasing an account that is mentioned in text', () => {
   const eraseText = (account: string, customInfo: string, mentions?: MentionPolicy) => {
     const found: Mention[] = []
     const eraser = createEraser({ ...erasure, account, mentions, onMention: (mention) => found.push(mention) })
@@ -165,7 +165,7 @@ describe('mentions', () => {
     ['张三', 'https://x.test/%E5%BC%A0%E4%B8%89.png', 'https://x.test/erased%3A7.png'],
     ['ann lee', 'https://x.test/?q=ann+lee', 'https://x.test/?q=erased:7'],
     ['10086', '50%10086', '50%erased:7'],
-  ])('replaces %s in %s', (account, text, expected) => {
+  ])('replaces the account %s in the text %s', (account, text, expected) => {
     expect(eraseText(account, text, 'replace').text).toBe(expected)
   })
 
@@ -174,7 +174,7 @@ describe('mentions', () => {
     ['20', 'https://x.test/a%20%20/%20'],
     ['1', 'erased:1, a%20erased%3A1, and https://erased-1.example.com'],
     ['erased', 'erased:1'],
-  ])('finds no mention of %s in %s', (account, text) => {
+  ])('does not match the account %s in the text %s', (account, text) => {
     expect(eraseText(account, text, 'replace')).toEqual({ found: [], text })
   })
 
@@ -183,11 +183,11 @@ describe('mentions', () => {
     ['12345678', 'by erased:7'],
     ['张三', 'by 张三'],
     ['张三丰', 'by erased:7'],
-  ])('replaces a mention of %s by default only if the account has 8 bytes', (account, text) => {
+  ])('replaces the account by default only if it is at least 8 bytes long (%s)', (account, text) => {
     expect(eraseText(account, `by ${account}`)).toEqual({ text, found: [{ roomId: 'r1', field: 'customInfo', excerpt: `by ${account}` }] })
   })
 
-  it('removes the body and the salt of an event with a replaced mention, but no other text', () => {
+  it('removes the callback body and the salt, but keeps unrelated text', () => {
     const callback = { command: 'Live.X', clientIp: '10.0.0.1', receivedFrom: '10.0.0.2', body: '{}' }
     const changed = eraseEvent(fact(0, { to: 'ben', info: { roomName: 'With ann', notice: 'Hi' } }, { callback }))!
     expect(changed.data['info']).toEqual({ roomName: 'With erased:7', notice: 'Hi' })
@@ -196,21 +196,21 @@ describe('mentions', () => {
   })
 })
 
-describe('a room', () => {
+describe('erasing an account from a room', () => {
   const event = (revision: number, type: string, data: JsonObject): RecordedEvent => ({
     ...fact(revision, { roomId: 'live_ann', ...data }, { occurredAt: `2026-03-26T17:0${revision}:00.000Z` }, 'room-live_ann'),
     type,
   })
   const eraseWithKeep = (events: readonly RecordedEvent[]) => createEraser({ ...erasure, mentions: 'keep' }).eraseIn(events)
 
-  it('keeps an ID that contains the account if the account never owned it', () => {
+  it('keeps a room ID that contains the account if the account never owned the room', () => {
     const changes = eraseWithKeep([event(0, 'RoomCreated', { owner: 'ben' }), event(1, 'RoomAdminsChanged', { admins: ['ann'] })])
     expect(changes.map(({ after }) => [after.stream, after.data])).toEqual([
       ['room-live_ann', { roomId: 'live_ann', admins: ['erased:7'] }],
     ])
   })
 
-  it('loses the name that an earlier erasure left, when its alias is erased', () => {
+  it('clears the room name when the alias of a previously erased owner is erased', () => {
     const events = [
       event(0, 'RoomCreated', { owner: 'erased:1' }),
       event(1, 'RoomUpdated', { info: { roomName: 'Siti', customInfo: 'erased:1' } }),
@@ -219,7 +219,7 @@ describe('a room', () => {
     expect(changes).toMatchObject([{ owner: 'erased:7' }, { info: { roomName: null, customInfo: 'erased:1' } }])
   })
 
-  it('is renamed if the account has owned it, and loses its name only in a life without another owner', () => {
+  it('changes the ID of a room that the account owned, and clears the room name only for broadcasts with no other owner', () => {
     const info = { roomName: 'Show', customInfo: 'x' }
     const changes = eraseWithKeep([
       event(0, 'RoomCreated', { owner: 'ann' }),
@@ -234,13 +234,13 @@ describe('a room', () => {
   })
 })
 
-describe('an access log entry', () => {
+describe('erasing an account from an access log entry', () => {
   const access = (route: string, path: string, query: JsonObject): RecordedEvent => ({
     ...fact(9, { route, path, query, requestedBy: { kind: 'apiKey', id: '1' } }, { source: 'command' }, 'auditAccess'),
     type: 'AuditAccessed',
   })
 
-  it('loses the account in its room and account parameters, but not in numbers or routes', () => {
+  it('replaces the account in room and account parameters, but not in other parameters or the route', () => {
     const entry = access('/v1/rooms/{roomId}/reconcile', '/v1/rooms/live%201/reconcile', {
       onBehalfOf: '1',
       from: '1',
@@ -253,7 +253,7 @@ describe('an access log entry', () => {
     })
   })
 
-  it('refers to an erased event by its new ID', () => {
+  it('updates references to an erased event with its new ID', () => {
     const eraser = createEraser(erasure)
     const { id } = eraser.eraseIn([fact(0, { to: 'ann' })])[0]!.after
     const entry = access('/v1/audit/events/{eventId}', `/v1/audit/events/${derivedId(0)}`, { eventId: derivedId(0) })
@@ -291,7 +291,7 @@ describe('an erased event', () => {
     expect(second!.after.id).toBe(second!.before.id)
   })
 
-  it('cannot be guessed from the ID of a replay, which is derived from it', () => {
+  it('causes its replay event to get a new ID too, because that ID is derived from the original ID', () => {
     const stream = 'callbackQuarantine-Live.Unknown'
     const callback = { command: 'Live.Unknown', receivedFrom: '::1', bodySha256: '', body: '{"Operator_Account":"ann"}' }
     const [quarantined, replay] = eraseIn([

@@ -101,7 +101,7 @@ describe('listing anomalies for a room without events', () => {
   })
   const listLateCallbacks = (roomId: string) => anomalies({ roomId, kinds: ['late-callback'], lateMs: defaultLateCallbackMs, limit: 10 })
 
-  it("returns an empty list if all of the room's anomalies are filtered out, but an unknown-room error if it has none at all", async () => {
+  it('returns an empty list if the filter excludes all anomalies, and an unknown-room error if the room has no anomalies', async () => {
     expect(await listLateCallbacks('asked-for')).toMatchObject({ items: [] })
     expect(await listLateCallbacks('other')).toEqual({ refused: 'unknown-room', roomId: 'other' })
   })

@@ -69,7 +69,7 @@ describe('several instances that share a store', () => {
 })
 
 describe('recorded events', () => {
-  it('tags state change events, but not API requests, with a lifetime number that increases when the room is recreated', async () => {
+  it('tags facts, but not API requests, with a life number that increases when the room is created again', async () => {
     const log = createMemoryStore()
     const ledger = createRoomLedger(log, { sdkAppId: 1, now: () => new Date().toISOString() })
     const observe = (exists: boolean) => ({

@@ -96,8 +96,8 @@ export type AnomalyListPage = Page<Anomaly> & Partial<Pick<AnomaliesPage, 'total
  */
 export const createAnomalyListReader = (store: EventStore, roomIndex: Pick<RoomIndex, 'roomIds' | 'listAnomalies'>) => {
   /**
-   * Returns true if the room has at least one event or anomaly. Anomalies count because a room that was requested but never created has an
-   * anomaly and no room events.
+   * Returns true if the room has at least one event or anomaly. A room can have an anomaly without any room events, for example if its
+   * creation was requested but never happened.
    */
   const isKnownRoom = async (roomId: string): Promise<boolean> => {
     const page = roomIndex.listAnomalies({ roomId, limit: 1 })

@@ -11,12 +11,12 @@ import { isPassthroughCallback } from './raw-callback.js'
 /** How long the list of erased callbacks stays cached after the last batch of an import. */
 const cacheTtlMs = 60_000
 const eventsPerYield = 1_000
-/** A wildcard stands for an account within a room ID, so it cannot be longer than a room ID. */
+/** Matches the account that an alias replaced in a room ID. The account cannot be longer than a room ID (48 characters). */
 const wildcard = '.{1,48}'
 
 /** The only details of a callback that remain after an erasure. */
 interface CallbackIdentity {
-  /** The event type of a fact, or the command of any other callback. */
+  /** The event type if the callback was stored as a room event. Otherwise, the vendor's callback command. */
   readonly command: string
   readonly time: string | undefined
   readonly roomId: string | undefined
@@ -52,7 +52,7 @@ const identifyStoredCallback = (command: string, { body, receivedAt }: CallbackE
   return { command, time: eventTime ?? receivedAt, roomId }
 }
 
-/** Lists the identities under which the ledger may have stored a callback. */
+/** Lists each combination of command, time, and room ID under which the ledger may have stored a callback. */
 const identifyCallback = (parsed: ParsedCallback): readonly CallbackIdentity[] => {
   if (parsed.kind === 'fact') {
     const { fact, claimedAt, occurredAt, callback } = parsed.fact
@@ -65,7 +65,7 @@ const identifyCallback = (parsed: ParsedCallback): readonly CallbackIdentity[] =
   return isPassthroughCallback(parsed) ? [identifyStoredCallback(parsed.command, parsed.callback)] : []
 }
 
-/** Compares room IDs. An alias such as `erased:7` in the erased ID matches any text. */
+/** Compares room IDs, treating an erased account's alias as a wildcard. For example, `live_erased:7` matches `live_ann`. */
 const matchesRoomId = (erasedRoomId: string, roomId: string): boolean => {
   const parts = erasedRoomId.split(/erased(?::|%3A)\d+/).map((part) => part.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'))
   return new RegExp(`^${parts.join(wildcard)}$`, 's').test(roomId)

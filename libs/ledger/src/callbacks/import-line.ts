@@ -59,7 +59,7 @@ export const parseImportLine = (text: string, now: string): RawCallback | Invali
   if (line['receivedAt'] !== undefined && time === undefined) {
     return invalid('receivedAt must be an RFC 3339 time such as 2026-03-26T17:29:16.000Z')
   }
-  // Use the body's original text, because parsing it could lose digits of long numbers.
+  // Use the body's original text, because parsing can change long numbers. For example, 144115216631667826 loses its last digits.
   return validateCallback({ ...line, receivedAt: time, body: isObject(line['body']) ? members.get('body') : line['body'] }, now)
 }
 

@@ -60,7 +60,7 @@ export const createQuarantine = (store: EventStore, receive: CallbackReceiver['r
 
     /**
      * Processes a quarantined callback again with the current parser, and records the replay in the same stream.
-     * @param by the ID of the requesting credential
+     * @param by The ID of the credential that requested the replay.
      */
     replay: async (eventId: string, by: string): Promise<ReplayResult | Refusal> => {
       const event = await find(eventId)

@@ -13,9 +13,9 @@ export type CallbackReceipt = (
   | { readonly kind: 'duplicate' | 'kept' | 'ignored' }
   | { readonly kind: 'quarantined' | 'refused'; readonly why: string }
 ) & {
-  /** True if the callback is recorded without its body, so that it cannot be forwarded from the store. */
+  /** True if the callback was recorded without its body. Such a callback cannot be forwarded from the store. */
   readonly isBodyOmitted?: boolean
 }
 
-/** The result of importing a callback. `erased` means that it was skipped, because an erasure has removed a person from it. */
+/** The result of importing a callback. `erased` means that the callback was skipped, because it matches an event that was erased. */
 export type ImportReceipt = CallbackReceipt | { readonly kind: 'erased' }

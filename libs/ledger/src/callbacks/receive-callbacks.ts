@@ -36,17 +36,17 @@ export interface CallbackReceiverDeps {
   /** Parses a vendor callback, with `now` as its default receipt time. */
   readonly read: (incoming: RawCallback, now: string) => ParsedCallback
   readonly extension?: CallbackExtension | undefined
-  /** Finds duplicates of events that the store hides. Without it, only a room's visible events are checked. */
+  /** Finds duplicates of events that are no longer readable in a room's stream. If omitted, only the readable events are checked. */
   readonly hiddenEvents?: HiddenEventLookup | undefined
   /** Called after a callback was quarantined because an ACL protects the room's stream. */
   readonly onAccessDenied?: (stream: string) => void
 }
 
-/** Remembers the events that a deletion or a limit has hidden from a room's stream. */
+/** Looks up events that are no longer readable in a room's stream, for example because the stream was deleted or truncated. */
 export interface HiddenEventLookup {
-  /** Returns true if the stream is known to be restricted. It is called for every callback, so it must be fast. */
+  /** Returns true if the stream may have hidden events. This function is called for every callback, so it must be fast. */
   readonly isRestricted: (stream: string) => boolean
-  /** Returns those of the event IDs that were ever recorded. */
+  /** Returns the subset of the given event IDs that have ever been recorded. */
   readonly findRecorded: (eventIds: readonly string[]) => Promise<ReadonlySet<string>>
 }
 
@@ -70,7 +70,7 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
     const facts = callbacks.flatMap((callback) => (callback.kind === 'fact' ? [callback.fact] : []))
     if (facts.length > 0) {
       return recordFacts(deps, facts).catch(async (error: unknown) => {
-        // The vendor may not retry, so keep the callback until an administrator has corrected the ACL and replays it.
+        // The vendor may not retry, so quarantine the callback. An administrator can replay it after correcting the stream's ACL.
         if (error instanceof StreamAccessDeniedError) {
           const receipts = await quarantine(facts, "the event store denies access to the room's stream")
           deps.onAccessDenied?.(error.deniedStream)
@@ -161,7 +161,8 @@ const recordFacts = async (
   } = await ledger.record(
     roomId,
     (current) => {
-      // The room's state cannot reveal a duplicate of a hidden event, so write nothing until the IDs have been looked up.
+      // The room's state omits events that were deleted or truncated, so it cannot detect their duplicates. Look up the event IDs before
+      // writing anything.
       if (!recordedIds && mayHideEvents(current)) {
         return { events: [], result: undefined }
       }

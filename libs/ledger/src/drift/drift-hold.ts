@@ -71,7 +71,7 @@ export const createMassDeletionHold = (store: EventStore, now: () => string) => 
     state.state === 'accepted' && Date.parse(now()) - Date.parse(state.decision!.at) > acceptanceTtlMs
       ? { ...state, state: 'running' }
       : state
-  /** Appends the event only if the current state is `from`. Returns true if it was appended. */
+  /** Appends the event only if the drift scan is in the state given by `from`. Returns true if the event was appended. */
   const transition = async (from: DriftScanState['state'], type: string, data: JsonObject, since?: string): Promise<boolean> => {
     const { result } = await aggregate.handle(driftStream, (state) => {
       const applies = applyExpiry(state).state === from && (since === undefined || since === state.hold?.since)

@@ -7,8 +7,8 @@ import { reconcileInBackground, type BackgroundReconciliationDeps } from '../rec
 import type { MassDeletionGuard } from './mass-deletion-guard.js'
 
 /**
- * Works like `decideObservation`, but ignores the result if the only differences are empty fields that no callback has ever reported. Such
- * fields do not indicate a missed callback, and would otherwise produce a spurious event for every healthy room.
+ * Works like `decideObservation`, but returns no events if the only differences are empty fields that no callback has ever reported, such
+ * as `notice: ''`. These fields do not indicate a missed callback, and would otherwise produce an event for every healthy room.
  */
 const decideDrift = (state: RoomState, observation: Observation): readonly UncommittedRoomEvent[] => {
   const knownInfo = state.life?.info ?? {}
@@ -52,8 +52,8 @@ const defaultPauses = {
   held: 1_000,
 }
 /**
- * The scan rate, in rooms per second, while an administrator is waiting for results. The scan also runs ten times faster than usual while
- * it confirms that rooms are missing, but that increase is capped at this rate.
+ * The scan rate, in rooms per second, while an administrator is waiting for results. It also caps the tenfold speedup that applies while
+ * missing rooms are being confirmed. For example, a configured rate of 2 rises to 20, but a rate of 50 rises only to 100.
  */
 const maxBoostedRate = 100
 /** The maximum number of rooms checked concurrently. Concurrency lets the scan maintain its configured rate when the vendor is slow. */
@@ -102,7 +102,7 @@ export const createDriftScan = (deps: DriftScanDeps) => {
     return state.heardAt <= quietSince && state.life?.status === 'active' && getOpenOperations(state).length === 0
   }
 
-  /** @param isRecheck is true if the vendor has already reported this room as missing once */
+  /** @param isRecheck True if the vendor has already reported this room as missing once. */
   const checkRoom = async (roomId: string, isRecheck: boolean): Promise<void> => {
     const startedAt = performance.now()
     const mayRecordAsGone = () => deletionGuard.recordMissing(roomId, isRecheck)

@@ -1,7 +1,7 @@
 import { maxRoomsPerMassDeletion, type MassDeletionHold, type DriftScanState, type MissingRoomsReport } from './drift-hold.js'
 import { createMissingRoomTracker, missingRoomThreshold } from './missing-rooms.js'
 
-/** How long to cache the drift scan's state, depending on that state. It is always reloaded before a room is marked as destroyed. */
+/** The cache lifetime for each state of the drift scan. The state is always reloaded before a room is marked as destroyed. */
 const refreshIntervalMs = { running: 10_000, accepted: 1_000, held: 1_000 }
 /** The maximum time to spend looking for more missing rooms before pausing, so that an administrator can review them all at once. */
 const maxSurveyMs = 60_000
@@ -14,7 +14,7 @@ const roundsToSurvey = 2
 /**
  * Decides whether background reconciliation may mark a missing room as destroyed. If too many rooms are missing, the service may be
  * connected to the wrong application. The guard then pauses the drift scan until an administrator approves or discards the deletion.
- * @param onHeld is called when this instance detects a new mass-deletion hold
+ * @param onHeld Called when this instance detects that the drift scan has been paused.
  */
 export const createMassDeletionGuard = (hold: MassDeletionHold, onHeld: (findings: MissingRoomsReport) => void) => {
   let tracker = createMissingRoomTracker()

@@ -1,4 +1,7 @@
-/** The drift scan pauses when the number of missing rooms exceeds both this threshold and 10% of the rooms checked in the last hour. */
+/**
+ * The drift scan pauses when the number of missing rooms exceeds both this threshold and 10% of the rooms checked in the last hour. For
+ * example, 11 missing rooms out of 100 pause the scan, but 11 out of 200 do not.
+ */
 export const missingRoomThreshold = 10
 const maxMissingShare = 0.1
 const windowMs = 3_600_000
@@ -15,7 +18,7 @@ export const createMissingRoomTracker = () => {
   const unconfirmed = new Set<string>()
   let missingCount = 0
   let checksSinceFirstMissing = 0
-  /** True if the set of unconfirmed missing rooms was not empty when the current scan started, and has not been emptied since. */
+  /** True if there have been unconfirmed missing rooms at all times since the current scan started. */
   let hadUnconfirmedAtRoundStart = false
   let hasCheckedAllRooms = false
 

@@ -12,8 +12,9 @@ const maxRooms = 100_000
 const toKey = (roomId: string): string => hash('sha256', roomId, 'base64')
 
 /**
- * Caches the last time that reconciliation found each room unchanged, because no event is written in that case. If a later reconciliation
- * check finds a change, the cached time is stored as the change's `occurredAfter`.
+ * Caches the last time that a reconciliation check found each room unchanged, because no event is written in that case. If a later check
+ * finds a change, the cached time becomes the change's `occurredAfter`. For example, if a room is unchanged at 10:00 and has a new owner at
+ * 10:05, the owner changed between those two times.
  */
 export class UnchangedRoomCache {
   private readonly checks = new LRUCache<string, UnchangedRoomObservation>({ maxSize: maxRooms, sizeCalculation: () => 1 })

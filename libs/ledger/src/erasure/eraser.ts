@@ -16,7 +16,7 @@ import { readCallbackValues, removeBodies } from './rules/stored-callback.js'
 export const mentionPolicies = ['replace', 'keep'] as const
 export type MentionPolicy = (typeof mentionPolicies)[number]
 
-/** An account ID with fewer bytes, such as `1` or `live`, is likely to occur in other people's text by chance. */
+/** An account ID shorter than this many bytes, such as `1` or `live`, is likely to occur in other people's text by chance. */
 const minDistinctiveBytes = 8
 
 export const getDefaultMentionPolicy = (account: string): MentionPolicy =>
@@ -37,9 +37,9 @@ export interface EraserOptions {
   readonly account: string
   /** The name that replaces the account, such as `erased:7`. */
   readonly alias: string
-  /** The default depends on the length of the account. */
+  /** Whether to replace or keep occurrences of the account in text. Default: `replace` if the account has at least 8 bytes, else `keep`. */
   readonly mentions?: MentionPolicy | undefined
-  /** Called for each mention, whether it is replaced or kept. Text that is removed anyway has no mentions. */
+  /** Called for each occurrence of the account in text, whether it is replaced or kept. Not called for text that is removed entirely. */
   readonly onMention?: (mention: Mention) => void
 }
 
@@ -53,9 +53,9 @@ const getCredentialId = ({ data, foreign }: RecordedEvent): unknown =>
   foreign === undefined ? (data['requestedBy'] as JsonObject | undefined)?.['id'] : undefined
 
 /**
- * Applies the rules of an erasure to events (docs/how-to/erase-a-person.md). An eraser remembers the rooms that it has renamed and the
- * event IDs that it has replaced, so pass it the streams in the order of `sortStreamsForErasure`.
- * @param newIds collects the new event IDs by old ID
+ * Applies the rules of an erasure to events (docs/how-to/erase-a-person.md). The eraser remembers renamed rooms and replaced event IDs, and
+ * uses them in later streams. Pass the streams in the order that `sortStreamsForErasure` returns.
+ * @param newIds Receives a mapping from each replaced event ID to its new ID.
  */
 export const createEraser = (options: EraserOptions, newIds = new Map<string, string>()) => {
   const { erasureId, account, alias, mentions = getDefaultMentionPolicy(account), onMention } = options
@@ -63,7 +63,10 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
   const replaceInRoomId = (roomId: string): string => replaceAccount(roomId).text
   const isAlias = /^erased:\d+$/.test(account)
   const replacesMentions = mentions === 'replace' && !isAlias
-  /** The rooms that are named after the account, by their new IDs. A resumed erasure finds some of them already renamed. */
+  /**
+   * The rooms that the account has owned. They are listed by their new IDs, such as `live_erased:7` for `live_ann`, because an interrupted
+   * erasure may already have renamed some of them.
+   */
   const namesakeRooms = new Set<string>()
   const reportedRoomIds = new Set<string>()
 
@@ -78,7 +81,7 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
     return replacesMentions ? result.text : text
   }
 
-  /** A room ID is repeated in many events, but its mentions count only once. */
+  /** Returns the room's new ID. An account in a room ID is reported as a mention only once, although many events repeat the ID. */
   const handleRoomId = (roomId: string): string => {
     if (!reportedRoomIds.has(roomId) && !isNamesake(roomId)) {
       reportedRoomIds.add(roomId)
@@ -89,7 +92,8 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
 
   /**
    * Returns true if a stored callback contains something that must be erased.
-   * @param fieldValues the values of the event's own fields. A fact's body repeats them, and their mentions must not count twice.
+   * @param fieldValues The values of the event's own fields, such as the room name. The callback body repeats these values, so they are
+   *   skipped to avoid counting a mention twice.
    */
   const inspectBody = (values: readonly BodyValue[], fieldValues: ReadonlySet<string>, roomId: string | null): boolean => {
     const changedValues = values.filter((value) => {
@@ -102,7 +106,7 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
     return changedValues.length > 0
   }
 
-  /** The ledger never uses a foreign event's content, so all of it is removed if any of it must be erased. */
+  /** Redacts an event that another program wrote. The ledger never uses its content, so any match removes the whole content. */
   const redactForeign = (event: RecordedEvent): RecordedEvent => {
     const roomId = getRoomIdOfStream(event.stream) ?? null
     const matches = listForeignStrings(event).filter((text) => text === account || handleMentions(text, 'data', roomId) !== text)
@@ -111,8 +115,8 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
   }
 
   /**
-   * Returns the event without the person's data, or the same object if it has none. The event's ID and references stay unchanged.
-   * @param credentialIds the credentials that made the requests in the event's stream
+   * Returns the event without the person's data, or the same object if there is nothing to remove. Event IDs are not replaced here.
+   * @param credentialIds The IDs of the credentials that made the requests in the event's stream.
    */
   const redact = (event: RecordedEvent, isInSoleOwnerLife: boolean, credentialIds: ReadonlySet<unknown>): RecordedEvent => {
     if (event.foreign !== undefined) {
@@ -192,14 +196,15 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
       const credentialIds = new Set(events.map(getCredentialId))
       const redactedEvents = events.map((event) => redact(event, ownership?.soleOwnerEventIds.has(event.id) ?? false, credentialIds))
       const changedEvents = new Set(events.filter((event, index) => redactedEvents[index] !== event))
-      // The ID of a replay is derived from the ID of the quarantined callback, so it could be used to guess the account too.
+      // A replay event's ID is derived from the quarantined callback's ID. Replace both IDs, because either could be used to guess the
+      // account.
       const changedIds = new Set<unknown>([...changedEvents].map(({ id }) => id))
       for (const event of events) {
         if (event.type === 'CallbackReplayed' && event.foreign === undefined && changedIds.has(event.data['eventId'])) {
           changedEvents.add(event)
         }
       }
-      // An ID is assigned only once, because other streams may already refer to it.
+      // Never change a replacement ID once it has been assigned, because other streams may already refer to it.
       for (const [oldId, newId] of assignNewIds(events, changedEvents)) {
         newIds.set(oldId, newIds.get(oldId) ?? newId)
       }

@@ -21,9 +21,9 @@ export interface ErasureRequest extends ErasureSubject {
   readonly by: Requester
 }
 
-/** A request together with its mention counts, which cannot be computed again once events have been rewritten. */
+/** An erasure request, with the number of times that the account occurs in text. The rewrite makes it impossible to count them later. */
 export interface PlannedErasure extends ErasureRequest {
-  /** Missing if an earlier release began the erasure. */
+  /** Undefined if the erasure was started by an earlier release, which did not count mentions. */
   readonly mentionCounts?: MentionCounts
 }
 
@@ -45,7 +45,10 @@ const toPending = ({ data, metadata, revision, position }: RecordedEvent, reques
   requestedAt: String(metadata['recordedAt']),
 })
 
-/** The write-ahead journal that lets any instance resume an erasure after a failure or a crash. Every method can throw StoreUnavailableError. */
+/**
+ * The write-ahead journal that lets any instance resume an erasure after a failure or a crash. Every method can throw
+ * StoreUnavailableError.
+ */
 export class ErasureJournal {
   readonly #store: EventStore
   readonly #now: () => string
@@ -64,7 +67,7 @@ export class ErasureJournal {
   async begin(erasureId: string, request: PlannedErasure): Promise<PendingErasure> {
     const cipher = await loadJournalCipher(this.#store)
     const event = createNonRoomEvent('ErasureBegun', { erasureId, encrypted: cipher.encrypt(request) }, this.#now())
-    // A conflict reports the stream's revision even if the server has truncated all of its events.
+    // If the server has truncated all of the stream's events, the only way to learn its revision is from a failed append.
     let reportedRevision = -1
     for (let attempt = 0; attempt < maxBeginAttempts; attempt += 1) {
       const events = await this.#read()

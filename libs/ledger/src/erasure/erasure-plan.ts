@@ -9,7 +9,7 @@ import { isDeliveryProgressStream, scanForAccount, sortStreamsForErasure } from 
 import { readWholeStream } from './own-events.js'
 
 const maxListedMentions = 100
-/** A plan needs an alias that no real erasure has used. Their numbers start at 1. */
+/** The alias used while planning an erasure. It cannot collide with a real alias, because real aliases start at `erased:1`. */
 const placeholderAlias = 'erased:0'
 
 /** The number of rooms and events that an erasure changes. */
@@ -34,16 +34,19 @@ export interface ErasureBlocker {
 
 export interface ErasureSubject {
   readonly account: string
-  /** Whether to replace or keep mentions. The default depends on the length of the account. */
+  /** Whether to replace or keep occurrences of the account in text. Default: `replace` if the account has at least 8 bytes, else `keep`. */
   readonly mentions?: MentionPolicy | undefined
 }
 
 /** Describes what an erasure would do. */
 export interface ErasurePlan extends ErasureCounts {
   readonly mentions: MentionCounts
-  /** The first 100 mentions. */
+  /** The first 100 occurrences of the account in text. */
   readonly mentionItems: readonly Mention[]
-  /** The rooms where the next callback or reconciliation check would record the account next to its alias. */
+  /**
+   * The rooms that prevent the erasure, such as an active room that the account owns. The next callback or reconciliation check would store
+   * the account again and link it to its alias.
+   */
   readonly blockers: readonly ErasureBlocker[]
   /** The current IDs of the events that would change. */
   readonly eventIds: ReadonlySet<string>
@@ -100,7 +103,7 @@ export const planErasure = async (
       continue
     }
     const replacements = eraser.eraseIn(await readWholeStream(store, stream))
-    // The other streams hold the service's own bookkeeping, which the record of an erasure does not count.
+    // Count only the events that the Merkle tree covers. The other streams contain the service's internal bookkeeping.
     if (isAuditedStream(merkleTreeStreams, stream)) {
       events += replacements.length
       replacements.forEach(({ before }) => eventIds.add(before.id))
@@ -115,7 +118,10 @@ export const planErasure = async (
   return { rooms, events, mentions: { total: mentionCount, kept }, mentionItems, blockers, eventIds }
 }
 
-/** Returns the manual step for the mentions that an erasure has kept. It never quotes them, because they contain the account. */
+/**
+ * Tells the administrator how to handle the occurrences of the account that an erasure left in text. The message never quotes that text,
+ * because it contains the account.
+ */
 export const describeKeptMentions = (mentions: MentionCounts | undefined): readonly string[] => {
   if (!mentions || mentions.kept === 0) {
     return []

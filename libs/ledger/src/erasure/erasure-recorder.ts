@@ -18,7 +18,10 @@ import { readWholeStream } from './own-events.js'
 /** The maximum number of redacted events that one `SubjectErased` event covers. */
 const maxEventsPerRecord = 500
 
-/** Returns the stream that records the redaction of a stream's events. A room has its own records, so that its export verifies. */
+/**
+ * Returns the stream that records the redaction of the given stream's events. For example, redactions in `room-r1` and `onAir-r1` are both
+ * recorded in `room-r1`, so that an export of that room can be verified on its own.
+ */
 export const getRecordStream = (stream: string): string => {
   if (stream.startsWith(onAirStreamPrefix)) {
     return toRoomStreamName(parseOnAirStreamName(stream))
@@ -47,9 +50,9 @@ export const getRedactedEventHashes = ({ metadata }: RecordedEvent): readonly st
   (metadata['remains'] as readonly string[] | undefined) ?? []
 
 /**
- * Writes `SubjectErased` events with the hashes of redacted events. They prove that the changes came from an erasure, and they notify feed
- * consumers.
- * @param roomRecordType the type of the records in room streams. The feed delivers only `SubjectErased`.
+ * Writes `SubjectErased` events that list the hashes of redacted events. These records prove that the changes came from an erasure, and
+ * they notify feed consumers.
+ * @param roomRecordType The event type to use for records in room streams. The feed delivers a record only if its type is `SubjectErased`.
  */
 export const createErasureRecorder = (
   store: EventStore,
@@ -58,7 +61,10 @@ export const createErasureRecorder = (
   roomRecordType = 'SubjectErased',
 ) => {
   const append = createDeduplicatingAppender(store)
-  /** Takes the records of a room whose stream was permanently deleted. It is a room stream, because the feed delivers only those. */
+  /**
+   * Returns the stream for erasure records if the room's own stream was permanently deleted. The substitute is named like a room stream, so
+   * that the feed delivers its records.
+   */
   const substituteStreamOf = (erasureId: string): string => toRoomStreamName(`erasure:${erasureId}`)
 
   const appendToRoom = async (stream: string, records: readonly EventToAppend[], erasureId: string): Promise<void> => {
@@ -68,7 +74,7 @@ export const createErasureRecorder = (
         await append(stream, records)
         return
       }
-      // If the server has deleted or truncated the stream, there is no revision to expect.
+      // The stream was deleted or truncated, so its revision is unknown. Append without an expected revision.
       for (const chunk of chunkForAppend(records, (record) => JSON.stringify(record).length)) {
         await store.append(stream, chunk, 'any')
       }
@@ -80,7 +86,10 @@ export const createErasureRecorder = (
     }
   }
 
-  /** @param stream contains the redacted events. The records go to the stream that `getRecordStream` returns. */
+  /**
+   * Appends erasure records for the redacted events to the stream that `getRecordStream` returns.
+   * @param stream The stream that contains the redacted events.
+   */
   const appendAll = async (stream: string, events: readonly RecordedEvent[], erasureId: string, by: string): Promise<void> => {
     if (events.length === 0) {
       return

@@ -38,7 +38,7 @@ export interface AccountErasureServiceDeps {
    * Runs the task with event deliveries paused, because they could write cached room IDs back into the log. Default: nothing is paused.
    */
   readonly withDeliveriesPaused?: (task: () => Promise<void>) => Promise<void>
-  /** Stores the events that are queued in memory. Otherwise, they could bring the account back after the erasure. */
+  /** Stores the events that are queued in memory. If they were stored after the erasure, they could reintroduce the account. */
   readonly flushQueuedEvents?: () => Promise<void>
   /** Removes the account from places outside the ledger. Called before the erasure is complete, possibly more than once. */
   readonly onErased?: (account: string) => Promise<void>

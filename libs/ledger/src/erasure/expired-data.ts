@@ -25,13 +25,16 @@ const storedCallbackTypes = new Set(['CallbackKept', 'CallbackQuarantined', 'Cal
 /** Returns the time before which data has expired. Both `now` and the result are RFC 3339 timestamps. */
 export const getRetentionCutoff = (now: string, days: number): string => new Date(Date.parse(now) - days * dayMs).toISOString()
 
-/** True if the room's last life ended before the cutoff and no operation is open. Retention empties such a room completely. */
+/**
+ * Returns true if the room was destroyed before the cutoff, has not been created again, and has no open operation. Retention removes all
+ * data of such a room.
+ */
 export const isRoomExpired = (events: readonly RecordedEvent[], cutoff: string): boolean => {
   const { life, operations } = foldRoom(readRoomEvents(events, isRoomNotFound))
   return life?.status === 'destroyed' && life.updatedAt < cutoff && !operations.some(isOperationOpen)
 }
 
-/** Finds the expired lives among the events of a room's stream. The room's last life is never included. */
+/** Finds a room's earlier lives (creation to destruction) that ended before the cutoff. The most recent life is never included. */
 export const findExpiredLivesIn = (events: readonly RecordedEvent[], cutoff: string): ExpiredLives | undefined =>
   findExpiredLives(readRoomEvents(events, isRoomNotFound), cutoff)
 
@@ -51,8 +54,8 @@ const hasFact = async (log: EventLog, roomId: string): Promise<boolean> => {
 }
 
 /**
- * Creates the test for callbacks that expire by their own age. They include the on-air events of a room that the ledger does not know,
- * such as a conference room, because those belong to no life that could expire.
+ * Creates a predicate for callbacks that expire individually, based on their age. These include the seat and presence events of a room that
+ * the ledger does not know, such as a conference room, because they cannot expire together with the room.
  */
 const createExpiredCallbackTest = (log: EventLog, cutoff: string) => {
   const isKnownByStream = new Map<string, boolean>()
@@ -85,7 +88,7 @@ async function* scanLog(log: EventLog, prefixes: readonly string[], after: bigin
   }
 }
 
-/** Reads up to `limit` callbacks that have expired by their own age, starting after a log position. */
+/** Reads up to `limit` callbacks that are older than the cutoff and expire independently of any room, starting after a log position. */
 export const readExpiredCallbacks = async (
   log: EventLog,
   cutoff: string,
@@ -102,8 +105,8 @@ export const readExpiredCallbacks = async (
 }
 
 /**
- * Finds the data that only `RETENTION_SCOPE=all` removes. If the signal is aborted, the result covers only a part of the log.
- * @returns the number of expired lives by room stream, and the number of expired callbacks
+ * Finds the data that only `RETENTION_SCOPE=all` removes. If the signal is aborted, the result covers only part of the log.
+ * @returns The number of expired lives (creation to destruction) in each room stream, and the number of expired callbacks.
  * @throws StoreUnavailableError
  */
 export const findDataBeyondDefaultScope = async (log: EventLog, cutoff: string, signal: AbortSignal) => {
@@ -116,7 +119,7 @@ export const findDataBeyondDefaultScope = async (log: EventLog, cutoff: string, 
     if (await isExpiredCallback(event)) {
       callbacks += 1
     }
-    // A life ends with a destroy event or, if that was lost, with the next create event.
+    // A room's life ends with `RoomDestroyed`. If that callback was lost, the life ends with the next `RoomCreated`.
     const mayEndLife = stream.startsWith(roomStreamPrefix) && (type === 'RoomDestroyed' || type === 'RoomCreated')
     if (!mayEndLife || checkedStreams.has(stream) || !isOlderThan(event, cutoff)) {
       continue

@@ -21,10 +21,13 @@ export interface AccountScan {
  */
 export const isDeliveryProgressStream = (stream: string): boolean => /^(feedConsumer|webhook|forward)-/.test(stream)
 
-/** Returns true for a stream whose events can get new IDs in an erasure. */
+/** Returns true for a stream that stores callbacks. An erasure can replace the event IDs in these streams. */
 export const isCallbackStream = (stream: string): boolean => callbackStreams.some((prefix) => stream.startsWith(prefix))
 
-/** Sorts streams so that each comes after the streams whose room IDs and event IDs it can refer to. */
+/**
+ * Sorts streams so that an erasure replaces a room ID or event ID before it updates the references to that ID. For example, `room-r1` comes
+ * before `webhook-billing`, which refers to the room's events.
+ */
 export const sortStreamsForErasure = (streams: Iterable<string>): readonly string[] => {
   const getRank = (stream: string): number => {
     if (isCallbackStream(stream)) {

@@ -2,12 +2,12 @@ import { isAuditedStream } from '#audit'
 import { readStreamFromLog, StreamAccessDeniedError, type EventLog, type RecordedEvent } from '#store'
 import { bookkeepingStreams, merkleTreeStreams } from '../streams.js'
 
-/** The stream name prefixes that an erasure reads. The store filters by them, so other applications' events are not even transferred. */
+/** The stream name prefixes that an erasure reads. The store applies this filter, so events in other streams are never transferred. */
 export const erasableStreamPrefixes: readonly string[] = [...merkleTreeStreams, ...bookkeepingStreams]
 
 /**
- * Returns false for an event of another application on the same EventStoreDB. Names such as `webhook-1` are common, so an event outside
- * the Merkle tree must also have the metadata that this service writes.
+ * Returns true if the event belongs to this service and not to another application on the same EventStoreDB. Stream names such as
+ * `webhook-1` are common, so an event outside the Merkle tree must also have the metadata that this service writes.
  */
 export const isOwnEvent = ({ stream, metadata }: RecordedEvent): boolean => {
   if (isAuditedStream(merkleTreeStreams, stream)) {
@@ -17,8 +17,9 @@ export const isOwnEvent = ({ stream, metadata }: RecordedEvent): boolean => {
 }
 
 /**
- * Reads the ledger's events in a stream, including those that were deleted, truncated, or protected by an ACL on EventStoreDB. The server hides such events
- * from stream reads, but keeps them in its log until a scavenge, so exports, the feed, and `migrate` still deliver them.
+ * Reads the ledger's events in a stream, including events that were deleted, truncated, or protected by an ACL on EventStoreDB. The server
+ * hides such events from stream reads, but keeps them in its log until a scavenge. Exports, the feed, and `migrate` can therefore still
+ * deliver them.
  * @throws StoreUnavailableError
  */
 export const readWholeStream = async (store: EventLog, stream: string): Promise<RecordedEvent[]> => {

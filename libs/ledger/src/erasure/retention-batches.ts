@@ -9,7 +9,7 @@ import { rewriteWithRetry } from './rewrite-with-retry.js'
 
 export type RetentionBatchDeps = Pick<AccountErasureServiceDeps, 'store' | 'stamp' | 'derivedFiles' | 'onRewritten'>
 
-/** An event to empty. By default, it stays in its stream and gets an empty `data` object. */
+/** An expired event whose content will be removed. By default, the event stays in its stream and its `data` becomes an empty object. */
 export interface ExpiredEvent {
   readonly event: RecordedEvent
   readonly stream?: string
@@ -17,27 +17,27 @@ export interface ExpiredEvent {
 }
 
 /**
- * The journal event that announces a batch. A `RoomsEmptied` batch moves whole rooms to new streams. An `EventsEmptied` batch leaves the
- * events in their streams.
+ * The type of the journal event that marks the start of a retention batch. A `RoomsEmptied` batch moves whole rooms to new streams. An
+ * `EventsEmptied` batch leaves the events in their streams.
  */
 type BatchType = 'RoomsEmptied' | 'EventsEmptied'
 
-/** Ends the name of the stream that an emptied room's on-air events move to. */
+/** The suffix of the stream that receives an expired room's seat and presence events, as in `emptied-{uuid}-onAir`. */
 export const emptiedOnAirSuffix = '-onAir'
-/** Lists the `EventsEmptied` batches that have finished. Without it, each startup would have to search all streams for their events. */
+/** The stream that lists finished `EventsEmptied` batches, so that startup does not have to search all streams for their events. */
 const finishedBatchesStream = 'retentionBatches'
-/** Until a batch is this old, another instance may still be about to rewrite its events. */
+/** An unfinished batch counts as abandoned after this long. Until then, another instance may still be working on it. */
 const maxBatchAgeMs = 3_600_000
 
-/** The emptied event keeps only its storage time and its Merkle leaf. */
+/** Builds the replacement for an expired event. Only the event's recording time and Merkle leaf are preserved. */
 const toReplacement = (erasureId: string, { event, stream = event.stream, data = {} }: ExpiredEvent): EventReplacement => {
   const metadata = { schema: 1, recordedAt: event.metadata['recordedAt'] ?? null, erasure: createErasureMetadata(erasureId, event) }
   return { before: event, after: { ...event, stream, id: randomUUID(), type: emptiedEventType, data, metadata } }
 }
 
 /**
- * Empties expired events in batches that survive failures and crashes. Callers must hold the rewrite lock. Every asynchronous method can
- * throw StoreUnavailableError.
+ * Removes the content of expired events, in batches that can be resumed after a failure or a crash. Callers must hold the rewrite lock.
+ * Every asynchronous method can throw StoreUnavailableError.
  */
 export class RetentionBatches {
   readonly #deps: RetentionBatchDeps
@@ -52,7 +52,7 @@ export class RetentionBatches {
     this.#recorder = createErasureRecorder(deps.store, deps.stamp, undefined, livesEmptiedEventType)
   }
 
-  /** The number of rooms that this process has emptied completely. */
+  /** The number of rooms whose data this process has removed completely. */
   get emptiedRooms(): number {
     return this.#emptiedRooms
   }
@@ -61,7 +61,10 @@ export class RetentionBatches {
     return this.#unfinishedBatchId !== undefined
   }
 
-  /** @param readExpired is called again if another instance rewrites the same events first */
+  /**
+   * Runs one retention batch.
+   * @param readExpired Returns the expired events. It is called again if another instance rewrites the same events first.
+   */
   async run(type: BatchType, readExpired: () => Promise<readonly ExpiredEvent[]>): Promise<void> {
     const { store, stamp, derivedFiles, onRewritten } = this.#deps
     const erasureId = randomUUID()
@@ -117,7 +120,7 @@ export class RetentionBatches {
     }
   }
 
-  /** A batch was interrupted if some of its emptied events are not listed in an erasure record. */
+  /** Returns the IDs of interrupted `RoomsEmptied` batches. Such a batch has emptied events that no erasure record lists yet. */
   async #findUnrecordedRoomBatches(): Promise<ReadonlySet<unknown>> {
     const { store } = this.#deps
     const unrecordedCounts = new Map<unknown, number>()
@@ -133,7 +136,7 @@ export class RetentionBatches {
     return new Set([...unrecordedCounts].filter(([, count]) => count > 0).map(([erasureId]) => erasureId))
   }
 
-  /** Repeats the steps that follow the rewrite. Returns false if the batch has not emptied any event. */
+  /** Completes an interrupted batch by rebuilding the read models and writing its records. Returns false if it emptied no events. */
   async #finish(erasureId: string, prefixes: readonly string[]): Promise<boolean> {
     const { store, derivedFiles, onRewritten } = this.#deps
     const events: RecordedEvent[] = []

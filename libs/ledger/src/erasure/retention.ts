@@ -15,8 +15,9 @@ interface RetentionDeps extends RetentionBatchDeps, Pick<AccountErasureServiceDe
   /** The number of days after which data expires. 0 disables retention. */
   readonly days: number
   /**
-   * `rooms` empties only the rooms whose last life has expired, and is the default. `all` also empties the expired lives of room IDs that
-   * are still in use, and expired kept and quarantined callbacks.
+   * Which data to remove. `rooms` (the default) removes only rooms that were destroyed before the cutoff and not created again. `all` also
+   * removes the expired broadcasts of room IDs that are still in use, and expired callbacks that were quarantined or stored because of
+   * `LIVE_CALLBACK_KEEP`.
    */
   readonly scope?: 'rooms' | 'all'
   readonly roomIndex: Pick<RoomIndex, 'listRooms' | 'waitFor'>
@@ -35,7 +36,7 @@ const dayMs = 24 * 3_600_000
 const pollIntervalMs = 500
 /** The number of expired rooms to process in one batch. */
 const roomsPerBatch = 200
-/** The batches for rooms that are still in use are smaller, because each room may have years of broadcasts. */
+/** The batch size for rooms that are still in use. It is smaller than `roomsPerBatch`, because each room may have years of broadcasts. */
 const roomsWithLivesPerBatch = 50
 const callbacksPerBatch = 5_000
 
@@ -68,8 +69,8 @@ export const createRetentionService = (deps: RetentionDeps) => {
   }
 
   /**
-   * A batch lists these events before the room's own. If a crash interrupts it between the two streams, the next run still finds the room.
-   * An empty stream is not searched for hidden events, because most rooms have no on-air events.
+   * Reads a room's seat and presence events. A batch must remove these before the room's own events, so that the next run still finds the
+   * room after a crash. If the stream looks empty, the log is not searched for deleted events, because most rooms have no such events.
    */
   const readOnAirEvents = async (roomId: string): Promise<readonly RecordedEvent[]> => {
     const stream = toOnAirStreamName(roomId)

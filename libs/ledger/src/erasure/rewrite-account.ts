@@ -25,7 +25,7 @@ export interface ErasureChanges {
 
 interface RewriteOptions {
   readonly streams: ReadonlySet<string>
-  /** The position at which this attempt began. Later events are left alone. */
+  /** The log position at which this attempt began. Later events are not changed. */
   readonly cutoff: bigint
   /** The changes from earlier attempts. This attempt adds its own changes to them. */
   readonly changes: ErasureChanges
@@ -78,8 +78,8 @@ export const replaceAccountInStreams = async (
   }
 
   let orderedStreams = sortStreamsForErasure(streams)
-  // The access log refers to events by ID, and a crash would lose the list of the IDs that have been replaced. So choose the new IDs
-  // without writing anything, and rewrite the access log first.
+  // The access log refers to events by ID, and a crash would lose the mapping from old IDs to new IDs. Compute the new IDs without writing
+  // anything, and rewrite the access log first.
   if (streams.has(accessLogStream)) {
     for (const stream of orderedStreams.filter(isCallbackStream)) {
       eraser.eraseIn(await readErasable(stream))

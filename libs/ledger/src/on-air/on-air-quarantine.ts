@@ -22,8 +22,8 @@ export class OnAirQuarantine {
   }
 
   /**
-   * For a member callback that may name a viewer. Only the reason is stored, once per day, so that a change in the vendor's format is
-   * noticed but cannot flood the store.
+   * Quarantines a member callback without its body, because the body may identify a viewer. Each reason is stored at most once per day, so
+   * a change in the vendor's format is visible but cannot flood the store.
    */
   async storeWithoutBody(why: string, receivedFrom = 'unknown'): Promise<CallbackReceipt> {
     const command = memberStateChangedCommand

@@ -18,9 +18,12 @@ import { decideOnAirEvents, listSeatHolders, type OnAirStreams } from './on-air-
 import { listOwners, Participants, type ParticipantIndex } from './participants.js'
 import { PresenceBuffer } from './presence-buffer.js'
 
-/** How often to look for buffered reports whose accounts have become participants on another instance. */
+/** How often to check whether another instance has recorded a viewer with buffered presence reports as an owner or seat holder. */
 const sweepIntervalMs = 250
-/** The vendor waits only 2 s for a response, and a viewer's callback must succeed even if the store is unavailable. */
+/**
+ * The timeout for looking up a participant in the store. The vendor waits only 2 s for a response, and a callback about a viewer must
+ * succeed even if the store is unavailable.
+ */
 const storeLookupTimeoutMs = 1_000
 const maxStoreLookups = 1_000
 
@@ -31,15 +34,15 @@ export interface OnAirRecorderDeps {
   readonly ledger: RoomLedger
   readonly streams: OnAirStreams
   readonly stamp: EnvelopeContext
-  /** Without an index, as in a local import, participants are looked up in the store. */
+  /** The index used to look up participants. If it is omitted, as in a local import, participants are looked up in the store. */
   readonly roomIndex?: ParticipantIndex
-  /** Receives the errors that do not fail a callback. */
+  /** Called with errors that do not cause a callback to fail, such as a failed participant lookup. */
   readonly onError: (error: unknown) => void
 }
 
 /**
- * Records seat and member callbacks. Presence is recorded only for participants, who have ever owned the room or held one of its seats.
- * A report about anyone else is buffered in memory, without touching the store.
+ * Records seat and member callbacks. Presence (entering or leaving a room) is recorded only for participants. A participant is an account
+ * that has ever owned the room or held one of its seats. Reports about other accounts are only buffered in memory.
  */
 export class OnAirRecorder implements CallbackExtension {
   private readonly deps: OnAirRecorderDeps
@@ -112,7 +115,7 @@ export class OnAirRecorder implements CallbackExtension {
         receipts[line] = onAir.type === 'SeatsChanged' ? receipt : combineReceipts(receipt, batch[line]!.receipt)
       }
     })
-    // The other lines may name new owners, or be invalid. They are handled as if they had just been received.
+    // The remaining lines may report new owners or be invalid. Process them in the same way as live callbacks.
     const handledLines = new Set(validLines.map(({ line }) => line))
     for (const [line, processed] of batch.entries()) {
       if (!handledLines.has(line)) {
@@ -122,7 +125,10 @@ export class OnAirRecorder implements CallbackExtension {
     return receipts
   }
 
-  /** Call this once an event that names these owners or seat holders is durable. It records their buffered presence reports. */
+  /**
+   * Marks owners or seat holders as participants, and records their buffered presence reports. Call this only after the event that names
+   * them is durable.
+   */
   async addParticipants(roomId: string, accounts: readonly string[]): Promise<void> {
     this.participants.add(roomId, accounts)
     await this.recordBuffered(roomId, accounts)
@@ -146,7 +152,10 @@ export class OnAirRecorder implements CallbackExtension {
     return report.data.accounts.length > 0 ? this.recordBatched(roomId, report) : { kind: 'ignored' }
   }
 
-  /** Stands in for the index while it catches up. If the lookup fails, the report stays buffered for the sweep. */
+  /**
+   * Looks up participants in the store while the room index catches up. If the lookup fails, the presence report stays buffered, and
+   * `sweep` checks it later.
+   */
   private async lookUpInStore(roomId: string, accounts: readonly string[]): Promise<void> {
     this.storeLookups += 1
     try {
@@ -158,7 +167,10 @@ export class OnAirRecorder implements CallbackExtension {
     }
   }
 
-  /** An import can be far ahead of the index, so it looks up participants in the store and in the batch itself. */
+  /**
+   * Imports one room's callbacks. The room index can lag far behind an import, so participants are looked up in the store and in the batch
+   * itself.
+   */
   private async importRoom(roomId: string, callbacks: readonly ValidCallback[]): Promise<readonly CallbackReceipt[]> {
     const seatHolders = callbacks.flatMap((callback) => (callback.type === 'SeatsChanged' ? listSeatHolders(callback) : []))
     const members = callbacks.flatMap((callback) => (callback.type === 'PresenceChanged' ? callback.data.accounts : []))
@@ -171,7 +183,7 @@ export class OnAirRecorder implements CallbackExtension {
     return receipts
   }
 
-  /** Buffers the reports about viewers, and returns the callback with only its participants. */
+  /** Buffers the presence reports about viewers, and returns a copy of the callback that lists only the participants. */
   private bufferViewers(callback: PresenceCallback, isParticipant: (account: string) => boolean): PresenceCallback {
     const accounts: string[] = []
     for (const account of callback.data.accounts) {
@@ -192,7 +204,10 @@ export class OnAirRecorder implements CallbackExtension {
     }
   }
 
-  /** Drops expired reports, and records those whose accounts have appeared in the index since the last sweep. */
+  /**
+   * Drops expired presence reports from the buffer. Then records the reports about accounts that the room index newly lists as
+   * participants.
+   */
   private async sweep(): Promise<void> {
     this.buffer.removeExpired()
     if (this.buffer.isEmpty) {
@@ -214,7 +229,7 @@ export class OnAirRecorder implements CallbackExtension {
       if (!(error instanceof StreamDeleted || error instanceof StreamAccessDeniedError)) {
         throw error
       }
-      // A retry by the vendor could not succeed either.
+      // The stream is deleted or protected, so a retry by the vendor would fail too. Quarantine the callbacks instead.
       const why = `a stream of the room ${error instanceof StreamDeleted ? 'was permanently deleted from' : 'is protected by an ACL in'} the event store`
       return Array.fromAsync(callbacks, (callback): CallbackReceipt | Promise<CallbackReceipt> => {
         if (isEmpty(callback)) {
@@ -252,6 +267,9 @@ export class OnAirRecorder implements CallbackExtension {
 const isEmpty = (callback: ValidCallback): boolean =>
   (callback.type === 'SeatsChanged' ? callback.data.seats : callback.data.accounts).length === 0
 
-/** The body of a member callback is stored only if `LIVE_CALLBACK_KEEP` names its command, in which case `ownReceipt` is `kept`. */
+/**
+ * Combines the receipts for a member callback and its presence event. The callback's body is stored only if `LIVE_CALLBACK_KEEP` lists its
+ * command, in which case `ownReceipt.kind` is `kept`.
+ */
 const combineReceipts = (presenceReceipt: CallbackReceipt, ownReceipt: CallbackReceipt): CallbackReceipt =>
   presenceReceipt.kind === 'ignored' ? ownReceipt : { ...presenceReceipt, isBodyOmitted: ownReceipt.kind !== 'kept' }

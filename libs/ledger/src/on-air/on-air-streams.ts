@@ -4,16 +4,16 @@ import { AggregateStore, type EventStore, type EventToAppend, type RecordedEvent
 import { createSalt, deriveId, encodePosition, type EnvelopeContext } from '../envelope.js'
 import type { RoomLedger } from '../room-ledger.js'
 
-/** Limits the cached seat events and presence reports of all rooms, at about 200 bytes each. */
+/** The maximum number of seat events and presence reports to cache across all rooms. Each takes about 200 bytes. */
 const maxCachedItems = 300_000
 
-/** The parts of a room's on-air stream that recording depends on. */
+/** The state of a room's on-air stream that is needed to decide which seat and presence events to record. */
 export interface OnAirState {
   /** The `SeatsChanged` events by ID, without their callbacks. */
   readonly seatEvents: Map<string, OnAirEvent>
   /** The accounts that have ever held a seat. */
   readonly seatHolders: Set<string>
-  /** One key for each account in each `PresenceChanged` event. */
+  /** The deduplication keys of the recorded presence reports. Each account in a `PresenceChanged` event has its own key. */
   readonly presenceKeys: Set<string>
 }
 
@@ -24,7 +24,10 @@ export type NewOnAirEvent = OnAirReport & {
 
 type ReportedTime = Pick<RoomEventMetadata, 'occurredAt' | 'timeSource' | 'claimedAt'>
 
-/** Identifies a report about one account. It uses the time that the vendor sent, because the receipt time differs on each retry. */
+/**
+ * Builds the deduplication key for one account's presence report. The key uses the vendor's timestamp, because the receipt time differs on
+ * each retry.
+ */
 const toPresenceKey = (account: string, { online, cause }: PresenceCallback['data'], time: ReportedTime): string => {
   const vendorTime = time.timeSource === 'received' ? time.claimedAt : time.occurredAt
   return JSON.stringify([account, online, cause, vendorTime])
@@ -32,7 +35,10 @@ const toPresenceKey = (account: string, { online, cause }: PresenceCallback['dat
 
 const createState = (): OnAirState => ({ seatEvents: new Map(), seatHolders: new Set(), presenceKeys: new Set() })
 
-/** Mutating the state is safe, because applying an event twice changes nothing, and a rewrite of the stream clears the cache. */
+/**
+ * Applies events to the state in place. Mutation is safe, because applying an event twice has no further effect, and rewriting the stream
+ * clears the cache.
+ */
 const evolve = (state: OnAirState = createState(), events: readonly RecordedEvent[]): OnAirState => {
   const ownEvents = events.filter(({ foreign }) => foreign === undefined)
   for (const event of ownEvents as unknown as readonly (OnAirReport & { readonly id: string; readonly metadata: RoomEventMetadata })[]) {
@@ -109,9 +115,9 @@ export class OnAirStreams {
   }
 
   /**
-   * Appends the events that `decide` returns, and skips its undefined items.
-   * @param decide must be pure, because it runs again after a conflict with another writer
-   * @returns for each item whether this call wrote it, and the position of the stream's last event
+   * Appends the events that `decide` returns, skipping undefined items.
+   * @param decide Must be pure, because it runs again after a conflict with another writer.
+   * @returns `written`, which tells for each item whether this call wrote it, and the `position` of the stream's last event.
    * @throws StoreUnavailableError if the store failed. The events may have been written.
    */
   async append(
@@ -145,7 +151,7 @@ export class OnAirStreams {
       sdkAppId,
       $correlationId: event.id,
     }
-    // The round trip removes undefined values, which the store does not accept.
+    // Serialize and parse the event to remove undefined values, which the store does not accept.
     return JSON.parse(JSON.stringify({ ...event, metadata: fullMetadata })) as EventToAppend
   }
 }

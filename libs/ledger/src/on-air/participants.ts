@@ -6,7 +6,7 @@ import type { RoomLedger } from '../room-ledger.js'
 import type { OnAirStreams } from './on-air-streams.js'
 import { toParticipantKey } from './presence-buffer.js'
 
-/** Covers the lag of the room index, which is normally well under a second. */
+/** The number of recently recorded participants to cache until the room index has them, which normally takes well under a second. */
 const maxRecentParticipants = 50_000
 const participantsPerPage = 2_000
 
@@ -15,14 +15,14 @@ export type ParticipantIndex = Pick<RoomIndex, 'status' | 'fileId' | 'isParticip
 export const listOwners = (facts: readonly Fact[]): readonly string[] =>
   facts.map(getReportedOwners).flatMap(({ from, to }) => [from, to].filter((account) => account !== undefined))
 
-/** Tells a room's participants, who have ever owned it or held one of its seats, from its viewers. */
+/** Distinguishes a room's participants from its viewers. A participant has owned the room or held one of its seats at some point. */
 export class Participants {
   /** The participants that this instance has just recorded. The index may not have them yet. */
   private readonly recent = new LRUCache<string, true>({ maxSize: maxRecentParticipants, sizeCalculation: () => 1 })
   private readonly ledger: RoomLedger
   private readonly streams: OnAirStreams
   private readonly index: ParticipantIndex | undefined
-  /** How far `readNewInIndex` has read. IDs are valid only within one version of the index file. */
+  /** The last participant that `readNewInIndex` has read. The `id` is valid only in the index file that `fileId` identifies. */
   private cursor = { fileId: '', id: 0 }
 
   constructor(ledger: RoomLedger, streams: OnAirStreams, index: ParticipantIndex | undefined) {
@@ -42,7 +42,10 @@ export class Participants {
     }
   }
 
-  /** Does not read the store, so it may not know yet what another instance has just recorded. */
+  /**
+   * Returns true if the cache or the room index lists the account as a participant. The store is not read, so a participant that another
+   * instance has just recorded may be missed.
+   */
   isKnown(roomId: string, account: string): boolean {
     return this.recent.has(toParticipantKey(roomId, account)) || (this.index?.isParticipant(roomId, account) ?? false)
   }
@@ -54,14 +57,17 @@ export class Participants {
   async findInStore(roomId: string, accounts: readonly string[]): Promise<readonly string[]> {
     const [room, { seatHolders }] = await Promise.all([this.ledger.loadCurrent(roomId), this.streams.load(roomId)])
     const recentOwners = new Set(listOwners(room.facts))
-    // A snapshot lists former owners and administrators together, so only the full history can tell them apart.
+    // A snapshot does not distinguish former owners from administrators. If it lists one of the accounts, read the full history.
     const namedInSnapshot = new Set(room.snapshot?.actors.named)
     const needsHistory = accounts.some((account) => namedInSnapshot.has(account) && !recentOwners.has(account) && !seatHolders.has(account))
     const owners = needsHistory ? new Set(listOwners((await this.ledger.load(roomId)).facts)) : recentOwners
     return accounts.filter((account) => owners.has(account) || seatHolders.has(account))
   }
 
-  /** Yields the participants that the index has learned of since the last call. A page is yielded again if the caller fails on it. */
+  /**
+   * Yields pages of the participants added to the room index since the last call. If the caller throws while processing a page, the next
+   * call yields that page again.
+   */
   async *readNewInIndex(): AsyncGenerator<readonly Participant[]> {
     while (this.index) {
       const fileId = this.index.fileId()

@@ -2,27 +2,28 @@ import { LRUCache } from 'lru-cache'
 import type { PresenceCallback } from '#live-engine'
 
 const retentionMs = 60_000
-/** The estimated memory use of the whole buffer. It is enough for about 75,000 reports. */
+/** The default limit on the buffer's estimated memory use. It is enough for about 75,000 presence reports. */
 const defaultMaxBytes = 32 * 1024 * 1024
 const bytesPerReport = 400
-/** Limits the work for an account that keeps entering and leaving. Its latest reports matter most. */
+/** Only this many of an account's latest reports are buffered. This limits the work for an account that keeps entering and leaving. */
 const maxReportsPerAccount = 32
 
-/** A report about a single account. */
+/** A buffered report that one account entered or left a room. */
 export interface BufferedReport {
   readonly callback: PresenceCallback
   readonly expiresAt: number
 }
 
-/** A room ID cannot contain control characters, so the key is unambiguous. */
+/** Joins a room ID and an account into a cache key. The key is unambiguous, because a room ID cannot contain a line break. */
 export const toParticipantKey = (roomId: string, account: string): string => `${roomId}\n${account}`
 
 /**
- * Keeps presence reports about viewers in memory for 60 seconds, in case a late seat callback shows that a viewer was a co-host. If the
- * buffer is full, the oldest reports are dropped early.
+ * Keeps presence reports about viewers in memory for 60 seconds, in case a late seat callback shows that a viewer was a co-host. For
+ * example, if the seat callback for `ann` arrives 5 seconds after her presence report, the report is still recorded. If the buffer is full,
+ * the oldest reports are dropped early.
  */
 export class PresenceBuffer {
-  /** Reads use `peek`, so the entries stay in the order of their latest report. */
+  /** The reports for each room and account. Read them with `peek`, because `get` would change the order in which they are evicted. */
   private readonly entries: LRUCache<string, readonly BufferedReport[]>
 
   constructor(maxBytes = defaultMaxBytes) {
@@ -47,7 +48,7 @@ export class PresenceBuffer {
     return this.entries.peek(toParticipantKey(roomId, account))?.filter(({ expiresAt }) => expiresAt > Date.now()) ?? []
   }
 
-  /** Removes the given reports, and keeps any that have arrived since they were read. */
+  /** Removes only the given reports. Newer reports about the same accounts stay in the buffer. */
   remove(reports: readonly BufferedReport[]): void {
     for (const report of reports) {
       const { roomId, accounts } = report.callback.data

@@ -8,7 +8,10 @@ import type { OnAirRecorder } from './on-air-recorder.js'
 import { listSeatHolders, type NewOnAirEvent, type OnAirState, type OnAirStreams } from './on-air-streams.js'
 import { listOwners } from './participants.js'
 
-/** Evicting a room is safe. It only widens the bounds of the next difference that is found in that room. */
+/**
+ * The maximum number of rooms whose last check time is cached. Evicting a room is safe. It only widens the time range that is reported for
+ * the next seat change found in that room.
+ */
 const maxRememberedRooms = 100_000
 
 export interface SeatReconcilerDeps {
@@ -30,7 +33,7 @@ export class SeatReconciler implements SeatCheck {
   }
 
   async check(roomId: string, room: RoomState): Promise<SeatCheckOutcome> {
-    // The room check may have found an owner that no callback reported.
+    // The reconciliation check may have found an owner that no callback reported, so register the room's owners as participants.
     await this.deps.recorder.addParticipants(roomId, [...new Set(listOwners(room.facts))])
     return room.life?.status === 'active' ? this.compare(this.deps.live, roomId, room) : 'skipped'
   }

@@ -10,7 +10,10 @@ import {
 } from '#room'
 import { accessLogStream, allowlistedCallbackStreamPrefix, erasuresStream, quarantinePrefix } from '../streams.js'
 
-/** Returns why the ledger cannot have written an event in a room's streams, a callback stream, or the access log. */
+/**
+ * Checks that an event has the format that the ledger writes. Returns a description of the problem, or undefined if there is none. Only
+ * room, on-air, callback, access log, and erasure streams are checked.
+ */
 export const findEventDefect = (event: RecordedEvent): string | undefined => {
   const { stream } = event
   if (stream.startsWith(roomStreamPrefix)) {

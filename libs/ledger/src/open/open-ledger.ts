@@ -50,7 +50,7 @@ const assertNoOtherLedger = async (settings: Settings): Promise<void> => {
   }
 }
 
-/** Prefixes a `StoreUnavailableError` error with the setting's name. A store can disappear or deny access even after it was opened. */
+/** Adds the setting's name to the message of a `StoreUnavailableError`. A store can disappear or deny access even after it was opened. */
 export const addSettingNameToStoreError = (error: unknown): unknown =>
   error instanceof StoreUnavailableError ? prefixWithSetting(error) : error
 

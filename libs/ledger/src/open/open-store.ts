@@ -41,7 +41,7 @@ export const openStore = async (
   { logger, retryForMs, onWaiting }: OpenStoreOptions = {},
 ): Promise<OpenedStore> => {
   if (settings.kind === 'sqlite') {
-    // A file can contain foreign events too, because `migrate` copies them.
+    // Even a SQLite file can contain events that other programs wrote, because `migrate` copies them from EventStoreDB.
     const store = markForeignEvents(await openSqliteEventStore({ path: settings.path, logger }), findEventDefect)
     return { store, projections: () => createEmbeddedProjections(store, projectionDefinitions) }
   }

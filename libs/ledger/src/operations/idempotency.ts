@@ -8,8 +8,8 @@ export const deriveOperationId = (requestedBy: Requester, key: string): string =
   deriveId('operation', requestedBy.kind, requestedBy.id, key)
 
 /**
- * The placeholder for the request hash of an idempotency key after an account erasure. A request that reuses the key then gets the
- * redacted operation.
+ * Replaces the request hash of an idempotency key when an account is erased. A request that reuses the key then receives the redacted
+ * operation.
  */
 export const erasedRequestHash = 'erased'
 
@@ -58,7 +58,10 @@ export const claimIdempotencyKey = async (
   return claimedHash === sha256 || claimedHash === erasedRequestHash
 }
 
-/** Release 9db1f1e recorded `On-Behalf-Of` without percent-decoding it, whereas the name in a new request is decoded. */
+/**
+ * Compares a stored `On-Behalf-Of` name with the decoded name in a new request. Release 9db1f1e stored the name without percent-decoding
+ * it, so a stored `ann%20lee` matches `ann lee`.
+ */
 const isSamePerson = (recordedName: string | undefined, requestedName: string | undefined): boolean => {
   if (recordedName === undefined || recordedName === requestedName) {
     return recordedName === requestedName

@@ -2,15 +2,15 @@ import { yieldIfBusy } from '#async'
 import { groupByRoomLife, placeFacts, type RecordedFact, type RoomLifeSpan } from '#room'
 import type { RoomTimeline } from './timeline/room-timeline.js'
 
-/** How one life of a room ended. */
+/** Describes how one life of a room (one use of its room ID) ended. */
 export interface LifeEnd {
   readonly life: number
   readonly end: NonNullable<RoomLifeSpan<RecordedFact>['end']>
-  /** The last fact that took effect. It is a `RoomDestroyed` event, unless the life was superseded. */
+  /** The last fact that took effect. It is a `RoomDestroyed` event, unless the room was created again without a reported destruction. */
   readonly lastFact: RecordedFact
 }
 
-/** Returns the end of each life that has ended, in chronological order. */
+/** Returns how each finished life of the room (one use of its room ID) ended, in chronological order. */
 export const readLifeEnds = async ({ roomId, segments, reader }: RoomTimeline): Promise<readonly LifeEnd[]> => {
   const ends: LifeEnd[] = []
   for (const segment of segments.filter(({ types }) => types.includes('RoomDestroyed') || types.includes('RoomCreated'))) {

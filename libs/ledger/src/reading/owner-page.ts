@@ -89,7 +89,10 @@ const toOwnersItem = ({ roomId, operations }: RoomTimeline, { revision, ...item 
   position: encodeRoomPosition(roomId, revision),
 })
 
-/** A page starts after the first `skipCount` items, counted from the segment with the index `segment`. They are all in one segment. */
+/**
+ * Where a page of the owner trail starts. Reading begins at the timeline segment with the index `segment`, and skips the first `skipCount`
+ * items. The skipped items always belong to a single segment.
+ */
 interface PageStart {
   readonly segment: number
   readonly skipCount: number
@@ -121,7 +124,10 @@ const findStart = async (timeline: RoomTimeline, cursor: string, options: OwnerT
 const findSegmentOfRevision = ({ segments }: RoomTimeline, revision: number): number =>
   segments.findIndex(({ revisions }) => revisions[0]! <= revision && revision <= revisions.at(-1)! && revisions.includes(revision))
 
-/** Release 965de60 encoded the event ID and the `link` field, and release 9db1f1e only the event ID. */
+/**
+ * Finds the start of a page for a cursor from an earlier release. Cursors from release 965de60 contain the event ID and the `link` field.
+ * Cursors from release 9db1f1e contain only the event ID.
+ */
 const findStartOfLegacyCursor = async (
   timeline: RoomTimeline,
   cursor: string,
@@ -138,7 +144,7 @@ const findStartOfLegacyCursor = async (
       return { segment: findSegmentOfRevision(timeline, ownerships[index]!.revision), skipCount: index + 1 }
     }
   }
-  // An erasure changes event IDs, so the cursor may have been valid. Start again instead of rejecting it.
+  // An erasure changes event IDs, so the cursor may once have been valid. In that case, return the first page instead of an error.
   return (await hasErasedFacts(timeline)) ? startOfTrail : undefined
 }
 

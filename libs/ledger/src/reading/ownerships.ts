@@ -17,7 +17,7 @@ import type { RoomTimeline } from './timeline/room-timeline.js'
 /** Returns the owner trail entry of each fact. */
 export type TrailEntrySource = (facts: readonly RecordedFact[]) => Promise<readonly OwnerTrailEntry[]>
 
-/** Builds the entries without the projection, so that an audit does not depend on it. */
+/** Builds owner trail entries directly from the facts, so that an audit does not depend on the projection. */
 const convertFacts: TrailEntrySource = async (facts) => facts.map(toOwnerTrailEntry)
 
 export interface OwnerTrailOptions {
@@ -41,7 +41,7 @@ export async function* readOwnerships(
   }
 }
 
-/** Returns consecutive items of the owner trail, which include every ownership that may have been in effect at `at`. */
+/** Returns the part of the owner trail around the given time. It includes every ownership that may have been in effect at that time. */
 export const readOwnershipsAround = async (timeline: RoomTimeline, at: string): Promise<readonly OwnerTrailItem[]> => {
   const { segments } = timeline
   const index = findSegmentAt(segments, at)
@@ -65,8 +65,8 @@ export const readOwnerAt = async (timeline: RoomTimeline, at: string): Promise<O
 }
 
 /**
- * Returns the next segment in which an ownership begins, or `index` if there is none. If the start of that ownership is known only within
- * bounds, it may have begun before its segment.
+ * Returns the index of the next segment in which an ownership begins, or `index` if there is none. Queries need that segment because an
+ * ownership with an uncertain start may have begun earlier. For example, an owner who was discovered at 10:05 may have taken over at 10:01.
  */
 const findNextWithOwnerships = ({ segments }: RoomTimeline, index: number): number => {
   const next = segments.findIndex((segment, later) => later > index && segment.hasOwnerships)
@@ -81,7 +81,7 @@ const readSegmentOwnerships = async (
 ): Promise<readonly OwnerTrailItem[]> => {
   await yieldIfBusy()
   const segment = segments[index]!
-  // `at` affects the items only if some of the segment's facts may have occurred after it.
+  // The cached items are valid for this query only if there is no `at` time, or if the whole segment precedes that time.
   const nextStart = segments[index + 1]?.snapshot.start
   const isCacheable = at === undefined || (nextStart !== undefined && nextStart <= at)
   let ownerships = isCacheable ? reader.ownerships.get(segment) : undefined

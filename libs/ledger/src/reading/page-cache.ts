@@ -40,8 +40,9 @@ export const createPageCache = () => {
   let generation = 0
 
   /**
-   * @param keyParts everything that the page depends on, except its source
-   * @param version the version of the source before the page is read, such as the revision of a room
+   * Returns the cached page, or loads and caches it.
+   * @param keyParts Everything that the page depends on, other than the version of its source data.
+   * @param version The version of the source data before the page is read, such as a room's revision.
    */
   const getOrLoad = async <Page extends object>(
     keyParts: readonly unknown[],

@@ -11,8 +11,8 @@ export interface ProjectionTarget {
 export type ProjectionReader = Pick<Projections, 'readEmittedFor'>
 
 /**
- * Reads the entries that a projection emitted for some facts of a room, in recording order. There is one for every fact, because the
- * facts are projected in this process if the server lacks an entry.
+ * Reads the entries that a projection emitted for the given facts, in recording order. Every fact has an entry. If the server does not have
+ * an entry yet, this process computes it.
  */
 export const readProjectedEntries = async <Entry>(
   projections: ProjectionReader,

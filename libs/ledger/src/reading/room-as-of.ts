@@ -62,7 +62,8 @@ const readOperationsAsOf = async (
   const { facts, calls } = toSegmentEvents(await readOperationEvents(timeline, candidates))
   const isVisible = ({ metadata }: RoomEvent): boolean =>
     matchesKnownAtFilter(metadata.recordedAt, asOf) && matchesOccurredAtFilter(metadata.occurredAt, asOf)
-  // A create may take effect after its own time, and only the timeline shows when.
+  // A `RoomCreated` event may take effect later than its timestamp. For facts in this segment, rely on the room's state instead of the
+  // timestamps.
   const segmentRevisions = new Set(segment.revisions)
   const occurredRevisions = new Set(state.facts.map(({ revision }) => revision))
   const visibleFacts = facts.filter((fact) =>
@@ -72,7 +73,7 @@ const readOperationsAsOf = async (
   return foldOperations(visibleFacts, calls.filter(isVisible)).filter(({ operationId }) => candidateIds.has(operationId))
 }
 
-/** Rebuilds an operation that has ended from its own events. */
+/** Rebuilds a finished operation from the events that belong to it. */
 export const readEndedOperation = async (timeline: RoomTimeline, operationId: string): Promise<Operation | undefined> => {
   const indexed = timeline.operations.get(operationId)
   const events = indexed ? await readOperationEvents(timeline, [indexed]) : []

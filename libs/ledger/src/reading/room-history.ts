@@ -55,7 +55,7 @@ const readEntriesAfter = async (
   cursorRevision: number | undefined,
   projections: ProjectionReader,
 ): Promise<readonly Entry[]> => {
-  // A rank is a revision that increases in the requested order.
+  // Negate the revisions for descending order, so that the rank always increases. For example, revisions 9 and 8 get ranks -9 and -8.
   const toRank = (revision: number): number => (query.order === 'asc' ? revision : -revision)
   const cursorRank = cursorRevision === undefined ? -Infinity : toRank(cursorRevision)
   let entries: readonly Entry[] = []
@@ -73,8 +73,9 @@ const readEntriesAfter = async (
 }
 
 /**
- * Finds the segments that may have a matching entry after the cursor, ordered by their first such event. Segments are ordered by event
- * time, so a late event can move its segment to an earlier page.
+ * Finds the segments that may have a matching entry after the cursor, sorted by each segment's first revision after the cursor. This order
+ * can differ from the timeline's order, because pages follow recording order and segments follow event time. For example, a late callback
+ * adds a high revision to an old segment.
  */
 const findCandidateSegments = (
   { segments }: RoomTimeline,

@@ -15,7 +15,7 @@ const parseCreate = (RoomId: string, EventTime: number) => {
   return read({ command, receivedFrom: 'import', body }, now)
 }
 
-it('recognizes a valid callback that was quarantined before it was erased', async () => {
+it('recognizes an erased callback even if it was stored in the quarantine', async () => {
   const store = createMemoryStore()
   const callback = { command, body: '', roomId: 'live_erased:1', eventTime: String(eventTime) }
   const metadata = { schema: 1, recordedAt: now, source: 'callback', callback, erasure: { id: 'e1' } }

@@ -28,14 +28,14 @@ const receiveReport = (storeMethods: Partial<EventStore>, caughtUp: boolean) => 
 describe('reports about viewers', () => {
   afterEach(() => vi.useRealTimers())
 
-  it('ignores a report without using the store', async () => {
+  it('ignores a viewer entering or leaving without accessing the store', async () => {
     const useStore = vi.fn<() => never>()
 
     expect(await receiveReport({ readStream: useStore, append: useStore, head: useStore }, true)).toEqual({ kind: 'ignored' })
     expect(useStore).not.toHaveBeenCalled()
   })
 
-  it('looks in the store while the index catches up, and still ignores the report if the store fails', async () => {
+  it('checks the store while the room index catches up, and ignores the report if the store fails', async () => {
     const readStream = vi.fn<() => never>(() => {
       throw new StoreUnavailableError('The store is down')
     })

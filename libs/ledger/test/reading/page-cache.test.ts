@@ -23,13 +23,13 @@ describe('the page cache', () => {
     expect(await getPage()).toEqual({ text: '{"items":[4,{}]}' })
   })
 
-  it.each([3, 50_000])('loads a page once for concurrent requests (room of %i events)', async (revision) => {
+  it.each([3, 50_000])('loads a page only once for concurrent requests when the room has %i events', async (revision) => {
     const { room, ask: getPage } = open(revision)
     await Promise.all(Array.from({ length: 9 }, () => getPage()))
     expect(room.read).toBe(1)
   })
 
-  it('serializes a very long list to the same JSON as a short one', async () => {
+  it('produces the same output as JSON.stringify for a very long list', async () => {
     const page = { items: Array.from({ length: 1_200 }, (_, index) => ({ to: `主播-${index}` })), gaps: [], nextCursor: null }
     const serialized = await createPageCache().getOrLoad([], 1, async () => page)
     expect(Buffer.from((serialized as SerializedJson<unknown>).text).toString()).toBe(JSON.stringify(page))

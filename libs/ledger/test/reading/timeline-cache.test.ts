@@ -46,7 +46,7 @@ describe('the cost of a query after a new fact', () => {
   it.each([
     ['every fact arrived in order', score(2_000)],
     ['one fact arrived very late', score(2_000, 25)],
-  ])('does not grow with the length of a life if %s', async (_, earlierFact) => {
+  ])('does not grow with the number of events in the broadcast if %s', async (_, earlierFact) => {
     const { stream, timelines } = createTimelineFixture()
     stream.events = [...createBusyLife(2_000), earlierFact]
     await timelines.query(roomId, readOwner)
@@ -61,7 +61,7 @@ describe('the cost of a query after a new fact', () => {
 })
 
 describe('the timeline cache', () => {
-  it('lets other work run while it builds the timeline of a long room', async () => {
+  it('lets other work run while it builds the timeline of a room with a long history', async () => {
     const { stream, timelines } = createTimelineFixture()
     stream.events = createBusyLife(2_000)
     const readCounts = new Set<number>()
@@ -78,7 +78,7 @@ describe('the timeline cache', () => {
     expect(readCounts.size).toBeGreaterThan(3)
   })
 
-  it.each(['the store reports a rewrite', 'the cache is cleared'])('forgets an erased account when %s', async (trigger) => {
+  it.each(['the store reports a rewrite', 'the cache is cleared'])('stops returning an erased account when %s', async (trigger) => {
     const { stream, timelines } = createTimelineFixture()
     stream.events = createBusyLife(200)
     expect(await timelines.query(roomId, readOwner)).toMatchObject({ owner: 'ben' })

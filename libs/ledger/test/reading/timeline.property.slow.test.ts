@@ -151,7 +151,7 @@ const queries = fc.record({
   limit: fc.integer({ min: 2, max: 30 }),
 })
 
-it('returns the same pages, rooms, and owners as a full fold, while late and duplicate facts are recorded', async () => {
+it('returns the same query results as replaying the full history, even with late and duplicate facts', async () => {
   let segmentCount = 0
   const numRuns = casesOf(400)
   const property = fc.asyncProperty(

@@ -7,7 +7,7 @@ export const jsonTokenPattern = /"[^"\\]*(?:\\.[^"\\]*)*"|[[\]{},:]|[^\s"[\]{},:
 export interface BodyValue {
   /** The name of the closest enclosing field. It is empty at the top level. */
   readonly field: string
-  /** A string without its escapes, or a number or literal exactly as written. */
+  /** The unescaped value of a string, or the exact source text of a number or literal. */
   readonly text: string
   readonly kind: 'key' | 'string' | 'literal'
 }
@@ -47,7 +47,10 @@ export const isAccountValue = ({ field, kind }: BodyValue): boolean =>
 
 export const isRoomIdValue = ({ field, kind }: BodyValue): boolean => kind !== 'key' && /Room_?Ids?(_?List)?$/i.test(field)
 
-/** Returns true for text that users can choose. This includes a key, unless it looks like one of the vendor's field names. */
+/**
+ * Returns true for text that a user could have entered. A JSON key counts too, unless it looks like one of the vendor's field names. For
+ * example, the key `ann_score` counts, but `RoomName` does not.
+ */
 export const isTextValue = (value: BodyValue): boolean => {
   if (value.kind === 'key') {
     return !/^[A-Z][A-Za-z_]*$/.test(value.text)

@@ -8,14 +8,14 @@ import { listForeignStrings } from './foreign-event.js'
 import { renameInCursor } from './room-references.js'
 import { readCallbackValues } from './stored-callback.js'
 
-/** Matches an escape that could hide a printable ASCII character from a plain text search. */
+/** Matches an escape that could hide a printable ASCII character from a plain text search, such as `%61` or `\u0061` for `a`. */
 const escapedAscii = /\\u00[2-7]|%[2-7]/i
 /** Matches a version 5 UUID, which is the kind of event ID that an erasure replaces. */
 const derivedIdPattern = /^[\da-f]{8}-[\da-f]{4}-5[\da-f]{3}-/
 
 /**
- * Creates a test for whether an erasure must examine an event's stream. It looks at the event alone, so the erasure may still decide to
- * change nothing.
+ * Creates a predicate that returns true if an event may refer to the account, so that the erasure must examine its stream. The predicate
+ * sees only one event, so the erasure may still find nothing to change.
  */
 export const createCandidateTest = (account: string): ((event: RecordedEvent) => boolean) => {
   const findAccount = createWordFinder(account)
@@ -24,7 +24,7 @@ export const createCandidateTest = (account: string): ((event: RecordedEvent) =>
   /** True if the account has no characters that need escaping. The vendor's JSON may still escape them unnecessarily. */
   const needsNoEscaping = /^[\w.~-]+$/.test(account)
 
-  /** Rules out most callbacks, ten times faster than a full search. */
+  /** A quick filter that rules out most callbacks that do not contain the account. It is ten times faster than a full search. */
   const isClearlyUnrelated = ({ stream, data, metadata }: RecordedEvent): boolean => {
     if (metadata['callback'] === undefined) {
       return false

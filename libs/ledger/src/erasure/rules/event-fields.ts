@@ -15,7 +15,7 @@ import { accessEventType } from '../../streams.js'
  */
 export type FieldKind = 'account' | 'room' | 'stream' | 'appearance' | 'free-text' | 'text' | 'credential-filter' | 'other'
 
-/** Returns the new value of a field. The result for a key or a part of a path must not be null. */
+/** Returns the new value of a field. It must not return null for an object key or a URL path segment. */
 export type FieldMapper = (value: string, kind: FieldKind, field: string) => string | null
 
 type EventContent = Pick<RecordedEvent, 'type' | 'data' | 'metadata'>
@@ -47,7 +47,7 @@ const mapEntries = (object: Json | undefined, map: (key: string, value: Json) =>
 
 const mapJson = (value: Json, field: string, type: string, map: FieldMapper): Json => {
   if (typeof value === 'string') {
-    // In other events, `from` holds a cursor.
+    // `from` and `to` are accounts only in `OwnerChanged` events. In other events, `from` is a cursor.
     const isOwner = type === 'OwnerChanged' && (field === 'from' || field === 'to')
     return map(value, isOwner ? 'account' : (eventFieldKinds.get(field) ?? 'other'), field === 'keys' ? `metadata.${value}` : field)
   }
@@ -63,7 +63,7 @@ const mapJson = (value: Json, field: string, type: string, map: FieldMapper): Js
       typeof text === 'string' ? map(text, 'free-text', `metadata.${key}`) : text,
     ])
   }
-  // The keys of `lanes` are the streams whose deliveries are delayed.
+  // `lanes` is keyed by the names of the streams whose deliveries are delayed. These names can contain room IDs.
   return mapEntries(value, (key, inner) => [field === 'lanes' ? map(key, 'stream', field)! : key, mapJson(inner, key, type, map)])
 }
 
@@ -96,7 +96,10 @@ const mapAccessRecord = (data: JsonObject, map: FieldMapper): JsonObject =>
     return [field, query]
   })
 
-/** In a callback, an `apiClient` actor is the account that called the vendor's API. In other events, it is one of our credentials. */
+/**
+ * Returns true if the actor's ID is a vendor account. In a callback, an `apiClient` actor is the account that called the vendor's API. In
+ * other events, an `apiClient` actor is one of this service's credentials.
+ */
 const hasAccountAsActor = ({ actor, source }: JsonObject): boolean => {
   const kind = (actor as JsonObject | undefined)?.['kind']
   return kind === 'account' || (kind === 'apiClient' && source === 'callback')

@@ -9,7 +9,7 @@ const hasContentDerivedId = ({ id, data }: RecordedEvent): boolean => id.charAt(
 
 /**
  * Replaces content-derived event IDs with random ones. Events with the same `occurredAt` are sorted by ID, so the new IDs must preserve
- * that order. Otherwise, the room's owner trail could change.
+ * that order. Otherwise, the room's owner trail could change. For example, an event between `3a…` and `9f…` gets a new ID in that range.
  */
 export const assignNewIds = (events: readonly RecordedEvent[], redactedEvents: ReadonlySet<RecordedEvent>): ReadonlyMap<string, string> => {
   const ids = new Map<string, string>()

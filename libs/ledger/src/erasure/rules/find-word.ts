@@ -4,13 +4,16 @@ export interface Span {
   readonly end: number
 }
 
-/** Text in which escapes have been decoded. `offsets` maps each index, and the length, to an offset in the original text. */
+/**
+ * Text whose escapes have been decoded. `offsets` gives the original position of each character and of the end of the text. For example,
+ * `a%20b` decodes to `a b` with the offsets `[0, 1, 4, 5]`.
+ */
 interface DecodedText {
   readonly text: string
   readonly offsets: readonly number[]
 }
 
-/** A URL that is a parameter of another URL is encoded twice, and JSON can add a third layer. */
+/** The maximum number of encoding layers to decode. In a URL nested in another URL, `@` becomes `%2540`, and JSON can add a third layer. */
 const maxEncodingLayers = 3
 
 const continuationByte = '%[89abAB][\\da-fA-F]'
@@ -27,7 +30,7 @@ const escapePattern = new RegExp(
   'g',
 )
 
-/** Matches an alias such as `erased:7`, also in the forms that it has in URLs. */
+/** Matches an erased account's alias, such as `erased:7`, and its URL forms, such as `erased-7` and `erased%3A7`. */
 const aliasSource = 'erased(?::|-|%(?:25)*3[Aa])\\d+'
 
 const decodeEscape = (escape: string): string => {
@@ -82,8 +85,9 @@ const removeOverlaps = (spans: readonly Span[]): readonly Span[] => {
 }
 
 /**
- * Creates a function that finds a whole word in a text. A whole word has no adjacent ASCII letter or digit. The search is case-sensitive,
- * includes percent-encoded and JSON-escaped spellings, and skips aliases such as `erased:7`.
+ * Creates a function that finds a whole word in a text. A whole word has no adjacent ASCII letter or digit, so `ann` is found in `live_ann`
+ * but not in `anna`. The search is case-sensitive, includes percent-encoded and JSON-escaped spellings, and skips aliases such as
+ * `erased:7`.
  */
 export const createWordFinder = (word: string): ((text: string) => readonly Span[]) => {
   const createPattern = (wordSource: string): RegExp => {
@@ -111,7 +115,8 @@ export const createWordFinder = (word: string): ((text: string) => readonly Span
       findIn(layer).map(({ start, end }) => ({ start: offsets[start]!, end: offsets[end]! })),
     )
     const boundaries = new Set(layers.at(-1)!.offsets)
-    // The `20` in `%20` is not a word. Outside a URL, however, `50%10086` and `C:\bob` only look as if they contained an escape.
+    // Ignore a match inside an escape, such as `20` in `%20`. Outside a URL, accept a match that continues past an apparent escape, such as
+    // `10086` in `50%10086` or `bob` in `C:\bob`.
     const isWord = ({ start, end }: Span): boolean => {
       if (!boundaries.has(end)) {
         return false

@@ -3,13 +3,13 @@ import type { RecordedEvent } from '#store'
 
 export interface RoomOwnership {
   readonly hasOwnedRoom: boolean
-  /** The IDs of the events in the lives that had no other owner. */
+  /** The IDs of the events from each life of the room (creation to destruction) in which the account was the only owner. */
   readonly soleOwnerEventIds: ReadonlySet<string>
 }
 
 /**
- * Determines how an account has owned a room.
- * @param events all events of the room's stream
+ * Determines whether an account has ever owned a room, and during which broadcasts it was the only owner.
+ * @param events All events of the room's stream.
  */
 export const analyzeOwnership = (events: readonly RecordedEvent[], isAccount: (owner: string) => boolean): RoomOwnership => {
   const roomEvents = events.map(toRoomEvent)
@@ -26,7 +26,8 @@ export const analyzeOwnership = (events: readonly RecordedEvent[], isAccount: (o
   }
   const soleOwnerEventIds = new Set(timeline.filter(({ life }) => soleOwnerLives.has(life)).map(({ fact }) => fact.id))
 
-  // A request belongs to the life of the fact that confirmed it. Without such a fact, an update belongs to the life at that time.
+  // A request belongs to the same life of the room as the event that confirmed it. An unconfirmed update request belongs to the life that
+  // was current when the request was recorded.
   const lifeByOperationId = new Map(timeline.map(({ fact, life }) => [fact.metadata.operationId, life]))
   for (const event of soleOwnerLives.size > 0 ? roomEvents : []) {
     if (event.type !== 'RoomUpdateRequested' && event.type !== 'RoomCreationRequested') {

@@ -5,7 +5,7 @@ import { createWordFinder, type Span } from './find-word.js'
 /** The number of characters that an excerpt shows on each side of a match. */
 const excerptRadius = 30
 
-/** Matches the scheme of a URL, or its user, host, and port. A colon has a special meaning in these parts. */
+/** Matches a URL's scheme, or its user, host, and port. A colon is a delimiter there, so `erased:7` must be written as `erased-7`. */
 const urlOriginPattern = /(?<![A-Za-z\d+.-])[A-Za-z][A-Za-z\d+.-]*(?=:\/\/)|(?<=^\/\/|:\/\/)[^\s/?#"'<>]+/g
 
 export interface ReplacementResult {
@@ -27,7 +27,7 @@ export const createWordReplacer = (account: string, alias: string): ((text: stri
   const findAccount = createWordFinder(account)
   const hostAlias = alias.replace(':', '-')
 
-  /** A name cannot replace a port or a part of an IP address, so the whole host is replaced in those cases. */
+  /** Replaces the whole host if the alias has made it invalid. For example, erasing `1` turns `10.1.0.2` into `erased-7.invalid`. */
   const repairHost = (host: string): string => (host.includes(hostAlias) && !URL.canParse(`http://${host}`) ? `${hostAlias}.invalid` : host)
 
   const replaceInPlainText = (text: string): ReplacementResult => {
@@ -48,7 +48,10 @@ export const createWordReplacer = (account: string, alias: string): ((text: stri
     return { text: replaced.replace(urlOriginPattern, repairHost), excerpts: spans.map((span) => toExcerpt(text, span)) }
   }
 
-  /** Replaces token by token, which preserves the formatting and long numbers. A number that contains the account becomes a string. */
+  /**
+   * Replaces the account in JSON one token at a time, which preserves the formatting and long numbers. A number that contains the account
+   * becomes a string. For example, erasing `42` turns `{"host":42}` into `{"host":"erased:7"}`.
+   */
   const replaceInJson = (json: string): ReplacementResult => {
     const excerpts: string[] = []
     const text = json.replace(jsonTokenPattern, (token: string, start: number) => {
@@ -70,5 +73,5 @@ export const createWordReplacer = (account: string, alias: string): ((text: stri
   return replace
 }
 
-/** Returns true if the text contains the account as a whole word, in any spelling. */
+/** Returns true if the text contains the account as a whole word, even if the account is percent-encoded or JSON-escaped. */
 export const containsAccount = (text: string, account: string): boolean => createWordFinder(account)(text).length > 0

@@ -10,8 +10,8 @@ export const renameStream = (stream: string, renameRoom: Rename): string =>
   stream.replace(roomStreamPattern, (_, prefix: string, roomId: string) => prefix + renameRoom(roomId))
 
 /**
- * Applies a renaming to a stored cursor. Any other string is returned unchanged.
- * @param rename receives the room IDs, and the other strings of a list cursor
+ * Renames the rooms that a stored cursor refers to. A string that is not a cursor is returned unchanged.
+ * @param rename Called with each room ID. For a pagination cursor, it is called with every string in the cursor.
  */
 export const renameInCursor = (value: string, rename: Rename): string => {
   // The cursors of forwarded callbacks are stored unencrypted.

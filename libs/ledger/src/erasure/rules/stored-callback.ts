@@ -4,7 +4,7 @@ import type { JsonObject, RecordedEvent } from '#store'
 import type { BeforeHookResponse } from '../../callbacks/raw-callback.js'
 import { readBodyValues, readRoomAndTime, type BodyValue } from './callback-body.js'
 
-/** The query parameters and headers of a callback request whose values only the vendor or a proxy sets. */
+/** Matches the names of query parameters and headers that only the vendor or a proxy sets, so they contain no user input. */
 const fixedRequestFields =
   /^(SdkAppid|CallbackCommand|contenttype|ClientIP|OptPlatform|RequestTime|Sign|host|content-.*|accept.*|user-agent|x-forwarded-.*|x-real-ip)$/i
 
@@ -34,7 +34,10 @@ interface BodyRemovalOptions {
   readonly replaceInRoomId: (roomId: string) => string
 }
 
-/** Removes an event's stored bodies. The hashes of the body become random values, so that they cannot be used to guess the account. */
+/**
+ * Removes an event's callback body and response body. The body's hashes are replaced with random values, so that they cannot be used to
+ * guess the account.
+ */
 export const removeBodies = (event: RecordedEvent, { removesAddresses, replaceInRoomId }: BodyRemovalOptions): RecordedEvent => {
   const callback = getCallback(event)
   if (!callback) {
@@ -50,7 +53,8 @@ export const removeBodies = (event: RecordedEvent, { removesAddresses, replaceIn
   } else if (clientIp !== undefined) {
     redacted['clientIp'] = clientIp
   }
-  // An import recognizes an erased callback by its room and time. A fact has both in its own fields, but other callbacks do not.
+  // An import recognizes an erased callback by its room ID and time. Room events have fields for both values. For other callbacks, copy the
+  // values from the body before it is removed.
   if (!('roomId' in event.data)) {
     const { roomId = callback.roomId, ...time } = readRoomAndTime(readBodyValues(callback.body))
     Object.assign(redacted, time, roomId !== undefined && { roomId: replaceInRoomId(roomId) })

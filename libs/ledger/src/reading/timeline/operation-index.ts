@@ -11,24 +11,27 @@ export interface IndexedOperation {
   readonly requestedAt: string
   /** The revisions of the request, its outcomes, and the facts attributed to it, in ascending order. */
   readonly revisions: number[]
-  /** In Unix milliseconds. From this time on, a point-in-time query sees the operation as it is now. */
+  /** The time, in Unix milliseconds, after which the operation no longer changes. A query for a later time sees its current state. */
   settledAtMs: number
 }
 
-/** A create with one-second precision may take effect up to a second after its own time. */
+/**
+ * A `RoomCreated` event whose timestamp has no milliseconds can take effect up to this much later. For example, a creation at 10:00:00 may
+ * follow a destruction at 10:00:00.700.
+ */
 const maxCreateDelayMs = 1_000
 
 /** Locates the events of each operation in a room's stream, so that a query does not have to search for them. */
 export class OperationIndex {
   readonly #operations = new Map<string, IndexedOperation>()
-  /** The latest event time or recording time of any event so far. */
+  /** The latest `occurredAt` or `recordedAt` of all events added so far. */
   #latestTime = ''
 
   get size(): number {
     return this.#operations.size
   }
 
-  /** Add events in recording order. */
+  /** Adds an event to the index. Events must be added in the order in which they were recorded. */
   add(event: RoomEvent): void {
     const { occurredAt, recordedAt } = event.metadata
     this.#latestTime = [this.#latestTime, occurredAt, recordedAt].reduce((latest, time) => (time > latest ? time : latest))

@@ -8,11 +8,11 @@ export interface RoomTimeline extends SegmentSource {
   readonly room: RoomState
   /** The revision of the last event in the timeline. */
   readonly revision: number
-  /** Shared with newer versions of the timeline, so it may refer to later revisions. */
+  /** The index of the room's operations. Newer versions of the timeline share this index, so it may refer to later revisions. */
   readonly operations: OperationIndex
 }
 
-/** Removes the events that were recorded after `knownAt` from the segments. */
+/** Returns the timeline without the events that were recorded after `knownAt`. */
 export const getTimelineKnownAt = async (timeline: RoomTimeline, knownAt: string | undefined): Promise<RoomTimeline> => {
   if (knownAt === undefined) {
     return timeline
@@ -25,7 +25,7 @@ export const getTimelineKnownAt = async (timeline: RoomTimeline, knownAt: string
   return { ...timeline, segments }
 }
 
-/** Removes the events after a revision from the segments. */
+/** Returns the timeline without the events after `lastRevision`. */
 export const getTimelineAtRevision = async (timeline: RoomTimeline, lastRevision: number): Promise<RoomTimeline> => {
   const segments = await filterSegments(timeline, {
     includes: ({ revision }) => revision <= lastRevision,
@@ -35,7 +35,7 @@ export const getTimelineAtRevision = async (timeline: RoomTimeline, lastRevision
   return { ...timeline, segments }
 }
 
-/** True if a fact of the timeline had occurred by `at`. */
+/** Returns true if at least one fact in the timeline had occurred by the given time. */
 export const hasFactsAt = ({ segments }: RoomTimeline, { at }: Pick<PointInTimeFilter, 'at'>): boolean => {
   const { firstFactAt } = segments[0]!
   return firstFactAt !== undefined && matchesOccurredAtFilter(firstFactAt, { at })

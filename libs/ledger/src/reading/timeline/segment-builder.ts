@@ -10,23 +10,29 @@ import {
 } from '#room'
 import { toSegmentEvents, type SegmentReader } from './segment-reader.js'
 
-/** Folds a run of events into timeline segments. Add the events in event-time order. Within one call, their order does not matter. */
+/**
+ * Groups events into timeline segments. Add batches of events in the order in which they occurred. Within a batch, the order does not
+ * matter.
+ */
 export class SegmentBuilder {
   readonly #minFacts: number
   readonly #segments: TimelineSegment[]
   #snapshot: SegmentSnapshot
   #events: readonly RoomEvent[] = []
-  /** A long run of facts may have no safe boundary. Waiting until it has doubled keeps the total work linear. */
+  /**
+   * The number of pending events at which to try the next split. A long sequence of facts may have no safe place to split, so the threshold
+   * doubles to keep the total work linear. For example, if 200 events remain after one attempt, the next attempt is at 400.
+   */
   #nextSplitAt = 0
 
-  /** @param snapshot follows `earlierSegments`, which stay unchanged */
+  /** @param snapshot The state at the end of `earlierSegments`. The builder does not change those segments. */
   constructor(earlierSegments: readonly TimelineSegment[], snapshot: SegmentSnapshot, minFacts: number) {
     this.#segments = [...earlierSegments]
     this.#snapshot = snapshot
     this.#minFacts = minFacts
   }
 
-  /** Events must not have occurred before this time. */
+  /** The start time of the segment being built. Events that occurred before this time must not be added. */
   get start(): string {
     return this.#snapshot.start
   }
@@ -59,12 +65,12 @@ export class SegmentBuilder {
   }
 }
 
-/** The segments of one room, and what is needed to rebuild them. */
+/** A room's timeline segments, with the reader and settings needed to rebuild them. */
 export interface SegmentSource {
   readonly roomId: string
   readonly segments: readonly TimelineSegment[]
   readonly reader: SegmentReader
-  /** A segment ends at the first safe point after this many facts. */
+  /** The minimum number of facts in a segment. A segment then ends as soon as later facts cannot change the meaning of its facts. */
   readonly minFacts: number
 }
 
@@ -72,8 +78,9 @@ export interface SegmentSource {
 const lateEventsPerStep = 100
 
 /**
- * Adds newly recorded events to a room's segments. An event that belongs to the last segment is folded right away. A late event
- * invalidates the snapshots after it, so those segments are folded again, once for all late events.
+ * Adds newly recorded events to a room's segments. An event that belongs to the last segment is applied immediately. An event that belongs
+ * to an earlier segment invalidates the snapshots of all later segments. Those segments are rebuilt in a single pass, after all new events
+ * have been read.
  */
 export const addEventsToSegments = async (
   source: SegmentSource,
@@ -105,7 +112,7 @@ const insertLateEvents = async (
   const builder = new SegmentBuilder(segments.slice(0, first), segments[first]!.snapshot, minFacts)
   for (let index = first; index < segments.length; index += 1) {
     const { facts, calls } = await reader.readSegment(roomId, segments[index]!)
-    // An import may add thousands of events to one segment.
+    // An import may add thousands of events to one segment, so add them in small batches to avoid blocking the event loop.
     const events = [...facts, ...calls, ...(lateEventsByIndex.get(index) ?? [])].toSorted(compareByEventTime)
     for (let offset = 0; offset < events.length; offset += lateEventsPerStep) {
       await builder.add(events.slice(offset, offset + lateEventsPerStep))
@@ -117,14 +124,14 @@ const insertLateEvents = async (
 const compareByEventTime = ({ metadata: a }: RoomEvent, { metadata: b }: RoomEvent): number =>
   a.occurredAt < b.occurredAt ? -1 : Number(a.occurredAt > b.occurredAt)
 
-/** Selects the events that had been recorded at some point. */
+/** Selects the events that had been recorded by a given time or revision. */
 export interface RecordingFilter {
   readonly includes: (event: RoomEvent) => boolean
   readonly includesAll: (segment: TimelineSegment) => boolean
   readonly includesAny: (segment: TimelineSegment) => boolean
 }
 
-/** Returns the segments that a room had when only some of its events had been recorded. Usually, only one segment is folded again. */
+/** Returns a room's segments with only the events that match the filter. Usually, only one segment has to be rebuilt. */
 export const filterSegments = async (
   { roomId, segments, reader, minFacts }: SegmentSource,
   filter: RecordingFilter,

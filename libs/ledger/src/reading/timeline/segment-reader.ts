@@ -17,10 +17,10 @@ import { StoreUnavailableError, type EventLog } from '#store'
 
 /** Each read parses at most this many events, which takes about a millisecond. */
 const eventsPerRead = 100
-/** Skipping up to this many events is cheaper than starting another read. */
+/** The maximum number of unneeded events to read between two needed events. Beyond this, a separate read is cheaper. */
 const maxSkippedEvents = 50
 
-/** The cache limits, in items of up to a kilobyte. */
+/** The maximum numbers of events and ownership periods to cache. Each takes up to a kilobyte. */
 const maxCachedEvents = 3_000
 const maxCachedOwnerships = 8_000
 
@@ -37,7 +37,7 @@ export class SegmentReader {
     sizeCalculation: ({ facts, calls }) => 1 + facts.length + calls.length,
   })
 
-  /** The ownership periods of recently used segments. An owner trail would otherwise read a whole segment for each of its items. */
+  /** Caches the ownership periods of recently used segments. Otherwise, each owner trail item could require reading a whole segment. */
   readonly ownerships = new LRUCache<TimelineSegment, readonly OwnerTrailItem[]>({
     maxSize: maxCachedOwnerships,
     sizeCalculation: (items) => 1 + items.length,
@@ -58,14 +58,15 @@ export class SegmentReader {
     return events
   }
 
-  /** Caches the events of a new segment, in place of those of the segment that it replaces. */
+  /** Removes the `previous` segment from the cache, and caches the events of the segment that replaces it. */
   replaceCachedEvents(previous: TimelineSegment, segment: TimelineSegment, events: SegmentEvents): void {
     this.#events.delete(previous)
     this.#events.set(segment, events)
   }
 
   /**
-   * @param revisions in ascending order
+   * Reads the room's events at the given revisions.
+   * @param revisions The revisions to read, in ascending order.
    * @throws OutdatedSegmentError
    */
   async readRevisions(roomId: string, revisions: readonly number[]): Promise<readonly RoomEvent[]> {
@@ -105,7 +106,10 @@ export const toSegmentEvents = (events: readonly RoomEvent[]): SegmentEvents => 
   calls: events.filter(isRequestOrOutcome),
 })
 
-/** Splits items, given in revision order, into runs that are close enough together to read at once. */
+/**
+ * Groups items whose revisions are close enough to fetch in one read. The items must be sorted by revision. For example, revisions 1, 5,
+ * and 200 form the groups `[1, 5]` and `[200]`.
+ */
 export const splitIntoRuns = <Item>(items: readonly Item[], getRevision: (item: Item) => number): readonly (readonly Item[])[] => {
   const runs: Item[][] = []
   for (const item of items) {

@@ -14,9 +14,9 @@ export interface TimelineCacheOptions {
   readonly loadRoom: (roomId: string) => Promise<VersionedState<RoomState>>
   /** When this function's return value changes, the cache is cleared. */
   readonly cacheEpoch?: (() => unknown) | undefined
-  /** Called after a timeline was built from the first event of its stream. */
+  /** Called after a timeline has been built from scratch, but not after a cached timeline has been extended. */
   readonly onBuilt?: (timeline: RoomTimeline) => Promise<void>
-  /** A segment ends at the first safe point after this many facts. Default: 80. */
+  /** The minimum number of facts in a timeline segment. Default: 80. */
   readonly factsPerSegment?: number | undefined
 }
 
@@ -24,16 +24,19 @@ export interface TimelineCacheOptions {
 const maxCachedBytes = 24 * 1024 * 1024
 const bytesPerOperation = 400
 
-/** A query is repeated if events are rewritten while it runs. */
+/** The maximum number of times to run a query. A query is retried if events are rewritten while it runs. */
 const maxAttempts = 3
 
-/** Builds a room's timeline when a query first needs it, and extends it with the events that were recorded since. Callbacks never use it. */
+/**
+ * Builds a room's timeline when a query first needs it, and adds newly recorded events on later queries. Callback processing never uses
+ * this cache.
+ */
 export class TimelineCache {
   readonly #options: TimelineCacheOptions
   readonly #timelines = new LRUCache<string, RoomTimeline>({ maxSize: maxCachedBytes, sizeCalculation: estimateTimelineBytes })
   /** Concurrent queries for one room wait for the same update. */
   readonly #updateMutex = new KeyedMutex()
-  /** Replaced whenever the cache is cleared, so that a query in flight cannot put erased data back. */
+  /** The reader is replaced whenever the cache is cleared, so that a query in flight cannot put erased data back in the cache. */
   #reader: SegmentReader
   #epoch: readonly unknown[] = []
 
@@ -122,7 +125,10 @@ async function* indexOperations(
 /** The number of segments from which the size of a timeline is estimated. */
 const sampleSize = 4
 
-/** A very long timeline counts as a quarter of the cache, because each query would have to rebuild it if it were not cached. */
+/**
+ * Estimates a timeline's memory use. The estimate is capped at a quarter of the cache size, so that even a very long timeline can be
+ * cached. Otherwise, every query would have to rebuild it.
+ */
 const estimateTimelineBytes = ({ segments, operations, room }: RoomTimeline): number => {
   const step = Math.ceil(segments.length / sampleSize)
   const sample = segments.filter((_, index) => index % step === step - 1)
