@@ -12,7 +12,7 @@ import {
 } from '#ledger'
 import { removeReadModelFile } from '#index/derived'
 import { logger } from './logger.js'
-import { checkAccount, readAccounts, type ListedAccount } from './read-accounts.js'
+import { checkAccount, readAccounts, type AccountFileEntry } from './read-accounts.js'
 import { print, printError, UserError } from './run-command.js'
 import { loadServeSettings } from './settings.js'
 import { openLocalLedger, checkStoreExists } from './stores.js'
@@ -78,7 +78,7 @@ export const eraseAccounts = async (account: string | undefined, options: EraseO
   }
 }
 
-const listAccounts = async (account: string | undefined, { file, reason, dryRun }: EraseOptions): Promise<readonly ListedAccount[]> => {
+const listAccounts = async (account: string | undefined, { file, reason, dryRun }: EraseOptions): Promise<readonly AccountFileEntry[]> => {
   if ((account === undefined) === (file === undefined)) {
     throw new UserError('Specify either an account or --file.')
   }
@@ -97,7 +97,7 @@ const listAccounts = async (account: string | undefined, { file, reason, dryRun 
 /** Returns one result per account. An account that cannot be erased does not stop the others. */
 const eraseEach = async (
   erasures: AccountErasureService,
-  accounts: readonly ListedAccount[],
+  accounts: readonly AccountFileEntry[],
   { reason, mentions, dryRun }: EraseOptions,
 ): Promise<readonly EraseResult[]> => {
   const results: EraseResult[] = []
@@ -121,7 +121,7 @@ const printResult = (result: EraseResult): number => {
 }
 
 /** Prints the results. Accounts are identified by line number, so that saved output does not reveal who was erased. */
-const printResults = (results: readonly EraseResult[], accounts: readonly ListedAccount[]): number => {
+const printResults = (results: readonly EraseResult[], accounts: readonly AccountFileEntry[]): number => {
   const rows = results.map((result, index) => ({ line: accounts[index]!.line, ...result }))
   print(`${JSON.stringify(rows, null, 2)}\n`)
   const failures = rows.filter((row) => 'error' in row)

@@ -5,7 +5,7 @@ import { getErrorCode, UserError } from './run-command.js'
 /** The maximum length of an account ID in bytes. `POST /v1/erasures` has the same limit. */
 const maxAccountBytes = 1024
 
-export interface ListedAccount {
+export interface AccountFileEntry {
   /** The line number, starting at 1. */
   readonly line: number
   readonly account: string
@@ -30,7 +30,7 @@ export const checkAccount = (account: string): string | undefined => {
  * columns, because an account ID may contain any punctuation, and a fragment of one ID could match another account.
  * @throws UserError if the file cannot be read, is empty, or has an invalid line
  */
-export const readAccounts = async (file: string): Promise<readonly ListedAccount[]> => {
+export const readAccounts = async (file: string): Promise<readonly AccountFileEntry[]> => {
   const bytes = await readFile(file).catch((error: unknown) => {
     throw new UserError(`${file} cannot be read (${getErrorCode(error)})`, { cause: error })
   })

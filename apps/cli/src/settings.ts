@@ -5,7 +5,7 @@ import {
   readProxySettings,
   SettingsError,
   createSettingsReader,
-  isSet,
+  isVariableSet,
   loadSettings,
   isVendorConfigured,
   withEnvFile,
@@ -22,7 +22,7 @@ export const readEnv = (): Environment => withEnvFile(process.env, '.env')
 /** Adds the settings for sandbox mode. `LIVE_BASE_URL` and the default `API_KEYS_FILE` are placeholders until the sandbox has started. */
 export const withSandboxDefaults = (env: Environment) => {
   const dataDir = createSettingsReader(env).path('DATA_DIR') ?? 'data'
-  const withDefault = (variable: string, fallback: string): string => (isSet(env, variable) ? env[variable]! : fallback)
+  const withDefault = (variable: string, fallback: string): string => (isVariableSet(env, variable) ? env[variable]! : fallback)
   return {
     ...env,
     SANDBOX: withDefault('SANDBOX', 'beside'),

@@ -2,7 +2,7 @@ import * as fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { chooseDestination } from '../src/backup/move-aside.js'
+import { chooseReplacedDataDirectory } from '../src/backup/move-aside.js'
 
 // A test cannot mount volumes, so every directory whose name ends in `-volume` reports a device of its own.
 vi.mock('node:fs', async (importOriginal) => {
@@ -28,13 +28,13 @@ describe('the destination of the replaced data, if DATA_DIR is a volume', () => 
   it('is next to the backup', () => {
     const { dataDir, backup } = createDirectories('backups-volume/monday')
 
-    expect(dirname(chooseDestination(dataDir, backup, undefined))).toBe(dirname(backup))
+    expect(dirname(chooseReplacedDataDirectory(dataDir, backup, undefined))).toBe(dirname(backup))
   })
 
   it("is never the container's own file system, if the backup is a volume too", () => {
     const { dataDir, backup } = createDirectories('backup-volume')
 
-    expect(() => chooseDestination(dataDir, backup, undefined)).toThrow('--move-to')
-    expect(chooseDestination(dataDir, backup, join(backup, 'replaced'))).toBe(join(backup, 'replaced'))
+    expect(() => chooseReplacedDataDirectory(dataDir, backup, undefined)).toThrow('--move-to')
+    expect(chooseReplacedDataDirectory(dataDir, backup, join(backup, 'replaced'))).toBe(join(backup, 'replaced'))
   })
 })

@@ -9,7 +9,7 @@ import { referenceBroadcasts, referenceTotals } from '../../../libs/room/test/re
 import { casesOf } from '../../../test/support/random-cases.js'
 import { createReadModelFile } from '#index/derived'
 import type { RoomIndex } from '#index'
-import { buildOnAirPeriods, foldRoom, getCertainOnAirTime, type RecordedFact } from '#room'
+import { buildOnAirPeriods, foldRoom, getKnownOnAirInterval, type RecordedFact } from '#room'
 import { SummarizeBroadcastsHandler, SummarizeBroadcastsQuery } from '../src/broadcasts/queries/summarize-broadcasts.handler.js'
 import { readConsistencyStub } from './always-consistent.js'
 import { finishCalculation, writeOnAirEvents } from './indexed-broadcasts.js'
@@ -82,7 +82,7 @@ describe('broadcast summaries', () => {
           }
           const rows = rooms.flatMap(({ roomId, facts, onAir }) =>
             referenceBroadcasts(facts).map((row) => {
-              const spans = buildOnAirPeriods(row, onAir)?.map(getCertainOnAirTime)
+              const spans = buildOnAirPeriods(row, onAir)?.map(getKnownOnAirInterval)
               return { roomId, ...row, onAir: spans?.map(({ account, from, to }) => ({ account, since: from, until: to ?? now })) ?? null }
             }),
           )

@@ -3,7 +3,7 @@
 // and `restores/` detects and records the loss of events.
 export { createCheckpointSigner, type CheckpointSigner } from './checkpoints/checkpoint-signer.js'
 export {
-  acknowledgmentRemedy,
+  acknowledgeRestoreHint,
   CheckpointRefusedError,
   isLostInRestore,
   toSigningRefusal,
@@ -19,7 +19,7 @@ export {
   type SignedCheckpoint,
 } from './checkpoints/checkpoint-stream.js'
 export { createKeyFile, readKeyFile, rotateKeyFile, getRotationFilePath } from './keys/key-file.js'
-export { canAdoptSigningKey, registerSigningKey, readRegisteredSigningKeys } from './keys/key-stream.js'
+export { canRegisterSigningKey, registerSigningKey, readRegisteredSigningKeys } from './keys/key-stream.js'
 export { isAuditedStream, type ErasureMarker } from './leaf.js'
 export { openAuditLogWriter, openAuditLogReader, type AuditLog } from './log/audit-log.js'
 export { findEventById } from './log/find-event.js'
@@ -30,7 +30,7 @@ export { verifyRotation } from './notes/rotation.js'
 export { signRotationStatement, signNote, type NoteSigner } from './notes/sign.js'
 export { createNoteVerifier } from './notes/verifier.js'
 export { openCheckpointSink, type CheckpointSink } from './checkpoints/sink.js'
-export { parseSinkNote, readSinkState, type SinkState } from './checkpoints/sink-publisher.js'
+export { parseSinkCheckpoint, readSinkState, type SinkState } from './checkpoints/sink-publisher.js'
 export { inspectAuditLog } from './restores/inspect-log.js'
 export { appendRestore, maxRestoreReasonBytes, readRestores } from './restores/restore-stream.js'
 export {

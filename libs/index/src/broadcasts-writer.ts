@@ -2,7 +2,7 @@ import type { DatabaseSync } from 'node:sqlite'
 import {
   buildBroadcasts,
   buildOnAirPeriods,
-  getCertainOnAirTime,
+  getKnownOnAirInterval,
   maxTimestamp,
   getEarliestBroadcastEnd,
   getKnownOwnerPeriods,
@@ -60,7 +60,7 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
     // The keys must be in column order. The values are bound by position, because binding by name takes four times as long.
     const figures = {
       owners: hasSingleOwner ? null : JSON.stringify(periods),
-      onAir: broadcast.onAirPeriods ? JSON.stringify(broadcast.onAirPeriods.map(getCertainOnAirTime)) : null,
+      onAir: broadcast.onAirPeriods ? JSON.stringify(broadcast.onAirPeriods.map(getKnownOnAirInterval)) : null,
       roomId,
       life,
       from,

@@ -5,7 +5,7 @@ import { maxTimestamp, onAirStreamPrefix, parseRoomStreamName, roomStreamPrefix 
 import { inTransaction } from '#store/sqlite-file'
 import { createRoomStateBuilder, getEventRecordedAt, type VersionedRoomChange, type RoomStateBuilderOptions } from './room-state-builder.js'
 import { createOnAirWriter } from './on-air-writer.js'
-import { createRoomSnapshotStore, needsSnapshotOfEveryRoom } from './room-snapshots.js'
+import { createRoomSnapshotStore, shouldSnapshotEveryRoom } from './room-snapshots.js'
 import { newestRecordedAtSql } from './schema.js'
 import { RoomIndexingError } from './room-change.js'
 import { createRowWriter } from './row-writer.js'
@@ -65,7 +65,7 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
     writer.write(folded)
     const compacted = folded.map((room) => ({ ...room, state: builder.compact(room.state) }))
     for (const room of compacted) {
-      if (needsSnapshotOfEveryRoom(store) || (room.state.snapshot && room.state.snapshot !== room.previous?.snapshot)) {
+      if (shouldSnapshotEveryRoom(store) || (room.state.snapshot && room.state.snapshot !== room.previous?.snapshot)) {
         snapshots.write(room.roomId, room)
       }
     }

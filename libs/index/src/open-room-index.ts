@@ -4,7 +4,7 @@ import { toRoomStreamName } from '#room'
 import type { RoomStateBuilderOptions } from './room-state-builder.js'
 import { createIndexer, indexedStreamPrefixes } from './indexer.js'
 import { createIndexQueries, type IndexQueries } from './queries.js'
-import { needsSnapshotOfEveryRoom } from './room-snapshots.js'
+import { shouldSnapshotEveryRoom } from './room-snapshots.js'
 import { roomIndexSchema } from './schema.js'
 import { markErrorAsSensitive } from '#store'
 
@@ -116,7 +116,7 @@ export const openIndexReader = (projector: Projector, options: ReadModelFileOpti
      * index is still catching up or does not store a snapshot of every room.
      */
     guessRoom: (roomId: string) => {
-      if (!needsSnapshotOfEveryRoom(options.store) || !lifecycle.status().caughtUp) {
+      if (!shouldSnapshotEveryRoom(options.store) || !lifecycle.status().caughtUp) {
         return undefined
       }
       return readSnapshot(roomId) ?? ('empty' as const)

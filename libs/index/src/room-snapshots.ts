@@ -4,7 +4,7 @@ import type { EventLog, VersionedState } from '#store'
 import type { RoomState } from '#room'
 
 /** On EventStoreDB, every room gets a snapshot, even if its history is short, because reading a stream from the server is expensive. */
-export const needsSnapshotOfEveryRoom = ({ engine }: Pick<EventLog, 'engine'>): boolean => engine === 'eventstoredb'
+export const shouldSnapshotEveryRoom = ({ engine }: Pick<EventLog, 'engine'>): boolean => engine === 'eventstoredb'
 
 /**
  * Stores the compacted state of rooms, so that loading a room does not have to replay its whole stream. A snapshot is only a cache. If its

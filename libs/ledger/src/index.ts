@@ -12,7 +12,7 @@ export {
   type AccessPage,
   type AccessLogEntry,
 } from './access-log.js'
-export { createAnomalyListReader, type AnomalyLister, type AnomalyListPage } from './anomalies/read-anomalies.js'
+export { createAnomalyListReader, type AnomalyListReader, type AnomalyListPage } from './anomalies/read-anomalies.js'
 export { createReviewRecorder, type ReviewRecorder } from './anomalies/reviews.js'
 export { initializeLedger, readLedgerIdentity } from './ledger-identity.js'
 export { BeforeHookRecorder } from './callbacks/before-hook-recorder.js'
@@ -33,7 +33,7 @@ export {
   type AccountErasureService,
   type RecordedErasure,
 } from './erasure/erasures.js'
-export { findDataBeyondDefaultScope, getRetentionCutoff } from './erasure/expired-data.js'
+export { findExpiredLivesAndCallbacks, getRetentionCutoff } from './erasure/expired-data.js'
 export { createRetentionService, type RetentionService, type RetentionStatus } from './erasure/retention.js'
 export { massDeletionDecisions, type MassDeletionDecision, type MassDeletionHold, type DriftScanState } from './drift/drift-hold.js'
 export type { DriftCheckResult } from './drift/drift-scan.js'
@@ -45,7 +45,7 @@ export { createPageCache, type PageCache } from './reading/page-cache.js'
 export { readOwnershipsAsOf, type OwnershipAsOf } from './reading/ownerships-as-of.js'
 export type { Page } from '#index'
 export { readHistoryPage } from './reading/room-history.js'
-export { readLifeEnds, type LifeEnd } from './reading/life-ends.js'
+export { readRoomLifeEnds, type RoomLifeEnd } from './reading/life-ends.js'
 export { readOwnerAt } from './reading/ownerships.js'
 export { readRoomAsOf } from './reading/room-as-of.js'
 export { getTimelineAtRevision, getTimelineKnownAt, type RoomTimeline } from './reading/timeline/room-timeline.js'

@@ -211,7 +211,7 @@ const buildValueSpans = <V, T>(
       continue
     }
     const { summary, at } = reportedBy
-    const isChange = reportsChange(summary)
+    const isChange = hasExactChangeTime(summary)
     // Use the previous value (`from`) only if a callback reported it. In an event from a reconciliation check, `from` is only an
     // assumption.
     const reportedFrom = isChange ? (summary.from as V | undefined) : undefined
@@ -289,7 +289,7 @@ export const isAfterUnreportedChange = ({ link, from }: Pick<ValueSpan<unknown, 
  * True if an event gives the exact time of a change. A reconciliation check or a `RoomDestroyed` event shows only that a value had changed
  * by the time of the event.
  */
-export const reportsChange = ({ type, source }: FactSummary): boolean =>
+export const hasExactChangeTime = ({ type, source }: FactSummary): boolean =>
   type !== 'RoomDestroyed' && type !== 'RoomObserved' && source !== 'reconciliation'
 
 /**
@@ -309,7 +309,7 @@ const explainsCheck = <V, T>(
   { reportedBy: check }: ValueSpan<V, T>,
   spanBeforeCheck: ValueSpan<V, T> | undefined,
 ): boolean =>
-  !reportsChange(check.summary) &&
+  !hasExactChangeTime(check.summary) &&
   check.summary.type !== 'RoomDestroyed' &&
   (!spanBeforeCheck || isSameValue(reportedFrom, spanBeforeCheck.value)) &&
   Date.parse(at) - Date.parse(check.at) <= maxVendorClockLeadMs
@@ -395,6 +395,6 @@ const findUncertainOwnerBetweenLives = (owner: string | null, next: RoomLifeSpan
  * so they can reveal a change that no callback reported.
  */
 const getObservedFields = ({ placed }: RoomLifeSpan<RecordedFact>): readonly (keyof RoomInfo)[] => {
-  const observations = placed.filter(({ summary }) => !reportsChange(summary))
+  const observations = placed.filter(({ summary }) => !hasExactChangeTime(summary))
   return [...new Set(observations.flatMap(({ fact }) => Object.keys(getReportedInfo(fact)) as (keyof RoomInfo)[]))]
 }

@@ -1,5 +1,5 @@
 /** Decides which events to append when the vendor reports a change, a client sends a command, or the vendor responds to a command. */
-import { getInitialLifecycle, isInEmptiedLife } from './emptied-lives.js'
+import { getInitialLifecycle, isRemovedByRetention } from './emptied-lives.js'
 import {
   isFact,
   type Actor,
@@ -14,7 +14,7 @@ import {
 import { getParametersThatMustMatch, getMatchingFields, getSharedFields } from './evidence.js'
 import { evolveOperations, isOperationOpen, requestTypes, type Operation } from './operations.js'
 import { FullHistoryRequiredError, type RoomState } from './room-state.js'
-import { evolveLife, getFactContentKey, tryAppendToTimeline } from './room.js'
+import { evolveRoomLife, getFactContentKey, tryAppendToTimeline } from './room.js'
 import { compareFacts, getFactSortKey, buildRoomTimeline, summarizeFact, type FactSortKey, type RoomTimelineEntry } from './timeline.js'
 
 /** The metadata fields that are filled in when an event is appended. */
@@ -62,7 +62,7 @@ export const decideVendorEvent = (
   state: Pick<RoomState, 'facts' | 'operations' | 'snapshot' | 'emptied'>,
   incoming: IncomingFact,
 ): readonly UncommittedRoomEvent[] => {
-  if (isInEmptiedLife(state, incoming.occurredAt) || isDuplicate(state, incoming)) {
+  if (isRemovedByRetention(state, incoming.occurredAt) || isDuplicate(state, incoming)) {
     return []
   }
   const { id, fact, occurredAt, timeSource, occurredAfter, claimedAt, ignored = [], source, actor, operationId, callback } = incoming
@@ -136,7 +136,7 @@ const placeNewFacts = (state: RoomState, facts: readonly RecordedFact[]): readon
     }
     placed.push(next)
     knownFacts.push(fact)
-    life = evolveLife(life, next)
+    life = evolveRoomLife(life, next)
   }
   return placed
 }

@@ -44,5 +44,5 @@ export const evolveEmptiedLives = (
  * True if `occurredAt` falls within the broadcasts that the retention policy has removed. Such an event must not be recorded, because it
  * would make a removed broadcast reappear.
  */
-export const isInEmptiedLife = ({ emptied }: Pick<RoomState, 'emptied'>, occurredAt: string): boolean =>
+export const isRemovedByRetention = ({ emptied }: Pick<RoomState, 'emptied'>, occurredAt: string): boolean =>
   emptied !== undefined && occurredAt <= emptied.endedAt

@@ -7,7 +7,7 @@ import { extractReviews } from './reviews.js'
 import { foldRoom } from './room.js'
 import { buildRoomTimeline, maxTimestamp, summarizeFact, withPlausibleTime } from './timeline.js'
 
-export interface ExpiredLives extends EmptiedEventData {
+export interface ExpiredRoomLives extends EmptiedEventData {
   /** The number of broadcasts that have expired since the retention policy was last applied to this room. */
   readonly count: number
   /** When the oldest remaining broadcast began. */
@@ -22,7 +22,7 @@ const getLatestEnd = ({ end }: RoomLifeSpan<RecordedFact>): string | undefined =
  * Finds the broadcasts that ended before the cutoff, or returns undefined if there are none. The room's latest broadcast is never included.
  * @param events All events in the room's stream.
  */
-export const findExpiredLives = (events: readonly RoomEvent[], cutoff: string): ExpiredLives | undefined => {
+export const findExpiredRoomLives = (events: readonly RoomEvent[], cutoff: string): ExpiredRoomLives | undefined => {
   const room = foldRoom(events)
   const timeline = buildRoomTimeline(room.facts, summarizeFact, getInitialLifecycle(room))
   const spans = groupByRoomLife(timeline)

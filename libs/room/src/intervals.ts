@@ -19,5 +19,5 @@ export const mergeIntervals = (intervals: readonly Interval[]): readonly Interva
 }
 
 /** Returns the milliseconds that the intervals cover, counting overlaps once. */
-export const measureUnion = (intervals: readonly Interval[]): number =>
+export const getTotalCoveredMs = (intervals: readonly Interval[]): number =>
   mergeIntervals(intervals).reduce((total, { from, to }) => total + to - from, 0)

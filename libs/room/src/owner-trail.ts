@@ -183,7 +183,8 @@ const toTrailItem = (life: number, span: ValueSpan<string, OwnerTrailEntry>, isL
   }
 }
 
-const findGaps = (items: readonly OwnerTrailItem[]): readonly OwnerGap[] => findOwnerCaveats(items).flatMap(({ gap }) => gap ?? [])
+const findGaps = (items: readonly OwnerTrailItem[]): readonly OwnerGap[] =>
+  findUncertainOwnershipPeriods(items).flatMap(({ gap }) => gap ?? [])
 
 type Verdict = 'yes' | 'no' | 'maybe'
 
@@ -236,7 +237,7 @@ export interface OwnershipGapNote {
 }
 
 /** A period in which it is unknown who owned the room or whether the room still existed. */
-export interface OwnerCaveat {
+export interface UncertainOwnershipPeriod {
   readonly bounds: TimeBounds
   readonly note: OwnershipGapNote
   /** Set if an owner change is missing. */
@@ -244,10 +245,10 @@ export interface OwnerCaveat {
 }
 
 /** Returns the uncertain periods of an owner trail in chronological order. */
-export const findOwnerCaveats = (items: readonly OwnerTrailItem[]): readonly OwnerCaveat[] =>
+export const findUncertainOwnershipPeriods = (items: readonly OwnerTrailItem[]): readonly UncertainOwnershipPeriod[] =>
   items.flatMap((item, index) => {
     const { life, to, sinceWithin, untilWithin, eventId } = item
-    const caveats: OwnerCaveat[] = []
+    const caveats: UncertainOwnershipPeriod[] = []
     if (sinceWithin) {
       const previous = items[index - 1]?.life === life ? items[index - 1] : undefined
       const owners = previous === undefined ? `${to} by then` : `${previous.to} or ${to}, or somebody in between whom nobody reported`
@@ -263,9 +264,9 @@ export const findOwnerCaveats = (items: readonly OwnerTrailItem[]): readonly Own
   })
 
 /** True if an uncertain period had begun by time `at`, and should therefore appear in the owner trail as of that time. */
-export const isCaveatVisibleAt = ({ bounds }: OwnerCaveat, at: string | undefined): boolean =>
+export const hasUncertainPeriodBegun = ({ bounds }: UncertainOwnershipPeriod, at: string | undefined): boolean =>
   at === undefined || hasPassed(null, bounds, at) !== 'no'
 
 /** Returns a note for each period in which it is unknown who owned the room or whether the room still existed. */
 export const describeOwnerGaps = (items: readonly OwnerTrailItem[]): readonly OwnershipGapNote[] =>
-  findOwnerCaveats(items).map(({ note }) => note)
+  findUncertainOwnershipPeriods(items).map(({ note }) => note)

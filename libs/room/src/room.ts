@@ -141,7 +141,7 @@ const addFacts = ({ facts: knownFacts, life, snapshot, emptied }: RoomState, new
       return foldFacts([...facts, ...newFacts.slice(index)], snapshot, emptied)
     }
     facts.push(fact)
-    life = evolveLife(life, placed)
+    life = evolveRoomLife(life, placed)
   }
   return { facts, life }
 }
@@ -216,10 +216,10 @@ export const tryAppendToTimeline = (
 
 /** Folds events that are already in chronological order into the state of the room's most recent broadcast. */
 export const buildRoomLifeState = (placed: readonly RoomTimelineEntry<RecordedFact>[], snapshot?: RoomSnapshot): Life | undefined =>
-  placed.filter(({ at }) => !snapshot || at > snapshot.until).reduce<Life | undefined>(evolveLife, snapshot?.life)
+  placed.filter(({ at }) => !snapshot || at > snapshot.until).reduce<Life | undefined>(evolveRoomLife, snapshot?.life)
 
 /** Applies a fact to the state of the room's most recent broadcast. Facts must be applied in the order they occurred. */
-export const evolveLife = (current: Life | undefined, placed: RoomTimelineEntry<RecordedFact>): Life | undefined => {
+export const evolveRoomLife = (current: Life | undefined, placed: RoomTimelineEntry<RecordedFact>): Life | undefined => {
   const { fact, beginsLife, afterDestroy } = placed
   if (beginsLife) {
     return applyFact(createLife(placed), placed)

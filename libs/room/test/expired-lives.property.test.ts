@@ -5,7 +5,7 @@ import {
   buildRoomTimeline,
   emptiedEventType,
   evolveRoom,
-  findExpiredLives,
+  findExpiredRoomLives,
   findRoomAnomalies,
   foldRoom,
   getInitialLifecycle,
@@ -21,7 +21,7 @@ import { casesOf } from '../../../test/support/random-cases.js'
 
 /** Does to a stream what retention does. */
 const emptyLives = (events: readonly RoomEvent[], cutoff: string): readonly RoomEvent[] => {
-  const expired = findExpiredLives(events, cutoff)
+  const expired = findExpiredRoomLives(events, cutoff)
   const data = { lives: expired?.lives, until: expired?.until }
   return events.map((event) => (expired?.eventIds.has(event.id) ? ({ ...event, type: emptiedEventType, data } as never) : event))
 }

@@ -10,7 +10,7 @@ import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { RecordedEvent } from '#store'
 import {
-  getCertainOnAirTime,
+  getKnownOnAirInterval,
   getKnownOwnerPeriods,
   foldRoom,
   isFact,
@@ -283,7 +283,7 @@ const defineTests = (query: (sql: string) => readonly string[]): void => {
   it('the views match the API on the periods in which an account is known to have been on air', () => {
     const rows = query(`SELECT room, life, account, seat, ${ms('since')}, ${ms('until')}, ended_by FROM on_air WHERE since < until`)
     const expected = onAirPeriods.flatMap(({ roomId, life, seat, endedBy, ...period }) => {
-      const { account, from, to } = getCertainOnAirTime({ seat, endedBy, ...period })
+      const { account, from, to } = getKnownOnAirInterval({ seat, endedBy, ...period })
       return from < (to ?? now) ? [line(roomId, life, account, seat, from, to ?? now, endedBy)] : []
     })
     expect(expected.length).toBeGreaterThan(1000)

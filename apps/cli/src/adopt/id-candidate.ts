@@ -9,6 +9,6 @@ export interface IdCandidate {
 export const isRoomIdHeader = (name: string): boolean => /^(live|(live[\s_-]*)?room|房间|直播间)[\s_-]*(ids?|号):?$/i.test(name)
 
 /** Matches a short column or field name, such as `id` or `room`. Such a name is ambiguous, because it could also be a real room ID. */
-export const isIdHeader = (name: string): boolean => /^(ids?|号|rooms?|房间|直播间):?$/i.test(name)
+export const isAmbiguousIdHeader = (name: string): boolean => /^(ids?|号|rooms?|房间|直播间):?$/i.test(name)
 
 export const quoteId = (id: string): string => JSON.stringify(id.length > 60 ? `${id.slice(0, 60)}…` : id)

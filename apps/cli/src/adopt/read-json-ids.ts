@@ -1,5 +1,5 @@
 import { UserError } from '../run-command.js'
-import { isIdHeader, isRoomIdHeader, type IdCandidate } from './id-candidate.js'
+import { isAmbiguousIdHeader, isRoomIdHeader, type IdCandidate } from './id-candidate.js'
 
 const commentLine = /^[ \t]*(#|\/\/).*$/gm
 /**
@@ -63,6 +63,6 @@ const listItems = (value: unknown): readonly unknown[] => {
 const findId = (item: unknown): string | undefined => {
   const fields = isObject(item) ? Object.entries(item) : []
   const [, id = item] =
-    fields.find(([name]) => isRoomIdHeader(name)) ?? fields.find(([name, value]) => isIdHeader(name) && !isObject(value)) ?? []
+    fields.find(([name]) => isRoomIdHeader(name)) ?? fields.find(([name, value]) => isAmbiguousIdHeader(name) && !isObject(value)) ?? []
   return typeof id === 'string' && id !== '' ? id : undefined
 }

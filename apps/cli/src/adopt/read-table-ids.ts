@@ -1,7 +1,7 @@
 import { parse } from 'csv-parse/sync'
 import { decodeCsvCell } from '#formats'
 import { printError } from '../run-command.js'
-import { isIdHeader, isRoomIdHeader, quoteId, type IdCandidate } from './id-candidate.js'
+import { isAmbiguousIdHeader, isRoomIdHeader, quoteId, type IdCandidate } from './id-candidate.js'
 
 interface Row {
   /** The line number, starting at 1. */
@@ -108,7 +108,7 @@ const findHeader = (rows: readonly Row[]): { readonly rowIndex: number; readonly
     return { rowIndex: rows.indexOf(namedRow), column: findColumn(namedRow, isRoomIdHeader) }
   }
   const rowIndex = countTitleRows(rows)
-  const column = findColumn(firstRows[rowIndex], isIdHeader)
+  const column = findColumn(firstRows[rowIndex], isAmbiguousIdHeader)
   return column < 0 || rowIndex === rows.length - 1 ? undefined : { rowIndex, column }
 }
 

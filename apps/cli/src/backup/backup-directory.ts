@@ -49,7 +49,7 @@ export const createPrivateDirectory = (directory: string): void => {
 }
 
 /** Recursively transfers ownership of a new directory to the user who owns the ledger. Does nothing unless this process runs as root. */
-export const giveToOwner = (directory: string, { uid, gid }: Stats): void => {
+export const transferDirectoryOwnership = (directory: string, { uid, gid }: Stats): void => {
   if (process.geteuid?.() !== 0) {
     return
   }

@@ -5,7 +5,7 @@ import { merkleTreeStreams } from '#ledger'
 import { createVerifiedCopy, syncDirectory } from '#store/sqlite'
 import { formatCount, print, printError, UserError } from '../run-command.js'
 import { checkStoreExists, readLedgerFile } from '../stores.js'
-import { createPrivateDirectory, getBackupFiles, giveToOwner, loadSqliteSettings } from './backup-directory.js'
+import { createPrivateDirectory, getBackupFiles, transferDirectoryOwnership, loadSqliteSettings } from './backup-directory.js'
 import { checkSigningKey, copySigningKey } from './signing-key.js'
 
 /**
@@ -23,7 +23,7 @@ export const backUpLedger = async (directoryArgument: string): Promise<void> => 
   createPrivateDirectory(directory)
   try {
     const eventCount = await writeBackup(ledgerFile, settings.audit.signingKeyFile, directory)
-    giveToOwner(directory, statSync(ledgerFile))
+    transferDirectoryOwnership(directory, statSync(ledgerFile))
     print(`Backed up and verified ${formatCount(eventCount, 'event')} and the signing key in ${directory}\n`)
     print('The backup contains personal data and the private key. Copy it to a safe place on another machine.\n')
   } catch (error) {

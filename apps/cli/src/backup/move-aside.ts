@@ -3,7 +3,7 @@ import { basename, dirname, join, resolve, sep } from 'node:path'
 import { checkDirectoryWritable, type Settings } from '#platform/settings'
 import { syncDirectory } from '#store/sqlite'
 import { getErrorCode, UserError } from '../run-command.js'
-import { assertUnusedDirectory, createPrivateDirectory, getBackupFiles, giveToOwner } from './backup-directory.js'
+import { assertUnusedDirectory, createPrivateDirectory, getBackupFiles, transferDirectoryOwnership } from './backup-directory.js'
 import { copySigningKey } from './signing-key.js'
 
 /**
@@ -29,7 +29,7 @@ const isVolume = (directory: string): boolean => statSync(directory).dev !== sta
  * @param requested the value of `--move-to`
  * @throws UserError
  */
-export const chooseDestination = (dataDir: string, backupDirectory: string, requested: string | undefined): string => {
+export const chooseReplacedDataDirectory = (dataDir: string, backupDirectory: string, requested: string | undefined): string => {
   const dataPath = realpathSync(dataDir)
   const isNextToBackup = isVolume(dataPath) || checkDirectoryWritable(dirname(dataPath)) !== undefined
   if (requested === undefined && isNextToBackup && isVolume(backupDirectory)) {
@@ -77,7 +77,7 @@ export const moveDataAside = (
     ...derived.map((name) => ({ from: join(dataDir, name), to: join(destination, name) })),
   ])
   syncDirectory(destination)
-  giveToOwner(destination, owner)
+  transferDirectoryOwnership(destination, owner)
   return destination
 }
 

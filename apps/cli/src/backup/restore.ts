@@ -8,8 +8,8 @@ import { createVerifiedCopy, getStagedRestorePath, removeStagedRestore, syncDire
 import { isSqliteBusyError, lockSqliteFile } from '#store/sqlite-file'
 import { formatCount, print, UserError } from '../run-command.js'
 import { readLedgerFile } from '../stores.js'
-import { getBackupFiles, giveToOwner, loadSqliteSettings } from './backup-directory.js'
-import { chooseDestination, moveDataAside } from './move-aside.js'
+import { getBackupFiles, transferDirectoryOwnership, loadSqliteSettings } from './backup-directory.js'
+import { chooseReplacedDataDirectory, moveDataAside } from './move-aside.js'
 import { recordRestore } from './record-restore.js'
 import { describeLostErasures, readErasures, readReplacedLedger } from './replaced-ledger.js'
 import { checkSigningKey, copySigningKey } from './signing-key.js'
@@ -53,7 +53,7 @@ export const restoreLedger = async (directoryArgument: string, { reason, moveTo 
 
   // Print the comparison now. If a later step is interrupted, a second run no longer has the replaced ledger to compare with.
   print(`${lostErasures}\n`)
-  const movedTo = moveDataAside(settings, ledgerFile, () => chooseDestination(settings.dataDir, directory, moveTo), isKeyReplaced)
+  const movedTo = moveDataAside(settings, ledgerFile, () => chooseReplacedDataDirectory(settings.dataDir, directory, moveTo), isKeyReplaced)
   if (movedTo !== undefined) {
     print(
       `Moved the existing data to ${movedTo}\nFuture erasures will not remove data from that directory. Delete it when you no longer need it.\n`,
@@ -85,7 +85,7 @@ const prepareLedgerLocation = (dataDir: string, ledgerPath: string, backupLedger
       mkdirSync(resolve(directory, '..'), { recursive: true })
       mkdirSync(directory, { mode: 0o700 })
       // The original directory is gone, so assume that the service runs as the user who owns the backup.
-      giveToOwner(directory, statSync(backupLedger))
+      transferDirectoryOwnership(directory, statSync(backupLedger))
     }
   }
   return existsSync(ledgerPath) ? realpathSync(ledgerPath) : join(realpathSync(dirname(ledgerPath)), basename(ledgerPath))

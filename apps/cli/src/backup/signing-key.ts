@@ -1,6 +1,6 @@
 import { createPublicKey } from 'node:crypto'
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { canAdoptSigningKey, createNoteVerifier, getRotationFilePath, readKeyFile, type NoteVerifier } from '#audit'
+import { canRegisterSigningKey, createNoteVerifier, getRotationFilePath, readKeyFile, type NoteVerifier } from '#audit'
 import { decodeText } from '#formats'
 
 /**
@@ -20,7 +20,7 @@ export const checkSigningKey = (file: string, ledgerKey: NoteVerifier | undefine
   const verifier = createNoteVerifier(ledgerKey.name, createPublicKey(keyFile.privateKey))
   const rotationFile = getRotationFilePath(file)
   const statements = existsSync(rotationFile) ? decodeText(readFileSync(rotationFile)) : ''
-  return canAdoptSigningKey(ledgerKey, verifier, statements)
+  return canRegisterSigningKey(ledgerKey, verifier, statements)
     ? undefined
     : `contains key ${verifier.keyId}, but the ledger is signed with key ${ledgerKey.keyId}`
 }

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import { findDataBeyondDefaultScope, getRetentionCutoff } from '#ledger'
+import { findExpiredLivesAndCallbacks, getRetentionCutoff } from '#ledger'
 import { openEventLog } from '#ledger/open'
 import type { Settings } from '#platform/settings'
 import { logger } from '../logger.js'
@@ -34,7 +34,7 @@ export const checkRetention = async ({
     const log = await openEventLog(eventStore, logger)
     const timeout = AbortSignal.timeout(searchTimeoutMs)
     const cutoff = getRetentionCutoff(new Date().toISOString(), retentionDays)
-    const { livesByStream, callbacks } = await findDataBeyondDefaultScope(log, cutoff, timeout).finally(() => log.close())
+    const { livesByStream, callbacks } = await findExpiredLivesAndCallbacks(log, cutoff, timeout).finally(() => log.close())
     const lives = livesByStream.values().reduce((total, count) => total + count, 0)
     if (lives + callbacks === 0) {
       return timeout.aborted

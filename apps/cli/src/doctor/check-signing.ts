@@ -1,11 +1,11 @@
 import { createPublicKey } from 'node:crypto'
 import {
   verifyCheckpoint,
-  acknowledgmentRemedy,
+  acknowledgeRestoreHint,
   CheckpointRefusedError,
   inspectAuditLog,
   isLostInRestore,
-  parseSinkNote,
+  parseSinkCheckpoint,
   readLastCheckpoint,
   readRestores,
   toSigningRefusal,
@@ -38,7 +38,7 @@ export const checkCheckpoints = async ({ audit, ledgerOrigin }: SigningSettings,
   const findings = sink ? [sink.finding] : []
   const { problem, head } = await inspectAuditLog(store, merkleTreeStreams, { 'the sink': sink?.checkpoint })
   if (problem !== undefined) {
-    return [...findings, createErrorFinding('audit log', `${problem}. The service does not sign checkpoints. ${acknowledgmentRemedy}`)]
+    return [...findings, createErrorFinding('audit log', `${problem}. The service does not sign checkpoints. ${acknowledgeRestoreHint}`)]
   }
   return head.size === 0 ? findings : [...findings, createOkFinding('audit log', `its ${head.size} events match the signed checkpoints`)]
 }
@@ -84,7 +84,7 @@ const checkSink = async (
     if (note === undefined) {
       return { finding: createOkFinding('sink', `${sink.name} has no checkpoint yet`) }
     }
-    const checkpoint = parseSinkNote(sink, note, origin)
+    const checkpoint = parseSinkCheckpoint(sink, note, origin)
     const description = `${sink.name} has a checkpoint that covers ${checkpoint.size} events`
     if (isLostInRestore(checkpoint, (await readRestores(store)).at(-1))) {
       return { finding: createOkFinding('sink', `${description}. It was lost in a restore that has been acknowledged`) }
@@ -92,14 +92,14 @@ const checkSink = async (
     const keys = (await readRegisteredSigningKeys(store)).map(({ verifier }) => verifier)
     if (!verifyCheckpoint(note, keys).ok) {
       return failure(
-        `${sink.name} has a checkpoint from another ledger, or one that was signed with a key that this backup does not know. Use a separate AUDIT_CHECKPOINT_SINK for each ledger. ${acknowledgmentRemedy}`,
+        `${sink.name} has a checkpoint from another ledger, or one that was signed with a key that this backup does not know. Use a separate AUDIT_CHECKPOINT_SINK for each ledger. ${acknowledgeRestoreHint}`,
       )
     }
     // Read the store's checkpoint after the sink's, because a running service writes to the store first.
     const signedSize = (await readLastCheckpoint(store))?.size
     if (checkpoint.size > (signedSize ?? -1)) {
       return failure(
-        `${description}, more than any checkpoint in the store. The store appears to be a restored backup, so the service does not sign checkpoints. ${acknowledgmentRemedy}`,
+        `${description}, more than any checkpoint in the store. The store appears to be a restored backup, so the service does not sign checkpoints. ${acknowledgeRestoreHint}`,
       )
     }
     return { finding: createOkFinding('sink', `${description}, and the latest checkpoint in the store covers ${signedSize}`), checkpoint }

@@ -1,4 +1,4 @@
-import { isSet, isVendorConfigured, buildProductionChecklist, SettingsError, type Settings } from '#platform/settings'
+import { isVariableSet, isVendorConfigured, buildProductionChecklist, SettingsError, type Settings } from '#platform/settings'
 import { formatCount, print } from '../run-command.js'
 import { parseUrlOption } from '../service-client.js'
 import { loadServeSettings, readEnv } from '../settings.js'
@@ -63,7 +63,7 @@ async function* runChecks(testTarget: string | true | undefined): AsyncGenerator
   yield* describeProxy(settings)
   yield checkDataDir(settings)
   yield* checkFilePermissions(settings)
-  yield checkApiKeys(settings, inSandbox && !isSet(env, 'API_KEYS_FILE'))
+  yield checkApiKeys(settings, inSandbox && !isVariableSet(env, 'API_KEYS_FILE'))
   yield checkAuditKey(settings)
   if (settings.audit.checkpointSink === undefined) {
     yield createSkippedFinding('sink', 'AUDIT_CHECKPOINT_SINK is not set, so checkpoints are stored only in the event store')

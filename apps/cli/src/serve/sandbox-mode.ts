@@ -9,7 +9,7 @@ import {
   getLocalUrl,
   assertFreePort,
   createSettingsReader,
-  isSet,
+  isVariableSet,
   SettingsError,
   type Environment,
   type Settings,
@@ -29,7 +29,7 @@ export type SettingsValidator = (env: Environment, createdLater: readonly string
  * @throws SettingsError before anything is started or written
  */
 export const enterSandboxMode = async (env: Environment, check: SettingsValidator) => {
-  const hasKeysFile = isSet(env, 'API_KEYS_FILE')
+  const hasKeysFile = isVariableSet(env, 'API_KEYS_FILE')
   const settings = withSandboxDefaults(env)
   const { dataDir, host, port } = await check(settings, hasKeysFile ? [] : ['API_KEYS_FILE'])
   await assertFreePort('PORT', host, port)

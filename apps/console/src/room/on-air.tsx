@@ -1,4 +1,4 @@
-import { getCertainOnAirTime, sumOnAirTime, wasOwnerAt } from '#room'
+import { getKnownOnAirInterval, sumOnAirTime, wasOwnerAt } from '#room'
 import { api, type Schemas } from '../api/client.js'
 import { flattenPages, livePaginationOptions, useLoadEveryPage } from '../api/pagination.js'
 import { Duration } from '../components/duration.js'
@@ -84,7 +84,7 @@ const OnAirAt = ({ periods, at }: { readonly periods: readonly OnAirPeriod[]; re
 
 /** Splits a period into its certain part and the uncertain parts before and after it. */
 const toSpans = (period: OnAirPeriod, now: number): readonly TimelineSpan[] => {
-  const certain = getCertainOnAirTime(period)
+  const certain = getKnownOnAirInterval(period)
   const from = new Date(certain.from).toISOString()
   const to = new Date(Math.max(certain.from, certain.to ?? now)).toISOString()
   const spans: TimelineSpan[] = []

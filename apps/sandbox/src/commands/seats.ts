@@ -1,7 +1,7 @@
 /** Handlers for the vendor's seat commands and for users who take or leave a seat. The vendor documents no seat-specific error codes. */
 import { readAccount, withRoom, type SandboxContext } from '../rooms/context.js'
 import type { SandboxActor, SandboxRoom } from '../rooms/room.js'
-import { assignSeats, findHolder, findSeatOf, listSeatIndexes, toVendorSeats, vacateSeat } from '../rooms/seats.js'
+import { assignSeats, findSeatOccupant, findSeatOfAccount, listSeatIndexes, toVendorSeats, vacateSeat } from '../rooms/seats.js'
 import { invalidParameterError, VendorApiError } from '../vendor-api-error.js'
 
 /** `get_seat_list`: returns every seat, including the free ones. */
@@ -38,13 +38,13 @@ export const moveUserToSeat = withRoom((context, actor, room, body) => {
   if (policy !== movePolicies.removeHolder && policy !== movePolicies.swap) {
     assertSeatIsFree(room, newIndex)
   }
-  const newHolderOfOldSeat = policy === movePolicies.swap ? findHolder(room, newIndex) : undefined
+  const newHolderOfOldSeat = policy === movePolicies.swap ? findSeatOccupant(room, newIndex) : undefined
   assignSeats(context, actor, room, new Map([[oldIndex, newHolderOfOldSeat]]).set(newIndex, account))
 })
 
 /** Simulates a user taking the requested seat, or the first free seat by default. A user who is already seated moves to the new seat. */
 export const takeSeat = withRoom((context, actor, room, body) => {
-  const firstFreeSeat = listSeatIndexes(room).find((index) => findHolder(room, index) === undefined)
+  const firstFreeSeat = listSeatIndexes(room).find((index) => findSeatOccupant(room, index) === undefined)
   seatAccount(context, actor, room, actor.account, readSeatIndex(room, body['Index'] ?? firstFreeSeat ?? 0, 'seat'))
 })
 
@@ -59,7 +59,7 @@ const seatAccount = (context: SandboxContext, actor: SandboxActor, room: Sandbox
   }
   assertSeatIsFree(room, index)
   const holders = new Map<number, string | undefined>([[index, account]])
-  const oldIndex = findSeatOf(room, account)
+  const oldIndex = findSeatOfAccount(room, account)
   if (oldIndex !== undefined) {
     holders.set(oldIndex, undefined)
   }
@@ -75,13 +75,13 @@ const readSeatIndex = (room: SandboxRoom, value: unknown, name: string): number 
 }
 
 const assertSeatIsFree = (room: SandboxRoom, index: number): void => {
-  if (findHolder(room, index) !== undefined) {
+  if (findSeatOccupant(room, index) !== undefined) {
     throw invalidParameterError(`seat ${index} is taken`)
   }
 }
 
 const requireSeatOf = (room: SandboxRoom, account: string): number => {
-  const index = findSeatOf(room, account)
+  const index = findSeatOfAccount(room, account)
   if (index === undefined) {
     throw invalidParameterError('the user is not on a seat')
   }

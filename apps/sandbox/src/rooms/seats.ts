@@ -6,7 +6,7 @@ import type { SandboxActor, SandboxRoom } from './room.js'
 export const toVendorSeats = (room: SandboxRoom, indexes: readonly number[]) =>
   indexes.map((index) => ({
     Index: index,
-    Member_Account: findHolder(room, index),
+    Member_Account: findSeatOccupant(room, index),
     IsTakenDisabled: false,
     IsVideoDisabled: false,
     IsAudioDisabled: false,
@@ -18,9 +18,10 @@ const maxSimulatedSeats = 100
 export const listSeatIndexes = (room: SandboxRoom): readonly number[] =>
   Array.from({ length: Math.min(room.info.MaxSeatCount, maxSimulatedSeats) }, (_, index) => index)
 
-export const findHolder = (room: SandboxRoom, index: number): string | undefined => room.seats.find((seat) => seat.index === index)?.account
+export const findSeatOccupant = (room: SandboxRoom, index: number): string | undefined =>
+  room.seats.find((seat) => seat.index === index)?.account
 
-export const findSeatOf = (room: SandboxRoom, account: string): number | undefined =>
+export const findSeatOfAccount = (room: SandboxRoom, account: string): number | undefined =>
   room.seats.find((seat) => seat.account === account)?.index
 
 /**
@@ -45,7 +46,7 @@ export const assignSeats = (
 
 /** Frees the account's seat, if it has one. */
 export const vacateSeat = (context: SandboxContext, actor: SandboxActor, room: SandboxRoom, account: string): void => {
-  const index = findSeatOf(room, account)
+  const index = findSeatOfAccount(room, account)
   if (index !== undefined) {
     assignSeats(context, actor, room, new Map([[index, undefined]]))
   }

@@ -3,7 +3,7 @@ import { type AuditLog, type CheckpointSigner, createCheckpointSigner, openCheck
 import type { RoomIndex } from '#index'
 import {
   type AccessLog,
-  type AnomalyLister,
+  type AnomalyListReader,
   createAccessLog,
   createAnomalyListReader,
   createReviewRecorder,
@@ -57,7 +57,7 @@ export const auditProviders: readonly Provider[] = [
   {
     provide: ANOMALY_FINDER,
     inject: [EVENT_STORE, ROOM_INDEX],
-    useFactory: (store: EventStore, roomIndex: RoomIndex): AnomalyLister => createAnomalyListReader(store, roomIndex),
+    useFactory: (store: EventStore, roomIndex: RoomIndex): AnomalyListReader => createAnomalyListReader(store, roomIndex),
   },
   {
     provide: REVIEW_RECORDER,

@@ -9,7 +9,7 @@ export const CHECKPOINT_STREAM = Symbol('CHECKPOINT_STREAM')
 /** `AccessLog`: the permanent log of requests that require the `audit:read` or `admin` scope. */
 export const ACCESS_LOG = Symbol('ACCESS_LOG')
 
-/** `AnomalyLister`: a function that lists anomalies. */
+/** `AnomalyListReader`: a function that lists anomalies. */
 export const ANOMALY_FINDER = Symbol('ANOMALY_FINDER')
 
 /** `ReviewRecorder`: a function that stores reviews of anomalies. */

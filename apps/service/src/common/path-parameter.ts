@@ -27,11 +27,11 @@ export const maxRoomIdBytes = 48
  * Replaces each alias of an erased account (`erased:N`) with one character, so that the length of a room ID can be validated. An alias can
  * make the ID longer than the vendor allows.
  */
-export const collapseAliases = (roomId: string): string => roomId.replace(/erased(?::|%3A)\d{1,10}/g, '_')
+export const collapseErasureAliases = (roomId: string): string => roomId.replace(/erased(?::|%3A)\d{1,10}/g, '_')
 
 /** Returns an error message, or undefined if the room ID is valid. */
 export const validateRoomId = (roomId: string): string | undefined => {
-  if (Buffer.byteLength(collapseAliases(roomId)) > maxRoomIdBytes) {
+  if (Buffer.byteLength(collapseErasureAliases(roomId)) > maxRoomIdBytes) {
     return `must be at most ${maxRoomIdBytes} bytes`
   }
   return /\p{Cc}/u.test(roomId) || roomId === '' ? 'must not be empty or contain control characters' : undefined

@@ -15,8 +15,8 @@ import { ReadModelMonitor } from './read-model-monitor.js'
 import { ReadModelMetrics } from './read-model.metrics.js'
 import { RoomIndexHealthCheck } from './room-index.health.js'
 import { StoreHealthCheck } from './store.health.js'
-import { StreamsHealthCheck } from './streams.health.js'
-import { TreeHealthCheck } from './tree.health.js'
+import { RoomStreamsHealthCheck } from './streams.health.js'
+import { MerkleTreeHealthCheck } from './tree.health.js'
 import { VendorHealthCheck } from './vendor.health.js'
 import { VendorMetrics } from './vendor.metrics.js'
 
@@ -27,8 +27,8 @@ const healthChecksProvider: Provider<HealthCheck[]> = {
     StoreHealthCheck,
     ProjectionsHealthCheck,
     RoomIndexHealthCheck,
-    TreeHealthCheck,
-    StreamsHealthCheck,
+    MerkleTreeHealthCheck,
+    RoomStreamsHealthCheck,
     VendorHealthCheck,
     AuditHealthCheck,
     DriftHealthCheck,
@@ -48,8 +48,8 @@ const healthChecksProvider: Provider<HealthCheck[]> = {
     StoreHealthCheck,
     ProjectionsHealthCheck,
     RoomIndexHealthCheck,
-    TreeHealthCheck,
-    StreamsHealthCheck,
+    MerkleTreeHealthCheck,
+    RoomStreamsHealthCheck,
     VendorHealthCheck,
     ReadModelMonitor,
     ReadModelMetrics,

@@ -14,7 +14,7 @@ export const readModelNames = ['directory', 'tree'] as const
 export type ReadModelName = (typeof readModelNames)[number]
 
 /** Identifies the event at which a read model is stuck. */
-export interface StuckLocation {
+export interface StuckEventLocation {
   /** The event's stream, or null if the event could not be identified. */
   readonly stream: string | null
   readonly position: string
@@ -25,7 +25,7 @@ interface MonitoredReadModel {
   readonly source: Pick<RoomIndex, 'failures' | 'position'>
   readonly prefixes: readonly string[]
   readonly detector: StallDetector
-  stuckAt?: StuckLocation | undefined
+  stuckAt?: StuckEventLocation | undefined
 }
 
 const checkIntervalMs = 1_000
@@ -63,7 +63,7 @@ export class ReadModelMonitor {
   }
 
   /** Returns the event at which a read model is stuck, if any. The room index counts as stuck even if only one room cannot be indexed. */
-  findStuckLocation(name: ReadModelName): StuckLocation | undefined {
+  findStuckLocation(name: ReadModelName): StuckEventLocation | undefined {
     const { stuckAt } = this.models[name]
     if (stuckAt || name !== 'directory') {
       return stuckAt
@@ -78,7 +78,7 @@ export class ReadModelMonitor {
   }
 
   /** Returns the fields that a read model's health check adds to its details. */
-  describe(name: ReadModelName): { readonly state?: 'stuck'; readonly stuckAt?: StuckLocation } {
+  describe(name: ReadModelName): { readonly state?: 'stuck'; readonly stuckAt?: StuckEventLocation } {
     const stuckAt = this.findStuckLocation(name)
     return stuckAt ? { state: 'stuck', stuckAt } : {}
   }

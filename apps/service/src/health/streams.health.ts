@@ -8,7 +8,7 @@ import { ROOM_INDEX } from '../infrastructure/tokens.js'
  * public, so the stream names appear only in `GET /v1/status`.
  */
 @Injectable()
-export class StreamsHealthCheck implements HealthCheck {
+export class RoomStreamsHealthCheck implements HealthCheck {
   readonly name = 'streams'
 
   constructor(@Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex) {}

@@ -4,7 +4,7 @@ import { ReadModelMonitor } from './read-model-monitor.js'
 
 /** Reports whether the Merkle tree has stopped updating. The instance stays ready, because it can still handle room requests. */
 @Injectable()
-export class TreeHealthCheck implements HealthCheck {
+export class MerkleTreeHealthCheck implements HealthCheck {
   readonly name = 'tree'
 
   constructor(private readonly monitor: ReadModelMonitor) {}

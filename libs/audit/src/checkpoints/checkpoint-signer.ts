@@ -14,7 +14,7 @@ import type { CheckpointSink } from './sink.js'
 import {
   CheckpointRefusedError,
   isLostInRestore,
-  selectBindingHeads,
+  selectTreeHeadsToVerify,
   toSigningRefusal,
   UnacknowledgedLossError,
   type SignedTreeHead,
@@ -107,7 +107,7 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
       largest = last
     }
     const earlierCheckpoints = { 'the store': last, 'this instance': largest, 'the sink': await publisher?.readLatest(keys, last) }
-    const loss = await guard.checkContinuity(selectBindingHeads(earlierCheckpoints, restore))
+    const loss = await guard.checkContinuity(selectTreeHeadsToVerify(earlierCheckpoints, restore))
     const { size } = auditLog.status()
     const coversRestore = last?.restore === restore?.number
     if (loss) {
@@ -186,7 +186,7 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
     const previous = guard.restore
     const sinkState =
       options.sink && (await readSinkState(options.sink, origin, { mustExist: last !== undefined, knownRestore: previous?.number ?? 0 }))
-    const heads = selectBindingHeads({ 'the store': last, 'this instance': largest, 'the sink': sinkState?.checkpoint }, previous)
+    const heads = selectTreeHeadsToVerify({ 'the store': last, 'this instance': largest, 'the sink': sinkState?.checkpoint }, previous)
     const { missing, mismatches } = await guard.measureLoss(heads)
     const lostCheckpoints = mismatches.flatMap(({ checkpoint }) => checkpoint ?? [])
     const keys = (await readRegisteredSigningKeys(store)).map((key) => key.verifier)

@@ -5,11 +5,11 @@ import { LossDetector } from '../restores/loss-detector.js'
 import type { RestoreRecord } from '../restores/restore-record.js'
 import { hasUnacknowledgedGaps, listUnacknowledgedRanges, type MissingEvents } from '../restores/scan-log.js'
 import {
-  catchUpOrRefuse,
+  waitForMerkleTreeOrThrow,
   describeInconsistency,
   findMismatches,
   UnacknowledgedLossError,
-  type Mismatch,
+  type TreeHeadMismatch,
   type TreeHeadsBySource,
 } from './continuity.js'
 
@@ -59,7 +59,9 @@ export class ContinuityGuard {
    * first.
    * @throws CheckpointRefusedError if the tree is behind the log.
    */
-  async measureLoss(heads: TreeHeadsBySource): Promise<{ readonly missing: MissingEvents; readonly mismatches: readonly Mismatch[] }> {
+  async measureLoss(
+    heads: TreeHeadsBySource,
+  ): Promise<{ readonly missing: MissingEvents; readonly mismatches: readonly TreeHeadMismatch[] }> {
     this.lossDetector.invalidate()
     const missing = await this.lossDetector.check()
     if (missing.hasOrphanedLeaves) {
@@ -68,8 +70,8 @@ export class ContinuityGuard {
     return { missing, mismatches: await this.findMismatches(heads) }
   }
 
-  private async findMismatches(heads: TreeHeadsBySource): Promise<readonly Mismatch[]> {
-    await catchUpOrRefuse(this.auditLog)
+  private async findMismatches(heads: TreeHeadsBySource): Promise<readonly TreeHeadMismatch[]> {
+    await waitForMerkleTreeOrThrow(this.auditLog)
     return findMismatches(heads, this.auditLog.status().size, this.auditLog.root)
   }
 

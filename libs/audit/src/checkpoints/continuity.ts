@@ -35,7 +35,7 @@ export class UnacknowledgedLossError extends CheckpointRefusedError {
   }
 }
 
-export const acknowledgmentRemedy =
+export const acknowledgeRestoreHint =
   'If the loss is expected, an administrator must acknowledge it with POST /v1/audit/restores {"reason": "…"}. See docs/how-to/back-up-and-restore.md'
 
 const otherRemedies: Readonly<Record<SigningRefusalReason, string>> = {
@@ -60,7 +60,7 @@ export interface SigningRefusal {
 export const toSigningRefusal = (error: CheckpointRefusedError): SigningRefusal => {
   const { kind, message: reason } = error
   return error instanceof UnacknowledgedLossError
-    ? { kind, reason, remedy: acknowledgmentRemedy, canAcknowledge: true, missingEvents: error.missingEvents }
+    ? { kind, reason, remedy: acknowledgeRestoreHint, canAcknowledge: true, missingEvents: error.missingEvents }
     : { kind, reason, remedy: otherRemedies[kind], canAcknowledge: false, missingEvents: [] }
 }
 
@@ -78,7 +78,7 @@ export const isLostInRestore = ({ root }: TreeHead, restore: RestoreRecord | und
  * Returns the earlier tree heads (sizes and root hashes) that the log must be consistent with. These are the checkpoints that were not
  * lost in a restore, plus the head saved in the latest restore record.
  */
-export const selectBindingHeads = (
+export const selectTreeHeadsToVerify = (
   checkpoints: Readonly<Record<string, SignedTreeHead | undefined>>,
   restore: RestoreRecord | undefined,
 ): TreeHeadsBySource => {
@@ -94,7 +94,7 @@ export const selectBindingHeads = (
   return heads
 }
 
-export interface Mismatch {
+export interface TreeHeadMismatch {
   readonly description: string
   /** The signed checkpoint that conflicts with the log. Undefined if the conflict is with a restore record instead. */
   readonly checkpoint: SignedTreeHead | undefined
@@ -104,7 +104,11 @@ export interface Mismatch {
  * Compares the Merkle tree with earlier tree heads (sizes and root hashes), and returns a mismatch for each head that conflicts with the
  * tree.
  */
-export const findMismatches = (heads: TreeHeadsBySource, treeSize: number, getRoot: (size: number) => Buffer): readonly Mismatch[] =>
+export const findMismatches = (
+  heads: TreeHeadsBySource,
+  treeSize: number,
+  getRoot: (size: number) => Buffer,
+): readonly TreeHeadMismatch[] =>
   Object.entries(heads).flatMap(([source, head]) => {
     const { size, root } = head
     const checkpoint = 'note' in head ? head : undefined
@@ -132,7 +136,7 @@ export const describeInconsistency = (mismatch: string | undefined, missingRange
 const catchUpTimeoutMs = 10_000
 
 /** @throws CheckpointRefusedError if the Merkle tree does not reach the end of the log in time. */
-export const catchUpOrRefuse = async (auditLog: AuditLog): Promise<void> => {
+export const waitForMerkleTreeOrThrow = async (auditLog: AuditLog): Promise<void> => {
   if (!(await auditLog.catchUp(catchUpTimeoutMs))) {
     throw new CheckpointRefusedError(
       'behind',

@@ -15,7 +15,7 @@ const maxBackfill = 500
  * old backup may not contain the signing key.
  * @throws CheckpointRefusedError if the file is not a checkpoint of this ledger. Acknowledging a restore does not clear this error.
  */
-export const parseSinkNote = (sink: CheckpointSink, note: string, origin: string): SignedTreeHead => {
+export const parseSinkCheckpoint = (sink: CheckpointSink, note: string, origin: string): SignedTreeHead => {
   const checkpoint = parseUnverifiedCheckpoint(note)
   if (checkpoint?.origin !== origin) {
     const content = checkpoint ? `a checkpoint from another ledger, ${checkpoint.origin}` : 'a latest.txt that is not a checkpoint'
@@ -45,7 +45,7 @@ export const readSinkState = async (
     if (note === undefined) {
       return undefined
     }
-    const checkpoint = parseSinkNote(sink, note, origin)
+    const checkpoint = parseSinkCheckpoint(sink, note, origin)
     return { checkpoint, lastRestoreNumber: await sink.lastRestoreNumber(checkpoint, knownRestore) }
   } catch (error) {
     throw error instanceof CheckpointRefusedError ? error : new CheckpointRefusedError('sink-away', errorMessageOf(error))
@@ -79,7 +79,7 @@ export const createCheckpointPublisher = (
    * anyway.
    */
   const verifySinkNote = (note: string, verifiers: readonly NoteVerifier[]): SignedTreeHead | undefined => {
-    const checkpoint = parseSinkNote(sink, note, origin)
+    const checkpoint = parseSinkCheckpoint(sink, note, origin)
     if (isLostInRestore(checkpoint, restore)) {
       return undefined
     }

@@ -70,7 +70,7 @@ export const registerSigningKey = async ({ store, verifier, statements, now }: A
 }
 
 /** Returns true if `registerSigningKey` would accept the key for a ledger that is signed with `current`. */
-export const canAdoptSigningKey = (current: NoteVerifier, key: NoteVerifier, statements: string): boolean =>
+export const canRegisterSigningKey = (current: NoteVerifier, key: NoteVerifier, statements: string): boolean =>
   findNextKeyInChain(current, key, statements) !== undefined
 
 /** Matches the start of each statement in a rotation file. */

@@ -1,6 +1,6 @@
 import type { EventLog } from '#store'
 import { readLastCheckpoint } from '../checkpoints/checkpoint-stream.js'
-import { describeInconsistency, findMismatches, selectBindingHeads, type SignedTreeHead } from '../checkpoints/continuity.js'
+import { describeInconsistency, findMismatches, selectTreeHeadsToVerify, type SignedTreeHead } from '../checkpoints/continuity.js'
 import { toMerkleLeaf } from '../leaf.js'
 import { createIncrementalTree, hashLeaf } from '../merkle/tree.js'
 import { readRestores, type RestoredLog } from './restore-stream.js'
@@ -23,7 +23,7 @@ export const inspectAuditLog = async (
 ): Promise<LogInspection> => {
   const lastCheckpoint = await readLastCheckpoint(store)
   const previous = (await readRestores(store)).at(-1)
-  const heads = selectBindingHeads({ 'the store': lastCheckpoint, ...otherCheckpoints }, previous)
+  const heads = selectTreeHeadsToVerify({ 'the store': lastCheckpoint, ...otherCheckpoints }, previous)
 
   const sizes = new Set(Object.values(heads).map(({ size }) => size))
   const tree = createIncrementalTree()

@@ -1,6 +1,6 @@
 import type { EventStore, RecordedEvent } from '#store'
 import type { AuditLog } from '../log/audit-log.js'
-import { catchUpOrRefuse } from '../checkpoints/continuity.js'
+import { waitForMerkleTreeOrThrow } from '../checkpoints/continuity.js'
 import { noMissingEvents, scanAuditedStreams, type MissingEvents } from './scan-log.js'
 
 export interface LossReport extends MissingEvents {
@@ -58,7 +58,7 @@ export class LossDetector {
       count += 1
       lastEvent = event
     })
-    await catchUpOrRefuse(auditLog)
+    await waitForMerkleTreeOrThrow(auditLog)
     // Scan again if an erasure ran during the scan. An erasure renames streams, which can make revisions appear to be missing.
     if (store.rewriteVersion?.() !== rewriteVersion) {
       return this.scan()

@@ -94,5 +94,5 @@ export const isMissingEventList = (value: unknown): boolean =>
   )
 
 /** Returns true if the record lists every event of the range as missing. */
-export const listsMissingRange = ({ missingEvents }: RestoreRecord, { stream, from, to }: MissingEventRange): boolean =>
+export const isRangeRecordedAsMissing = ({ missingEvents }: RestoreRecord, { stream, from, to }: MissingEventRange): boolean =>
   missingEvents.some((listed) => listed.stream === stream && listed.from <= from && (listed.to ?? Infinity) >= (to ?? Infinity))

@@ -1,6 +1,6 @@
 import type { EventLog, RecordedEvent } from '#store'
 import { isAuditedStream } from '../leaf.js'
-import { listsMissingRange, type MissingEventRange, type RestoreRecord } from './restore-record.js'
+import { isRangeRecordedAsMissing, type MissingEventRange, type RestoreRecord } from './restore-record.js'
 
 /** The events that are missing from the audited streams, for example because they were deleted and then scavenged by EventStoreDB. */
 export interface MissingEvents {
@@ -66,7 +66,7 @@ export const hasUnacknowledgedGaps = ({ skippedRevisions }: MissingEvents, resto
   skippedRevisions > (restore?.skippedRevisions ?? 0)
 
 export const listUnacknowledgedRanges = ({ ranges }: MissingEvents, restore: RestoreRecord | undefined): readonly MissingEventRange[] =>
-  ranges.filter((range) => !restore || !listsMissingRange(restore, range))
+  ranges.filter((range) => !restore || !isRangeRecordedAsMissing(restore, range))
 
 const maxNamedRanges = 10
 

@@ -10,7 +10,7 @@ export { collectTrustedKeys } from '../notes/rotation.js'
 export { parseNoteVerifier, type NoteVerifier } from '../notes/verifier.js'
 export {
   isMissingEventList,
-  listsMissingRange,
+  isRangeRecordedAsMissing,
   parseRestoreRecord,
   restoreEventType,
   restoresStream,

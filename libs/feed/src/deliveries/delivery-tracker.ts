@@ -7,7 +7,7 @@ import {
   type DeliveryState,
   type StreamRetryState,
 } from './delivery-state.js'
-import { addToBacklog, isBacklogEmpty, passInBacklog } from './lanes.js'
+import { addToBacklog, isBacklogEmpty, clearBacklogIfLastItem } from './lanes.js'
 
 /**
  * Tracks which items from a source have been delivered. An item stays in memory until it is delivered. If its stream falls behind, the
@@ -82,7 +82,7 @@ export const createDeliveryTracker = <Payload>(initialState: DeliveryState, onCh
           continue
         }
         const waiting = Math.max(1, waitingLane.waiting - Number(wasInBacklog))
-        const remainder = passInBacklog(waitingLane, item)
+        const remainder = clearBacklogIfLastItem(waitingLane, item)
         lanes = isBacklogEmpty(remainder)
           ? withoutLane(lane, lanes)
           : { ...lanes, [lane]: { ...remainder, after: cursor, waiting, failures: 0 } }

@@ -36,7 +36,7 @@ export const addToBacklog = (state: StreamRetryState, item: LanePosition): Strea
 })
 
 /** Marks the backlog of the item's stream as empty if the item is at or beyond the last revision in that backlog. */
-export const passInBacklog = (state: StreamRetryState, item: LanePosition): StreamRetryState =>
+export const clearBacklogIfLastItem = (state: StreamRetryState, item: LanePosition): StreamRetryState =>
   item.revision >= getBacklogEnd(state, item) ? setBacklogEnd(state, item, -1) : state
 
 export const isBacklogEmpty = ({ upTo, onAirUpTo = -1 }: StreamRetryState): boolean => upTo < 0 && onAirUpTo < 0

@@ -1,6 +1,6 @@
 import type { RecordedEvent } from '#store'
 import { getStreamsWithBacklog, createStreamRetryState, type DeliveryState } from './delivery-state.js'
-import { addToBacklog, isBacklogEmpty, isInBacklog, passInBacklog, toLanePosition } from './lanes.js'
+import { addToBacklog, isBacklogEmpty, isInBacklog, clearBacklogIfLastItem, toLanePosition } from './lanes.js'
 
 /**
  * The event to skip, usually one that the target keeps rejecting. Earlier undelivered events for the same room or stream are skipped too.
@@ -72,13 +72,13 @@ export const skipDelivery = async (
     return state
   }
   let remainder = createStreamRetryState(cursor, now)
-  let unread = passInBacklog(lane, skippedItem)
+  let unread = clearBacklogIfLastItem(lane, skippedItem)
   for await (const event of isBacklogEmpty(unread) ? [] : rest()) {
     const item = toLanePosition(event)
     if (isInBacklog(unread, item)) {
       remainder = addToBacklog(remainder, item)
     }
-    unread = passInBacklog(unread, item)
+    unread = clearBacklogIfLastItem(unread, item)
     if (isBacklogEmpty(unread)) {
       break
     }

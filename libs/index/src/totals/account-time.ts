@@ -1,6 +1,6 @@
-import { measureUnion, type Interval } from '#room'
+import { getTotalCoveredMs, type Interval } from '#room'
 import type { AccountPeriod, BroadcastColumns } from '../broadcast-columns.js'
-import { forEachBucket, getOwnerPeriods, isSelected, type TotalsQuery } from './totals-query.js'
+import { forEachTimeBucket, getOwnerPeriods, matchesBroadcastFilters, type TotalsQuery } from './totals-query.js'
 import type { TotalsTable } from './totals-table.js'
 
 interface RowIntervals {
@@ -12,7 +12,7 @@ interface RowIntervals {
  * Measures how long each account owned an open room and how long it was on air. Overlapping periods are counted once, which requires all of
  * an account's periods in memory. This therefore runs as a second pass, and only for the accounts on the requested page.
  */
-export class AccountTime {
+export class AccountTimeCalculator {
   private readonly broadcasts: BroadcastColumns
   private readonly query: TotalsQuery
   private readonly table: TotalsTable
@@ -38,7 +38,7 @@ export class AccountTime {
     const rangeStart = query.starts[0]!
     for (let broadcast = startIndex; broadcast < endIndex; broadcast += 1) {
       const mayMatter = isOnPage[leader[broadcast]!] === 1 || isShared[broadcast] === 1 || hasOnAir[broadcast] === 1
-      if (!mayMatter || latest[broadcast]! < rangeStart || !isSelected(broadcasts.columns, query, broadcast)) {
+      if (!mayMatter || latest[broadcast]! < rangeStart || !matchesBroadcastFilters(broadcasts.columns, query, broadcast)) {
         continue
       }
       this.collectPeriods(getOwnerPeriods(broadcasts, broadcast), 'open')
@@ -48,7 +48,7 @@ export class AccountTime {
 
   measure(row: number): { readonly distinctSeconds: number; readonly onAirSeconds: number } {
     const { open, onAir } = this.intervalsByRow.get(row)!
-    return { distinctSeconds: measureUnion(open) / 1000, onAirSeconds: measureUnion(onAir) / 1000 }
+    return { distinctSeconds: getTotalCoveredMs(open) / 1000, onAirSeconds: getTotalCoveredMs(onAir) / 1000 }
   }
 
   private collectPeriods(periods: readonly AccountPeriod[], kind: keyof RowIntervals): void {
@@ -56,7 +56,7 @@ export class AccountTime {
       if (this.isOnPage[period.account] !== 1) {
         continue
       }
-      forEachBucket(this.query, period, (bucket, from, to) => {
+      forEachTimeBucket(this.query, period, (bucket, from, to) => {
         const row = this.table.findRow(bucket, 0, period.account)
         if (row !== undefined) {
           this.intervalsByRow.get(row)?.[kind].push({ from, to })

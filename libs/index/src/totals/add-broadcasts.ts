@@ -1,6 +1,13 @@
 /** Adds each broadcast's duration and audience statistics to the summary totals. */
 import type { BroadcastColumns } from '../broadcast-columns.js'
-import { findBucket, forEachBucket, getOwnerPeriods, isGroupedByOwner, isSelected, type TotalsQuery } from './totals-query.js'
+import {
+  findTimeBucket,
+  forEachTimeBucket,
+  getOwnerPeriods,
+  isGroupedByOwner,
+  matchesBroadcastFilters,
+  type TotalsQuery,
+} from './totals-query.js'
 import { totalsOffsets, totalsRowWidth, type TotalsTable } from './totals-table.js'
 
 const vendorStatistics = ['viewers', 'giftsSent', 'giftCoins', 'giftSenders', 'likes'] as const
@@ -26,7 +33,7 @@ const addSimpleBroadcasts = (
   let bucket = 0
   for (let broadcast = startIndex; broadcast < endIndex; broadcast += 1) {
     const latestEnd = latest[broadcast]!
-    if (latestEnd < rangeStart || from[broadcast]! > rangeEnd || !isSelected(columns, query, broadcast)) {
+    if (latestEnd < rangeStart || from[broadcast]! > rangeEnd || !matchesBroadcastFilters(columns, query, broadcast)) {
       continue
     }
     const splitsByOwner = isByOwner && isShared[broadcast] === 1
@@ -35,7 +42,7 @@ const addSimpleBroadcasts = (
     }
     // Consecutive broadcasts usually fall in the same time bucket, so search only if this broadcast is outside the current bucket.
     if (!(latestEnd >= starts[bucket]! && latestEnd < ends[bucket]!)) {
-      bucket = findBucket(latestEnd, starts)
+      bucket = findTimeBucket(latestEnd, starts)
     }
     const endsInsideBucket = latestEnd > starts[bucket]! && latestEnd < ends[bucket]!
     const fitsOneBucket = endsInsideBucket && from[broadcast]! >= starts[bucket]! && to[broadcast]! <= latestEnd
@@ -70,7 +77,7 @@ const addSplitBroadcast = (broadcasts: BroadcastColumns, query: TotalsQuery, tab
     if (owner !== undefined && period.account !== owner) {
       continue
     }
-    forEachBucket(query, period, (bucket, since, until) => {
+    forEachTimeBucket(query, period, (bucket, since, until) => {
       const row = table.useRow(bucket, room[broadcast]!, period.account)
       table.add(row, totalsOffsets.ms, until - since)
       // An account can own the same broadcast twice. Count the broadcast only once.
@@ -104,7 +111,7 @@ const addStatistics = (
   if (!endsInRange || (owner !== undefined && longestOwner !== owner)) {
     return
   }
-  const row = table.useRow(findBucket(latestEnd - 1, starts), columns.room[broadcast]!, longestOwner)
+  const row = table.useRow(findTimeBucket(latestEnd - 1, starts), columns.room[broadcast]!, longestOwner)
   table.add(row, totalsOffsets.withoutStatistics, 1 - columns.hasTotals[broadcast]!)
   for (const name of vendorStatistics) {
     table.add(row, totalsOffsets[name], columns[name][broadcast]! || 0)

@@ -1,7 +1,14 @@
 /** Adds the time that accounts spent on air to the summary totals. */
 import { mergeIntervals } from '#room'
 import type { BroadcastColumns } from '../broadcast-columns.js'
-import { forEachBucket, getEndOrNow, getOwnerPeriods, isGroupedByOwner, isSelected, type TotalsQuery } from './totals-query.js'
+import {
+  forEachTimeBucket,
+  getEndOrNow,
+  getOwnerPeriods,
+  isGroupedByOwner,
+  matchesBroadcastFilters,
+  type TotalsQuery,
+} from './totals-query.js'
 import { totalsOffsets, type TotalsTable } from './totals-table.js'
 
 /** Adds the on-air periods of the broadcasts in `[startIndex, endIndex)` to the totals. */
@@ -17,7 +24,7 @@ export const addOnAirToTotals = (
   const rangeStart = query.starts[0]!
   for (let broadcast = startIndex; broadcast < endIndex; broadcast += 1) {
     const endedBeforeRange = columns.latest[broadcast]! < rangeStart
-    if (columns.hasOnAir[broadcast] === 1 && !endedBeforeRange && isSelected(columns, query, broadcast)) {
+    if (columns.hasOnAir[broadcast] === 1 && !endedBeforeRange && matchesBroadcastFilters(columns, query, broadcast)) {
       addBroadcast(broadcasts, query, table, broadcast)
     }
   }
@@ -30,7 +37,7 @@ export const addOnAirToTotals = (
 const addRowsOfAccounts = ({ columns, onAirOf }: BroadcastColumns, query: TotalsQuery, table: TotalsTable, broadcast: number): void => {
   for (const period of onAirOf(broadcast)) {
     if (query.owner === undefined || period.account === query.owner) {
-      forEachBucket(query, period, (bucket) => table.useRow(bucket, columns.room[broadcast]!, period.account))
+      forEachTimeBucket(query, period, (bucket) => table.useRow(bucket, columns.room[broadcast]!, period.account))
     }
   }
 }
@@ -43,7 +50,7 @@ const addTimeOfBroadcast = (broadcasts: BroadcastColumns, query: TotalsQuery, ta
   }
   const intervals = onAirOf(broadcast).map(({ from, to }) => ({ from, to: getEndOrNow(from, to, query.now) }))
   for (const interval of mergeIntervals(intervals)) {
-    forEachBucket(query, interval, (bucket, since, until) => {
+    forEachTimeBucket(query, interval, (bucket, since, until) => {
       const row = table.useRow(bucket, columns.room[broadcast]!, columns.leader[broadcast]!)
       table.add(row, totalsOffsets.onAirMs, until - since)
     })

@@ -2,7 +2,7 @@
 import { idleTimeoutCause } from '#room'
 import type { BroadcastColumns } from '../broadcast-columns.js'
 import { createTopKSelector } from '../top-k.js'
-import { AccountTime } from './account-time.js'
+import { AccountTimeCalculator } from './account-time.js'
 import { addBroadcastsToTotals } from './add-broadcasts.js'
 import { addOnAirToTotals } from './add-on-air.js'
 import { isGroupedByDay, isGroupedByOwner, type TotalsGrouping, type TotalsQuery } from './totals-query.js'
@@ -91,7 +91,7 @@ export const createTotalsCalculator = (broadcasts: BroadcastColumns) => {
     }
 
     const rows = yield* selectPage(broadcasts, by, table, filter)
-    const accountTime = isGroupedByOwner(by) ? new AccountTime(broadcasts, query, table, rows) : undefined
+    const accountTime = isGroupedByOwner(by) ? new AccountTimeCalculator(broadcasts, query, table, rows) : undefined
     if (accountTime) {
       for (const [start, end] of splitIntoSteps(size)) {
         accountTime.collect(start, end)

@@ -25,7 +25,11 @@ export const isGroupedByDay = (by: TotalsGrouping): boolean => by === 'day' || b
 export const getEndOrNow = (from: number, to: number, now: number): number => (Number.isNaN(to) ? Math.max(now, from) : to)
 
 /** Returns true if a broadcast matches the room and minimum duration filters. The time and owner filters are applied separately. */
-export const isSelected = ({ life, room, from, to }: BroadcastColumns['columns'], query: TotalsQuery, broadcast: number): boolean =>
+export const matchesBroadcastFilters = (
+  { life, room, from, to }: BroadcastColumns['columns'],
+  query: TotalsQuery,
+  broadcast: number,
+): boolean =>
   life[broadcast] !== 0 &&
   (query.roomId === undefined || room[broadcast] === query.roomId) &&
   (query.minDurationMs === 0 || getEndOrNow(from[broadcast]!, to[broadcast]!, query.now) - from[broadcast]! >= query.minDurationMs)
@@ -35,7 +39,7 @@ export const getOwnerPeriods = ({ columns, ownersOf }: BroadcastColumns, broadca
   ownersOf(broadcast) ?? [{ account: columns.leader[broadcast]!, from: columns.from[broadcast]!, to: columns.to[broadcast]! }]
 
 /** Returns the index of the last bucket that starts at or before `time`, or 0 if there is none. */
-export const findBucket = (time: number, starts: Float64Array): number => {
+export const findTimeBucket = (time: number, starts: Float64Array): number => {
   let [low, high] = [0, starts.length]
   while (high - low > 1) {
     const middle = (low + high) >> 1
@@ -51,7 +55,7 @@ export const findBucket = (time: number, starts: Float64Array): number => {
 /**
  * Splits a period across the time buckets, and calls `visit` for each part. A zero-length period belongs to the bucket that contains it.
  */
-export const forEachBucket = (
+export const forEachTimeBucket = (
   { starts, ends, now }: TotalsQuery,
   period: { readonly from: number; readonly to: number },
   visit: (bucket: number, from: number, to: number) => void,
@@ -61,7 +65,7 @@ export const forEachBucket = (
   if (from >= ends.at(-1)!) {
     return
   }
-  for (let bucket = findBucket(from, starts); bucket < starts.length && starts[bucket]! < Math.max(to, from + 1); bucket += 1) {
+  for (let bucket = findTimeBucket(from, starts); bucket < starts.length && starts[bucket]! < Math.max(to, from + 1); bucket += 1) {
     visit(bucket, Math.max(from, starts[bucket]!), Math.min(to, ends[bucket]!))
   }
 }

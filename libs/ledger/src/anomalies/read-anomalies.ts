@@ -150,4 +150,4 @@ export const createAnomalyListReader = (store: EventStore, roomIndex: Pick<RoomI
     return isEmpty && roomId !== undefined && !(await isKnownRoom(roomId)) ? { refused: 'unknown-room', roomId } : page
   }
 }
-export type AnomalyLister = ReturnType<typeof createAnomalyListReader>
+export type AnomalyListReader = ReturnType<typeof createAnomalyListReader>

@@ -6,7 +6,7 @@ import {
   decideVendorEvents,
   getRequestedFields,
   isBeforeHook,
-  isInEmptiedLife,
+  isRemovedByRetention,
   needsReconciliation,
   maxVendorClockLeadMs,
   needsRepeatReconciliation,
@@ -191,7 +191,7 @@ const recordFacts = async (
   return facts.map((fact) => {
     const written = eventsByFact.get(fact)?.find(({ id }) => appended.includes(id))
     if (!written) {
-      return { kind: isInEmptiedLife(state, fact.occurredAt) ? 'ignored' : 'duplicate' }
+      return { kind: isRemovedByRetention(state, fact.occurredAt) ? 'ignored' : 'duplicate' }
     }
     const { operationId, occurredAt, timeSource } = written.metadata
     return { kind: 'recorded', position, operationId, ...(timeSource !== 'received' && { occurredAt }) }

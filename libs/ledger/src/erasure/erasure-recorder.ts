@@ -22,7 +22,7 @@ const maxEventsPerRecord = 500
  * Returns the stream that records the redaction of the given stream's events. For example, redactions in `room-r1` and `onAir-r1` are both
  * recorded in `room-r1`, so that an export of that room can be verified on its own.
  */
-export const getRecordStream = (stream: string): string => {
+export const getErasureRecordStream = (stream: string): string => {
   if (stream.startsWith(onAirStreamPrefix)) {
     return toRoomStreamName(parseOnAirStreamName(stream))
   }
@@ -87,14 +87,14 @@ export const createErasureRecorder = (
   }
 
   /**
-   * Appends erasure records for the redacted events to the stream that `getRecordStream` returns.
+   * Appends erasure records for the redacted events to the stream that `getErasureRecordStream` returns.
    * @param stream The stream that contains the redacted events.
    */
   const appendAll = async (stream: string, events: readonly RecordedEvent[], erasureId: string, by: string): Promise<void> => {
     if (events.length === 0) {
       return
     }
-    const recordStream = getRecordStream(stream)
+    const recordStream = getErasureRecordStream(stream)
     const isInRoom = recordStream !== erasuresStream
     const cursorOf = isInRoom ? await loadCursorEncoder?.() : undefined
     const records: EventToAppend[] = []
@@ -117,7 +117,7 @@ export const createErasureRecorder = (
     if (events.length === 0) {
       return
     }
-    const recordStream = getRecordStream(stream)
+    const recordStream = getErasureRecordStream(stream)
     const records = await (recordStream === erasuresStream
       ? Array.fromAsync(store.readStream(recordStream))
       : readWholeStream(store, recordStream))

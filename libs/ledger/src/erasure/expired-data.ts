@@ -1,7 +1,7 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import { isRoomNotFound } from '#live-engine'
 import {
-  findExpiredLives,
+  findExpiredRoomLives,
   foldRoom,
   isFact,
   isOnAirEventType,
@@ -11,7 +11,7 @@ import {
   isOperationOpen,
   readRoomEvents,
   roomStreamPrefix,
-  type ExpiredLives,
+  type ExpiredRoomLives,
 } from '#room'
 import type { EventLog, RecordedEvent } from '#store'
 import { allowlistedCallbackStreamPrefix, callbackStreams, quarantinePrefix } from '../streams.js'
@@ -35,8 +35,8 @@ export const isRoomExpired = (events: readonly RecordedEvent[], cutoff: string):
 }
 
 /** Finds a room's earlier lives (creation to destruction) that ended before the cutoff. The most recent life is never included. */
-export const findExpiredLivesIn = (events: readonly RecordedEvent[], cutoff: string): ExpiredLives | undefined =>
-  findExpiredLives(readRoomEvents(events, isRoomNotFound), cutoff)
+export const findExpiredLivesInStream = (events: readonly RecordedEvent[], cutoff: string): ExpiredRoomLives | undefined =>
+  findExpiredRoomLives(readRoomEvents(events, isRoomNotFound), cutoff)
 
 const isOlderThan = ({ metadata: { occurredAt, recordedAt } }: RecordedEvent, cutoff: string): boolean =>
   [occurredAt, recordedAt].some((time) => typeof time === 'string' && time < cutoff)
@@ -109,7 +109,7 @@ export const readExpiredCallbacks = async (
  * @returns The number of expired lives (creation to destruction) in each room stream, and the number of expired callbacks.
  * @throws StoreUnavailableError
  */
-export const findDataBeyondDefaultScope = async (log: EventLog, cutoff: string, signal: AbortSignal) => {
+export const findExpiredLivesAndCallbacks = async (log: EventLog, cutoff: string, signal: AbortSignal) => {
   const livesByStream = new Map<string, number>()
   const checkedStreams = new Set<string>()
   const isExpiredCallback = createExpiredCallbackTest(log, cutoff)
@@ -126,7 +126,7 @@ export const findDataBeyondDefaultScope = async (log: EventLog, cutoff: string, 
     }
     checkedStreams.add(stream)
     const events = await readWholeStream(log, stream)
-    const expiredLives = findExpiredLivesIn(events, cutoff)
+    const expiredLives = findExpiredLivesInStream(events, cutoff)
     if (expiredLives && !isRoomExpired(events, cutoff)) {
       livesByStream.set(stream, expiredLives.count)
     }

@@ -4,7 +4,7 @@ import type { EventStore } from '#store'
 import { callbackStreams } from '../streams.js'
 import { getErasureId } from './erasure-recorder.js'
 import { erasableStreamPrefixes, isOwnEvent } from './own-events.js'
-import { createCandidateTest } from './rules/candidate-events.js'
+import { createErasureCandidateFilter } from './rules/candidate-events.js'
 
 /** The scan yields to the event loop after this many events. */
 const batchSize = 200
@@ -48,7 +48,7 @@ export const scanForAccount = async (
   { account, erasureId }: { readonly account: string; readonly erasureId: string },
   earlierScan: AccountScan = { streams: new Set(), position: -1n },
 ): Promise<AccountScan> => {
-  const isCandidate = createCandidateTest(account)
+  const isCandidate = createErasureCandidateFilter(account)
   const streams = new Set(earlierScan.streams)
   let { position } = earlierScan
   let scanned = 0

@@ -3,7 +3,13 @@ import { emptiedEventType, livesEmptiedEventType } from '#room'
 import { createNonRoomEvent, type EventReplacement, type JsonObject, type RecordedEvent } from '#store'
 import { callbackStreams, erasuresStream, expiredRoomStreamPrefix } from '../streams.js'
 import { erasureJournalStream } from './erasure-journal.js'
-import { createErasureMetadata, createErasureRecorder, getErasureId, getRecordStream, getRedactedEventHashes } from './erasure-recorder.js'
+import {
+  createErasureMetadata,
+  createErasureRecorder,
+  getErasureId,
+  getErasureRecordStream,
+  getRedactedEventHashes,
+} from './erasure-recorder.js'
 import type { AccountErasureServiceDeps } from './erasures.js'
 import { rewriteWithRetry } from './rewrite-with-retry.js'
 
@@ -160,7 +166,7 @@ export class RetentionBatches {
     events: readonly RecordedEvent[],
     append: ReturnType<typeof createErasureRecorder>['appendAll'],
   ): Promise<void> {
-    const eventsByRecordStream = Map.groupBy(events, ({ stream }) => getRecordStream(stream))
+    const eventsByRecordStream = Map.groupBy(events, ({ stream }) => getErasureRecordStream(stream))
     for (const [stream, streamEvents] of eventsByRecordStream) {
       await append(stream, streamEvents, erasureId, 'room-ledger')
     }

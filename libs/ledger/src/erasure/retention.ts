@@ -6,7 +6,13 @@ import { parseRoomStreamName, toOnAirStreamName, toRoomStreamName, type EmptiedE
 import { isRefusal } from '../refusal.js'
 import { expiredRoomStreamPrefix } from '../streams.js'
 import { defaultErasureRetryPolicy, type AccountErasureServiceDeps } from './erasures.js'
-import { findDataBeyondDefaultScope, findExpiredLivesIn, getRetentionCutoff, isRoomExpired, readExpiredCallbacks } from './expired-data.js'
+import {
+  findExpiredLivesAndCallbacks,
+  findExpiredLivesInStream,
+  getRetentionCutoff,
+  isRoomExpired,
+  readExpiredCallbacks,
+} from './expired-data.js'
 import { readWholeStream } from './own-events.js'
 import { emptiedOnAirSuffix, RetentionBatches, type ExpiredEvent, type RetentionBatchDeps } from './retention-batches.js'
 import { withRewriteLock } from './rewrite-mutex.js'
@@ -104,7 +110,7 @@ export const createRetentionService = (deps: RetentionDeps) => {
     const expiredEvents: ExpiredEvent[] = []
     for (const stream of streams) {
       const events = await readWholeStream(store, stream)
-      const expiredLives = findExpiredLivesIn(events, before)
+      const expiredLives = findExpiredLivesInStream(events, before)
       if (!expiredLives) {
         continue
       }
@@ -175,7 +181,7 @@ export const createRetentionService = (deps: RetentionDeps) => {
       page = nextCursor === null ? undefined : await listDestroyed(nextCursor)
     }
     if (days > 0 && scope === 'all') {
-      const { livesByStream, callbacks } = await findDataBeyondDefaultScope(store, before, stopping.signal)
+      const { livesByStream, callbacks } = await findExpiredLivesAndCallbacks(store, before, stopping.signal)
       await emptyLives([...livesByStream.keys()], before)
       if (callbacks > 0) {
         await emptyCallbacks(before)

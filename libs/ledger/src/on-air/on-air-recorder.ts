@@ -7,7 +7,7 @@ import {
   type PresenceCallback,
   type SeatsCallback,
 } from '#live-engine'
-import { isInEmptiedLife } from '#room'
+import { isRemovedByRetention } from '#room'
 import { chunkForAppend, StreamAccessDeniedError, StreamDeleted, type EventStore } from '#store'
 import type { CallbackReceipt } from '../callbacks/receipt.js'
 import type { EnvelopeContext } from '../envelope.js'
@@ -244,7 +244,7 @@ export class OnAirRecorder implements CallbackExtension {
 
   private async append(roomId: string, callbacks: readonly ValidCallback[]): Promise<readonly CallbackReceipt[]> {
     const room = await this.deps.ledger.loadCurrent(roomId)
-    const isRecordable = (callback: ValidCallback): boolean => !isEmpty(callback) && !isInEmptiedLife(room, callback.occurredAt)
+    const isRecordable = (callback: ValidCallback): boolean => !isEmpty(callback) && !isRemovedByRetention(room, callback.occurredAt)
     const receipts = new Map<ValidCallback, CallbackReceipt>()
     for (const chunk of chunkForAppend([...new Set(callbacks)].filter(isRecordable), (callback) => JSON.stringify(callback).length)) {
       const { written, position } = await this.deps.streams.append(roomId, (state) => decideOnAirEvents(state, chunk))

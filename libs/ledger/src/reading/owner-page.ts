@@ -1,6 +1,6 @@
 import { decodeListCursor, encodeListCursor } from '#store'
 import type { Page } from '#index'
-import { isCaveatVisibleAt, type OwnerGap, type OwnerTrailEntry, type OwnerTrailItem, type PointInTimeFilter } from '#room'
+import { hasUncertainPeriodBegun, type OwnerGap, type OwnerTrailEntry, type OwnerTrailItem, type PointInTimeFilter } from '#room'
 import { encodeRoomPosition } from '../envelope.js'
 import type { Refusal } from '../refusal.js'
 import { readOwnerships, type OwnerTrailOptions } from './ownerships.js'
@@ -77,7 +77,7 @@ const buildPage = async (
   const caveats = timeline.segments
     .filter(({ ownerCaveats }) => ownerCaveats.length > 0)
     .flatMap(({ ownerCaveats }) => ownerCaveats)
-    .filter((caveat) => isCaveatVisibleAt(caveat, at))
+    .filter((caveat) => hasUncertainPeriodBegun(caveat, at))
   const gaps = caveats.flatMap(({ gap }) => gap ?? [])
   const notes = caveats.map(({ note }) => note.text)
   return { items, continuous: gaps.length === 0, gaps, ...(notes.length > 0 && { notes }), nextCursor }

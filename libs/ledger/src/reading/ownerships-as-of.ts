@@ -3,7 +3,7 @@ import type { RoomIndex, Page, PageRequest } from '#index'
 import { limitTrailToTime, toAccountOwnership, wasOwnerAt, type Ownership, type PointInTimeFilter } from '#room'
 import type { Refusal } from '../refusal.js'
 import type { RoomLedger } from '../room-ledger.js'
-import { readOwnerships, readOwnershipsAround } from './ownerships.js'
+import { readOwnerships, readOwnershipsNearTime } from './ownerships.js'
 import { getTimelineKnownAt, type RoomTimeline } from './timeline/room-timeline.js'
 
 /** Limits how many rooms and events are read for one page. When either limit is reached, the page ends even if it is not full. */
@@ -65,7 +65,7 @@ const readRoomOwnerships = async (
   const trail =
     at === undefined
       ? (await Array.fromAsync(readOwnerships(timeline))).flat()
-      : limitTrailToTime(await readOwnershipsAround(timeline, at), at)
+      : limitTrailToTime(await readOwnershipsNearTime(timeline, at), at)
   return trail
     .filter(({ to }) => to === account)
     .flatMap((item) => {

@@ -5,7 +5,7 @@ import {
   findOwnerInTrail,
   findSegmentAt,
   limitTrailToTime,
-  placeFacts,
+  buildSegmentTimeline,
   toOwnerTrailEntry,
   type OwnerLookupResult,
   type OwnerTrailEntry,
@@ -42,7 +42,7 @@ export async function* readOwnerships(
 }
 
 /** Returns the part of the owner trail around the given time. It includes every ownership that may have been in effect at that time. */
-export const readOwnershipsAround = async (timeline: RoomTimeline, at: string): Promise<readonly OwnerTrailItem[]> => {
+export const readOwnershipsNearTime = async (timeline: RoomTimeline, at: string): Promise<readonly OwnerTrailItem[]> => {
   const { segments } = timeline
   const index = findSegmentAt(segments, at)
   const previous = segments.findLastIndex((segment, earlier) => earlier < index && segment.hasOwnerships)
@@ -59,9 +59,9 @@ export const readOwnershipsAround = async (timeline: RoomTimeline, at: string): 
 export const readOwnerAt = async (timeline: RoomTimeline, at: string): Promise<OwnerLookupResult> => {
   const { roomId, segments, reader } = timeline
   const segment = segments[findSegmentAt(segments, at)]!
-  const items = await readOwnershipsAround(timeline, at)
+  const items = await readOwnershipsNearTime(timeline, at)
   const { facts } = await reader.readSegment(roomId, segment)
-  return findOwnerInTrail(items, [...segment.snapshot.earlierFacts, ...placeFacts(segment.snapshot, facts)], at)
+  return findOwnerInTrail(items, [...segment.snapshot.earlierFacts, ...buildSegmentTimeline(segment.snapshot, facts)], at)
 }
 
 /**

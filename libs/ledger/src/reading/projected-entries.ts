@@ -1,7 +1,7 @@
 import { yieldIfBusy } from '#async'
 import type { Projections } from '#store/projections'
 import { toRoomStreamName, type RecordedFact } from '#room'
-import { splitIntoRuns } from './timeline/segment-reader.js'
+import { groupByNearbyRevision } from './timeline/segment-reader.js'
 
 export interface ProjectionTarget {
   readonly emitted: 'roomHistory' | 'ownerTrail'
@@ -22,7 +22,7 @@ export const readProjectedEntries = async <Entry>(
   const stream = toRoomStreamName(roomId)
   const sources = facts.map((fact) => ({ ...fact, stream })).toSorted((a, b) => a.revision - b.revision)
   const entries: (readonly unknown[])[] = []
-  for (const run of splitIntoRuns(sources, ({ revision }) => revision)) {
+  for (const run of groupByNearbyRevision(sources, ({ revision }) => revision)) {
     await yieldIfBusy()
     entries.push(await projections.readEmittedFor(`${emitted}-${roomId}`, run))
   }

@@ -22,7 +22,7 @@ import { casesOf } from '../../../../test/support/random-cases.js'
 import { historyFact } from '../../../room/test/fixtures.js'
 import { getQueryTimes, withTotals } from '../../../room/test/ledgers.js'
 import { longRooms } from '../../../room/test/recorded-rooms.js'
-import { readLifeEnds } from '../../src/reading/life-ends.js'
+import { readRoomLifeEnds } from '../../src/reading/life-ends.js'
 import { readOwnerPage } from '../../src/reading/owner-page.js'
 import { readOwnerAt } from '../../src/reading/ownerships.js'
 import { readEndedOperation, readRoomAsOf } from '../../src/reading/room-as-of.js'
@@ -137,7 +137,7 @@ const expectSameRoom = async (timeline: RoomTimeline, room: RoomState, asOf: Poi
 const expectSameLifeEnds = async (timeline: RoomTimeline, room: RoomState): Promise<void> => {
   const lives = groupByRoomLife(buildRoomTimeline(room.facts, summarizeFact))
   const expected = lives.flatMap(({ life, end, placed }) => (end ? [{ life, end, lastFact: placed.at(-1)!.fact }] : []))
-  expect(await readLifeEnds(timeline)).toEqual(expected)
+  expect(await readRoomLifeEnds(timeline)).toEqual(expected)
 }
 
 const optionalPick = fc.option(fc.nat(), { freq: 2, nil: undefined })

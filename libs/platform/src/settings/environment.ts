@@ -7,7 +7,7 @@ import { SettingsError } from './settings-error.js'
 export type Environment = Readonly<Record<string, string | undefined>>
 
 /** Checks whether a variable has a value. An empty string or an empty pair of quotes counts as unset. */
-export const isSet = (env: Environment, variable: string): boolean => unquote(env[variable] ?? '') !== ''
+export const isVariableSet = (env: Environment, variable: string): boolean => unquote(env[variable] ?? '') !== ''
 
 /**
  * Fills in unset variables from a `.env` file. An empty variable counts as unset.
@@ -20,7 +20,7 @@ export const withEnvFile = (env: Environment, file: string): Environment => {
   if (unassigned.length > 0) {
     throw new SettingsError(unassigned.map((variable) => ({ variable, message: `has no value in ${file}. Write it as ${variable}=VALUE` })))
   }
-  return { ...parseEnv(text), ...Object.fromEntries(Object.entries(env).filter(([name]) => isSet(env, name))) }
+  return { ...parseEnv(text), ...Object.fromEntries(Object.entries(env).filter(([name]) => isVariableSet(env, name))) }
 }
 
 const readText = (file: string): string => {
@@ -41,7 +41,7 @@ const sharedVariables = ['LIVE_RATE_LIMIT', 'LIVE_TIMEOUT_MS', 'LIVE_RECORD_ON_A
 /** Lists the environment variables that are set and configure the real vendor API, including misspelled ones. */
 export const listVendorVariables = (env: Environment): readonly string[] =>
   Object.keys(env).filter(
-    (name) => /^\W*LIVE_/i.test(name) && !sharedVariables.includes(name) && !isKubernetesVariable(name) && isSet(env, name),
+    (name) => /^\W*LIVE_/i.test(name) && !sharedVariables.includes(name) && !isKubernetesVariable(name) && isVariableSet(env, name),
   )
 
 /**

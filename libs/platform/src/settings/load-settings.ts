@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { type Environment, isKubernetesVariable, isSet } from './environment.js'
+import { type Environment, isKubernetesVariable, isVariableSet } from './environment.js'
 import { readLiveSettings, readSandboxMode } from './live-settings.js'
 import { readProxySettings } from './proxy-settings.js'
 import {
@@ -21,7 +21,7 @@ const ownVariablePattern = /^\W*(LIVE_|AUDIT_|EVENT_|EVENTS_|EVENTSTORE_URL$)/i
 /** Reports variables that look like settings but are unknown, and suggests the closest known name. */
 const findUnknownVariables = (env: Environment, known: ReadonlySet<string>): readonly SettingProblem[] =>
   Object.keys(env)
-    .filter((name) => ownVariablePattern.test(name) && !known.has(name) && !isKubernetesVariable(name) && isSet(env, name))
+    .filter((name) => ownVariablePattern.test(name) && !known.has(name) && !isKubernetesVariable(name) && isVariableSet(env, name))
     .map((variable) => {
       const suggestion = findClosestName(variable, [...known])
       return { variable, message: `is not a known setting${suggestion === undefined ? '' : `. Did you mean ${suggestion}?`}` }

@@ -1,5 +1,5 @@
 import type { ProxySettings } from '#outbound'
-import { isSet } from './environment.js'
+import { isVariableSet } from './environment.js'
 import type { SettingsReader } from './settings-reader.js'
 
 /** Reads the proxy for outbound HTTP requests. Returns undefined if there is none. */
@@ -16,7 +16,7 @@ export const isProxyVariable = (variable: string): boolean => /^(https?|no)_prox
 
 /** Returns the lowercase name of a proxy variable if it is set, and the uppercase name otherwise. curl and undici use the same order. */
 const selectSpelling = ({ env }: SettingsReader, variable: string): string =>
-  isSet(env, variable.toLowerCase()) ? variable.toLowerCase() : variable
+  isVariableSet(env, variable.toLowerCase()) ? variable.toLowerCase() : variable
 
 const readProxyUrl = (reader: SettingsReader, upperCaseVariable: string): string => {
   const variable = selectSpelling(reader, upperCaseVariable)

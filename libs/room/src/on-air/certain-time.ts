@@ -1,7 +1,7 @@
 /**
  * Adds up the time that accounts spent on air. If the exact start or end of a period is unknown, the shortest possible duration is used.
  */
-import { measureUnion, type Interval } from '../intervals.js'
+import { getTotalCoveredMs, type Interval } from '../intervals.js'
 import { getLatestOnAirStart, type OnAirPeriod } from './periods.js'
 
 export interface AccountOnAir {
@@ -28,7 +28,7 @@ export interface BroadcastOnAir {
  * Returns the part of a period in which the account is known to have been on air, in Unix milliseconds. `to` is `null` if the period is
  * ongoing.
  */
-export const getCertainOnAirTime = (
+export const getKnownOnAirInterval = (
   period: OnAirPeriod,
 ): { readonly account: string; readonly from: number; readonly to: number | null } => {
   const end = period.until ?? period.untilWithin?.after
@@ -43,8 +43,8 @@ export const sumOnAirTime = (periods: readonly OnAirPeriod[] | undefined, now: n
   if (!periods) {
     return { onAir: null, onAirSeconds: null }
   }
-  const intervals = periods.map(getCertainOnAirTime).map(({ account, from, to }) => ({ account, from, to: to ?? Math.max(from, now) }))
-  const toSeconds = (some: readonly Interval[]): number => measureUnion(some) / 1000
+  const intervals = periods.map(getKnownOnAirInterval).map(({ account, from, to }) => ({ account, from, to: to ?? Math.max(from, now) }))
+  const toSeconds = (some: readonly Interval[]): number => getTotalCoveredMs(some) / 1000
   const onAir = [...Map.groupBy(intervals, ({ account }) => account)]
     .map(([account, ownIntervals]) => ({ account, seconds: toSeconds(ownIntervals) }))
     .toSorted((a, b) => b.seconds - a.seconds)

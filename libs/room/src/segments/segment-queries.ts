@@ -7,9 +7,15 @@ import type { RecordedFact } from '../events.js'
 import { readHistory, type HistoryEntry, type HistoryProjectionEntry } from '../history.js'
 import { buildTrailItems, type OwnerTrailEntry, type OwnerTrailItem } from '../owner-trail.js'
 import { initialRoomState } from '../room-state.js'
-import { evolveLife, findLastRecordedFact } from '../room.js'
+import { evolveRoomLife, findLastRecordedFact } from '../room.js'
 import { buildRoomTimeline, withPlausibleTime } from '../timeline.js'
-import { beganBeforeSegment, placeFacts, toPlacedTrailEntry, type SegmentSnapshot, type TimelineSegment } from './segment.js'
+import {
+  beganBeforeSegment,
+  buildSegmentTimeline,
+  toOwnerTrailTimelineEntry,
+  type SegmentSnapshot,
+  type TimelineSegment,
+} from './segment.js'
 
 type Segments = readonly TimelineSegment[]
 
@@ -92,7 +98,7 @@ export const buildSegmentOwnerships = (
   at: string | undefined,
 ): readonly OwnerTrailItem[] => {
   const placed = buildRoomTimeline(entries.map(withPlausibleTime), (entry) => entry, snapshot.lifecycle)
-  const lives = groupByRoomLife([...snapshot.earlierFacts.map(toPlacedTrailEntry), ...placed])
+  const lives = groupByRoomLife([...snapshot.earlierFacts.map(toOwnerTrailTimelineEntry), ...placed])
   return buildTrailItems(lives, at).filter((item) => !beganBeforeSegment(snapshot, item))
 }
 
@@ -140,13 +146,13 @@ export const getRoomStateInSegment = (
   at: string | undefined,
 ): RoomStateAsOf => {
   const { snapshot } = segments[index]!
-  const placed = placeFacts(snapshot, facts)
+  const placed = buildSegmentTimeline(snapshot, facts)
   const occurred = placed.filter((entry) => matchesOccurredAtFilter(entry.at, { at }))
   const occurredFacts = occurred.map(({ fact }) => fact)
   const state = {
     ...initialRoomState,
     facts: occurredFacts,
-    life: occurred.reduce(evolveLife, snapshot.life),
+    life: occurred.reduce(evolveRoomLife, snapshot.life),
     ...findLastRecordedFact(occurredFacts, snapshot.lastRecordedFact),
   }
   if (at === undefined) {

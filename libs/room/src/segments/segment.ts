@@ -6,9 +6,15 @@
 import { findUncertainPeriods, getOwnerSpans, groupByRoomLife, type TimeInterval, type UncertainPeriod } from '../as-of.js'
 import type { RecordedFact, RoomEvent } from '../events.js'
 import { getReportedValues, type HistoryValue, type LowestRevisions } from '../history.js'
-import { buildTrailItems, findOwnerCaveats, toOwnerTrailEntry, type OwnerCaveat, type OwnerTrailItem } from '../owner-trail.js'
+import {
+  buildTrailItems,
+  findUncertainOwnershipPeriods,
+  toOwnerTrailEntry,
+  type UncertainOwnershipPeriod,
+  type OwnerTrailItem,
+} from '../owner-trail.js'
 import type { Life, RoomState } from '../room-state.js'
-import { evolveLife, findLastRecordedFact } from '../room.js'
+import { evolveRoomLife, findLastRecordedFact } from '../room.js'
 import {
   buildRoomTimeline,
   getReportedInfo,
@@ -18,7 +24,7 @@ import {
   type RoomTimelineEntry,
 } from '../timeline.js'
 
-export type PlacedFact = RoomTimelineEntry<RecordedFact>
+export type TimelineFact = RoomTimelineEntry<RecordedFact>
 
 /** The state of a room at the start of a segment. It allows the segment to be read without loading earlier facts. */
 export interface SegmentSnapshot {
@@ -30,7 +36,7 @@ export interface SegmentSnapshot {
   /**
    * A few earlier facts from the ongoing broadcast that are needed to interpret later facts, such as the last fact that reported the owner.
    */
-  readonly earlierFacts: readonly PlacedFact[]
+  readonly earlierFacts: readonly TimelineFact[]
   /** The value of each room history field at the start of the segment. */
   readonly values: ReadonlyMap<string, HistoryValue>
   readonly lastRecordedFact: Pick<RoomState, 'factRevision' | 'heardAt'>
@@ -60,7 +66,7 @@ export interface TimelineSegment {
   readonly hasOwnerships: boolean
   /** The periods in which a field's value is unknown. Each period ends in this segment, but may begin in an earlier segment. */
   readonly uncertainPeriods: readonly UncertainPeriod[]
-  readonly ownerCaveats: readonly OwnerCaveat[]
+  readonly ownerCaveats: readonly UncertainOwnershipPeriod[]
   /**
    * The end of the ownership period that was ongoing when the segment started. It is undefined if that period does not end in this segment.
    */
@@ -92,22 +98,22 @@ export const createFirstSnapshot = (lifecycle: LifecycleState): SegmentSnapshot 
 })
 
 /** Sorts the facts that follow a snapshot chronologically, and assigns each fact to a broadcast. */
-export const placeFacts = ({ lifecycle }: SegmentSnapshot, facts: readonly RecordedFact[]): readonly PlacedFact[] =>
+export const buildSegmentTimeline = ({ lifecycle }: SegmentSnapshot, facts: readonly RecordedFact[]): readonly TimelineFact[] =>
   buildRoomTimeline(facts, summarizeFact, lifecycle)
 
-export const toPlacedTrailEntry = (placed: PlacedFact) => ({ ...placed, fact: toOwnerTrailEntry(placed.fact) })
+export const toOwnerTrailTimelineEntry = (placed: TimelineFact) => ({ ...placed, fact: toOwnerTrailEntry(placed.fact) })
 
 /** True if the ownership period began with one of the snapshot's facts, and therefore belongs to an earlier segment. */
 export const beganBeforeSegment = ({ earlierFacts }: SegmentSnapshot, { revision }: OwnerTrailItem): boolean =>
   earlierFacts.some(({ fact }) => fact.revision === revision)
 
 /** Creates a segment from its starting snapshot and its events. */
-export const createSegment = (snapshot: SegmentSnapshot, placed: readonly PlacedFact[], calls: readonly RoomEvent[]): TimelineSegment => {
+export const createSegment = (snapshot: SegmentSnapshot, placed: readonly TimelineFact[], calls: readonly RoomEvent[]): TimelineSegment => {
   const { start, earlierFacts, life } = snapshot
   const events = [...placed.map(({ fact }) => fact), ...calls]
   const recordingTimes = events.map(({ metadata }) => metadata.recordedAt).toSorted()
   const timeline = [...earlierFacts, ...placed]
-  const trail = buildTrailItems(groupByRoomLife(timeline.map(toPlacedTrailEntry)))
+  const trail = buildTrailItems(groupByRoomLife(timeline.map(toOwnerTrailTimelineEntry)))
   const ownerships = trail.filter((item) => !beganBeforeSegment(snapshot, item))
   const { until = null, untilWithin } = trail.findLast((item) => beganBeforeSegment(snapshot, item)) ?? {}
   const continuedLife = placed.filter((entry) => entry.life === life?.life)
@@ -122,14 +128,14 @@ export const createSegment = (snapshot: SegmentSnapshot, placed: readonly Placed
     hasOwnerships: ownerships.length > 0,
     // Discard periods that end before this segment. They are unreliable, because the snapshot contains only a few of the earlier facts.
     uncertainPeriods: findUncertainPeriods(groupByRoomLife(timeline)).filter(({ by }) => by >= start),
-    ownerCaveats: findOwnerCaveats(trail).filter(({ bounds }) => bounds.by >= start),
+    ownerCaveats: findUncertainOwnershipPeriods(trail).filter(({ bounds }) => bounds.by >= start),
     previousOwnerEnd: until === null && !untilWithin ? undefined : { until, untilWithin },
     lowestRevisions: findLowestRevisions(continuedLife),
     firstRecordedOwnerChanges: findFirstRecordedOwnerChanges(continuedLife, ownerships),
   }
 }
 
-const findLowestRevisions = (placed: readonly PlacedFact[]): LowestRevisions => {
+const findLowestRevisions = (placed: readonly TimelineFact[]): LowestRevisions => {
   let ofAnyFact = Infinity
   const byField = new Map<string, number>()
   for (const { fact, afterDestroy } of placed) {
@@ -142,7 +148,7 @@ const findLowestRevisions = (placed: readonly PlacedFact[]): LowestRevisions => 
 }
 
 const findFirstRecordedOwnerChanges = (
-  placed: readonly PlacedFact[],
+  placed: readonly TimelineFact[],
   ownerships: readonly OwnerTrailItem[],
 ): TimelineSegment['firstRecordedOwnerChanges'] => {
   const ownershipRevisions = new Set(ownerships.map(({ revision }) => revision))
@@ -160,8 +166,8 @@ const findFirstRecordedOwnerChanges = (
  * Creates the snapshot for the next segment.
  * @param placed The facts of the preceding segment. The room must still be open after the last of these facts.
  */
-export const createNextSnapshot = (previous: SegmentSnapshot, placed: readonly PlacedFact[], start: string): SegmentSnapshot => {
-  const life = placed.reduce(evolveLife, previous.life)!
+export const createNextSnapshot = (previous: SegmentSnapshot, placed: readonly TimelineFact[], start: string): SegmentSnapshot => {
+  const life = placed.reduce(evolveRoomLife, previous.life)!
   const lifeFacts = placed.filter((entry) => entry.life === life.life)
   const isSameLife = life.life === previous.life?.life
   const values = new Map(isSameLife ? previous.values : [])
@@ -192,9 +198,9 @@ export const createNextSnapshot = (previous: SegmentSnapshot, placed: readonly P
  * - The fact that began the current owner's period.
  * - The most recent fact that reports the owner, and the most recent fact that reports each attribute.
  */
-const selectEarlierFacts = (lifeFacts: readonly PlacedFact[]): readonly PlacedFact[] => {
+const selectEarlierFacts = (lifeFacts: readonly TimelineFact[]): readonly TimelineFact[] => {
   const life = groupByRoomLife(lifeFacts)[0]!
-  const lastReportByAttribute = new Map<string, PlacedFact>()
+  const lastReportByAttribute = new Map<string, TimelineFact>()
   for (const placed of life.placed) {
     for (const attribute of Object.keys(getReportedInfo(placed.fact))) {
       lastReportByAttribute.set(attribute, placed)

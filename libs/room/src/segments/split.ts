@@ -1,11 +1,11 @@
 /** Decides where one segment of a room's timeline ends and the next begins. */
-import { reportsChange } from '../as-of.js'
+import { hasExactChangeTime } from '../as-of.js'
 import { isSecondPrecisionCreateEvent, maxVendorClockLeadMs } from '../timeline.js'
 import {
   createNextSnapshot,
   createSegment,
-  placeFacts,
-  type PlacedFact,
+  buildSegmentTimeline,
+  type TimelineFact,
   type SegmentEvents,
   type SegmentSnapshot,
   type TimelineSegment,
@@ -28,7 +28,7 @@ export const splitIntoSegments = (
   if (tail.facts.length <= minFacts) {
     return { segments: [], tail }
   }
-  const placed = placeFacts(tail.snapshot, tail.facts)
+  const placed = buildSegmentTimeline(tail.snapshot, tail.facts)
   const segments: TimelineSegment[] = []
   let { snapshot, calls } = tail
   let first = 0
@@ -53,7 +53,7 @@ const getSecond = (time: string): string => time.slice(0, 'yyyy-mm-ddThh:mm:ss'.
  * Yields the index of each fact at which a new segment can safely begin. A boundary is safe if later facts cannot change how the earlier
  * facts are interpreted: their order, their broadcast numbers, and the ownership periods that they start.
  */
-function* findSafeBoundaries({ lifecycle }: SegmentSnapshot, placed: readonly PlacedFact[]): Generator<number> {
+function* findSafeBoundaries({ lifecycle }: SegmentSnapshot, placed: readonly TimelineFact[]): Generator<number> {
   // Never split within a second that contains a `RoomCreated` event whose timestamp has no milliseconds. That event may have to be moved
   // after a `RoomDestroyed` event in the same second.
   const unsafeSeconds = new Set(
@@ -91,7 +91,7 @@ function* findSafeBoundaries({ lifecycle }: SegmentSnapshot, placed: readonly Pl
       continue
     }
     hasUnresolvedTie = summary.type === 'OwnerChanged' && previous?.summary.type === 'OwnerChanged' && previous.at === at
-    if (reportsChange(summary)) {
+    if (hasExactChangeTime(summary)) {
       ownerSettlesAtMs = -Infinity
     } else if (summary.to !== owner) {
       ownerSettlesAtMs = Date.parse(at) + maxVendorClockLeadMs
@@ -104,5 +104,5 @@ function* findSafeBoundaries({ lifecycle }: SegmentSnapshot, placed: readonly Pl
  * True if the first fact of a broadcast is enough to establish its start, without looking at later facts. For a re-created room, the fact
  * must be `RoomCreated` or a reconciliation check that reports the owner.
  */
-const isCertainStart = ({ life, summary: { type, to } }: PlacedFact): boolean =>
+const isCertainStart = ({ life, summary: { type, to } }: TimelineFact): boolean =>
   life === 1 || type === 'RoomCreated' || (type === 'RoomObserved' && to !== undefined)

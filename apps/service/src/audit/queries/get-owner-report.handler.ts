@@ -5,11 +5,11 @@ import { type AuditLog, readRestores } from '#audit'
 import {
   getTimelineKnownAt,
   isRefusal,
-  readLifeEnds,
+  readRoomLifeEnds,
   readOwnerAt,
   readOwnerPage,
   readRoomAsOf,
-  type LifeEnd,
+  type RoomLifeEnd,
   type RoomLedger,
   type RoomTimeline,
 } from '#ledger'
@@ -100,13 +100,13 @@ const readReportContent = async (current: RoomTimeline, asOf: PointInTimeFilter)
     room,
     trail,
     ownership: await readOwnerAt(timeline, asOf.at ?? generatedAt),
-    ends: await mapInSlices(await readLifeEnds(timeline), (end) => toEndRow(timeline, end, latestLife)),
+    ends: await mapInSlices(await readRoomLifeEnds(timeline), (end) => toEndRow(timeline, end, latestLife)),
     lastRecordedAt: timeline.segments.map(({ lastFactRecordedAt }) => lastFactRecordedAt).reduce(maxTimestamp),
     generatedAt,
   }
 }
 
-const toEndRow = ({ operations }: RoomTimeline, { life, end, lastFact }: LifeEnd, latestLife: Life | undefined) => {
+const toEndRow = ({ operations }: RoomTimeline, { life, end, lastFact }: RoomLifeEnd, latestLife: Life | undefined) => {
   const { id: eventId, type, data, metadata } = lastFact
   if (type !== 'RoomDestroyed') {
     return { life, end, destroyed: undefined }

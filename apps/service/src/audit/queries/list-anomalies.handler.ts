@@ -1,6 +1,6 @@
 import { Inject } from '@nestjs/common'
 import { type IQueryHandler, Query, QueryHandler } from '@nestjs/cqrs'
-import { type AnomalyLister, type AnomalyListPage, isRefusal, type Refusal } from '#ledger'
+import { type AnomalyListReader, type AnomalyListPage, isRefusal, type Refusal } from '#ledger'
 import { defaultLateCallbackMs } from '#room'
 import { defaultPageSize } from '../../common/dto/read.dto.js'
 import { type IndexLag, ReadConsistencyService } from '../../infrastructure/read-consistency.service.js'
@@ -16,7 +16,7 @@ export class ListAnomaliesQuery extends Query<(AnomalyListPage & IndexLag) | Ref
 @QueryHandler(ListAnomaliesQuery)
 export class ListAnomaliesHandler implements IQueryHandler<ListAnomaliesQuery> {
   constructor(
-    @Inject(ANOMALY_FINDER) private readonly findAnomalies: AnomalyLister,
+    @Inject(ANOMALY_FINDER) private readonly findAnomalies: AnomalyListReader,
     private readonly readConsistency: ReadConsistencyService,
   ) {}
 

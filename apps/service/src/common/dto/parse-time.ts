@@ -1,7 +1,7 @@
 // Parses the times in requests. The result is in the ledger's format, UTC with milliseconds, or null if the text is invalid.
 
 /** The smallest accepted Unix timestamp in milliseconds (March 1973). A smaller number is most likely in seconds by mistake. */
-export const minUnixMs = 1e11
+export const minUnixTimestampMs = 1e11
 
 const dayMs = 24 * 3_600_000
 
@@ -14,7 +14,7 @@ const timestampPattern = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?)(
  */
 export const parseTime = (text: string): string | null => {
   if (/^\d+$/.test(text)) {
-    return Number(text) >= minUnixMs ? toTimestamp(Number(text)) : null
+    return Number(text) >= minUnixTimestampMs ? toTimestamp(Number(text)) : null
   }
   const [, date, time, sign, offsetHours = '00', offsetMinutes = '00'] = timestampPattern.exec(text) ?? []
   if (date === undefined || !isCalendarDate(date)) {

@@ -2,7 +2,7 @@ import { applyDecorators } from '@nestjs/common'
 import { ApiProperty } from '@nestjs/swagger'
 import { IsNotEmpty, IsString, ValidateBy } from 'class-validator'
 import { NoControlCharacters } from '#platform'
-import { collapseAliases, maxRoomIdBytes } from '../path-parameter.js'
+import { collapseErasureAliases, maxRoomIdBytes } from '../path-parameter.js'
 import { noControlCharactersPattern } from './body-fields.js'
 import { OptionalField } from './optional-field.js'
 
@@ -10,7 +10,7 @@ const HasRoomIdLength = (): PropertyDecorator =>
   ValidateBy({
     name: 'maxLength',
     validator: {
-      validate: (value) => typeof value === 'string' && [...collapseAliases(value)].length <= maxRoomIdBytes,
+      validate: (value) => typeof value === 'string' && [...collapseErasureAliases(value)].length <= maxRoomIdBytes,
       defaultMessage: () => `$property must be shorter than or equal to ${maxRoomIdBytes} characters`,
     },
   })
@@ -19,7 +19,7 @@ const HasRoomIdByteLength = (): PropertyDecorator =>
   ValidateBy({
     name: 'maxBytes',
     validator: {
-      validate: (value) => typeof value === 'string' && Buffer.byteLength(collapseAliases(value)) <= maxRoomIdBytes,
+      validate: (value) => typeof value === 'string' && Buffer.byteLength(collapseErasureAliases(value)) <= maxRoomIdBytes,
       defaultMessage: () => `$property must be at most ${maxRoomIdBytes} bytes of UTF-8`,
     },
   })

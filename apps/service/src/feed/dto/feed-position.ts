@@ -2,7 +2,7 @@ import { applyDecorators } from '@nestjs/common'
 import { ApiProperty } from '@nestjs/swagger'
 import { Transform } from 'class-transformer'
 import { IsString, MaxLength } from 'class-validator'
-import { minUnixMs } from '../../common/dto/parse-time.js'
+import { minUnixTimestampMs } from '../../common/dto/parse-time.js'
 import { maxCursorLength } from '../resolve-cursor.js'
 
 /** A body field with a position in the feed: `start`, `now`, a cursor, or a time. Unix milliseconds can also be a JSON number. */
@@ -12,7 +12,7 @@ export const RequiredFeedPosition = (description: string): PropertyDecorator =>
       description,
       anyOf: [
         { type: 'string', maxLength: maxCursorLength },
-        { type: 'integer', minimum: minUnixMs },
+        { type: 'integer', minimum: minUnixTimestampMs },
       ],
     }),
     Transform(({ value }: { value: unknown }) => (Number.isInteger(value) ? String(value) : value)),

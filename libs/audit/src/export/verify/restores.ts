@@ -1,5 +1,5 @@
 import { toBase64 } from '#audit/crypto'
-import { listsMissingRange, type Checkpoint, type MissingEventRange, type RestoreRecord } from '#audit/verify'
+import { isRangeRecordedAsMissing, type Checkpoint, type MissingEventRange, type RestoreRecord } from '#audit/verify'
 import type { VerifierMessage } from './messages.js'
 
 /** The maximum number of missing event ranges to list individually for each restore in the verification report. */
@@ -10,7 +10,7 @@ export const isAcknowledgedGap = (gap: MissingEventRange, restore: RestoreRecord
   // The record's list of missing events is unreliable if it was truncated, or if an erasure may have changed its stream names. Accept any
   // range in that case.
   const hasIncompleteList = restore.omittedRanges > 0 || (restore.isErased && restore.skippedRevisions > 0)
-  return hasIncompleteList || listsMissingRange(restore, gap)
+  return hasIncompleteList || isRangeRecordedAsMissing(restore, gap)
 }
 
 export const describeRange = ({ stream, from, to }: MissingEventRange): VerifierMessage =>
@@ -62,7 +62,7 @@ export const buildRestoreNotes = (restores: readonly RestoreRecord[], roomStream
     const { number, checkpoint, missingEvents, omittedRanges } = restore
     const previous = restores[index - 1]
     const newRanges = missingEvents
-      .filter((range) => !previous || !listsMissingRange(previous, range))
+      .filter((range) => !previous || !isRangeRecordedAsMissing(previous, range))
       .toSorted((a, b) => Number(b.stream === roomStream) - Number(a.stream === roomStream))
     const notes: VerifierMessage[] = [
       { code: checkpoint ? 'restored-without' : 'restored', values: { restore: describeRestore(restore), size: checkpoint?.size ?? 0 } },

@@ -17,7 +17,7 @@ const derivedIdPattern = /^[\da-f]{8}-[\da-f]{4}-5[\da-f]{3}-/
  * Creates a predicate that returns true if an event may refer to the account, so that the erasure must examine its stream. The predicate
  * sees only one event, so the erasure may still find nothing to change.
  */
-export const createCandidateTest = (account: string): ((event: RecordedEvent) => boolean) => {
+export const createErasureCandidateFilter = (account: string): ((event: RecordedEvent) => boolean) => {
   const findAccount = createWordFinder(account)
   const containsAccount = (text: string): boolean => findAccount(text).length > 0
   const cursorContainsAccount = (value: string): boolean => renameInCursor(value, (name) => (containsAccount(name) ? '-' : name)) !== value

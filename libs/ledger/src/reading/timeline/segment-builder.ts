@@ -2,7 +2,7 @@ import { yieldIfBusy } from '#async'
 import {
   createSegment,
   findSegmentAt,
-  placeFacts,
+  buildSegmentTimeline,
   splitIntoSegments,
   type RoomEvent,
   type SegmentSnapshot,
@@ -48,7 +48,7 @@ export class SegmentBuilder {
   async finish() {
     await this.#split()
     const lastEvents = toSegmentEvents(this.#events)
-    const last = createSegment(this.#snapshot, placeFacts(this.#snapshot, lastEvents.facts), lastEvents.calls)
+    const last = createSegment(this.#snapshot, buildSegmentTimeline(this.#snapshot, lastEvents.facts), lastEvents.calls)
     return { segments: [...this.#segments, last], lastEvents }
   }
 
@@ -125,7 +125,7 @@ const compareByEventTime = ({ metadata: a }: RoomEvent, { metadata: b }: RoomEve
   a.occurredAt < b.occurredAt ? -1 : Number(a.occurredAt > b.occurredAt)
 
 /** Selects the events that had been recorded by a given time or revision. */
-export interface RecordingFilter {
+export interface RecordedEventFilter {
   readonly includes: (event: RoomEvent) => boolean
   readonly includesAll: (segment: TimelineSegment) => boolean
   readonly includesAny: (segment: TimelineSegment) => boolean
@@ -134,7 +134,7 @@ export interface RecordingFilter {
 /** Returns a room's segments with only the events that match the filter. Usually, only one segment has to be rebuilt. */
 export const filterSegments = async (
   { roomId, segments, reader, minFacts }: SegmentSource,
-  filter: RecordingFilter,
+  filter: RecordedEventFilter,
 ): Promise<readonly TimelineSegment[]> => {
   const first = segments.findIndex((segment) => !filter.includesAll(segment))
   if (first < 0) {

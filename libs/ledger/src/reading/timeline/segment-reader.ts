@@ -72,7 +72,7 @@ export class SegmentReader {
   async readRevisions(roomId: string, revisions: readonly number[]): Promise<readonly RoomEvent[]> {
     const wantedRevisions = new Set(revisions)
     const events: RoomEvent[] = []
-    for (const run of splitIntoRuns(revisions, (revision) => revision)) {
+    for (const run of groupByNearbyRevision(revisions, (revision) => revision)) {
       for await (const batch of this.readRange(roomId, run[0]!, run.at(-1)!)) {
         events.push(...batch.filter(({ revision }) => wantedRevisions.has(revision)))
       }
@@ -110,7 +110,7 @@ export const toSegmentEvents = (events: readonly RoomEvent[]): SegmentEvents => 
  * Groups items whose revisions are close enough to fetch in one read. The items must be sorted by revision. For example, revisions 1, 5,
  * and 200 form the groups `[1, 5]` and `[200]`.
  */
-export const splitIntoRuns = <Item>(items: readonly Item[], getRevision: (item: Item) => number): readonly (readonly Item[])[] => {
+export const groupByNearbyRevision = <Item>(items: readonly Item[], getRevision: (item: Item) => number): readonly (readonly Item[])[] => {
   const runs: Item[][] = []
   for (const item of items) {
     const run = runs.at(-1)
