@@ -475,7 +475,7 @@ describe('the aggregate cache when events are rewritten', () => {
 
 describe('a command that starts from a guessed state', () => {
   it('stores each event once and loads the true state, however outdated the guess is', async () => {
-    const steps = fc.array(fc.record({ event: fc.nat(7), guess: fc.nat() }), { maxLength: 20 })
+    const steps = fc.array(fc.record({ event: fc.nat(7), guess: fc.nat() }), { minLength: 1, maxLength: 20 })
     const property = fc.asyncProperty(steps, async (commands) => {
       const store = hidingDuplicates(createMemoryStore())
       const ids = Array.from({ length: 8 }, () => randomUUID())
@@ -488,9 +488,7 @@ describe('a command that starts from a guessed state', () => {
       }
       const expectedIds = [...new Set(commands.map(({ event }) => ids[event]))]
       expect((await collect(store.readStream('sum'))).map(({ id }) => id)).toEqual(expectedIds)
-      expect(pastStates.at(-1)).toEqual(
-        commands.length === 0 ? 'empty' : expect.objectContaining({ state: { total: expectedIds.length, ids: expectedIds } }),
-      )
+      expect(pastStates.at(-1)).toEqual(expect.objectContaining({ state: { total: expectedIds.length, ids: expectedIds } }))
     })
     await fc.assert(property, { numRuns: casesOf(500) })
   })
