@@ -17,10 +17,10 @@ export interface CacheEntry<State> {
   /** The newest known state, including this process's own appends. Commands try this state before reading the stream. */
   readonly latest: VersionedState<State>
   /**
-   * The newest state that is known to match the stream. Reads continue from it.
+   * The newest state that is known to match the stored events. The next read of the stream continues from this state.
    *
-   * It trails `latest` only on EventStoreDB, which does not say whether it deduplicated an append. Another process may have stored
-   * different content under the same event IDs.
+   * It can be older than `latest` only on EventStoreDB, which does not report whether it ignored an append as a duplicate. If it did,
+   * another process may have stored different content under the same event IDs.
    */
   readonly confirmed: VersionedState<State>
   /** Compaction is postponed until the stream reaches this revision, because the full history was needed recently. */
@@ -28,8 +28,8 @@ export interface CacheEntry<State> {
 }
 
 /**
- * Out-of-order events arrive in bursts, so a full state that was needed once is likely to be needed again. The state stays uncompacted
- * until the stream has grown by this factor. Longer streams are more expensive to reload, so they stay uncompacted for longer.
+ * After a full state has been needed, it stays uncompacted until the stream has grown by this factor. Out-of-order events arrive in bursts,
+ * so the full state is likely to be needed again soon. Longer streams stay uncompacted for longer, because they cost more to reload.
  */
 const keepFullGrowthFactor = 1.125
 
@@ -75,9 +75,10 @@ export class AggregateCache<State> {
   }
 
   /**
-   * Clears the cache if `cacheEpoch` changed or events were rewritten. Returns the generation, which changes on every clear. Get
-   * the generation before computing a state, and pass it to `set` or `setFull`. Those methods ignore a state from an earlier generation,
-   * because it may contain erased data.
+   * Clears the cache if `cacheEpoch` changed or events were rewritten.
+   *
+   * @returns The cache generation, a counter that changes whenever the cache is cleared. Get it before computing a state, and pass it to
+   * `set` or `setFull`. Both methods ignore a state from an earlier generation, because that state may contain erased data.
    */
   clearIfEpochChanged(): number {
     const epoch = this.#currentEpoch()

@@ -10,7 +10,7 @@ export interface AggregateLoaderOptions<State> extends AggregateDefinition<State
   readonly onTruncated?: (stream: string, revision: number) => void
 }
 
-/** A long stream is applied to the state in batches of this size, to limit the number of events in memory. */
+/** The events of a long stream are applied in batches of this size, to limit the number of events in memory. */
 const eventsPerFold = 2000
 
 /** Builds the current state of a stream. It starts from the cache, a snapshot, or the first event, and keeps the cache up to date. */
@@ -23,7 +23,7 @@ export class AggregateLoader<State> {
   readonly #cache: AggregateCache<State>
   /** Serializes the reads of each stream, so that concurrent callers find the first caller's result in the cache. */
   readonly #readMutex = new KeyedMutex()
-  /** Allows only one uncached full read at a time across all streams, because its memory use is proportional to the stream's length. */
+  /** Allows only one uncached read of a whole stream at a time, because such a read uses memory in proportion to the stream's length. */
   readonly #fullReadMutex = new KeyedMutex()
   readonly #truncatedStreams = new Set<string>()
 
@@ -44,7 +44,7 @@ export class AggregateLoader<State> {
     return this.#readMutex.runExclusive(stream, () => this.#catchUp(stream))
   }
 
-  /** Returns the full current state and caches it, because the next commands are likely to need it too. */
+  /** Returns the current state with its full history. Caches that state, because the next commands are likely to need it too. */
   loadFullForCommand(stream: string): Promise<VersionedState<State>> {
     return this.#readMutex.runExclusive(stream, async () => {
       this.#cache.clearIfEpochChanged()

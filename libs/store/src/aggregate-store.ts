@@ -27,24 +27,26 @@ export type Decide<State, Result> = (state: State, revision: number) => Decision
 /** The state after a command, with the result from the last call to `decide`. */
 export interface CommandOutcome<State, Result> extends VersionedState<State> {
   readonly result: Result
-  /** The IDs of the events that this call wrote. See `CommandOptions.verifyAuthor`. */
+  /** The IDs of the events that this command wrote to the stream. See `CommandOptions.verifyAuthor` for an exception. */
   readonly appended: readonly string[]
 }
 
 export interface CommandOptions {
   /**
-   * Two processes may append the same event IDs at the same time, and EventStoreDB reports success to both. If true, the events are then
-   * read back to find out which process wrote them. If false, that read is skipped, and `appended` may include the other process's events.
-   * Default: true.
+   * Whether to read the appended events back to find out which process wrote them. If two processes append the same event IDs at the same
+   * time, EventStoreDB reports success to both. If this is false, `appended` may therefore include the other process's events. Default:
+   * true.
    */
   readonly verifyAuthor?: boolean
   /** A hint that the stream is probably empty. On a cache miss, the stream is then read only if the append conflicts. Default: false. */
   readonly isNew?: boolean
-  /** On a cache miss, tries the state from `guessState`. The stream is then read only if the append conflicts. Default: false. */
+  /**
+   * On a cache miss, runs the command on the state from `guessState`, and reads the stream only if the append conflicts. Default: false.
+   */
   readonly mayGuess?: boolean
   /**
-   * Called before the whole stream is read for a decision that needs the full state. Return true if the missing information was found in a
-   * cheaper way. The decision is then retried once with the compacted state.
+   * Called when a command needs history that the compacted state lacks, before the whole stream is read. Return true if the missing
+   * information was found in a cheaper way. The command is then retried once with the compacted state.
    */
   readonly beforeFullLoad?: () => Promise<boolean>
 }
@@ -53,8 +55,8 @@ export interface AggregateStoreOptions<State> extends AggregateLoaderOptions<Sta
   /** How many times a command tries to append before it gives up. Default: 20. */
   readonly maxAttempts?: number
   /**
-   * Returns a state that the stream had at some point, without reading the stream. It may be outdated. Returns `empty` if the stream is
-   * probably empty, and undefined if there is no good guess.
+   * Returns a possibly outdated state of the stream, without reading the stream. Returns `empty` if the stream is probably empty, and
+   * undefined if no such state is available.
    */
   readonly guessState?: (stream: string) => VersionedState<State> | 'empty' | undefined
 }
@@ -63,13 +65,15 @@ export interface AggregateStoreOptions<State> extends AggregateLoaderOptions<Sta
 interface Proposal<State, Result> {
   readonly basis: VersionedState<State>
   readonly decision: Decision<Result>
-  /** True if the basis came from `guessState`. */
+  /** True if the state in `basis` came from `guessState`, so it may be outdated. */
   readonly isGuess?: boolean
 }
 
 type AppendSuccess = Extract<AppendResult, { readonly ok: true }>
 
-/** The stream is read again once the cached state has more unconfirmed events than this. See `CacheEntry.confirmed`. */
+/**
+ * The stream is read again once the cached state includes more than this many events that were not read back. See `CacheEntry.confirmed`.
+ */
 const maxUnconfirmedEvents = 50
 
 /**
@@ -164,10 +168,10 @@ export class AggregateStore<State> {
   }
 
   /**
-   * Runs `decide` on the cached or guessed state, which may be stale. That is safe if the decision has events, because the append checks
-   * the revision. A decision without events is discarded, because there is no append to detect a stale state.
+   * Runs `decide` on the cached or guessed state, which may be stale. If the decision produces events, this is safe, because a stale state
+   * makes the append conflict. A decision without events is discarded, because no append would reveal a stale state.
    *
-   * @returns undefined if the stream has to be loaded first
+   * @returns undefined if the stream has to be loaded first.
    */
   #decideOnCachedState<Result>(
     stream: string,
@@ -231,7 +235,8 @@ export class AggregateStore<State> {
       return { ...(await this.#loader.loadFullForCommand(stream)), result, appended }
     }
     // EventStoreDB does not report whether it deduplicated the append, so the new state stays unconfirmed until the stream is read again.
-    // A guess may predate an erasure by another instance, so queries use it only if reading the whole stream would take long.
+    // A guessed state may still contain data that another instance has erased. Later reads therefore continue from a guessed state only if
+    // it is compacted, which means that the stream is long and would be slow to read in full.
     const isBasisConfirmed = !isGuess || this.#compaction.isCompacted(basis.state)
     const confirmed =
       idempotent === false ? latest : (this.#cache.get(stream)?.confirmed ?? (isBasisConfirmed ? basis : this.#loader.empty))
@@ -256,8 +261,8 @@ export class AggregateStore<State> {
     }
     const current = await (wasRestored ? this.#loader.loadFullForCommand(stream) : this.#loader.load(stream))
 
-    // If the read ended before the stream's actual revision, the stream was truncated. The next append must still expect the actual
-    // revision.
+    // If the read ended before the revision that the conflict reported, the stream was truncated. The next append must still use the
+    // reported revision as its expected revision.
     if (current.revision < actualRevision) {
       this.#loader.reportTruncated(stream, actualRevision + 1)
       return { ...current, revision: actualRevision }
@@ -279,8 +284,8 @@ export class AggregateStore<State> {
 }
 
 /**
- * Compares an event with the stored event, to tell whether this process wrote it. Callers that rely on this put a random salt in the
- * metadata, so two processes never produce the same content.
+ * Compares an event with its stored version, to tell whether this process wrote it. This works only if the caller adds a random salt to the
+ * metadata, so that two processes never produce the same content.
  */
 const hasSameContent = (event: EventToAppend, stored: RecordedEvent | undefined): boolean =>
   stored !== undefined && isDeepStrictEqual([event.data, event.metadata], [stored.data, stored.metadata])

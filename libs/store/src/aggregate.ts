@@ -24,8 +24,8 @@ export interface AggregateDefinition<State> {
 }
 
 /**
- * Keeps the states of long streams small. A compacted state omits the old history that new events rarely depend on. When `evolve` or a
- * decision does need that history, it throws, and is called again with the full state.
+ * Keeps the states of long streams small. A compacted state omits old history that new events rarely depend on. If `evolve` or a command's
+ * `decide` function needs that history, the function throws and is called again with the full state.
  *
  * Compacted states and snapshots are only caches. The stream is the source of truth.
  */

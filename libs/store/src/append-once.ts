@@ -13,19 +13,19 @@ export type DeduplicatingAppender = (stream: string, events: readonly EventToApp
 
 export interface DeduplicatingAppenderOptions {
   /**
-   * Whether the same event ID may be appended again at any time. If true, all IDs in the stream are read and cached. If false, every call
-   * must use new IDs, and only the last event of the stream is read. Default: true.
+   * Whether a caller may append an event ID that is already in the stream. If true, all IDs in the stream are read and cached. If false,
+   * every call must use new IDs, and only the last event of the stream is read. Default: true.
    */
   readonly repeats?: boolean
 }
 
-/** Limits the ID cache across all streams, at about 100 bytes per ID. A stream with more IDs is read in full for each append. */
+/** The maximum number of cached event IDs across all streams, at about 100 bytes each. A longer stream is read in full for each append. */
 const maxCachedIds = 500_000
 
 /**
- * Creates an append function that never stores an event ID twice. It uses the store's own deduplication if that is reliable. Otherwise, it
- * appends with the last known revision as the expected revision, so that the slower of two writers gets a conflict and reads the other
- * writer's events. Events that arrive while an append is in flight are batched into the next append.
+ * Creates an append function that never stores an event ID twice. It relies on the store's own deduplication if that is reliable.
+ * Otherwise, it uses optimistic concurrency: when two writers race, the slower one gets a conflict and reads the other's events before it
+ * retries. Events that arrive while an append is in flight are batched into the next append.
  */
 export const createDeduplicatingAppender = (
   store: EventStore,
@@ -54,7 +54,7 @@ export const createDeduplicatingAppender = (
   })
 }
 
-/** Mutating the set is safe, because events are never removed from the stream. */
+/** Adds the events' IDs to the set in place. Mutating the set is safe, because events are never removed from the stream. */
 const addEventIds = (ids: Set<string> = new Set(), events: readonly RecordedEvent[]): Set<string> => {
   for (const { id } of events) {
     ids.add(id)

@@ -60,8 +60,8 @@ const conflict: AppendCheck = { kind: 'conflict' }
  * EventStoreDB differs in one case. If the current revision is expected, it writes existing IDs a second time. This does not affect
  * retries, because they always use the original expected revision.
  *
- * @param head the revision of the stream's last event, or -1 if the stream is empty
- * @param storedRevisions for each event to append, the revision at which the stream already contains its ID
+ * @param head The revision of the stream's last event, or -1 if the stream is empty.
+ * @param storedRevisions For each event to append, the revision at which the stream already contains its ID.
  */
 export const checkAppend = (expected: ExpectedRevision, head: number, storedRevisions: readonly (number | undefined)[]): AppendCheck => {
   const [firstRevision] = storedRevisions
@@ -87,13 +87,13 @@ const isExpectationMet = (expected: ExpectedRevision, head: number): boolean => 
   }
 }
 
-/** The limits for one append. They stay well below EventStoreDB's limit of 1 MiB, to leave room for escaping JSON inside JSON. */
+/** The size limits for one append. They are well below EventStoreDB's 1 MiB limit, because nested JSON grows when it is escaped. */
 export const appendLimits = { events: 200, characters: 256 * 1024 }
 
 /**
  * Splits a list into chunks that each fit in one append, and preserves the order.
  *
- * @param getSize returns the size of an item in characters
+ * @param getSize Returns the size of an item in characters.
  */
 export const chunkForAppend = <T>(items: readonly T[], getSize: (item: T) => number): readonly (readonly T[])[] => {
   const chunks: T[][] = []

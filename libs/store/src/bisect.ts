@@ -4,8 +4,8 @@ import type { EventStore } from './event-store.js'
 /**
  * Runs a binary search over a stream.
  *
- * @param isBefore must return true for all events before the target, and false for the target and all later events
- * @returns the revision of the first event for which `isBefore` is false, or the stream's next revision if there is no such event
+ * @param isBefore Must return true for all events before the target, and false for the target and all later events.
+ * @returns The revision of the first event for which `isBefore` is false, or the stream's next revision if there is no such event.
  * @throws StoreUnavailableError
  */
 export const bisectStream = async (store: EventStore, stream: string, isBefore: (event: RecordedEvent) => boolean): Promise<number> => {

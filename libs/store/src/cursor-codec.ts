@@ -4,7 +4,7 @@ import type { EventLog } from './event-store.js'
 
 /** Encrypts cursors and other strings that clients send back to the service but must not be able to read. */
 export interface CursorCipher {
-  /** Returns base64url. The same plaintext always gives the same cursor. */
+  /** Encrypts a string and encodes the result as base64url. The same plaintext always gives the same cursor. */
   readonly encrypt: (plaintext: string) => string
   /** Returns undefined for any string that this cipher did not produce. */
   readonly decrypt: (cursor: string) => string | undefined
@@ -13,7 +13,7 @@ export interface CursorCipher {
 /** AES key wrap (RFC 5649) encrypts and authenticates short strings without a nonce, so its output is deterministic. */
 const algorithm = 'id-aes256-wrap-pad'
 const initialValue = Buffer.from('a65959a6', 'hex')
-/** The first character of every ciphertext. No legacy cursor, which is plain base64url, starts with it. */
+/** The first character of every ciphertext. It distinguishes ciphertexts from legacy, unencrypted cursors, which never start with it. */
 const ciphertextPrefix = 's'
 const ciphertextPattern = /^s[\w-]{22,}$/
 /** Encrypted stream names are cached, because creating a cipher accounts for about 20% of the feed's processing time per event. */
@@ -112,7 +112,7 @@ type CursorValues<Kinds extends readonly ValueKind[]> = { readonly [Index in key
 /** Encodes the pagination state of a list as a cursor that only this service can read. */
 export const encodeListCursor = (...values: readonly (string | number)[]): string => encryptCursor(JSON.stringify(values))
 
-/** Returns undefined if the cursor does not contain values of the given kinds. */
+/** Decodes a cursor from `encodeListCursor`. Returns undefined if the cursor's values do not have the given types. */
 export const decodeListCursor = <const Kinds extends readonly ValueKind[]>(
   cursor: string,
   kinds: Kinds,
@@ -132,8 +132,8 @@ export const isEncryptedStreamCursor = (value: string): boolean => /^[\d_]+-s[\w
 /**
  * Changes the plaintext inside a stored cursor.
  *
- * @param transform returns the new plaintext, or its argument if nothing has to change
- * @returns the new cursor, or undefined if `value` is not a cursor
+ * @param transform Returns the new plaintext, or its argument if nothing has to change.
+ * @returns The new cursor, or undefined if `value` is not a cursor.
  */
 export const rewriteCursor = (value: string, transform: (plaintext: string) => string): string | undefined => {
   const decrypted = decryptWithAnyCipher(value)
@@ -149,7 +149,7 @@ export const rewriteCursor = (value: string, transform: (plaintext: string) => s
   return transformed === plaintext ? value : encryptCursor(maskEventIdsInCursor(transformed))
 }
 
-/** A legacy feed cursor starts with fragments of two event IDs. They are masked because an event ID may be derived from erased data. */
+/** Masks the two partial event IDs at the start of a legacy feed cursor, because an event ID may be derived from erased data. */
 export const maskEventIdsInCursor = (plaintext: string): string => plaintext.replace(/^[\da-f]{16}(?=\d{1,15}@)/, '-'.repeat(16))
 
 const decryptWithAnyCipher = (cursor: string): { plaintext: string; encrypt: CursorCipher['encrypt'] } | undefined => {
@@ -162,7 +162,7 @@ const decryptWithAnyCipher = (cursor: string): { plaintext: string; encrypt: Cur
   return undefined
 }
 
-/** The unencrypted cursor format of releases 9db1f1e and 965de60. */
+/** Encodes a cursor in the legacy, unencrypted format that releases 9db1f1e and 965de60 issued. */
 const encodeLegacyCursor = (plaintext: string): string => Buffer.from(plaintext).toString('base64url')
 
 const decodeLegacyCursor = (cursor: string): string | undefined => {

@@ -71,11 +71,14 @@ export interface LogBatch {
   readonly caughtUp: boolean
   /** Streams that were permanently deleted, if the store supports deletion. Their events may still appear in the log. */
   readonly deleted?: readonly string[]
-  /** Streams whose settings changed on the server, which may have hidden events. Call `inspectStream` for details. A name may repeat. */
+  /**
+   * Streams whose settings changed on the server. The new settings may hide events, so call `inspectStream` for details. The list may
+   * contain duplicates.
+   */
   readonly reconfigured?: readonly string[]
   /**
-   * Describes rewrites of events at or before `position`. The subscriber may already have received the old versions of those events. Not
-   * all stores set this field. If a store does not, the code that rewrites events must notify the subscribers itself.
+   * Describes the rewrites of events at or before `position`. The subscriber may already have received the old versions of those events.
+   * Not all stores set this field. With those that do not, the code that rewrites events must notify the subscribers itself.
    */
   readonly rewritten?: RewriteSummary
 }
@@ -99,7 +102,7 @@ export interface StreamInspection {
   readonly firstRevision: number
 }
 
-/** The read-only part of an event store. It is all that a read model needs. */
+/** The read-only part of an event store. Read models need only this interface. */
 export interface EventLog {
   /** The name of the storage engine, for logs and test output. */
   readonly engine: string
@@ -135,19 +138,23 @@ export interface EventLog {
   isDeleted?(stream: string): boolean
 
   /**
-   * Returns a value that changes whenever the server may have removed deleted or truncated events from the log (a scavenge), or undefined
-   * if it never has. Absent if the store never removes events.
+   * Returns a value that changes whenever the server may have run a scavenge, which removes deleted and truncated events from the log.
+   * Returns undefined if no scavenge has run. Absent if the store never removes events.
    */
   readonly lastScavenge?: () => Promise<string | undefined>
 
   /**
-   * Finds out whether the server hides or protects a stream's events. It writes nothing. Absent if the store never restricts streams.
+   * Checks whether the server hides a stream's events or restricts access to them. Does not write anything. Absent if the store never
+   * restricts streams.
    *
    * @throws StoreUnavailableError
    */
   readonly inspectStream?: (stream: string) => Promise<StreamInspection>
 
-  /** Lists the matching streams that have ever had a limit or an ACL, or were soft-deleted. Absent if streams have no settings. */
+  /**
+   * Lists the streams that match a prefix and have ever had a retention limit, an ACL, or a soft delete. Absent if the store has no
+   * per-stream settings.
+   */
   readonly listConfiguredStreams?: (prefixes: readonly string[]) => Promise<readonly string[]>
 
   close(): Promise<void>
@@ -156,8 +163,8 @@ export interface EventLog {
 /** The event store port. Every adapter passes the same conformance suite (`libs/store/test/conformance.ts`). */
 export interface EventStore extends EventLog {
   /**
-   * True if the store detects a duplicate event that is appended with `any`, no matter how much later. EventStoreDB does so only while
-   * the ID is in its memory cache. It always detects duplicates when a specific revision is expected.
+   * True if the store always detects a duplicate event ID when the expected revision is `any`. EventStoreDB detects such a duplicate only
+   * while the ID is in its in-memory cache. With a specific expected revision, it always detects duplicates.
    */
   readonly alwaysDeduplicates: boolean
 
@@ -183,10 +190,11 @@ export interface EventStore extends EventLog {
   append(stream: string, events: readonly EventToAppend[], expected: ExpectedRevision): Promise<AppendResult>
 
   /**
-   * Appends events that start at `firstRevision`, and leaves the revisions before it empty. `migrate` uses this to copy a stream whose
-   * earlier events were scavenged, because an event's revision is part of its Merkle leaf. Nothing else may write to the stream meanwhile.
+   * Appends events starting at `firstRevision`, and skips any unused revisions before it. The `migrate` command uses this to copy a stream
+   * whose earlier events were scavenged. Revisions must be preserved, because they are hashed into the audit log's Merkle tree. No other
+   * writer may append to the stream during the call.
    *
-   * @param lastRevision the revision of the stream's last event, or -1 if the stream is empty
+   * @param lastRevision The revision of the stream's last event, or -1 if the stream is empty.
    * @throws the same errors as `append`
    */
   readonly appendAfterGap?: (
@@ -213,7 +221,8 @@ export interface EventStore extends EventLog {
   /**
    * Loads the rewrites that other processes have made, and applies them to all later reads. Absent if no other process can rewrite events.
    *
-   * @returns the position of the last rewrite, or -1n if there is none. Followers past that position have been notified of every rewrite.
+   * @returns The position of the last rewrite, or -1n if there is none. A subscriber that has passed this position has been notified of
+   * every rewrite.
    * @throws StoreUnavailableError
    */
   readonly syncRewrites?: () => Promise<bigint>
@@ -227,8 +236,8 @@ export interface EventStore extends EventLog {
   readonly compact?: () => Promise<void>
 
   /**
-   * Checks that an append would succeed now. Unless an append succeeded recently, it makes a test write. Repeated checks do not make the
-   * store grow.
+   * Checks that an append would succeed now. Makes a test write, unless an append succeeded recently. Repeated checks do not increase the
+   * size of the store.
    *
    * @throws StoreUnavailableError with the cause. The message also explains the fix if the problem is not transient.
    */

@@ -17,8 +17,8 @@ export interface RecordedEvent extends EventToAppend {
   /** The position in the global log. Positions increase but may have gaps, so use them only for ordering. */
   readonly position: bigint
   /**
-   * Set if the event is in one of the ledger's streams, but the ledger cannot have written it. The value says why. Such an event keeps its
-   * revision and its Merkle leaf, but nothing else may rely on its content. See `markForeignEvents`.
+   * Set if another program must have written this event to one of the ledger's streams. The value gives the reason. The event still has a
+   * revision and is covered by the audit log, but other code must not trust its content. See `markForeignEvents`.
    */
   readonly foreign?: string
 }

@@ -1,7 +1,7 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import type { LogBatch } from './event-store.js'
 
-/** Notifies followers that the log has grown. It carries no events, so a late or spurious notification is harmless. */
+/** Notifies subscribers that the log has grown. A notification carries no events, so a late or spurious one is harmless. */
 export interface LogGrowthSignal {
   /** The number of notifications so far. Save this value before reading the log, and then pass it to `waitForGrowth`. */
   readonly count: number

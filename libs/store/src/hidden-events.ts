@@ -2,8 +2,8 @@ import { StreamAccessDeniedError, type EventLog } from './event-store.js'
 import type { RecordedEvent } from './event.js'
 
 /**
- * Reads one stream's events from the log. This is slow, but it includes the events that a deletion, a limit, or an ACL hides from
- * `readStream`, unless a scavenge has removed them.
+ * Reads one stream's events by scanning the log. This is slow, but it finds events that `readStream` cannot return because of a deletion, a
+ * retention limit, or an ACL. It cannot find events that a scavenge has removed.
  */
 export async function* readStreamFromLog(store: EventLog, stream: string, after = -1n, limit = Infinity): AsyncGenerator<RecordedEvent> {
   let remaining = limit
@@ -20,9 +20,9 @@ export async function* readStreamFromLog(store: EventLog, stream: string, after 
 }
 
 /**
- * Reads the event with the given revision from its stream. It never searches the log.
+ * Reads the event with the given revision directly from its stream. Unlike `readEventAt`, it does not search the log for a hidden event.
  *
- * @returns `hidden` if the stream is restricted and does not show the event, or undefined if the event does not exist
+ * @returns The event, `hidden` if a restriction on the stream hides it, or undefined if it does not exist.
  * @throws StoreUnavailableError
  */
 export const readVisibleEventAt = async (
@@ -47,8 +47,8 @@ export const readVisibleEventAt = async (
 /**
  * Reads the event with the given revision, even if the server hides it from reads of its stream.
  *
- * @param findSearchStart returns a log position before the event, to shorten the search for a hidden event
- * @returns `scavenged` if the stream is restricted and the log no longer has the event, or undefined if the event does not exist
+ * @param findSearchStart Returns a log position before the event, to shorten the search for a hidden event.
+ * @returns `scavenged` if the stream is restricted and the log no longer has the event, or undefined if the event does not exist.
  * @throws StoreUnavailableError
  */
 export const readEventAt = async (

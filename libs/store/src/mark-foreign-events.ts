@@ -2,10 +2,10 @@ import type { EventLog, LogBatch } from './event-store.js'
 import type { RecordedEvent } from './event.js'
 
 /**
- * Validates every event that is read from a store, and sets `foreign` on those that fail. They are marked instead of dropped, because
- * appends must count their revisions and the audit log must cover them.
+ * Validates every event that is read from a store, and sets `foreign` on the invalid ones. Invalid events are not dropped, because they
+ * still occupy a revision in their stream and must be covered by the audit log.
  *
- * @param findDefect returns why the ledger cannot have written the event, or undefined if the event is valid
+ * @param findDefect Returns why the ledger cannot have written the event, or undefined if the event is valid.
  */
 export const markForeignEvents = <Store extends EventLog>(
   store: Store,

@@ -4,7 +4,7 @@ import type { EventToAppend, JsonObject } from './event.js'
 /**
  * Creates an event that does not belong to a room. It has only the metadata that every event needs.
  *
- * @param recordedAt an RFC 3339 timestamp
+ * @param recordedAt An RFC 3339 timestamp.
  */
 export const createNonRoomEvent = (type: string, data: JsonObject, recordedAt: string, id: string = randomUUID()): EventToAppend => ({
   id,

@@ -11,11 +11,11 @@ export interface Clock {
 
 /**
  * Creates a clock that never goes backward, so that a later event never has an earlier `recordedAt`. When the wall clock is set back, this
- * clock runs at half speed until the wall clock has caught up. It does not stop, because timeouts could then be delayed by hours. At half
- * speed, they only take twice as long.
+ * clock runs at half speed until the wall clock has caught up. Stopping the clock instead could delay timeouts by hours, whereas half speed
+ * only doubles them.
  *
- * @param wallClock returns Unix milliseconds
- * @param steadyClock returns monotonic milliseconds since an arbitrary moment
+ * @param wallClock Returns Unix milliseconds.
+ * @param steadyClock Returns monotonic milliseconds since an arbitrary moment.
  */
 export const createClock = (wallClock: () => number = Date.now, steadyClock: () => number = () => performance.now()): Clock => {
   let latest = Number.NEGATIVE_INFINITY
@@ -26,7 +26,7 @@ export const createClock = (wallClock: () => number = Date.now, steadyClock: () 
     lastSteady = steady
     return Math.floor(latest)
   }
-  // Under load, there are many calls per millisecond, and formatting a date takes microseconds.
+  // Cache the formatted timestamp, because formatting a date takes microseconds and there are many calls per millisecond under load.
   let cached = { at: NaN, timestamp: '' }
   const timestamp = (): string => {
     const at = now()
@@ -39,8 +39,8 @@ export const createClock = (wallClock: () => number = Date.now, steadyClock: () 
 }
 
 /**
- * Throttles `call`. After an idle period, a call goes through immediately. Calls during the following delay become a single call at the
- * end of that delay. While calls keep arriving, the delay grows according to `backoff`.
+ * Throttles `call`. The first call after an idle period runs immediately and starts a delay. All calls during that delay are combined into
+ * one call at its end. While calls keep arriving, the delay grows according to `backoff`.
  */
 export const createThrottle = (call: () => void, backoff: Backoff): (() => void) => {
   let calledAt = -Infinity

@@ -124,7 +124,7 @@ describe('a command run by AggregateStore', () => {
     expect(getEventNumbers(await collect(store.readStream('sum-1')))).toEqual([100, 100, 100, 100, 100])
   })
 
-  it('uses the stored event, and does not report it as appended, when another process wrote the same ID', async () => {
+  it("uses the other process's event, and reports nothing as appended, if another process wrote the same event ID", async () => {
     const store = createMemoryStore()
     const handler = handlerOn(
       withInterference(store, (stream, [mine]) =>
@@ -374,7 +374,7 @@ describe('a compacted state', () => {
     expect(await handler.handle('s', addOnce(randomUUID()))).toMatchObject({ result: 'new', state: { total: 7 } })
   })
 
-  it('skips the full load when beforeFullLoad finds the missing information', async () => {
+  it('is used without reading the whole stream if beforeFullLoad finds the missing information', async () => {
     const { store, read } = counting(await filled())
     const handler = open(store)
     await handler.load('s')
@@ -400,7 +400,7 @@ describe('a compacted state', () => {
     expect(await open(store, { loadSnapshot: snapshotAt(40) }).handle('s', add)).toMatchObject({ result: 6, revision: 6 })
   })
 
-  it('returns the full state from loadFull after the cache is invalidated and reloaded from a snapshot', async () => {
+  it('is not returned by loadFull, even after the cache is invalidated and reloaded from a snapshot', async () => {
     const store = createMemoryStore()
     for (const id of ids.slice(0, 2)) {
       await appendOk(store, 's', [numberedEvent(1, { id })], 'any')
@@ -474,7 +474,7 @@ describe('the aggregate cache when events are rewritten', () => {
 })
 
 describe('a command that starts from a guessed state', () => {
-  it('stores each event once and loads the true state, however outdated the guess is', async () => {
+  it('stores each event once and loads the correct state, even if the guessed state is outdated', async () => {
     const steps = fc.array(fc.record({ event: fc.nat(7), guess: fc.nat() }), { minLength: 1, maxLength: 20 })
     const property = fc.asyncProperty(steps, async (commands) => {
       const store = hidingDuplicates(createMemoryStore())

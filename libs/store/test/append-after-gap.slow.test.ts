@@ -11,7 +11,7 @@ import { appendOk, collect, createUniqueCategory, numberedEvent } from './store-
 const describeGaps = (open: () => Promise<EventStore>): void => {
   const getRevisions = async (events: AsyncIterable<RecordedEvent>) => (await collect(events)).map(({ revision }) => revision)
 
-  it('stores events at their original revisions, and no read returns anything for the gap', async () => {
+  it('stores events at their original revisions, and returns no events for the skipped revisions', async () => {
     const store = await open()
     const stream = `${createUniqueCategory()}-gap`
     const after = await store.head()

@@ -60,7 +60,7 @@ describe('appending events that may be duplicates', () => {
     expect(appends).toEqual([2, 198, 100])
   })
 
-  it('stores an event once per stream when the store has built-in deduplication', async () => {
+  it('deduplicates events separately for each stream when the store has built-in deduplication', async () => {
     const memory = createMemoryStore()
     const once = createDeduplicatingAppender(memory)
     for (const n of [1, 2, 1]) {

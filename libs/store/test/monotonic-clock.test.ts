@@ -24,7 +24,7 @@ it('runs at half speed after the wall clock is set back, until the wall clock ca
   expect(after(1_000)).toBe(wall)
 })
 
-it('never decreases and is never behind the wall clock, whatever the wall clock does', () => {
+it('never goes backward or falls behind the wall clock, for any sequence of wall clock changes', () => {
   fc.assert(
     fc.property(
       fc.array(fc.record({ jump: fc.integer({ min: -10_000_000, max: 10_000_000 }), passed: fc.nat(5_000) }), { maxLength: 50 }),

@@ -9,8 +9,9 @@ const placeholdersPerAppend = 1_000
 const toExpectedRevision = (lastRevision: number): ExpectedRevision => (lastRevision < 0 ? 'noStream' : lastRevision)
 
 /**
- * Implements `EventStore.appendAfterGap`. The server cannot skip revisions, so the gap is filled with placeholders. Truncating the stream
- * hides them from stream reads and lets the next scavenge remove them. Until then, the adapter omits them from reads of the log.
+ * Implements `EventStore.appendAfterGap`. The server cannot skip revisions, so placeholder events fill the skipped ones. The stream is
+ * truncated, which hides the placeholders from stream reads and lets the next scavenge remove them. Until then, the adapter filters them
+ * out of log reads.
  */
 export const createGapAppender =
   (connection: EsdbConnection, append: EventStore['append'], retryForMs: number): NonNullable<EventStore['appendAfterGap']> =>
@@ -30,7 +31,10 @@ export const createGapAppender =
 
 const isRealEvent = ({ type }: RecordedEvent): boolean => type !== placeholderEventType
 
-/** Reads the log without placeholders. They count against the server's limit, so a read that included one continues where it ended. */
+/**
+ * Reads the log and filters out placeholder events. Placeholders count toward the read's limit, so further reads make up for the events
+ * that were filtered out.
+ */
 export async function* readLogWithoutPlaceholders(
   readLog: (options: ReadAllOptions) => AsyncIterable<RecordedEvent>,
   options: ReadAllOptions,

@@ -6,8 +6,8 @@ import type { EsdbReader } from './read.js'
 import { createRetryPolicy } from './retry.js'
 
 /**
- * Retries an append while its outcome is unknown. Every attempt uses the original event IDs and expected revision, because the server
- * deduplicates by those. With a different expected revision, it would write the events twice.
+ * Retries an append while its outcome is unknown. Every attempt uses the original event IDs and expected revision, because the server uses
+ * both to detect a duplicate. A different expected revision would make the server write the events twice.
  */
 export const createRetryingAppender = (connection: EsdbConnection, reader: EsdbReader, retryForMs: number): EventStore['append'] => {
   const tryAppend = createBatchAppender(connection)

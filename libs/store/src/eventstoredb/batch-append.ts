@@ -74,7 +74,7 @@ const grpcUnavailable = 14
  * The official client can do this too, but it tracks the pending appends of all its calls in one process-wide map. When one call breaks, a
  * response on another call throws an exception that cannot be caught. Here, each call has its own map.
  *
- * @returns a function that makes one attempt to append. It throws the client's own errors, even if the outcome is unknown.
+ * @returns A function that makes one attempt to append. It throws the client's own errors, even if the outcome is unknown.
  */
 export const createBatchAppender = (connection: EsdbConnection) => {
   const openCalls = new WeakMap<StreamsClient, BatchCall>()
@@ -85,8 +85,8 @@ export const createBatchAppender = (connection: EsdbConnection) => {
     pendingByCall.set(call, handleResponses(call))
     return call
   }
-  // The call is marked as leader-only. Otherwise, a follower node would forward the appends, and the client would never reconnect to a new
-  // leader.
+  // The call requires the cluster leader. Otherwise, a follower node would forward the appends, and the client would never reconnect to a
+  // new leader.
   const getCall = (): Promise<BatchCall> => prepareStreamingCall(connection.client, 'append', createCall, openCalls)()
 
   return async (stream: string, events: readonly EventToAppend[], expected: ExpectedRevision): Promise<AppendAcknowledgment> => {
@@ -125,8 +125,8 @@ const handleResponses = (call: BatchCall): PendingAppends => {
   }
   call.on('data', (response: BatchResponse) => {
     const error = response.getError()
-    // Errors such as "Server Is Not Ready" affect the whole node, not just one append. They end every other kind of gRPC call, so end this
-    // call too.
+    // Errors such as "Server Is Not Ready" affect the whole node, not just one append. Other kinds of gRPC calls fail on such an error, so
+    // fail this call too.
     if (error?.getDetails()?.getTypeName() === 'google.protobuf.Empty') {
       abandonServer(call, error.getMessage())
       return

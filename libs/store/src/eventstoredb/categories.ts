@@ -8,9 +8,9 @@ import { withRetry } from './retry.js'
 
 /** How long a read waits for the server's next message. */
 const idleTimeoutMs = 3_000
-/** The number of recent events to read directly from the log, because `$by_category` may not have linked them yet. */
+/** The number of recent events to read directly from the log, because the `$by_category` projection may not have processed them yet. */
 const recentEventCount = 50
-/** Counting stops at this number when measuring how many events the `$by_category` projection has yet to link. */
+/** The upper limit when counting the events that the `$by_category` projection has not processed yet. */
 const maxUnlinkedCount = 500
 
 interface LinkedEvent {
@@ -23,14 +23,14 @@ interface LinkedEvent {
  * Finds the newest events of a category, such as `room`, through the links that the `$by_category` system projection writes to `$ce-room`.
  * A filtered read of the log would have to scan past all newer events, and a projection rebuild writes a very large number of those.
  *
- * @param retryForMs how long to retry while the server is unavailable
+ * @param retryForMs How long to retry while the server is unavailable.
  */
 export const createCategoryReader = (connection: EsdbConnection, retryForMs: number) => {
   const timeouts = { retryForMs, idleTimeoutMs }
   const readRecentEvents = (): Promise<RecordedEvent[]> =>
     readLogRange(connection, timeouts, { direction: 'backwards', limit: recentEventCount, pattern: '^[^$-][^-]*-' })
 
-  /** Reads a category stream backward, and returns the first value that `select` finds. */
+  /** Reads a category stream backward and calls `select` on each link. Returns the first result that is not undefined. */
   const searchLinks = <Value>(category: string, select: (link: ResolvedEvent) => Value | undefined): Promise<Value | undefined> =>
     withRetry(connection, retryForMs, async () => {
       const options = { direction: BACKWARDS, fromRevision: END, resolveLinkTos: true } as const
@@ -48,7 +48,7 @@ export const createCategoryReader = (connection: EsdbConnection, retryForMs: num
   const findLastLinked = (category: string, types?: ReadonlySet<string>): Promise<LinkedEvent | undefined> =>
     searchLinks(category, (resolved) => {
       const event = toRecordedEvent(resolved)
-      // Another program can write a link to any stream into the category.
+      // Skip links to events outside this category. Another program can write such a link to the category stream.
       if (!event || !resolved.link || !event.stream.startsWith(`${category}-`)) {
         return undefined
       }
@@ -56,7 +56,10 @@ export const createCategoryReader = (connection: EsdbConnection, retryForMs: num
       return !types || (isJson && types.has(event.type)) ? { event, linkRevision: Number(resolved.link.revision) } : undefined
     })
 
-  /** Returns the log position of the last event that was linked. The link records it, so this works even if the event was deleted. */
+  /**
+   * Returns the log position of the newest event that the category stream links to. The position is stored in the link, so it is available
+   * even if the event was deleted.
+   */
   const findLastLinkedPosition = async (category: string): Promise<bigint> => {
     const position = await searchLinks(category, ({ link, event }) => {
       const { $c: commitPosition } = ((link ?? event)?.metadata ?? {}) as { readonly $c?: unknown }
@@ -71,7 +74,7 @@ export const createCategoryReader = (connection: EsdbConnection, retryForMs: num
   return {
     /**
      * Returns the revision of the newest link to an event of the given types, or -1 if there is none. The type filter is needed to measure
-     * a projection's lag, because its reported position advances only on event types that it handles.
+     * a projection's lag, because a projection advances its reported position only for the event types that it handles.
      */
     lastEntry: async (category: string, types?: ReadonlySet<string>): Promise<number> =>
       (await findLastLinked(category, types))?.linkRevision ?? -1,
@@ -79,7 +82,8 @@ export const createCategoryReader = (connection: EsdbConnection, retryForMs: num
     /** Counts the events in a category that `$by_category` has not linked yet, up to 500. */
     countUnlinked: async (category: string): Promise<number> => {
       const prefix = `${category}-`
-      // Read the events before the links, so that an event that is linked between the two reads counts as linked.
+      // Read the recent events first and the category stream second. An event that gets its link between the two reads then counts as
+      // linked.
       const recentEvents = await readRecentEvents()
       const linkedPosition = await findLastLinkedPosition(category)
       const includesAllUnlinked = recentEvents.length < recentEventCount || (await isLinked(recentEvents.at(-1)!))
@@ -87,7 +91,8 @@ export const createCategoryReader = (connection: EsdbConnection, retryForMs: num
       const candidates = includesAllUnlinked
         ? recentEvents.filter(({ stream }) => stream.startsWith(prefix))
         : await readLogRange(connection, timeouts, { direction: 'forwards', limit: maxUnlinkedCount, prefixes: [prefix], from })
-      // If another program writes a link, the server may file it under the category of its target instead.
+      // Do not count link events (`$>`) from other programs. The server may add such a link to the category of its target instead of this
+      // one.
       return candidates.filter(({ position, type }) => position > linkedPosition && type !== '$>').length
     },
 

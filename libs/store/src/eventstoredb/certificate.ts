@@ -9,7 +9,7 @@ const handshakeTimeoutMs = 3_000
  * Inspects the certificate of each host in a connection string. The client reports most certificate problems with the same message, and
  * some not at all.
  *
- * @returns the problem with the first invalid certificate and how to fix it, or undefined if there is none or no host uses TLS
+ * @returns The problem with the first invalid certificate and how to fix it, or undefined if there is none or no host uses TLS.
  */
 export const diagnoseCertificates = async (connectionString: string): Promise<string | undefined> => {
   const [, hosts = '', query = ''] = /^esdb:\/\/(?:.*@)?([^/?]+)\/?\??(.*)$/s.exec(connectionString.trim()) ?? []

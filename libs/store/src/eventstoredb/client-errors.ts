@@ -34,8 +34,8 @@ const deniedCodes = new Set([7, 16])
 const unauthenticatedCode = 16
 
 /**
- * Falls back to the gRPC code if the error class is not specific enough. A dead server causes a plain `Error` with code 14, and a server
- * that is shutting down causes an `UnknownError` with code 13.
+ * Classifies a client error by its type, or by its gRPC code if the type is not specific enough. For example, a server that is down causes
+ * a plain `Error` with code 14. A server that is shutting down causes an `UnknownError` with code 13.
  */
 export const classifyClientError = (error: unknown): ClientErrorKind => {
   if (!(error instanceof Error) || error instanceof TypeError || error instanceof RangeError) {
@@ -72,7 +72,7 @@ export const isTransient = (error: unknown): boolean => ['unavailable', 'stuck']
 /**
  * Converts a client error that will not be retried to the error that the `EventStore` port documents.
  *
- * @param stream the stream that the call read or appended to, if there was one
+ * @param stream The stream that the call read or appended to, if there was one.
  */
 export const translateClientError = (error: unknown, stream?: string): unknown => {
   const createUnavailableError = (problem: string) => new StoreUnavailableError(`EventStoreDB store: ${problem}`, { cause: error })
@@ -96,7 +96,7 @@ export const translateClientError = (error: unknown, stream?: string): unknown =
   }
 }
 
-/** Returns true if the server is not responding and nothing points to a wrong setting, so it may still be starting. */
+/** Returns true if the server may still be starting: it is not responding, and the error does not suggest a wrong setting. */
 export const isServerStarting = (error: unknown): boolean =>
   error instanceof StoreUnavailableError && isTransient(error.cause) && !diagnoseMisconfiguration(error.cause)
 

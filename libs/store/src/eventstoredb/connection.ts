@@ -9,7 +9,7 @@ export class InvalidConnectionStringError extends Error {
   override readonly name = 'InvalidConnectionStringError'
 }
 
-/** This hint is needed because the client silently truncates a password at a colon. */
+/** Tells the operator to percent-encode the password, because the client silently truncates a password at the first colon. */
 export const passwordEncodingHint = 'In a password, characters such as : % ? @ / must be percent-encoded (a colon as %3A)'
 
 /** Limits how often the client is replaced. Many calls can fail at the same time, and they can all share one new client. */
@@ -29,7 +29,7 @@ export interface EsdbConnection {
 /**
  * Creates the one client that a store uses for all calls.
  *
- * @param logger receives the client's warnings about the connection string
+ * @param logger Receives the client's warnings about the connection string.
  * @throws InvalidConnectionStringError
  */
 export const openEsdbConnection = (connectionString: string, logger?: Logger): EsdbConnection => {
@@ -57,8 +57,8 @@ export const openEsdbConnection = (connectionString: string, logger?: Logger): E
 }
 
 /**
- * Runs `work` and redirects its console warnings to the log, without the lines that quote the connection string. The client warns about an
- * unknown option by printing the whole string, including the password, and underlining the option.
+ * Runs `work` and redirects its console warnings to the log. Lines that quote the connection string are removed, because the client warns
+ * about an unknown option by printing the whole string, including the password.
  */
 const withRedactedWarnings = <T>(connectionString: string, logger: Logger | undefined, work: () => T): T => {
   const globalConsole = globalThis.console

@@ -12,7 +12,9 @@ import { createLogFollower } from './log-follower.js'
 const maxAppendsInFlight = 10_000
 /** `assertWritable` skips its test write if an append succeeded within this many milliseconds. */
 const recentWriteMs = 2_000
-/** The event for test writes. Its ID is fixed, so the server stores it only once, but each duplicate still exercises the write path. */
+/**
+ * The event that `assertWritable` appends. Its ID is fixed, so the server stores it only once, but every append still tests write access.
+ */
 const writeCheckEvent: EventToAppend = { id: '5d1f0c52-6a0b-4d0e-9a53-1c0f6f0c7a11', type: 'WriteChecked', data: {}, metadata: {} }
 
 export interface EsdbEventStoreDeps {
@@ -44,7 +46,7 @@ export const createEsdbEventStore = ({ connection, reader, retryForMs, head }: E
   const append: EventStore['append'] = async (stream, events, expected) => {
     const headBeforeAppend = knownHead
     const result = await appendToServer(stream, events, expected)
-    // Even a conflict proves that the server can process writes. An append without events does not, because it only reads.
+    // Even a conflict proves that the server can process writes. An append without events proves nothing, because it is only a read.
     if (events.length > 0) {
       lastWriteAt = performance.now()
     }

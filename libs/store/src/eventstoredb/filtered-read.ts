@@ -10,8 +10,8 @@ import { prepareStreamingCall } from './streaming-call.js'
 export interface LogRange {
   readonly direction: 'forwards' | 'backwards'
   /**
-   * The position to start from. A forward read includes it and defaults to the start of the log. A backward read excludes it and defaults
-   * to the end of the log.
+   * The position to start from. A forward read includes this position, and starts at the beginning of the log by default. A backward read
+   * excludes this position, and starts at the end of the log by default.
    */
   readonly from?: bigint | undefined
   readonly limit: number | 'live'
@@ -31,7 +31,7 @@ export const readLogFiltered = (client: EventStoreDBClient, range: LogRange): Re
   return new ReadStream<ResolvedEvent>(startCall, convertGrpcEvent, {})
 }
 
-/** Returned in place of each message, to avoid the cost of deserializing it. */
+/** A constant that replaces each subscription message, so that the messages do not have to be deserialized. */
 const placeholderEvent = new streams.ReadResp().setEvent(new streams.ReadResp.ReadEvent())
 /** The first byte of a `caught_up` message (field 8). Servers since 23.10 send one right after they confirm a subscription. */
 const caughtUpTag = 0x42
@@ -40,8 +40,8 @@ const toNotification = (bytes: Buffer): ReadResponse => (bytes[0] === caughtUpTa
 const userStreamsAndTheirMetadata = String.raw`^(\$\$)?[^$]`
 
 /**
- * Subscribes to the end of the log and emits `true` for each new event or change of stream settings. Spurious notifications are possible. Events are not deserialized,
- * so followers must read them separately.
+ * Subscribes to the end of the log, and emits `true` for each new event or change to a stream's settings. Spurious notifications are
+ * possible. The notifications contain no events, so subscribers must read the log themselves.
  */
 export const subscribeToLogGrowth = (client: EventStoreDBClient): ReadStream<true> => {
   const request = buildReadRequest({ direction: 'backwards', limit: 'live', pattern: userStreamsAndTheirMetadata })

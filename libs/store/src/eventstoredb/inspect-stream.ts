@@ -10,15 +10,15 @@ import { withRetry } from './retry.js'
 interface StreamSettings {
   readonly $maxAge?: unknown
   readonly $maxCount?: unknown
-  /** Truncate before: the server hides all lower revisions. */
+  /** Short for "truncate before". The server hides all events with a lower revision than this value. */
   readonly $tb?: unknown
   readonly $acl?: { readonly $w?: unknown } | null
 }
 
 const idleTimeoutMs = 5_000
-/** A soft delete sets `$tb` to the largest 64-bit integer, which is rounded to this number when it is parsed. */
+/** The value of `$tb` (truncate before) in a soft-deleted stream. It is the largest 64-bit integer, as rounded by JSON parsing. */
 const softDeleteMarker = 2 ** 63
-/** The event of the append that tests write access. It is never stored, because no stream has the revision that the append expects. */
+/** The event that is appended to test write access. It is never stored, because the append uses an impossible expected revision. */
 const probeEvent: EventToAppend = { id: '0b7f1c0e-3d52-4c59-8a41-6f2d9c5e7b10', type: 'WriteChecked', data: {}, metadata: {} }
 const unreachableRevision = 2 ** 52
 
@@ -31,7 +31,7 @@ export interface StreamInspectorDeps {
 
 /** Implements `inspectStream` and `listConfiguredStreams` for EventStoreDB. */
 export const createStreamInspector = ({ connection, reader, append, retryForMs }: StreamInspectorDeps) => {
-  /** Returns no settings if an ACL hides them. */
+  /** Reads a stream's settings from its metadata stream. Returns an empty object if access is denied or the stream was deleted. */
   const readSettings = (stream: string): Promise<StreamSettings> =>
     withRetry(connection, retryForMs, async () => {
       const options = { direction: BACKWARDS, fromRevision: END, maxCount: 1 } as const
@@ -48,7 +48,7 @@ export const createStreamInspector = ({ connection, reader, append, retryForMs }
       }
     })
 
-  /** An ACL lists roles, and only the server knows which roles the user has. */
+  /** Tests write access by attempting an append. Reading the ACL is not enough, because only the server knows the user's roles. */
   const isWriteDenied = async (stream: string): Promise<boolean> =>
     (await unlessDenied(append(stream, [probeEvent], unreachableRevision))) === undefined
 
@@ -88,7 +88,7 @@ export const createStreamInspector = ({ connection, reader, append, retryForMs }
         streams.add(stream)
       }
     }
-    // The read returns no events, because it selects only metadata streams.
+    // This read selects only metadata streams, so it yields no events. It passes each settings change to `addIfRestricted` instead.
     await Array.fromAsync(reader.log({ prefixes: prefixes.map(toMetadataStream) }, undefined, addIfRestricted))
     return [...streams]
   }

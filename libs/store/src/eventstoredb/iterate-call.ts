@@ -13,10 +13,10 @@ export class CallStalledError extends Error {
 const ticksPerTimeout = 4
 
 /**
- * Starts a streaming call, yields its messages, and cancels the call however the iteration ends. A missing stream yields nothing.
+ * Starts a streaming call and yields its messages. The call is always canceled when the iteration ends. A missing stream yields nothing.
  *
- * @param idleTimeoutMs how long to wait for the next message. The client sets no deadline on reads, so it would wait forever for a frozen
- * server. Omit it for a call that may stay silent.
+ * @param idleTimeoutMs How long to wait for the next message. The client sets no deadline on reads, so it would otherwise wait forever for
+ * a frozen server. Omit the timeout if the call may be idle for a long time.
  */
 export async function* iterateStreamingCall<T>(
   startCall: () => CancelableCall,

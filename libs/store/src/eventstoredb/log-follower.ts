@@ -33,10 +33,10 @@ const idleTimeoutMs = 30_000
 const retryDelayMs = 1_000
 
 /**
- * Implements `follow` for EventStoreDB. Followers at the same position share one read.
+ * Implements `follow` for EventStoreDB. Subscribers at the same position share one read.
  *
- * While the log is growing, it is polled. While it is idle, a subscription waits for the next event. A permanent subscription would not
- * work, because the server drops a subscriber that cannot keep up with every event of a busy log.
+ * While the log is growing, this function polls it. While the log is idle, a server subscription waits for the next event. A permanent
+ * subscription would not work, because the server drops any subscriber that falls behind on a busy log.
  */
 export const createLogFollower = (
   connection: EsdbConnection,
@@ -46,7 +46,7 @@ export const createLogFollower = (
 ) => {
   const { closing } = connection
   const growth = createLogGrowthSignal()
-  /** The stream name prefixes of all subscribers combined, and those of the corresponding metadata streams. */
+  /** The stream name prefixes that any subscriber has requested, plus the prefixes of the corresponding metadata streams. */
   const allPrefixes = new Set<string>()
   /** The log position shared by all subscribers that are caught up. */
   let livePosition: bigint | undefined
@@ -54,7 +54,7 @@ export const createLogFollower = (
   let canAllFollowersWait = true
   /** True if the log will be read again soon, even without a notification from the server. */
   let isPolling = false
-  /** The event that was read most recently. If it disappears, the log was replaced. */
+  /** The event that was read most recently. If this event disappears, the server was restored from an older backup. */
   let lastReadEvent: RecordedEvent | undefined
   let logReplacementCount = 0
 
@@ -70,7 +70,7 @@ export const createLogFollower = (
     }
   }
 
-  /** Returns true if a deletion, a limit, or an ACL explains why an event cannot be read. */
+  /** Returns true if the event is unreadable because its stream was deleted, was truncated, or has a retention limit or an ACL. */
   const isHidden = async ({ stream, revision, position }: RecordedEvent): Promise<boolean> => {
     const { restriction, firstRevision } = await reader.inspect(stream)
     return restriction !== undefined && (firstRevision < 0 || firstRevision > revision) && (await reader.head()) >= position
@@ -82,7 +82,7 @@ export const createLogFollower = (
       return
     }
     const event = lastReadEvent
-    // The second read covers a restriction that was lifted between the first read and the inspection.
+    // Read the event a second time, in case a restriction on its stream was lifted between the first read and the `isHidden` check.
     if ((await isReadable(event)) || (await isHidden(event)) || (await isReadable(event))) {
       return
     }
@@ -107,8 +107,8 @@ export const createLogFollower = (
     eventsSinceLastPoll += events.length
     lastReadEvent = events.at(-1) ?? lastReadEvent
     const position = events.at(-1)?.position ?? (head > after ? head : after)
-    // A partial batch counts as caught up only while polling. Otherwise, the next read could be a long time away, and the subscriber's
-    // position would remain behind any filtered-out events until then.
+    // A batch that is not full counts as caught up only while the log is being polled. Without polling, the next read may not happen for a
+    // long time, and until then the subscriber's position would not advance past filtered-out events.
     const isKeepingUp = isPolling && after === livePosition
     const caughtUp = events.length === 0 || (isKeepingUp && events.length < maxEventsPerBatch)
     if (caughtUp || isKeepingUp) {
@@ -159,7 +159,7 @@ export const createLogFollower = (
   }
   let watcher: Promise<void> | undefined
 
-  /** @param signal ends the iteration immediately, even during a read */
+  /** Subscribes to the log. Aborting `signal` ends the iteration immediately, even during a read. */
   const follow = ({ after, prefixes = [''], canWait = false }: FollowOptions, signal: AbortSignal): AsyncGenerator<LogBatch> => {
     canAllFollowersWait &&= canWait
     for (const prefix of prefixes) {

@@ -17,7 +17,7 @@ export interface EsdbEventStoreOptions {
   /** How long a call is retried while the server is unavailable, before it throws `StoreUnavailableError`. Default: 10,000. */
   readonly retryForMs?: number | undefined
   /**
-   * If set, opening waits indefinitely for a server that is not up yet, instead of failing. The callback receives the connection error
+   * If set, opening the store waits indefinitely for the server to start, instead of failing. This function receives the connection error
    * after the first failure, and then once a minute.
    */
   readonly onWaiting?: ((message: string) => void) | undefined

@@ -14,8 +14,8 @@ interface ReadTimeouts {
 }
 
 /**
- * Reads a small range of the log. Returns fewer events than the limit only if there are no more. The server counts tombstones against the
- * limit, so the read is repeated with a larger limit if tombstones made the result too short.
+ * Reads a small range of the log. Returns fewer events than the limit only at the end of the log. The server counts tombstones (markers of
+ * deleted streams) toward the limit, so the read is repeated with a larger limit if they made the result too short.
  */
 export const readLogRange = async (
   connection: EsdbConnection,

@@ -23,7 +23,7 @@ export interface StreamChange {
 }
 
 interface ResumableRead {
-  /** The stream that is read. Absent for a read of the log. */
+  /** The name of the stream to read. Absent when reading the whole log. */
   readonly stream?: string
   /** Starts a read from the caller's current position. */
   readonly startCall: () => CancelableCall
@@ -97,8 +97,10 @@ export const createEsdbReader = (connection: EsdbConnection, retryForMs: number)
   }
 
   /**
-   * @param endPosition the last position to return. If omitted, the read continues until the server ends it.
-   * @param onStreamChange receives each tombstone and metadata event. Metadata streams are read only if a prefix selects them.
+   * Reads the log forward, and resumes after a connection failure.
+   *
+   * @param endPosition The last position to return. If omitted, the read continues until the server ends it.
+   * @param onStreamChange Receives each tombstone and metadata event. Metadata streams are read only if a prefix selects them.
    */
   async function* readLog(
     { after = -1n, prefixes, limit = Number.MAX_SAFE_INTEGER }: ReadAllOptions,
@@ -116,7 +118,7 @@ export const createEsdbReader = (connection: EsdbConnection, retryForMs: number)
         prefixes,
       })
     const isDone = (): boolean => prefixes?.length === 0 || remaining <= 0 || (endPosition !== undefined && position >= endPosition)
-    // The server counts tombstones and metadata events against the limit, so a read that included one may have ended early.
+    // The server counts tombstones and metadata events toward the limit. If a read includes any of them, another read may be needed.
     let mayHaveMore = true
     const onChange = (change: StreamChange): void => {
       onStreamChange?.(change)
@@ -141,7 +143,7 @@ export const createEsdbReader = (connection: EsdbConnection, retryForMs: number)
     }
   }
 
-  /** @param prefixes defaults to all streams except system streams */
+  /** Scans the log backward for the newest event that matches `prefixes`. By default, all streams except system streams match. */
   const scanForLastEvent = async (prefixes?: readonly string[]): Promise<RecordedEvent | undefined> => {
     if (prefixes?.length === 0) {
       return undefined
@@ -152,7 +154,10 @@ export const createEsdbReader = (connection: EsdbConnection, retryForMs: number)
   const head = async (): Promise<bigint> => (await scanForLastEvent())?.position ?? -1n
 
   const categoryReader = createCategoryReader(connection, retryForMs)
-  /** Uses the category streams if every prefix names a whole category, such as `room-`. Otherwise, scans the log backward. */
+  /**
+   * Finds the newest matching event. Uses the category streams if every prefix names a whole category, such as `room-`. Otherwise, scans
+   * the log backward.
+   */
   const last = async (prefixes: readonly string[]): Promise<RecordedEvent | undefined> => {
     const categories = prefixes.map((prefix) => /^([^$-][^-]*)-$/.exec(prefix)?.[1])
     const event = categories.every((category) => category !== undefined) ? await categoryReader.last(categories) : 'unknown'

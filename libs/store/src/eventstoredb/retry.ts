@@ -24,7 +24,7 @@ export const createJitteredBackoff = (signal: AbortSignal): JitteredBackoff => {
 export const createStoreClosedError = (): StoreUnavailableError => new StoreUnavailableError('EventStoreDB store: the store is closed')
 
 interface RetryPolicy {
-  /** Waits for the backoff delay if the call should be retried. Otherwise, throws the translated error, which may name the stream. */
+  /** Waits for the backoff delay if the call should be retried. Otherwise, throws the error that `translateClientError` returns. */
   readonly waitOrThrow: (error: unknown, stream?: string) => Promise<void>
   /** Resets the retry budget and the backoff after the call has received data. */
   readonly recordProgress: () => void
@@ -33,7 +33,7 @@ interface RetryPolicy {
 /**
  * Creates the retry state for one call.
  *
- * @param retryForMs how long to keep retrying without progress
+ * @param retryForMs How long to keep retrying without progress.
  * @throws StoreUnavailableError if the store is closed
  */
 export const createRetryPolicy = ({ closing, renew }: EsdbConnection, retryForMs: number, isRetryable = isTransient): RetryPolicy => {

@@ -8,8 +8,8 @@ const idleTimeoutMs = 5_000
 const hourMs = 3_600_000
 
 /**
- * Implements `EventLog.lastScavenge`. Every node appends to `$scavenges` when a scavenge starts and when it ends. If the user may not read
- * that stream, this assumes that the server scavenges once an hour.
+ * Implements `EventLog.lastScavenge`. Every node appends to the `$scavenges` stream when a scavenge starts and when it ends. If the
+ * database user has no access to that stream, this function assumes that the server scavenges once an hour.
  */
 export const readLastScavenge = (connection: EsdbConnection, retryForMs: number): Promise<string | undefined> =>
   withRetry(connection, retryForMs, async () => {

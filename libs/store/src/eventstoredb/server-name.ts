@@ -3,7 +3,10 @@ import { isIP } from 'node:net'
 import type { ConnectionOptions } from 'node:tls'
 import type * as Grpc from '@grpc/grpc-js'
 
-/** Returns the TLS server name (SNI) for a host. RFC 6066 forbids an IP address there, and Node 26 throws if it gets one. */
+/**
+ * Returns the TLS server name (SNI) for a host, or undefined for an IP address. RFC 6066 forbids an IP address as a server name, and Node
+ * 26 throws an error for it.
+ */
 export const toServerName = (host: string): string | undefined => (isIP(host) === 0 ? host : undefined)
 
 /** The private part of gRPC's TLS credentials that prepares the options for `tls.connect`. */

@@ -15,11 +15,11 @@ interface SharedRead {
 }
 
 /**
- * Lets all followers at the same position share one read. A batch that reached the end of the log is read again if the log has grown since
- * that read started.
+ * Lets all subscribers at the same position share one read. If a batch reached the end of the log and new events have arrived since its
+ * read started, the batch is read again.
  */
 export const createSharedLogReads = (read: (after: bigint) => Promise<LogBatch>, growth: Pick<LogGrowthSignal, 'count'>) => {
-  /** The most recent reads, by start position. Several are kept, because one follower may be slightly ahead of another. */
+  /** The most recent reads, keyed by start position. Several are cached, because one subscriber may be slightly ahead of another. */
   const recentReads = new LRUCache<bigint, SharedRead>({ max: 4 })
   let latestRead: Promise<unknown> | undefined
   return {

@@ -5,7 +5,7 @@ import type { StreamsClient } from '@eventstore/db-client/generated/streams_grpc
 type Metadata = NonNullable<Parameters<StreamsClient['read']>[1]>
 type CallOptions = NonNullable<Parameters<StreamsClient['read']>[2]>
 
-/** Private methods of the client. They will not change: `package.json` pins the last version published under this package name. */
+/** Private methods of the EventStoreDB client. They are safe to use, because `package.json` pins the final version of that package. */
 interface ClientInternals {
   GRPCStreamCreator<Call>(
     client: typeof StreamsClient,
@@ -19,9 +19,9 @@ interface ClientInternals {
 /**
  * Prepares a gRPC call without a deadline, using the client's own connection and credentials.
  *
- * @param openCalls caches the call while it is open, so that it is reused. A cached call requires the leader: a follower node ends it with
- * the leader's address, and the client reconnects there. Without this parameter, any node can serve the call.
- * @returns a function that starts the call
+ * @param openCalls A cache of open calls, so that they can be reused. With a cache, the call must go to the cluster leader. A follower node
+ * rejects it with the leader's address, and the client reconnects there. Without a cache, any node can serve the call.
+ * @returns A function that starts the call.
  */
 export const prepareStreamingCall = <Call>(
   client: EventStoreDBClient,

@@ -22,10 +22,11 @@ const defineProjection = (name: string, version: number): ProjectionDefinition =
 })
 
 /**
- * The ledger's projections. Any change to what they emit needs a new version, so that the old entries are replaced.
+ * The ledger's projections. Increase a projection's version whenever its output changes, so that the old entries are replaced.
  *
- * Avoid cosmetic edits to the `.js` files, even to comments. At startup, each instance compares its source with the server's byte for
- * byte. If they differ at the same version, it redeploys its own, so two releases on one server would overwrite each other at every start.
+ * Avoid cosmetic edits to the `.js` files, even to comments. At startup, each instance compares its source with the server's byte for byte,
+ * and redeploys if the sources differ at the same version. Two releases that share a server would then overwrite each other's source at
+ * every start.
  */
 export const projectionDefinitions: readonly ProjectionDefinition[] = [
   defineProjection('room-history', 3),

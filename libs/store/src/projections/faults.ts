@@ -1,8 +1,8 @@
 import type { ProjectionStatus } from './projections.js'
 
 /**
- * Returns the output stream that made a projection fault, if the server's reason names one. That happens after someone has deleted such a
- * stream or written to it.
+ * Returns the name of the output stream that caused a projection to fault, if the server's error message includes it. Such a fault occurs
+ * after another program deletes an output stream or writes to it.
  */
 export const findFaultedOutputStream = ({ status, stateReason }: Pick<ProjectionStatus, 'status' | 'stateReason'>): string | undefined =>
   status === 'Faulted' ? /(?:roomHistory|ownerTrail)-[^\s']+/.exec(stateReason ?? '')?.[0] : undefined

@@ -7,28 +7,30 @@ export interface LocalFallbackOptions {
   readonly local: Pick<Projections, 'readEmittedFor'>
   /** Returns true if the server's entries in an output stream must not be used, because their source events were rewritten. */
   readonly isOutdated: (outputStream: string) => boolean
-  /** Returns true for the events that get an entry. */
+  /** Returns true if the event is a fact. The projections emit entries only for facts. */
   readonly isFact: (event: { readonly type: string }) => boolean
   readonly logger?: Logger | undefined
 }
 
 type SourceEvents = Parameters<Projections['readEmittedFor']>[1]
 
-/** A projection is normally a few milliseconds behind, so a missing entry is investigated only after this delay. */
+/** How long to wait before checking whether a missing entry indicates damage. Projections normally lag by a few milliseconds. */
 const damageCheckDelayMs = 1_000
-/** Limits the memory and the log lines that are used if many output streams are damaged. */
+/** The maximum number of damaged output streams to report. It limits memory use and log volume. */
 const maxReportedStreams = 100
 
 /**
- * Makes `readEmittedFor` independent of the server's output. If the server lacks an entry, the events are projected in this process, which
- * gives the same result. If the projection has caught up and the entry is still missing, someone has deleted or protected the output
- * stream. That is logged and shown in the projection's status, because other programs may read the stream.
+ * Adds a fallback to `readEmittedFor`. If an entry is missing on the server, the projection runs in this process instead, with the same
+ * result.
+ *
+ * If the entry is still missing after the server's projection has caught up, the output stream was deleted or restricted. This problem is
+ * logged and shown in the projection's status, because other programs may depend on that stream.
  */
 export const withLocalFallback = (server: Projections, { local, isOutdated, isFact, logger }: LocalFallbackOptions): Projections => {
   const damagedStreams = new Map<string, Pick<ProjectionStatus, 'name' | 'epoch'>>()
   let damageCheck: NodeJS.Timeout | undefined
 
-  /** Returns undefined unless the server has an entry for every fact. */
+  /** Reads the entries for the given facts from the server. Returns undefined if any entry is missing. */
   const readFromServer = async (stream: string, facts: SourceEvents): Promise<readonly Json[] | undefined> => {
     const entries = await server.readEmittedFor(stream, facts).catch((error: unknown) => {
       if (!(error instanceof StreamAccessDeniedError)) {
@@ -56,7 +58,7 @@ export const withLocalFallback = (server: Projections, { local, isOutdated, isFa
       return
     }
     damageCheck = setTimeout(() => {
-      // A failed check is repeated after the next incomplete read.
+      // Ignore errors. The check runs again the next time a read finds a missing entry.
       void checkForDamage(stream, facts)
         .catch(() => undefined)
         .finally(() => (damageCheck = undefined))
@@ -104,7 +106,7 @@ const getSourceKey = (entry: Json): string => {
   return `${revision} ${eventId}`
 }
 
-/** For example, `roomHistory-1` is an output stream of `room-history`. */
+/** Checks whether a stream is written by the projection. For example, `room-history` writes to `roomHistory-1`. */
 const isOutputOf = (projection: string, stream: string): boolean => stream.toLowerCase().startsWith(`${projection.replaceAll('-', '')}-`)
 
 const describeDamage = (projection: string, streams: readonly string[]): string =>

@@ -50,8 +50,8 @@ export interface Projections {
   /** Reads a projection's output stream, omitting entries from before the last rebuild. A missing stream yields nothing. */
   readEmitted(stream: string, options?: ReadEmittedOptions): AsyncIterable<EmittedEvent>
   /**
-   * Returns the entries that were emitted for source events of one stream, given in revision order. The result may also include the
-   * entries for the events between them.
+   * Returns the entries that were emitted for the given source events. The events must belong to one stream and be sorted by revision. If
+   * the list skips some events, the result may include their entries too.
    */
   readEmittedFor(stream: string, events: readonly SourceEvent[]): Promise<readonly Json[]>
   status(): Promise<ProjectionStatus[]>

@@ -6,8 +6,8 @@ const getMarkerPath = (file: string): string => `${file}-seal`
 const markerPattern = /^\d+ \d{19}\n$/
 
 /**
- * Records the size and modification time of a closed SQLite file in a marker next to it. SQLite does not notice if a file is altered
- * between two runs, so without a marker the next startup checks the whole file. A failure to write the marker is ignored.
+ * Records the size and modification time of a closed SQLite file in a marker file next to it. SQLite does not detect changes that are made
+ * to a closed file, so the next startup checks the whole file if there is no marker. Errors in writing the marker are ignored.
  */
 export const writeCleanShutdownMarker = (file: string): void => {
   try {

@@ -6,21 +6,22 @@ import { DatabaseSync } from 'node:sqlite'
  * The lock is an exclusive transaction on an empty database named `{path}-lock`, so the operating system releases it even if the process
  * crashes. The lock file is never deleted, because another process could be locking the deleted file at that moment.
  *
- * @returns the lock. Dispose of it to release it.
+ * @returns The lock. Dispose of it to release it.
  * @throws a SQLite error that satisfies `isSqliteBusyError`, if the file is already locked
  */
 export const lockSqliteFile = (path: string): Disposable => acquireExclusiveLock(`${path}-lock`, 0)
 
 /**
- * Prevents one thread from opening a SQLite file while another thread of this process replaces it. Both threads must acquire this lock,
- * and must not await anything while they hold it.
+ * Prevents one thread from opening a SQLite file while another thread of this process replaces it. Both threads must acquire this lock, and
+ * must not await anything while they hold it.
  *
- * SQLite opens a database, its write-ahead log, and its shared memory file one after another, by name. A thread that gets the old database
- * and the new shared memory truncates that memory while the writer is using it, and the process dies of SIGBUS.
+ * SQLite opens the database, its write-ahead log, and its shared memory file one after another, by name. Without the lock, a thread could
+ * open the old database together with the new shared memory file. It would then truncate that file while the writer is using it, and the
+ * process would crash with SIGBUS.
  *
  * The lock is an in-memory database that all threads share (sqlite.org/src/file/src/memdb.c), so it is released when its thread exits.
  *
- * @returns the lock. Dispose of it to release it.
+ * @returns The lock. Dispose of it to release it.
  * @throws a SQLite error that satisfies `isSqliteBusyError`, after waiting five seconds
  */
 export const acquireFileSwapLock = (): Disposable => acquireExclusiveLock('file:/room-ledger-file-names?vfs=memdb', 5_000)

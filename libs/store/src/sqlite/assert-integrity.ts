@@ -11,8 +11,8 @@ export interface IntegrityCheckLimits {
   /** A file up to this size is checked on the calling thread. A larger file is checked in a worker. */
   readonly maxInlineBytes: number
   /**
-   * How long opening the file waits for the worker's integrity check. After a clean shutdown, opening does not wait, and this value is
-   * instead the delay before the check starts.
+   * How long to wait for the worker's integrity check when opening the file. After a clean shutdown, the file opens immediately, and the
+   * check starts after this delay instead.
    */
   readonly waitMs: number
 }
@@ -28,9 +28,9 @@ interface PendingIntegrityCheck extends BackgroundIntegrityCheck {
  * Checks that the file contains every acknowledged event exactly as it was written. Never modifies the file, because any data that SQLite
  * would discard during recovery is evidence and may still be salvageable.
  *
- * @param format the format version of the file
- * @returns a check that continues in the background, if the file is too large to wait for or is unchanged since a clean shutdown.
- * Returns undefined if the check is complete.
+ * @param format The format version of the file.
+ * @returns A check that continues in the background, if the file is too large to wait for or is unchanged since a clean shutdown. Returns
+ * undefined if the check is complete.
  * @throws UnusableStoreFileError with the reason `damaged`
  */
 export const assertStoreIntegrity = async (

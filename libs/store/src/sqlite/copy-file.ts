@@ -15,7 +15,7 @@ const copyCommand = 'copy-content'
  *
  * Copying takes seconds. It runs in a child process, because a worker thread cannot be terminated until SQLite returns.
  *
- * @param signal stops the copy immediately and leaves an incomplete file
+ * @param signal Stops the copy immediately and leaves an incomplete file.
  */
 export const createCompactedCopy = async (from: string, to: string, signal: AbortSignal): Promise<void> => {
   const child = spawn(process.execPath, ['--disable-warning=ExperimentalWarning', scriptPath, copyCommand, from, to], {
@@ -37,7 +37,8 @@ export const createCompactedCopy = async (from: string, to: string, signal: Abor
 
 const vacuumInto = (from: string, to: string): void => {
   rmSync(to, { force: true })
-  // Create the file first to set its mode. SQLite accepts an existing empty file, and would otherwise create one that other users can read.
+  // Create the file first to set its permissions. SQLite accepts an existing empty file. A file created by SQLite would be readable by
+  // other users.
   writeFileSync(to, '', { mode: 0o600 })
   {
     using db = new DatabaseSync(from, { readOnly: true })

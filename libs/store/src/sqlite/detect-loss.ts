@@ -3,11 +3,12 @@ import { crc32 } from 'node:zlib'
 import type { Logger } from 'pino'
 import { StoreUnavailableError } from '#store'
 
-// Detects two ways to lose acknowledged events silently: a truncated write-ahead log, and a database that is deleted while it is open.
+// This module detects two silent ways of losing acknowledged events: a truncated write-ahead log, and a database file that is deleted while
+// it is open.
 
 /**
- * The newest acknowledged event, which is recorded in a separate head file. SQLite treats the first corrupt frame of a write-ahead log as
- * its end, so without this record, the loss of all later events would go unnoticed.
+ * The newest acknowledged event, which is recorded in a separate `-head` file. SQLite silently ignores everything after the first corrupt
+ * frame in a write-ahead log. Without this record, the loss of those events would go unnoticed.
  */
 export interface LastAcknowledgedEvent {
   /** The event's position, or 0 if the store is empty. */
@@ -74,13 +75,13 @@ export const openLastPositionFile = (path: string, head: LastAcknowledgedEvent):
 const identityCheckIntervalMs = 200
 
 /**
- * Checks that the paths of the open database and its write-ahead log still point to the same files. A file that is deleted or replaced
+ * Creates a check that the paths of the open database and its write-ahead log still point to the same files. A deleted or replaced file
  * stays open, and everything written to it is lost when the process exits.
  *
- * @param path the path as configured, so that a retargeted symbolic link is detected too
- * @param walPath the write-ahead log, which exists after the first read
- * @param logger receives one error for each loss
- * @returns an assertion that is cheap enough to run on every commit. It throws StoreUnavailableError if either file is missing or was replaced.
+ * @param path The database path as configured, so that a changed symbolic link is detected too.
+ * @param walPath The path of the write-ahead log, which exists after the first read.
+ * @param logger Receives one error each time a file goes missing.
+ * @returns A function that throws `StoreUnavailableError` if either file is missing or was replaced. It is cheap enough for every commit.
  */
 export const createFileIdentityCheck = (path: string, walPath: string, logger: Logger | undefined): (() => void) => {
   const openFiles = [path, walPath].map((name) => ({ name, identity: getFileIdentity(name) }))

@@ -14,7 +14,7 @@ const notADatabaseCode = 26
 /**
  * Checks that a file is a Room Ledger store that this release can open. Does not modify the file.
  *
- * @returns the format version, or `absent` if the file is missing or empty
+ * @returns The format version, or `absent` if the file is missing or empty.
  * @throws UnusableStoreFileError
  */
 export const readStoreFormat = (path: string): 'absent' | number => {
@@ -60,7 +60,9 @@ const getFileSize = (path: string): number | undefined => {
   return stats?.size
 }
 
-/** The offsets are documented at https://sqlite.org/fileformat.html#the_database_header. */
+/**
+ * Reads the database header directly from the file. The offsets are documented at https://sqlite.org/fileformat.html#the_database_header.
+ */
 const readHeaderFromFile = (path: string): DatabaseHeader => {
   const header = Buffer.alloc(100)
   const descriptor = openSync(path, 'r')

@@ -24,7 +24,7 @@ const rowsPerBatch = 2_000
  * Checks the file's structure and indexes, verifies every row, and confirms that no position is missing. It only reads, and takes about
  * one second per 100,000 events on a busy machine.
  *
- * @returns a description of the corruption, or undefined if the file is intact
+ * @returns A description of the corruption, or undefined if the file is intact.
  * @throws a SQLite error if the file is inaccessible
  */
 export const checkIntegrity = ({ path, lacksChecksums = false, rowsOnly = false }: IntegrityCheckOptions): string | undefined => {

@@ -20,17 +20,17 @@ export interface StoreFile {
    * Replaces the file with a copy from `createCompactedCopy`, after adding the events that were appended since the copy was made.
    * Afterward, `db` is a new connection, and the queries of all other open connections fail until they reopen the file.
    *
-   * @returns false, and leaves the file unchanged, while the integrity check is running or a reader is using the write-ahead log
+   * @returns false, and leaves the file unchanged, while the integrity check is running or a reader is using the write-ahead log.
    */
   replaceWith(copyPath: string): boolean
-  /** Returns what would make `replaceWith` fail now, if anything. */
+  /** Returns the reason why `replaceWith` would fail right now, or undefined if nothing blocks it. */
   findReplaceBlocker(): 'integrity-check' | 'open-transaction' | undefined
   /**
    * The result of the integrity check, which may still be running while the store is in use. Resolves to a description of the corruption,
    * or to undefined if there is none. Rejects if the check itself fails.
    */
   readonly corruption: Promise<string | undefined>
-  /** @param isIntact false if corruption was found, so that the next startup checks the whole file */
+  /** Closes the file. Pass false for `isIntact` if corruption was found, so that the next startup checks the whole file. */
   close(isIntact: boolean): Promise<void>
 }
 
@@ -65,7 +65,8 @@ const lockAndOpen = async (configuredPath: string, limits: IntegrityCheckLimits 
   if (format === 'absent') {
     createStoreFile(path)
   } else {
-    // Delete the temporary copies that an interrupted compaction or restore may have left behind. Erasures do not reach them.
+    // Delete any temporary copies left by an interrupted compaction or restore. Erasing personal data from the store would not remove it
+    // from these copies.
     rmSync(`${path}-new`, { force: true })
     removeStagedRestore(path)
   }
@@ -81,7 +82,7 @@ const lockAndOpen = async (configuredPath: string, limits: IntegrityCheckLimits 
   let inode = statSync(path).ino
   let isCleanShutdown = false
   cleanup.defer(() => {
-    // The path may point to a different file by now.
+    // Compare the inodes, because the file at this path may have been replaced since it was opened.
     if (isCleanShutdown && statSync(path, { throwIfNoEntry: false })?.ino === inode) {
       writeCleanShutdownMarker(path)
     }
@@ -135,7 +136,7 @@ const lockAndOpen = async (configuredPath: string, limits: IntegrityCheckLimits 
     corruption: pendingCheck?.corruption ?? Promise.resolve(undefined),
     close: async (isIntact) => {
       isCleanShutdown = isIntact && isChecked
-      // Stop the check first, because SQLite does not remove the write-ahead log while another connection is open.
+      // Cancel the background integrity check first, because SQLite does not remove the write-ahead log while another connection is open.
       if (isCleanShutdown) {
         await pendingCheck?.cancel()
       }
@@ -156,7 +157,7 @@ const lockStore = (path: string): Disposable => {
   }
 }
 
-/** The timeout is short, because waiting for a lock blocks the event loop. */
+/** How long SQLite waits for a lock. The timeout is short, because waiting blocks the event loop. */
 const busyTimeoutMs = 100
 
 const pragmas = `
@@ -178,7 +179,7 @@ const openDatabase = (path: string): DatabaseSync => {
   }
 }
 
-/** Returns false if another connection has a transaction open. */
+/** Checkpoints and empties the write-ahead log. Returns false if another connection has a transaction open. */
 const truncateWriteAheadLog = (db: DatabaseSync): boolean => db.prepare('PRAGMA wal_checkpoint(TRUNCATE)').get()?.['busy'] === 0
 
 /** Adds the events that were appended after the copy was made. */

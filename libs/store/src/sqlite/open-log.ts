@@ -68,7 +68,7 @@ export const openSqliteEventLog = (path: string): EventLog => {
   }
 }
 
-/** Caches recent log pages, so that a page is read and parsed only once for all followers at the same position. */
+/** Caches recent log pages, so that a page is read and parsed only once for all subscribers at the same position. */
 const withPageCache = (reader: SqliteLogReader): SqliteLogReader => {
   const pagesByStart = new Map<number, LogPage>()
   const getPageAfter = (after: number, end: number): LogPage => {

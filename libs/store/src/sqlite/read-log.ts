@@ -78,7 +78,7 @@ export const createSqliteLogReader = (db: DatabaseSync): SqliteLogReader => {
   }
 }
 
-/** Uses `instr` instead of `LIKE`, so that a prefix may contain wildcard characters. */
+/** Builds the SQL condition for stream name prefixes. It uses `instr`, because `LIKE` would treat `%` and `_` in a prefix as wildcards. */
 const buildPrefixCondition = (prefixCount: number): string =>
   Array.from({ length: prefixCount }, () => 'instr(stream, ?) = 1').join(' OR ') || 'false'
 
@@ -157,8 +157,8 @@ const parseRow = (row: EventRow, checksum: number): RecordedEvent => {
 /**
  * Wraps a reader so that every read fails once the store is closed, reports corruption, and throws the errors of the `EventStore` port.
  *
- * @param getReader returns the current reader, which changes when the file is replaced
- * @param reconnect reopens the file. A reader in another thread needs it, because the writer may replace the file at any time.
+ * @param getReader Returns the current reader, which changes when the file is replaced.
+ * @param reconnect Reopens the file. A reader in another thread needs it, because the writer may replace the file at any time.
  */
 export const wrapReaderWithErrorHandling = (
   getReader: () => SqliteLogReader,

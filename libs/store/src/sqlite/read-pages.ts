@@ -13,7 +13,7 @@ import type { SqliteLogReader } from './read-log.js'
 /**
  * Implements the read methods of `EventLog`. They read one page at a time and yield to the event loop between pages.
  *
- * @param closing ends all followers
+ * @param closing Ends all subscriptions when it aborts.
  */
 export const createPagedEventLog = (reader: SqliteLogReader, growth: LogGrowthSignal, closing: AbortSignal): Omit<EventLog, 'close'> => ({
   engine: 'sqlite',

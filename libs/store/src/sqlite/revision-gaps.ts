@@ -1,7 +1,8 @@
 import type { DatabaseSync } from 'node:sqlite'
 
-// A stream that skips a revision is normally corrupt. The exception is a gap that `migrate` copied from a scavenged EventStoreDB, so the
-// position of the first event after each such gap is recorded. The table exists only in a file that has a gap.
+// A skipped revision in a stream normally indicates corruption. However, the `migrate` command skips the revisions of events that
+// EventStoreDB has scavenged. The `revision_gaps` table records the position of the first event after each such skip. The table is created
+// only when it is first needed.
 
 export const recordGapBefore = (db: DatabaseSync, position: number): void => {
   db.exec('CREATE TABLE IF NOT EXISTS revision_gaps (position INTEGER PRIMARY KEY)')

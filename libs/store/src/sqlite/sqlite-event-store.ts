@@ -19,7 +19,7 @@ import { translateSqliteError } from './errors.js'
 export interface SqliteEventStoreOptions {
   /** The path of the database file. The file and its directory are created if they do not exist. */
   readonly path: string
-  /** Reports corruption that is found while the store is in use, and a compaction that another program blocks. */
+  /** Receives a message if corruption is found while the store is in use, or if another program blocks a compaction. */
   readonly logger?: Logger | undefined
   readonly integrityLimits?: IntegrityCheckLimits
 }
@@ -55,14 +55,14 @@ const maxCachedRevisions = 10_000
 const notificationDelay = { initialMs: 20, maxMs: 100 }
 
 /**
- * The target size of a rewrite transaction. Each transaction waits for the disk and blocks other work. A stream is never split, so a long
- * stream makes its transaction larger.
+ * The target number of events per rewrite transaction. Each transaction waits for the disk and blocks other work. A stream is always
+ * rewritten in a single transaction, so a long stream can exceed this number.
  */
 const eventsPerRewrite = 200
 
 /** The delay between attempts to replace the file with its compacted copy. Each failed attempt blocks the event loop for 100 ms. */
 const replaceRetryDelay = { initialMs: 50, maxMs: 1_000 }
-/** After this long, compaction discards its copy and waits until the file is no longer in use. */
+/** How long compaction tries to replace the file. After that, it discards its copy and waits until the file is no longer in use. */
 const replaceTimeoutMs = 3_000
 const blockedWarningIntervalMs = 60_000
 
@@ -151,7 +151,7 @@ export const createSqliteEventStore = (
     await yieldToEventLoop()
   }
 
-  /** Returns false if the file stays in use for too long. */
+  /** Replaces the database file with its compacted copy. Returns false if the file is still in use after `replaceTimeoutMs`. */
   const replaceFileWhenIdle = async (copyPath: string): Promise<boolean> => {
     const deadline = performance.now() + replaceTimeoutMs
     const backoff = new Backoff(replaceRetryDelay)
@@ -164,7 +164,7 @@ export const createSqliteEventStore = (
           return true
         }
       } finally {
-        // A replacement that fails may have reopened the file too.
+        // Check for a new connection here, because even a failed replacement may have reopened the file.
         if (file.db !== db) {
           connection = prepareConnection()
           commitChannel.postMessage(eventsRewrittenMessage)
@@ -243,7 +243,7 @@ export const createSqliteEventStore = (
     rewriteVersion: () => rewriteVersion,
     compact: async () => {
       try {
-        // Wait without the mutex, so that another program's transaction does not block later erasures.
+        // Release the mutex while waiting, so that another program's open transaction does not block later erasures.
         while (!(await mutex.runExclusive('rewrite', tryCompact))) {
           await waitUntilReplaceable()
         }

@@ -1,9 +1,9 @@
 import { rmSync } from 'node:fs'
 
-/** Returns where `room-ledger restore` prepares its copy of a backup before the copy replaces the store. */
+/** Returns the temporary path to which `room-ledger restore` copies a backup before it replaces the store. */
 export const getStagedRestorePath = (storePath: string): string => `${storePath}-restoring`
 
-/** Deletes that copy and its companion files. The caller must hold the store's lock. */
+/** Deletes the temporary copy made by `room-ledger restore`, and its companion files. The caller must hold the store's lock. */
 export const removeStagedRestore = (storePath: string): void => {
   for (const suffix of ['', '-wal', '-shm', '-journal', '-head', '-seal', '-lock']) {
     rmSync(getStagedRestorePath(storePath) + suffix, { force: true })

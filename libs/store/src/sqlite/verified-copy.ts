@@ -10,7 +10,7 @@ import { storeFormatVersion } from './schema.js'
  * Copies a snapshot of a store into a single file, and checks every event in the copy. Another process may write to the store in the
  * meantime.
  *
- * @returns the number of events in the copy
+ * @returns The number of events in the copy.
  * @throws UnusableStoreFileError if the source is not an intact store. The incomplete copy is left for the caller to delete.
  */
 export const createVerifiedCopy = async (from: string, to: string): Promise<number> => {
@@ -18,7 +18,7 @@ export const createVerifiedCopy = async (from: string, to: string): Promise<numb
   if (format === 'absent') {
     throw createDamagedFileError(from, 'it is missing or empty')
   }
-  // Read the acknowledged position first, so that the snapshot must include it.
+  // Read the last acknowledged position before copying, so that a complete copy is guaranteed to include that event.
   const head = readLastPositionFile(from)
   await createCompactedCopy(from, to, new AbortController().signal)
   const corruption = checkIntegrity({ path: to, lacksChecksums: format < storeFormatVersion })

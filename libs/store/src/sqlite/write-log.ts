@@ -15,7 +15,9 @@ import { computeRowChecksum } from './integrity.js'
 import { recordGapBefore } from './revision-gaps.js'
 import { storeFormatVersion } from './schema.js'
 
-/** An append that is already validated and serialized, so that a bad event fails before it shares a transaction with other appends. */
+/**
+ * An append that is already validated and serialized. An invalid event therefore fails early, before it can affect a shared transaction.
+ */
 export interface PreparedAppend {
   readonly stream: string
   readonly expected: ExpectedRevision
@@ -26,7 +28,11 @@ export interface PreparedAppend {
   readonly firstRevision?: number
 }
 
-/** @throws TypeError if the append is invalid. See `assertAppendable`. */
+/**
+ * Validates and serializes an append.
+ *
+ * @throws TypeError if the append is invalid. See `assertAppendable`.
+ */
 export const prepareAppend = (stream: string, events: readonly EventToAppend[], expected: ExpectedRevision): PreparedAppend => {
   assertAppendable(stream, events, expected)
   let characters = 0
@@ -137,7 +143,7 @@ const queueLimit = { appends: 10_000, characters: 32 * 1024 * 1024 }
  * Writes the appends of two consecutive event loop iterations in one transaction, with one fsync. Each append gets its own result, and
  * none resolves before the commit is durable.
  *
- * @param write must either write all appends, or throw and write nothing
+ * @param write Must either write all appends, or throw and write nothing.
  */
 export const createGroupCommit = (write: (appends: readonly PreparedAppend[]) => readonly AppendResult[]): GroupCommit => {
   const queue: QueuedAppend[] = []
@@ -151,7 +157,8 @@ export const createGroupCommit = (write: (appends: readonly PreparedAppend[]) =>
       }
     } catch (error) {
       const translatedError = translateSqliteError(error)
-      // A disk error affects every append. Any other error comes from one append, so each is retried alone to let the others succeed.
+      // A disk error affects every append. Any other error is caused by a single append, so retry the appends one by one to let the others
+      // succeed.
       const affectsAll = translatedError instanceof StoreUnavailableError || group.length === 1
       for (const queued of group) {
         if (affectsAll) {

@@ -9,7 +9,7 @@ import { InvalidConnectionStringError, openEsdbEventStore } from '../../src/even
 import { collectMessages } from '../../../../test/support/test-logger.js'
 
 // These tests run concurrently, because each one waits for the whole startup retry budget.
-describe.concurrent('opening the store when the server does not respond', () => {
+describe.concurrent('opening a connection to EventStoreDB', () => {
   it('throws StoreUnavailableError if nothing listens on the port', async () => {
     const opening = openEsdbEventStore({ connectionString: 'esdb://127.0.0.1:1?tls=false' })
     await expect(expectWithin('a response', opening)).rejects.toThrow(StoreUnavailableError)

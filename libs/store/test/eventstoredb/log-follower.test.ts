@@ -72,7 +72,7 @@ const followLog = async (canWait = false) => {
   }
 }
 
-it('advances past events appended just before the subscription starts, including events that the filter excludes', async () => {
+it('advances its position past events appended just before the subscription starts, even if they are filtered out', async () => {
   const { streams, confirm, next } = await followLog()
   streams.push('room-1', 'checkpoints')
   confirm()
@@ -86,7 +86,7 @@ it('advances past events appended just before the subscription starts, including
 it.each([
   ['can wait', true, [100, 100, 200, 400, 400, 100]],
   ['cannot wait', false, [100, 100, 100, 100, 100, 100]],
-])('lengthens the poll interval under load only if the subscriber allows delays (the subscriber %s)', async (_, canWait, expected) => {
+])('increases the poll interval under load only for a subscriber that allows delays (the subscriber %s)', async (_, canWait, expected) => {
   const { beginPolling, add, endPause, next, pauses } = await followLog(canWait)
   await beginPolling()
   for (const count of [20, 20, 20, 19, 1]) {
@@ -97,7 +97,7 @@ it.each([
   expect(pauses).toEqual(expected)
 })
 
-it('delivers new events without waiting for the next poll when subscribers are woken', async () => {
+it('delivers new events immediately when woken, without waiting for the next poll', async () => {
   const { beginPolling, add, wake, next, pauses } = await followLog(true)
   await beginPolling()
   add(3)

@@ -3,7 +3,7 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import type { EsdbConnection } from '../../src/eventstoredb/connection.js'
 import { createEsdbReader } from '../../src/eventstoredb/read.js'
 
-it('keeps retrying an interrupted read past the retry timeout as long as each attempt returns events', async () => {
+it('keeps retrying an interrupted read beyond the retry timeout if every attempt makes progress', async () => {
   const revisions: number[] = []
   let call: Readable
   const readStream = () => {

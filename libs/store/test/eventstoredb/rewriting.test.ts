@@ -60,7 +60,7 @@ describe('rewriting events on EventStoreDB', () => {
     expect(await collect(other.readAll())).toEqual(before)
   })
 
-  it('appends to a renamed stream under its new name, and starts again at revision 0 under the old name', async () => {
+  it('continues a renamed stream under its new name, and treats the old name as an empty stream', async () => {
     const { store } = await start()
     await anonymizeStream(store, 'room-ann')
     expect(await store.append('room-nobody', [numberedEvent(4)], 'noStream')).toEqual({ ok: false, expected: 'noStream', actual: 3 })

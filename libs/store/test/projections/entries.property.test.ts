@@ -50,7 +50,7 @@ describe.each([
   })
 })
 
-it('emits the same history values that the snapshots of a timeline are built from', () => {
+it('emits room history entries whose values match getReportedValues for each fact', () => {
   const manyKeys = Object.fromEntries(Array.from({ length: 200 }, (_, index) => [`key-${index}`, 'x']))
   const unusualFacts = [metadataSet(manyKeys).at(0), metadataSet({ 'half \ud83d': 'line\u2028 \udc00' }).at(1)]
   fc.assert(

@@ -16,7 +16,7 @@ describe('characters that EventStoreDB mishandles', () => {
     expect(last.changes).toEqual([{ field: 'admins', before: [], after: [odd], applied: true }])
   })
 
-  it('are preserved in metadata keys when a RoomCreated event for a recreated room arrives out of order', () => {
+  it('are preserved in metadata keys when a room is recreated and its RoomCreated event arrives out of order', () => {
     const { last } = projectHistory(
       createdFact(0),
       createHistoryFact(50, 'RoomMetadataSet', { entries: { [odd]: 'v' } }),

@@ -36,7 +36,7 @@ describe('the clean shutdown marker', () => {
     expect(consumeCleanShutdownMarker(file)).toBe('altered')
   })
 
-  it('is ignored if it has the older, checksum-based format (release 9db1f1e)', () => {
+  it('is ignored if it has the checksum-based format of an older release', () => {
     writeFileSync(`${file}-seal`, '7 2418699506\n')
     expect(consumeCleanShutdownMarker(file)).toBe('none')
   })
@@ -50,7 +50,7 @@ describe('the clean shutdown marker', () => {
     expect(consumeCleanShutdownMarker(copy)).toBe('intact')
   })
 
-  it('is ignored, and is not written, while the write-ahead log is not empty', () => {
+  it('reports the file as altered, and is not written again, while the write-ahead log is not empty', () => {
     writeCleanShutdownMarker(file)
     writeFileSync(`${file}-wal`, 'rows')
     expect(consumeCleanShutdownMarker(file)).toBe('altered')

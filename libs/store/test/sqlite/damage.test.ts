@@ -52,7 +52,7 @@ const corruptions: readonly { name: string; corrupt: (path: string) => void; exp
   },
 ]
 
-describe('a damaged database file', () => {
+describe('opening a damaged database file', () => {
   it.each(corruptions)('rejects $name, explains how to recover, and modifies nothing', async ({ corrupt, expectedMessage }) => {
     const path = await createFilledStore()
     corrupt(path)
@@ -67,7 +67,7 @@ describe('a damaged database file', () => {
     expect(contents(path)).toEqual(before)
   })
 
-  it('is rejected if its newest events were in a corrupt write-ahead log, and that log is left unchanged', async () => {
+  it('fails if the newest events were in a corrupt write-ahead log, and leaves that log unchanged', async () => {
     const path = join(createDirectoryForTest(), 'store.db')
     const store = await openSqliteEventStore(path)
     onTestFinished(() => store.close())
@@ -86,7 +86,7 @@ describe('a damaged database file', () => {
     expect(readFileSync(`${copy}-wal`).equals(log)).toBe(true)
   })
 
-  it('is rejected if the accompanying "-head" file belongs to a different database', async () => {
+  it('fails if the accompanying "-head" file belongs to a different database', async () => {
     const [path, other] = [await createFilledStore(), await createFilledStore()]
     copyFileSync(`${other}-head`, `${path}-head`)
     await expect(openSqliteEventStore(path)).rejects.toMatchObject({
@@ -94,7 +94,7 @@ describe('a damaged database file', () => {
     })
   })
 
-  it('opens a database that was copied without its "-head" file, and recreates that file', async () => {
+  it('succeeds if only the "-head" file is missing, and recreates that file', async () => {
     const path = await createFilledStore()
     rmSync(`${path}-head`)
     await (await openSqliteEventStore(path)).close()

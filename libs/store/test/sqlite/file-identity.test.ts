@@ -72,7 +72,7 @@ describe('a database file that is deleted or moved while the store is open', () 
   })
 
   it.runIf(process.platform === 'linux')(
-    "can be recovered from the running process with the documented commands, even if all of the store's files were deleted",
+    'can be recovered from the running process with the documented commands, even if all its files were deleted',
     async () => {
       const { directory, path, store } = await openForTest()
       for (const end of ['', '-wal', '-shm', '-head', '-lock']) {

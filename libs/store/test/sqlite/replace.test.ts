@@ -28,7 +28,7 @@ describe('replacing the database file while other threads use it', () => {
     expect(onChecked).toHaveBeenCalledWith(undefined)
   })
 
-  it('throws from the integrity check, instead of reporting corruption, if the file is locked or missing', async () => {
+  it('makes the integrity check throw, instead of reporting corruption, if the file is locked or missing', async () => {
     const path = await createFilledStore()
     using holder = new DatabaseSync(path)
     holder.exec('PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE')
@@ -47,7 +47,7 @@ describe('replacing the database file while other threads use it', () => {
     expect(await collect(store.readAll())).toHaveLength(40)
   })
 
-  it('makes the queries of another open connection fail with the remedy, instead of returning old events', async () => {
+  it('makes queries on a connection to the old file fail with an error that says to reopen the file', async () => {
     const path = await createFilledStore()
     const store = await openSqliteEventStore(path)
     onTestFinished(() => store.close())

@@ -76,7 +76,7 @@ describe('rewriting events', () => {
 })
 
 describe('compacting the store', () => {
-  it('removes the old content from every file without losing events during concurrent appends and subscriptions', async () => {
+  it('removes the old content from every file, and loses no events while appends and subscriptions continue', async () => {
     const { path, store } = await openForTest()
     const named = await fill(store, 60, 60)
     const reader = openSqliteEventLog(path)

@@ -9,15 +9,15 @@ const readTimeoutMs = 3_000
 /** The server drops status requests that arrive while it is starting its projections, so time out quickly and retry. */
 const statusTimeoutMs = 1_500
 /**
- * The timeout for requests that modify a projection, which the server sometimes never responds to. After a timeout, the caller reads the
- * projection's stored definition to find out whether the change was applied.
+ * The timeout for requests that modify a projection. The server sometimes does not respond to these requests. After a timeout, the caller
+ * reads the projection's stored definition to find out whether the change was applied.
  */
 const changeTimeoutMs = 2_000
 
 /**
  * Wraps the server's projection management API. Reads are retried only while the server is unavailable. Changes are not retried.
  *
- * @param retryForMs how long to retry a read
+ * @param retryForMs How long to retry a read.
  */
 export const createProjectionAdminClient = (connection: EsdbConnection, retryForMs: number) => {
   const { closing } = connection
@@ -41,8 +41,8 @@ export const createProjectionAdminClient = (connection: EsdbConnection, retryFor
 
   /**
    * Connects the client to the cluster's leader, which is the only node that manages projections. A follower node never responds to a
-   * management call, even one marked as leader-only. This function therefore sends a leader-only read, which a follower node does redirect
-   * to the leader.
+   * management call, even one that requires the leader. It does redirect a read that requires the leader, so this function sends such a
+   * read.
    *
    * @throws NotLeaderError if this call reached a follower node. The next call will reach the leader.
    */
@@ -61,7 +61,11 @@ export const createProjectionAdminClient = (connection: EsdbConnection, retryFor
     reset: (name: string) => sendChange((client, options) => client.resetProjection(name, options)),
     enable: (name: string) => sendChange((client, options) => client.enableProjection(name, options)),
     disable: (name: string) => sendChange((client, options) => client.disableProjection(name, options)),
-    /** @throws ProjectionRequestRejectedError with the reason `Broken`, if the deployed source does not compile */
+    /**
+     * Fetches a projection's status.
+     *
+     * @throws ProjectionRequestRejectedError with the reason `Broken`, if the deployed source does not compile
+     */
     status: (name: string) =>
       sendQuery(async (client) => {
         await connectToLeader(client, readTimeoutMs)

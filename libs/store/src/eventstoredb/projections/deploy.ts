@@ -19,7 +19,7 @@ const retryableReasons: readonly ProjectionErrorReason[] = ['Conflict', 'NotFoun
  * Determines the next deployment step. The projection's live status takes precedence over its stored definition history, which may not
  * show a recent deletion yet.
  *
- * @param lastRejection why the server rejected the previous step, if it did
+ * @param lastRejection Why the server rejected the previous step, if it did.
  */
 export const findNextDeploymentStep = async (
   admin: ProjectionAdminClient,
@@ -31,7 +31,8 @@ export const findNextDeploymentStep = async (
     return 'create'
   }
   const step = planDeploymentStep(await admin.records(name), target)
-  // The server crashed after it reserved the name, but before it stored the source.
+  // A conflict for a projection without a stored definition means that the server crashed after it reserved the name. Send the source again
+  // as an update.
   if (step === 'create' && lastRejection === 'Conflict') {
     return 'update'
   }
@@ -47,8 +48,10 @@ export const findNextDeploymentStep = async (
 
 /**
  * Deploys a projection step by step, and reads the server's state again before each step. Several instances can therefore deploy at the
- * same time, and any of them can crash at any step. If a response never arrives, the server's records show whether the step succeeded.
- * This is needed because the server responds only to the last of several concurrent changes to a projection.
+ * same time, and any of them can crash at any step.
+ *
+ * When several changes to a projection are concurrent, the server responds only to the last one. If no response arrives, the projection's
+ * stored definition shows whether the step succeeded.
  *
  * @throws ProjectionRequestRejectedError
  * @throws StoreUnavailableError
@@ -91,8 +94,10 @@ const leasePollIntervalMs = 50
 export const withDeploymentLease = async (store: EventStore, work: () => Promise<void>): Promise<void> => {
   const holder = randomUUID()
   /**
-   * @param ends when the lease expires, in Unix milliseconds
-   * @returns the revision of the new event, or undefined if another instance appended first
+   * Appends an event to the lease stream.
+   *
+   * @param ends The time at which the lease expires, in Unix milliseconds.
+   * @returns The revision of the new event, or undefined if another instance appended first.
    */
   const appendLeaseEvent = async (type: string, ends: number, lastRevision: number | undefined): Promise<number | undefined> => {
     const event = { id: randomUUID(), type, data: { holder, ends }, metadata: {} }

@@ -37,7 +37,7 @@ export const createDeploymentCache = (admin: ProjectionAdminClient, names: reado
 
   return {
     find,
-    /** Call this after changing a projection. */
+    /** Clears the cache. Call this after changing a projection. */
     clear: (): void => cache.clear(),
     /** Returns the current epoch of a projection, or undefined if the ID does not belong to one of the ledger's projections. */
     getEpoch: async (projectionId: number): Promise<number | undefined> => {

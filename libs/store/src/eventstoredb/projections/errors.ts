@@ -53,8 +53,8 @@ const reasonsByGrpcCode = new Map<unknown, ProjectionErrorReason>([
 ])
 
 /**
- * Servers up to 24.2 give the reason only in the message of an error with code 2 (UNKNOWN), such as "Envelope callback expected Updated,
- * received Conflict instead". Later versions use codes 5 and 6 for some reasons.
+ * Extracts the reason why the server rejected a projection request. Servers up to 24.2 use gRPC code 2 (UNKNOWN) and put the reason in the
+ * message, such as "Envelope callback expected Updated, received Conflict instead". Later versions use codes 5 and 6 for some reasons.
  */
 export const getProjectionErrorReason = (error: unknown): ProjectionErrorReason | undefined => {
   // NotLeaderError also has the code NOT_FOUND, but it concerns the node and not a projection.

@@ -101,8 +101,9 @@ export const createEsdbProjections = (
   }
 
   /**
-   * When a projection resumes, the server compares the entries since its checkpoint with those in the output streams. If someone has
-   * deleted such a stream, they differ on every attempt, and only a reset helps.
+   * Resumes a projection, and resets it first if it cannot recover. On resuming, the server compares the events emitted since the last
+   * checkpoint with the output streams. If an output stream was deleted, this comparison fails on every attempt until the projection is
+   * reset.
    */
   const resume = async (name: string): Promise<void> => {
     const { stateReason } = await fetchProjectionState(statusAdmin, name)
@@ -119,7 +120,7 @@ export const createEsdbProjections = (
     deployments.clear()
   }
 
-  /** A faulted projection gets another try at startup, because the cause of the fault may have been fixed. */
+  /** Restarts a faulted projection at startup, because the cause of the fault may have been fixed. */
   const enableIfFaulted = async (name: string): Promise<void> => {
     const { status, stateReason } = await fetchProjectionState(statusAdmin, name)
     if (status !== 'Faulted') {

@@ -32,12 +32,13 @@ export interface DeploymentTarget {
 }
 
 /**
- * Plans the next step from the server's records alone, so that if one instance crashes between two steps, another can continue.
+ * Plans the next deployment step using only the definitions stored on the server. If one instance crashes between two steps, another
+ * instance can therefore continue.
  *
- * A version counts as rebuilt once the projection has been created or reset with that version's source. A newer deployed version is never
- * overwritten, so an old release can safely run alongside a new one.
+ * A projection needs no further rebuild once it has been created or reset with the target version's source. A newer deployed version is
+ * never overwritten, so an old release can safely run alongside a new one.
  *
- * @param records the projection's records, oldest first
+ * @param records The projection's records, oldest first.
  */
 export const planDeploymentStep = (records: readonly ProjectionRecord[], { query, version, emits }: DeploymentTarget): DeploymentStep => {
   const currentRecords = getRecordsSinceCreation(records)

@@ -3,13 +3,13 @@ import type { Json, RecordedEvent } from '#store'
 import type { EsdbReader } from '../read.js'
 
 /**
- * Reads a projection's output stream, and skips entries from before the projection's last reset. The server tags each entry with its
- * epoch, which changes on every reset. The server itself hides old entries only once the projection writes to the same stream again, which
- * may never happen.
+ * Reads a projection's output stream, and skips the entries that were emitted before the projection's last reset. The server tags each
+ * entry with an epoch, which changes on every reset. The server hides old entries only when the projection writes to the same stream again,
+ * and that may never happen.
  *
- * If a rebuild starts during the read, the read ends there, so that it never mixes entries from two epochs.
+ * If a rebuild starts during the read, the read stops early, so that it never mixes entries from two epochs.
  *
- * @param getEpoch returns a projection's current epoch, or undefined if the ID does not belong to one of the ledger's projections
+ * @param getEpoch Returns a projection's current epoch, or undefined if the ID does not belong to one of the ledger's projections.
  */
 export async function* readEmitted(
   reader: EsdbReader,
@@ -51,10 +51,11 @@ export async function* readEmitted(
 }
 
 /**
- * Reads the entries that were emitted for the source events from the first to the last of `events`.
+ * Reads the entries that a projection emitted for a range of source events. The first and last items of `events` define the range.
  *
- * Entries are sorted by source revision, and each source event has at most one. An entry is therefore at most as far from another entry as
- * their source events are from each other. That narrows the search, and finds the first entry at once if every source event has one.
+ * A binary search finds the first entry. Entries are sorted by source revision, and each source event produces at most one entry. If two
+ * source events are N revisions apart, their entries are therefore at most N revisions apart, which narrows the search. If every source
+ * event has an entry, the start of the range is found immediately.
  */
 export const readEmittedFor = async (
   read: Projections['readEmitted'],

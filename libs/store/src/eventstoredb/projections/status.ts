@@ -7,7 +7,10 @@ import type { ProjectionAdminClient } from './admin-client.js'
 /** The startup states count as running, because the projection was not stopped and will be running in a moment. */
 const runningStates = new Set(['Running', 'Creating', 'Loading', 'Loaded', 'Preparing', 'Prepared', 'Starting'])
 
-/** The server combines the projection's state and its processing state in one string, such as `Faulted (Enabled)` or `Aborted/Stopped`. */
+/**
+ * Parses the server's status string. It combines the projection's state and its processing state, as in `Faulted (Enabled)` or
+ * `Aborted/Stopped`.
+ */
 export const parseProjectionStatus = (serverStatus: string): ProjectionStatus['status'] => {
   if (serverStatus.includes('Faulted')) {
     return 'Faulted'
@@ -34,7 +37,7 @@ const pollIntervalMs = 50
 const maxPolls = 20
 
 interface ProjectionState extends Pick<ProjectionStatus, 'status' | 'stateReason' | 'eventsProcessed'> {
-  /** The revision in the category stream of the last event that the projection handled, or -1 if there is none. */
+  /** The revision of the last event that the projection handled, counted in the category stream. It is -1 if there is no such event. */
   readonly lastHandledEntry: number
 }
 

@@ -1,24 +1,24 @@
 import { chunkForAppend, type EventToAppend, type JsonObject, type RecordedEvent, type RewriteSummary, type EventReplacement } from '#store'
 
 /**
- * A range of revisions in a server stream. A rewrite can move events to another stream, so the stream that readers see (the logical
- * stream) may consist of segments of several server streams.
+ * A range of revisions in a server stream, which is a stream as it is physically stored. A rewrite can move events to another stream. The
+ * stream that readers see (the logical stream) may therefore consist of segments from several server streams.
  */
 export interface StreamSegment {
   /** The name of the stream on the server. */
   readonly stream: string
-  /** The first server revision in the segment (inclusive). */
+  /** The first revision in the segment (inclusive), as numbered on the server. */
   readonly first: number
   /** The end of the segment (exclusive), or Infinity for the segment that receives new events. */
   readonly end: number
-  /** Add this to a server revision to get the revision in the logical stream. */
+  /** The offset to add to an event's revision on the server to get the revision that readers see. */
   readonly shift: number
 }
 
 /** Moves the events before revision `end` from the stream `from` to the stream `to`. */
 type StreamMove = { readonly from: string; readonly to: string; readonly end: number }
 
-/** The stored form of a rewrite, or of one part of it. A large rewrite is split into several chunks, each with its own append. */
+/** A rewrite, or one part of a rewrite, as it is stored. A large rewrite is split into several chunks, which are appended separately. */
 type RewriteChunk = {
   readonly rewritingId: string
   readonly events: readonly {
@@ -94,8 +94,8 @@ export const createRewriteOverlay = () => {
     getSegments,
 
     /**
-     * Returns the names of the server streams that physically store the events of the matching logical streams. Considers only streams
-     * that events were moved into or out of.
+     * Finds the logical streams that satisfy `isMatch`, and returns the server streams that physically store their events. Streams that
+     * were never involved in a move are omitted.
      */
     getServerStreams: (isMatch: (logicalStream: string) => boolean): readonly string[] =>
       [...segmentsByLogicalStream].flatMap(([logicalStream, segments]) =>
@@ -105,7 +105,7 @@ export const createRewriteOverlay = () => {
     /** Returns true if the stream contains rewritten events, or if its events were moved to another stream. */
     isRewritten: (stream: string): boolean => rewrittenStreams.has(stream),
 
-    /** Returns true if the event has not been replaced since `apply` returned it. */
+    /** Returns true if the event is still the latest version, which means that it has not been rewritten since it was read. */
     isCurrent: ({ position, metadata }: RecordedEvent): boolean =>
       (replacementsByPosition.get(position)?.metadata ?? metadata) === metadata,
 

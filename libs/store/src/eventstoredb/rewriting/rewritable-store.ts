@@ -19,11 +19,12 @@ const overlayStream = 'rewrittenEvents'
 const matchesPrefixes = (stream: string, prefixes: readonly string[] | undefined): boolean =>
   stream !== overlayStream && (!prefixes || prefixes.some((prefix) => stream.startsWith(prefix)))
 
-/** For example, returns `room-` for `room-demo`. */
+/** Returns the category prefix of a stream name, such as `room-` for `room-demo`. */
 const getCategoryPrefix = (stream: string): string => stream.slice(0, stream.indexOf('-') + 1) || stream
 
 /**
- * Converts an expected revision in the logical stream to one in the server stream. Returns undefined if the append is certain to conflict.
+ * Converts an expected revision from the numbering that readers see to the numbering on the server. Returns undefined if the append is
+ * certain to conflict.
  */
 const toServerRevision = ({ first, shift }: StreamSegment, expected: ExpectedRevision): ExpectedRevision | undefined => {
   if (expected === 'any' || expected === 'exists') {
@@ -37,8 +38,8 @@ const toServerRevision = ({ first, shift }: StreamSegment, expected: ExpectedRev
 }
 
 /**
- * Adds `rewrite` to a store whose events are immutable. Replacements are stored in a separate stream and overlaid on every read. Rewrites
- * by other processes become visible after the next `syncRewrites`, or when a follower reaches them in the log.
+ * Adds `rewrite` to a store whose events are immutable. Replacement events are stored in a separate stream and applied on every read.
+ * Rewrites by other processes become visible after the next `syncRewrites`, or when a subscriber reaches them in the log.
  */
 export const createRewritableStore = async (store: EventStore) => {
   const overlay = createRewriteOverlay()
@@ -128,7 +129,8 @@ export const createRewritableStore = async (store: EventStore) => {
     if (first === 0 && shift === 0) {
       return store.append(stream, events, expected)
     }
-    // The server cannot check `exists`, because the logical stream may be empty when the server stream is not, or vice versa.
+    // The server cannot check the expected revision `exists`. After a move, the stream that readers see may be empty while the stream on
+    // the server is not, or vice versa.
     const existsAsExpected = expected === 'exists' && (await readLastRevision(stream)) >= 0
     const serverRevision = existsAsExpected ? 'any' : toServerRevision(lastSegment, expected)
     if (serverRevision === undefined || serverRevision === 'exists') {
@@ -163,7 +165,7 @@ export const createRewritableStore = async (store: EventStore) => {
       return true
     })
 
-  /** Returns false if the stream's events were moved to another stream. Its name may then contain an erased account. */
+  /** Returns false if the stream's events were moved to another stream. The old stream name may then contain an erased account ID. */
   const hasOwnName = (stream: string): boolean => overlay.getSegments(stream).at(-1)!.first === 0
 
   async function* follow(options: FollowOptions = {}): AsyncGenerator<LogBatch> {

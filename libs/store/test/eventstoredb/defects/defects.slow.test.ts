@@ -44,7 +44,7 @@ const openRawClient = (url: string) => {
 }
 
 describe('client defect: all clients in a process share one map of pending batch appends', () => {
-  it('crashes the process when one of two raw clients loses its server', async () => {
+  it("crashes a process that uses two official clients directly when one client's server goes down", async () => {
     const [healthy, dying] = [await start(), await start()]
     for (const { faults } of [healthy, dying]) {
       faults.next({ on: 'append', kind: 'late', ms: 1 })
@@ -122,7 +122,7 @@ describe('client defect: a checkpointReached callback that throws stalls its sub
 })
 
 describe('client defect: an open client keeps the process alive', () => {
-  it('lets the process exit once the store is closed, even with a waiting subscription', async () => {
+  it('does not prevent the process from exiting after the store is closed, even if a subscription is waiting', async () => {
     const double = await start()
     const child = run(
       '--conditions=source',
@@ -158,7 +158,7 @@ describe('client defects reported in older versions: leaks, bursts, and restarts
     await expect.poll(() => double.calls.open('read')).toBeLessThanOrEqual(1)
   })
 
-  it('writes each of 1,000 concurrent appends once on a new connection', async () => {
+  it('stores 1,000 concurrent appends on a new connection without duplicates', async () => {
     const double = await start()
     const store = await openStore(double)
     await Promise.all(numberedEvents(1_000).map((event) => appendOk(store, `room-${event.data['n']}`, [event], 'noStream')))

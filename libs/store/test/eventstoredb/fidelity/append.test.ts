@@ -72,7 +72,7 @@ describe.each(esdbTestServers)('appending on $name', (engine) => {
       expect(await append(stream, make(id), expected, path)).toEqual(wrong(stream, expected, 0n))
     })
 
-    it('writes both events if an append with expected revision "any" has a new event followed by an already stored event', async () => {
+    it('writes both events when a new event is followed by a duplicate and the expected revision is "any"', async () => {
       const stream = createUniqueStreamName()
       const id = randomUUID()
       await append(stream, [createClientEvent(0, id)], NO_STREAM, path)

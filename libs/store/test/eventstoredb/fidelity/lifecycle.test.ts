@@ -104,7 +104,7 @@ describe.each(esdbTestServers)('the stream lifecycle on $name', (engine) => {
       expect(read.metastreamRevision).toBe(written?.event?.position?.commit)
     })
 
-    it('makes a stream without events count as existing for appends, but not for reads', async () => {
+    it('makes an empty stream satisfy the expected revision STREAM_EXISTS, although reads report the stream as missing', async () => {
       const stream = createUniqueStreamName()
       await raw.client.setStreamMetadata(stream, { maxCount: 3 })
       expect(await raw.numbers(stream)).toEqual(missing(stream))
@@ -122,7 +122,7 @@ describe.each(esdbTestServers)('the stream lifecycle on $name', (engine) => {
       expect(await raw.numbers(stream)).toEqual([4, 5])
     })
 
-    it('hides events below the truncation point ($tb), and the stream stays readable even if all events are hidden', async () => {
+    it('hides events before the truncation point ($tb), and keeps the stream readable even if all events are hidden', async () => {
       const stream = await streamOf(5)
       await raw.client.setStreamMetadata(stream, { truncateBefore: 3 })
       expect(await raw.numbers(stream)).toEqual([3, 4])

@@ -85,7 +85,7 @@ describe.each(esdbTestServers)('projections on $name', (engine) => {
     )
   })
 
-  it('a projection cannot be deleted while running, keeps its state while disabled, and resumes when enabled', async () => {
+  it('rejects deleting a running projection, and keeps its state when it is disabled and enabled again', async () => {
     const { name, room } = await begin(sum)
     await raw.append(room, [createClientEvent(1)], NO_STREAM)
     await vi.waitFor(async () => expect(await raw.client.getProjectionState(name, { partition: room })).toEqual({ n: 1 }), soon)

@@ -26,7 +26,7 @@ describe.each(esdbTestServers)('reading on $name', (engine) => {
     expect(await raw.numbers(stream, options)).toEqual(expected)
   })
 
-  it("reads across the server's page size in both directions", async () => {
+  it('reads a stream that spans several server pages, both forward and backward', async () => {
     const stream = createUniqueStreamName()
     const numbers = Array.from({ length: 100 }, (_, n) => n)
     await raw.append(stream, events(100), NO_STREAM)

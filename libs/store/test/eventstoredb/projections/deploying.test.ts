@@ -25,7 +25,7 @@ describe.each(esdbTestServers)('deploying projections to $name', (server) => {
     ])
   })
 
-  it('reports a projection as caught up if the only remaining events are of types that it does not handle', async () => {
+  it('reports a projection as caught up if it has no handlers for the remaining events', async () => {
     const counter = createCountingProjection()
     const instance = await bench.startInstance(counter.definition)
     const status = async () => (await instance.projections.status())[0]

@@ -71,7 +71,7 @@ describe('a rejected projection request', () => {
     expect(String(new ProjectionRequestRejectedError(reason))).toMatch(message)
   })
 
-  it('is wrapped in ProjectionRequestRejectedError, while a connection error is rethrown unchanged', () => {
+  it('throws ProjectionRequestRejectedError, whereas a connection error is rethrown unchanged', () => {
     expect(() => rethrowProjectionError(grpcError(12, 'Service is unimplemented.'))).toThrow(ProjectionRequestRejectedError)
     const unavailable = grpcError(14, 'unavailable')
     expect(() => rethrowProjectionError(unavailable)).toThrow(unavailable)
