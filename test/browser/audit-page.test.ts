@@ -72,7 +72,10 @@ needing(['chromium'], 'the Audit page', () => {
       const integrity = page.getByRole('region', { name: 'Verify without this service' })
       const files = { 'Public key': 'key.txt', Checkpoint: 'checkpoint.txt', 'Offline verifier': 'verify.html' }
       for (const [name, file] of Object.entries(files)) {
-        const [saved] = await Promise.all([page.waitForEvent('download'), integrity.getByText(name, { exact: true }).click()])
+        const [saved] = await Promise.all([
+          page.waitForEvent('download'),
+          integrity.locator('a, button').getByText(name, { exact: true }).click(),
+        ])
         expect(saved.suggestedFilename()).toBe(file)
       }
     })
@@ -99,6 +102,14 @@ needing(['chromium'], 'the Audit page', () => {
       await page.getByText('No anomalies match these filters.').waitFor()
       await page.getByLabel('Review status').selectOption('Not reviewed')
       await page.getByRole('table', { name: 'Anomalies' }).getByRole('link', { name: roomId }).waitFor()
+    })
+
+    it('marks the gap on the inferred owner and in the history, without naming an actor', async () => {
+      const [{ roomId }] = (await setup.world.api('get', '/v1/audit/anomalies?kind=owner-gap')).body.items
+      const page = await openConsole(setup.browser, setup.world, `/rooms/${roomId}`)
+      const gapRow = page.getByRole('table', { name: 'Owner trail' }).getByRole('row').filter({ hasText: 'Gap' })
+      expect(await gapRow.textContent()).toMatch(/^ben.*Not reportedGapInferred/)
+      await page.getByRole('table', { name: 'History' }).getByText('ben owned the room in between').waitFor()
     })
 
     it.each(['?kind=owner-gap', '#anomalies'])('opens the anomalies for the URL /audit%s', async (suffix) => {
@@ -132,7 +143,7 @@ needing(['chromium'], 'the Audit page', () => {
       expect(selectedCount).toBeGreaterThan(1)
       await page.getByLabel('Review note').fill('The network was down.')
       await expectAccessible(page)
-      await page.getByRole('button', { name: `Save note for ${selectedCount} anomalies` }).click()
+      await page.getByRole('button', { name: `Mark ${selectedCount} as reviewed` }).click()
       await page.getByText('No anomalies need review.').waitFor()
       await page.getByTitle(/to review$/).waitFor({ state: 'detached' })
       await page.getByLabel('Review status').selectOption('Reviewed')
@@ -278,6 +289,7 @@ needing(['chromium'], 'the Audit page', () => {
       const log = page.getByRole('region', { name: 'Access log' })
       await log.getByRole('button', { name: 'Show' }).click()
       await log.getByRole('row').getByText('/v1/audit/owner').first().waitFor()
+      await log.getByText('Looked up an owner').first().waitFor()
       // Requests that the page makes automatically are hidden by default.
       expect(await log.getByText('/v1/audit/checkpoints').count()).toBe(0)
       const { items } = (await setup.world.api('get', '/v1/audit/access-log?automatic=true&limit=500')).body

@@ -68,7 +68,8 @@ needing(['chromium'], 'the overview, feed, and event pages', () => {
       const [event] = (await setup.world.api('get', '/v1/events?types=OwnerChanged')).body.events
       const page = await openConsole(setup.browser, setup.world, `/events/${event.id}`)
       await page.getByRole('heading', { name: 'Owner changed', level: 1 }).waitFor()
-      await page.getByText('A command changed the owner from anna to ben.').waitFor()
+      const { requestedBy } = (await setup.world.api('get', `/v1/operations/${event.operationid}`)).body
+      await page.getByText(`${requestedBy.id} changed the owner from anna to ben.`).waitFor()
       expect(await page.getByRole('link', { name: 'stage' }).getAttribute('href')).toBe('/rooms/stage')
       const json = page.getByText('"revision"')
       expect(await json.isVisible()).toBe(false)

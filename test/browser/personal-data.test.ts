@@ -46,7 +46,9 @@ needing(['chromium'], 'personal data in the console', () => {
       page.on('request', (request) => request.url().endsWith('/v1/erasures') && erasures.push(request.postData()!))
       await dialog.getByText(/appears in \d+ events in \d rooms?\./).waitFor()
       await dialog.getByText('A frank talk').first().waitFor()
-      await dialog.getByText(/Backups made before/).waitFor()
+      await dialog.getByRole('paragraph').filter({ hasText: 'Backups made before' }).waitFor()
+      await dialog.getByText('steps for the operator').click()
+      await dialog.getByRole('listitem').filter({ hasText: 'Backups made before' }).waitFor()
       expect(await dialog.getByLabel('Replace these mentions too').isChecked()).toBe(false)
       await expectAccessible(page)
 

@@ -41,6 +41,7 @@ needing(['chromium'], 'the point-in-time view', () => {
     it.each(['at', 'knownAt'])('explains that the room was not yet known if %s is before its first event', async (name) => {
       const page = await open(`?${name}=2020-01-01`)
       await page.getByText('This room was not yet known at that time').waitFor()
+      await page.getByText('You are viewing this room at an earlier time').waitFor()
       await page.getByRole('button', { name: 'Back to now' }).click()
       await page.getByText('Its last owner was carla.').waitFor()
     })

@@ -113,7 +113,9 @@ const DryRun = ({ dryRun, policy, onPolicyChange }: DryRunProps) => {
   const { events, rooms, mentions, blockers = [] } = dryRun
   return (
     <>
-      <Notice tone="warn" title={texts.preview(events, rooms)} />
+      <Notice tone="bad" title={texts.preview(events, rooms)}>
+        {texts.effect}
+      </Notice>
       {blockers.length > 0 && (
         <Notice role="alert" title={texts.blocked}>
           {blockers.map(({ cause, roomId }) => (
@@ -152,18 +154,24 @@ const DryRun = ({ dryRun, policy, onPolicyChange }: DryRunProps) => {
   )
 }
 
-const RemainingSteps = ({ erasure: { remaining } }: { readonly erasure: Pick<Erasure, 'remaining'> }) => {
+/** Says what an erasure leaves behind. The service's instructions are in English, and are collapsed until the erasure has started. */
+const RemainingSteps = ({ erasure: { remaining, status } }: { readonly erasure: Pick<Erasure, 'remaining' | 'status'> }) => {
   const texts = useUiStrings().account.erasure
+  const hasStarted = status === 'running' || status === 'done'
   return (
-    remaining.length > 0 && (
-      <div>
-        <h3>{texts.remaining}</h3>
+    <div>
+      <h3>{texts.remaining}</h3>
+      {!hasStarted && <p className="quiet small">{texts.backups}</p>}
+      <details open={hasStarted}>
+        <summary>{texts.operatorSteps(remaining.length)}</summary>
         <ul className="bullets quiet small" lang="en">
           {remaining.map((step) => (
-            <li key={step}>{step}</li>
+            <li key={step}>
+              {step.split('`').map((part, index) => (index % 2 === 1 ? <code key={`${index} ${part}`}>{part}</code> : part))}
+            </li>
           ))}
         </ul>
-      </div>
-    )
+      </details>
+    </div>
   )
 }

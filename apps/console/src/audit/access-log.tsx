@@ -3,7 +3,7 @@ import { useState } from 'react'
 import { withBasePath, api, type Schemas } from '../api/client.js'
 import { paginationOptions, type PagedQuery } from '../api/pagination.js'
 import { Field, Form } from '../components/form.js'
-import { DownloadLink, EmptyState, TextLines, Section } from '../components/page.js'
+import { DownloadLink, EmptyState, Section } from '../components/page.js'
 import { Badge } from '../components/inline.js'
 import { PagedTable, type TableColumn } from '../components/table.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
@@ -57,8 +57,10 @@ const AccessTable = ({ query }: { readonly query: Readonly<Record<string, string
       className: 'text',
       cell: ({ call, filter, status }) => (
         <>
-          {call} {status === 403 && <Badge tone="warn">{texts.denied}</Badge>}
-          <TextLines className="line quiet" lines={Object.entries(filter).map((entry) => entry.join('='))} />
+          {texts.calls[call]} {status === 403 && <Badge tone="warn">{texts.denied}</Badge>}
+          <code className={texts.calls[call] ? 'line quiet' : 'line'}>
+            {[call, ...Object.entries(filter).map((entry) => entry.join('='))].join(' ')}
+          </code>
         </>
       ),
     },

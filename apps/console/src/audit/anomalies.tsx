@@ -152,7 +152,7 @@ const ReviewForm = ({ selected, onSelect: setSelected, selectable }: ReviewFormP
       />
       <Field label={texts.note} name="note" maxLength={500} required />
       <button type="submit" disabled={selected.length === 0 || isPending}>
-        {texts.saveNote(selected.length)}
+        {texts.markReviewed(selected.length)}
       </button>
       <ErrorNotice error={error} />
     </Form>
@@ -167,10 +167,12 @@ const AnomalyDescription = ({ anomaly }: { readonly anomaly: Anomaly }) => {
     <>
       <strong>{summarize(anomaly)}</strong>
       <span className="line quiet">
-        <span title={anomalies[kind].detail}>{anomalies[kind].title}</span>
+        <Badge tone={kind === 'operator-new-to-room' ? 'quiet' : 'warn'} title={anomalies[kind].detail}>
+          {anomalies[kind].title}
+        </Badge>
         {'namedBefore' in anomaly && anomaly.namedBefore && ` · ${texts.namedBefore}`}
         {eventIds.toReversed().map((eventId, index) => (
-          <span key={eventId}>
+          <span key={eventId} className="action">
             {' · '}
             <EventLink eventId={eventId}>{index === 0 ? texts.viewEvent : texts.earlierEvent}</EventLink>
           </span>

@@ -23,22 +23,32 @@ export const IntegrityPage = () => {
       <Section title={texts.offline}>
         <ul className="items wraps">
           <li>
-            <p>{texts.offlineDetails.key}</p>
+            <FileDescription name="key" />
             <DownloadLink label={texts.key} href={withBasePath('/v1/audit/public-key?format=vkey')} fileName="key.txt" />
           </li>
           {note && (
             <li>
-              <p>{texts.offlineDetails.checkpoint}</p>
+              <FileDescription name="checkpoint" />
               <Button icon={Download} label={texts.checkpoint} onClick={() => downloadText('checkpoint.txt', 'text/plain', note)} />
             </li>
           )}
           <li>
-            <p>{texts.offlineDetails.verifier}</p>
+            <FileDescription name="verifier" />
             <DownloadLink label={texts.verifier} href={withBasePath('/verify.html')} fileName="verify.html" />
           </li>
         </ul>
       </Section>
     </AuditLayout>
+  )
+}
+
+const FileDescription = ({ name }: { readonly name: 'key' | 'checkpoint' | 'verifier' }) => {
+  const texts = useUiStrings().audit
+  return (
+    <p>
+      <strong>{texts[name]}</strong>
+      <span className="line quiet">{texts.offlineDetails[name]}</span>
+    </p>
   )
 }
 

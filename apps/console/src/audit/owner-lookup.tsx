@@ -143,10 +143,10 @@ const Evidence = ({ lookup: { roomId, at, owner, knownThen, owners } }: { readon
   }
   return (
     <>
-      <Notice title={texts.knownThen} tone={knownThen.owner === owner ? 'info' : 'warn'}>
-        {knownThen.sentence.replace(sentenceTimePattern, formatSentenceTime)}
-      </Notice>
       {owners.length > 0 && <OwnersTable owners={owners} />}
+      <Notice title={texts.knownThen} tone={knownThen.owner && knownThen.owner !== owner ? 'warn' : 'info'}>
+        {knownThen.sentence.replace(sentenceTimePattern, formatSentenceTime)} {owner && !knownThen.owner && texts.recordedLater}
+      </Notice>
       <p className="row">
         {canReadRooms && (
           <Link className="button" to="/rooms/$roomId" params={{ roomId }}>

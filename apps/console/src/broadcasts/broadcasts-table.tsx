@@ -52,7 +52,7 @@ export const BroadcastsTable = ({ title, selection }: { readonly title: string; 
     className: 'number',
     cell: (broadcast) => {
       if (broadcast.status === 'live') {
-        return <span className="quiet">–</span>
+        return <span className="quiet none">–</span>
       }
       const value = broadcast.statistics?.[name]
       const longestOwner = findLongestServingOwner(getKnownOwnerPeriods(broadcast))

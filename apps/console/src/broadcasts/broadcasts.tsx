@@ -103,6 +103,7 @@ const PeriodSummary = ({ period, selection }: { readonly period: Period; readonl
             <KeyFigures totals={grandTotal} onAirNote={selection.owner && onAir.includesEveryone} />
             {totals.length > 1 && (
               <>
+                <h3 className="divided">{texts.perDay}</h3>
                 <BarChart bars={totals.map(toBar)} formatTick={texts.hours} />
                 <details>
                   <summary>{showAsTable}</summary>

@@ -148,12 +148,12 @@ export const TotalsTable = ({ label, keyTitle, totals, renderKey, isComplete, on
     title,
     className: 'number',
     cell: (row) =>
-      hasStatistics(row) ? <Quantity value={row[name]} isLowerBound={row.withoutStatistics > 0} /> : <span className="quiet">–</span>,
+      hasStatistics(row) ? <Quantity value={row[name]} isLowerBound={row.withoutStatistics > 0} /> : <span className="quiet none">–</span>,
   })
   const onAirColumn: TableColumn<Row> = {
     title: onAir.time,
     className: 'number time',
-    cell: (row) => !(row.isTotal && isByOwner) && <OnAirTime totals={row} />,
+    cell: (row) => !(isByOwner && (row.isTotal || row.key === null)) && <OnAirTime totals={row} />,
   }
   const columns: readonly TableColumn<Row>[] = [
     { title: keyTitle, cell: ({ key, isTotal }) => (isTotal ? <strong>{texts.total}</strong> : renderKey(key)) },

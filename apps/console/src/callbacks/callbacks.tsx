@@ -156,8 +156,9 @@ const Quarantine = () => {
     { title: texts.sender, className: 'narrow', cell: ({ callback }) => callback.receivedFrom },
     { title: texts.replay, className: 'narrow', cell: ({ eventId }) => <ReplayButton eventId={eventId} /> },
   ]
+  const isEmpty = query.data?.pages[0]?.items.length === 0
   return (
-    <Section title={texts.quarantine} description={texts.quarantineDetail}>
+    <Section title={texts.quarantine} description={!isEmpty && texts.quarantineDetail}>
       <PagedTable
         label={texts.quarantine}
         columns={columns}

@@ -55,7 +55,7 @@ export const CommandDialog = ({ title, room, command, isDangerous, reason, child
       <Form ref={form} onSubmit={send} onChange={() => setCurl('')}>
         {children}
         <Field label={fields.reason} name="reason" maxLength={500} defaultValue={reason ?? ''} />
-        {user?.mayActFor && <Field label={fields.onBehalfOf} name="onBehalfOf" />}
+        {user?.mayActFor && <Field label={fields.onBehalfOf} name="onBehalfOf" placeholder={texts.onBehalfOfPlaceholder} />}
         {isUnchanged && <Notice title={texts.unchanged} role="alert" />}
         {isConflict ? (
           <Notice title={texts.conflict} role="alert">

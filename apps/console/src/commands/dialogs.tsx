@@ -18,8 +18,15 @@ export const ChangeOwnerDialog = ({ room, newOwner, onClose }: DialogProps & { r
   const command = (read: (name: string) => string) => buildChangeOwnerCommand(room.roomId, read('newOwner'))
   return (
     <CommandDialog title={operations.kinds['change-owner']} room={room} onClose={onClose} command={command}>
-      <p className="quiet">{texts.currentOwner(room.owner ?? '–')}</p>
-      <IdField suggest="accounts" label={fields.newOwner} name="newOwner" value={newOwner} required />
+      <p className="quiet">{texts.currentOwner(room.info.roomName || room.roomId, room.owner ?? '–')}</p>
+      <IdField
+        suggest="accounts"
+        label={fields.newOwner}
+        name="newOwner"
+        value={newOwner}
+        placeholder={texts.accountPlaceholder}
+        required
+      />
     </CommandDialog>
   )
 }

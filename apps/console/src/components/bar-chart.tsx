@@ -7,7 +7,7 @@ export interface Bar {
   readonly isHighlighted?: boolean
 }
 
-const maxLabels = 4
+const maxLabels = 3
 
 /** Rounds a value up to an even number with one significant digit, so that the middle of the axis is a whole number too. */
 const roundUpAxis = (value: number): number => {
@@ -18,7 +18,7 @@ const roundUpAxis = (value: number): number => {
 /** A bar chart. It is hidden from screen readers, so offer the same data as a table. */
 export const BarChart = ({ bars, formatTick }: { readonly bars: readonly Bar[]; readonly formatTick: (value: number) => string }) => {
   const axisMax = roundUpAxis(Math.max(...bars.map(({ value }) => value)))
-  const labelStep = bars.length <= 7 ? 1 : Math.ceil(bars.length / maxLabels)
+  const labelStep = Math.ceil(bars.length / maxLabels)
   return (
     <div className="bar-chart" aria-hidden="true">
       <div className="y-axis">
@@ -35,7 +35,9 @@ export const BarChart = ({ bars, formatTick }: { readonly bars: readonly Bar[]; 
       </ol>
       <div className="x-axis">
         {bars.map(({ key, label }, index) => (
-          <span key={key}>{index % labelStep === Math.floor(labelStep / 2) && label}</span>
+          <span key={key} className={index % labelStep === Math.floor(labelStep / 2) ? undefined : 'minor'}>
+            {(bars.length <= 7 || index % labelStep === Math.floor(labelStep / 2)) && label}
+          </span>
         ))}
       </div>
     </div>

@@ -99,6 +99,7 @@ interface PickerProps {
   readonly label: ReactNode
   readonly name: string
   readonly value?: string | undefined
+  readonly placeholder?: string
   readonly required?: boolean
 }
 

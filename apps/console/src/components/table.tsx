@@ -10,7 +10,10 @@ import { useIsPrinting } from './use-is-printing.js'
 export interface TableColumn<Row> {
   readonly title: string
   readonly cell: (row: Row) => ReactNode
-  /** The column's CSS class: `wide`, `when`, `number`, and others. See `styles/tables.css`. */
+  /**
+   * The column's CSS class: `wide`, `when`, `number`, and others. See `styles/tables.css`. On a phone, a `secondary` column is
+   * hidden, and a `self-evident` one has no title.
+   */
   readonly className?: string
   /** The API sort order that a click on the header applies, such as `-updatedAt`. A second click reverses it. */
   readonly sort?: string

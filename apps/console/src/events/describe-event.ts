@@ -1,4 +1,5 @@
-import type { Schemas } from '../api/client.js'
+import { api, type Schemas } from '../api/client.js'
+import { useHasScope } from '../api/session.js'
 import { fieldLabel } from '../components/inline.js'
 import { useUiStrings } from '../preferences/preferences.js'
 
@@ -65,7 +66,7 @@ export const useEventDescriptions = () => {
     return from !== undefined && actor?.id === from ? texts.handedOver(from, to) : texts.ownerChanged(who, from, to)
   }
 
-  const summarize = (event: DescribedEvent): string => {
+  const buildSummary = (event: DescribedEvent): string => {
     const { type, data, actor, source } = event
     // The vendor attributes every command to this service's admin account, whose name would tell the reader nothing.
     const reportedActor = event.operationId && actor?.kind === 'apiClient' ? actorTexts.command : describeActor(actor)
@@ -107,5 +108,18 @@ export const useEventDescriptions = () => {
     }
   }
 
+  /** Chinese puts a space after a Latin name, but not after a Chinese one such as 服务商. */
+  const summarize = (event: DescribedEvent): string => buildSummary(event).replace(/^(\p{Script=Han}+) (?=\p{Script=Han})/u, '$1')
+
   return { getTitle: (type: string): string => fieldLabel(eventTypes, type), describeActor, summarize }
+}
+
+/** Summarizes one event. If a command caused it, fetches the operation, because only the operation names the requester. */
+export const useEventSummary = (event: DescribedEvent): string => {
+  const { summarize } = useEventDescriptions()
+  const { operationId = '', data } = event
+  const enabled = useHasScope()('rooms:read') && operationId !== '' && !data.requestedBy
+  const operation = api.useQuery('get', '/v1/operations/{operationId}', { params: { path: { operationId } } }, { enabled })
+  const isByCommand = event.actor?.kind === 'apiClient' && operation.data !== undefined
+  return summarize(isByCommand ? { ...event, data: { ...data, requestedBy: operation.data.requestedBy } } : event)
 }

@@ -6,7 +6,7 @@ import { AccountWithAvatar, DescriptionItem, OperationLink, RoomLink } from '../
 import { Copyable, Page, QueryResult, Section } from '../components/page.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import { TimeOrRange } from '../room/shared.js'
-import { useEventDescriptions, type DescribedEvent, type EventData } from './describe-event.js'
+import { useEventDescriptions, useEventSummary, type DescribedEvent, type EventData } from './describe-event.js'
 import { StoredEventJson, useStoredEvent } from './stored-event.js'
 
 interface EventMetadata extends Pick<DescribedEvent, 'actor' | 'source' | 'operationId'> {
@@ -29,18 +29,19 @@ export const EventPage = () => {
 
 const EventDetails = ({ event }: { readonly event: Schemas['KeptEvent'] }) => {
   const { event: texts, rooms, operations, history, fields, sources } = useUiStrings()
-  const { summarize, describeActor } = useEventDescriptions()
+  const { describeActor } = useEventDescriptions()
   const canReadRooms = useHasScope()('rooms:read')
   const { content, recordedAt, callback } = event
   const data = content.data as EventData
   const { actor, source, occurredAt, occurredAfter, operationId = data.operationId } = content.metadata as EventMetadata
+  const summary = useEventSummary({ type: content.type, data, actor, source, operationId })
   const roomId = content.stream.startsWith(roomStreamPrefix) ? parseRoomStreamName(content.stream) : undefined
   const within = occurredAt && occurredAfter ? { after: occurredAfter, by: occurredAt } : undefined
   const actorLabel = actor?.kind === 'account' && canReadRooms ? <AccountWithAvatar account={actor.id} /> : describeActor(actor)
   return (
     <>
       <div className="card">
-        <p className="answer">{summarize({ type: content.type, data, actor, source, operationId })}</p>
+        <p className="answer">{summary}</p>
         <dl className="properties">
           <DescriptionItem name={rooms.room} value={roomId && (canReadRooms ? <RoomLink roomId={roomId} /> : roomId)} />
           <DescriptionItem

@@ -4,7 +4,7 @@ import { ClipboardCheck } from 'lucide-react'
 import { api, type Schemas } from '../api/client.js'
 import { SigningStoppedAlert } from '../audit/restores.js'
 import { Button, ErrorNotice, noticeIcons, QueryResult, Page, Section } from '../components/page.js'
-import { Badge, DescriptionItem, RoomLink } from '../components/inline.js'
+import { Badge, DescriptionItem, fieldLabel, RoomLink } from '../components/inline.js'
 import { Time, useShortTimeFormat, useUiStrings } from '../preferences/preferences.js'
 
 interface StatusProps {
@@ -103,11 +103,11 @@ const HealthSummary = ({ status }: StatusProps) => {
 const ComponentStatus = ({ status }: StatusProps) => {
   const { health: texts, layout, feed, callbacks: callbackTexts } = useUiStrings()
   const { store, projections, directory, tree, vendor, checkpoint, sink, consumers, deliveries, callbacks, drift } = status
-  const formatProgress = ({ lag, rebuilding }: typeof tree): string => {
+  const formatProgress = ({ lag, rebuilding }: typeof tree) => {
     if (rebuilding) {
-      return texts.rebuilding
+      return <span className="dot busy">{texts.rebuilding}</span>
     }
-    return lag > 0 ? texts.behind(lag) : feed.upToDate
+    return <span className={lag > maxNormalLag ? 'dot warn' : 'dot good'}>{lag > 0 ? texts.behind(lag) : feed.upToDate}</span>
   }
   const kind = store.kind === 'sqlite' ? 'SQLite' : 'EventStoreDB'
   const withTime = (state: string, time: string | null | undefined) => (
@@ -126,15 +126,25 @@ const ComponentStatus = ({ status }: StatusProps) => {
       <dl className="properties">
         <DescriptionItem name={texts.store} value={store.size === null ? kind : `${kind}, ${texts.megabytes(store.size / 1e6)}`} />
         {projections.map(({ name, ...progress }) => (
-          <DescriptionItem key={name} name={name} value={formatProgress(progress)} />
+          <DescriptionItem key={name} name={fieldLabel(texts.projections, name)} value={formatProgress(progress)} />
         ))}
         <DescriptionItem name={texts.searchIndex} value={formatProgress(directory)} />
         <DescriptionItem name={texts.merkleTree} value={formatProgress(tree)} />
-        <DescriptionItem name={texts.vendor} value={texts.vendorRequests(vendor.inFlight, vendor.queued)} />
-        <DescriptionItem name={texts.drift} value={texts.driftStates[drift]} />
+        <DescriptionItem
+          name={texts.vendor}
+          value={
+            <span className={vendor.reachable && vendor.breaker === 'closed' ? 'dot good' : 'dot warn'}>
+              {texts.vendorRequests(vendor.inFlight, vendor.queued)}
+            </span>
+          }
+        />
+        <DescriptionItem
+          name={texts.drift}
+          value={<span className={drift === 'running' ? 'dot good' : 'dot warn'}>{texts.driftStates[drift]}</span>}
+        />
         <DescriptionItem
           name={texts.checkpoint}
-          value={withTime(checkpoint.last ? texts.eventCount(checkpoint.last.size) : texts.noneYet, checkpoint.last?.signedAt)}
+          value={withTime(checkpoint.last ? `${texts.eventCount(checkpoint.last.size)} ·` : texts.noneYet, checkpoint.last?.signedAt)}
         />
         <DescriptionItem name={texts.sink} value={withTime(sink.set ? texts.lastCopied : texts.notConfigured, sink.reachedAt)} />
         <DescriptionItem name={texts.consumers} value={texts.consumerCount(consumers.count)} />
@@ -216,16 +226,16 @@ export const ProductionChecklistPage = () => {
       <QueryResult query={status}>
         {({ checklist }) => (
           <Section title={texts.remaining(checklist.filter(({ ok }) => !ok).length)}>
-            <ul className="items">
+            <ul className="items checklist">
               {checklist
                 .toSorted((a, b) => Number(a.ok) - Number(b.ok))
                 .map(({ id, ok, detail }) => (
                   <li key={id}>
+                    <Badge tone={ok ? 'good' : 'warn'}>{ok ? texts.done : texts.todo}</Badge>
                     <p>
                       <strong>{texts.checks[id] ?? id}</strong>
                       {!ok && <span className="line quiet">{texts.details[id] ?? detail}</span>}
                     </p>
-                    <Badge tone={ok ? 'good' : 'warn'}>{ok ? texts.done : texts.todo}</Badge>
                   </li>
                 ))}
             </ul>

@@ -93,7 +93,7 @@ const KeyGenerator = () => {
   const [generated, setGenerated] = useState<ReturnType<typeof generateKey>>()
   const labelWithDetail = (name: string, detail: string) => (
     <span>
-      {name} <span className="quiet">{detail}</span>
+      <strong>{name}</strong> <span className="line quiet small">{detail}</span>
     </span>
   )
   return (

@@ -71,6 +71,7 @@ export const GlobalSearch = () => {
           value={text}
           onChange={({ target }) => setTyped({ text: target.value, href })}
         />
+        <kbd aria-hidden="true">/</kbd>
       </Form>
       {results && <Results results={results} text={text.trim()} />}
     </search>

@@ -105,6 +105,7 @@ const OperationsTable = ({ operations, withRoom, ...table }: OperationsTableProp
   const columns: readonly TableColumn<Operation>[] = [
     {
       title: texts.operation,
+      className: 'command',
       cell: (operation) => (
         <>
           <strong>{texts.kinds[operation.kind]}</strong>
@@ -112,9 +113,10 @@ const OperationsTable = ({ operations, withRoom, ...table }: OperationsTableProp
         </>
       ),
     },
-    ...(withRoom ? [{ title: rooms.room, cell: ({ roomId }: Operation) => <RoomLink roomId={roomId} /> }] : []),
+    ...(withRoom ? [{ title: rooms.room, className: 'self-evident', cell: ({ roomId }: Operation) => <RoomLink roomId={roomId} /> }] : []),
     {
       title: fields.status,
+      className: 'self-evident',
       cell: (operation) => (
         <>
           <Outcome operation={operation} /> <RetryButton operation={operation} />
@@ -122,33 +124,41 @@ const OperationsTable = ({ operations, withRoom, ...table }: OperationsTableProp
       ),
     },
     {
-      title: texts.requested,
-      cell: ({ requestedBy, reason, requestedAt }) => (
+      title: texts.requestedBy,
+      cell: ({ requestedBy, reason }) => (
         <>
-          <Time at={requestedAt} isRelative />
-          <span className="line quiet">{actor.requestedBy(requestedBy.id, requestedBy.onBehalfOf)}</span>
+          {actor.requester(requestedBy)}
           {reason && <q className="line">{reason}</q>}
         </>
       ),
     },
-    {
-      title: texts.vendorResponse,
-      cell: ({ vendor }) => {
-        if (!vendor?.requestId && !vendor?.errorInfo) {
-          return <span className="quiet">–</span>
-        }
-        return (
-          <>
-            {vendor.errorCode === 0 ? 'OK' : `${vendor.errorCode ?? ''} ${vendor.errorInfo ?? ''}`}
-            <span className="line quiet cut" title={vendor.requestId}>
-              {vendor.requestId}
-            </span>
-          </>
-        )
-      },
-    },
+    { title: texts.requested, className: 'recent self-evident', cell: ({ requestedAt }) => <Time at={requestedAt} isRelative /> },
+    { title: texts.vendorResponse, cell: (operation) => <VendorResponse operation={operation} /> },
   ]
   return <Table {...table} label={layout.operations} columns={columns} rows={operations} keyOf={({ operationId }) => operationId} />
+}
+
+/** Shows the vendor's result. The request ID matters mostly for errors, so a success shows it on demand. */
+const VendorResponse = ({ operation: { vendor } }: { readonly operation: Operation }) => {
+  if (!vendor?.requestId && !vendor?.errorInfo) {
+    return <span className="quiet none">–</span>
+  }
+  if (vendor.errorCode !== 0) {
+    return (
+      <>
+        {vendor.errorCode} {vendor.errorInfo}
+        <span className="line quiet cut" title={vendor.requestId}>
+          {vendor.requestId}
+        </span>
+      </>
+    )
+  }
+  return (
+    <details>
+      <summary>OK</summary>
+      <code>{vendor.requestId}</code>
+    </details>
+  )
 }
 
 const Outcome = ({ operation: { status, cause, confirmation } }: { readonly operation: Operation }) => {

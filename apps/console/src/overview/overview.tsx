@@ -7,7 +7,7 @@ import { getAnomalyKey, useAnomalySummary, useOpenAnomalyCount } from '../audit/
 import { SigningStoppedAlert } from '../audit/restores.js'
 import { AccountWithAvatar, EventLink, OperationLink, RoomLink } from '../components/inline.js'
 import { EmptyState, Page, QueryResult, Section } from '../components/page.js'
-import { fromFeedEvent, useEventDescriptions } from '../events/describe-event.js'
+import { fromFeedEvent, useEventSummary } from '../events/describe-event.js'
 import { useRecentEvents } from '../events/recent-events.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import { TimeOrRange } from '../room/shared.js'
@@ -45,14 +45,14 @@ export const OverviewPage = () => {
         {hasScope('admin') && <CallbacksStat />}
       </ul>
       <div className="columns">
-        <Section title={texts.liveNow} actions={<ViewAll {...liveLink} />}>
-          <QueryResult query={live}>{({ items }) => <LiveRooms broadcasts={items as readonly Schemas['Broadcast'][]} />}</QueryResult>
-        </Section>
-        {hasScope('events:read') && <OwnerChanges />}
         {hasScope('audit:read') && <OpenAnomalies />}
         <Section title={texts.failedOperations} actions={<ViewAll {...failuresLink} />}>
           <QueryResult query={failures}>{({ items }) => <FailedOperations operations={items} />}</QueryResult>
         </Section>
+        <Section title={texts.liveNow} actions={<ViewAll {...liveLink} />}>
+          <QueryResult query={live}>{({ items }) => <LiveRooms broadcasts={items as readonly Schemas['Broadcast'][]} />}</QueryResult>
+        </Section>
+        {hasScope('events:read') && <OwnerChanges />}
       </div>
     </Page>
   )
@@ -109,13 +109,14 @@ const LiveRooms = ({ broadcasts }: { readonly broadcasts: readonly Schemas['Broa
   return <ShortList rows={rows} emptyText={texts.noneLive} />
 }
 
+const EventSummary = ({ event }: { readonly event: Schemas['CloudEvent'] }) => useEventSummary(fromFeedEvent(event))
+
 const OwnerChanges = () => {
   const texts = useUiStrings().overview
-  const { summarize } = useEventDescriptions()
   const canAudit = useHasScope()('audit:read')
   const { query, events } = useRecentEvents({ filter: 'types=OwnerChanged', initialCount: rowsPerList, maxCount: rowsPerList })
   const rows = events.map((event) => {
-    const summary = summarize(fromFeedEvent(event))
+    const summary = <EventSummary event={event} />
     return {
       key: event.id,
       title: canAudit ? <EventLink eventId={event.id}>{summary}</EventLink> : summary,

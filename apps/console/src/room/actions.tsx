@@ -9,7 +9,6 @@ import { useUiStrings } from '../preferences/preferences.js'
 
 const dialogs = { 'change-owner': ChangeOwnerDialog, 'update-room': EditRoomDialog, 'destroy-room': DestroyRoomDialog }
 const buttonKinds = { 'change-owner': 'main', 'update-room': 'second', 'destroy-room': 'danger' } as const
-const names = Object.keys(dialogs) as readonly (keyof typeof dialogs)[]
 
 interface ReconcileButtonProps {
   readonly roomId: string
@@ -23,11 +22,14 @@ export const RoomActions = ({ room, onChecked }: Pick<ReconcileButtonProps, 'onC
   const canCommand = useHasScope()('rooms:command') && room.status !== 'destroyed'
   const [openDialog, setOpenDialog] = useState<keyof typeof dialogs>()
   const OpenDialog = openDialog && dialogs[openDialog]
+  const renderCommandButton = (name: keyof typeof dialogs) =>
+    canCommand && <Button kind={buttonKinds[name]} label={kinds[name]} onClick={() => setOpenDialog(name)} />
   return (
     <>
-      {canCommand &&
-        names.map((name) => <Button key={name} kind={buttonKinds[name]} label={kinds[name]} onClick={() => setOpenDialog(name)} />)}
+      {renderCommandButton('change-owner')}
+      {renderCommandButton('update-room')}
       <ReconcileButton roomId={room.roomId} onChecked={onChecked} />
+      {renderCommandButton('destroy-room')}
       {OpenDialog && <OpenDialog room={room} onClose={() => setOpenDialog(undefined)} />}
     </>
   )

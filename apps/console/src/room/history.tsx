@@ -8,6 +8,7 @@ import { Badge, fieldLabel, isEmptyValue, FieldValue } from '../components/inlin
 import { Table, toSearchText, type TableColumn } from '../components/table.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 import { TimeOrRange, wasRecordedLate, usePointInTimeParams, ActorLabel, type HistoryEntry, type RoomSectionProps } from './shared.js'
+import { useOwnerTrail } from './owner-trail.js'
 import { HistoryEntryDetails } from './evidence.js'
 
 /** Lists a room's events, newest first by default, with old and new values. Each command is grouped with its outcome. */
@@ -24,6 +25,11 @@ export const RoomHistory = ({ roomId, position }: RoomSectionProps) => {
     setShownPosition(position)
   }
   const loadMore = useLoadMore(history)
+  const trail = useOwnerTrail({ roomId, position }).data
+  const inferredOwners = useMemo(
+    () => new Map((trail ? flattenPages(trail) : []).filter(({ link }) => link === 'inferred').map(({ eventId, to }) => [eventId, to])),
+    [trail],
+  )
   return (
     <Section
       title={texts.title}
@@ -37,7 +43,14 @@ export const RoomHistory = ({ roomId, position }: RoomSectionProps) => {
       }
     >
       <QueryResult query={history}>
-        {(data) => <HistoryTable entries={flattenPages<HistoryEntry>(data as never)} onEnd={loadMore} hasMore={history.hasNextPage} />}
+        {(data) => (
+          <HistoryTable
+            entries={flattenPages<HistoryEntry>(data as never)}
+            inferredOwners={inferredOwners}
+            onEnd={loadMore}
+            hasMore={history.hasNextPage}
+          />
+        )}
       </QueryResult>
     </Section>
   )
@@ -47,16 +60,18 @@ const keyOf = ({ key }: Group): string => key
 
 interface HistoryTableProps {
   readonly entries: readonly HistoryEntry[]
+  /** The owners that are known only because an event names them as the previous owner, by the ID of that event. */
+  readonly inferredOwners: ReadonlyMap<string, string>
   readonly hasMore: boolean
   readonly onEnd: () => void
 }
 
-const HistoryTable = ({ entries, ...paging }: HistoryTableProps) => {
+const HistoryTable = ({ entries, inferredOwners, ...paging }: HistoryTableProps) => {
   const { history: texts, eventTypes } = useUiStrings()
   const groups = useMemo(() => groupByOperation(entries), [entries])
   const columns: readonly TableColumn<Group>[] = [
     { title: texts.time, className: 'when', cell: (group) => <TimeCell entry={summarizeGroup(group).main} /> },
-    { title: texts.event, className: 'wide', cell: (group) => <EventCell group={group} /> },
+    { title: texts.event, className: 'wide', cell: (group) => <EventCell group={group} inferredOwners={inferredOwners} /> },
     { title: texts.actor, cell: (group) => <ActorLabel {...summarizeGroup(group).main} /> },
   ]
   const wordsOf = useCallback(
@@ -66,23 +81,26 @@ const HistoryTable = ({ entries, ...paging }: HistoryTableProps) => {
   return <Table label={texts.title} columns={columns} rows={groups} keyOf={keyOf} {...paging} rowHeight={85} getSearchText={wordsOf} />
 }
 
-const EventCell = ({ group }: { readonly group: Group }) => {
+const EventCell = ({ group, inferredOwners }: Pick<HistoryTableProps, 'inferredOwners'> & { readonly group: Group }) => {
   const { eventTypes, rooms, history, fields } = useUiStrings()
   const { main, outcome } = summarizeGroup(group)
   const changes = main.life === null ? [] : main.changes.filter(({ before, after }) => !isEmptyValue(before) || !isEmptyValue(after))
+  const hadKnownOwner = changes.some(({ field, before }) => field === 'owner' && before !== null)
+  const unreportedOwner = hadKnownOwner ? inferredOwners.get(main.eventId) : undefined
   return (
     <>
       <span className="row">
         <strong>{eventTypes[main.type as keyof typeof eventTypes] ?? main.type}</strong>
         {outcome && <Badge>{eventTypes[outcome.type as keyof typeof eventTypes]}</Badge>}
+        {unreportedOwner && <Badge tone="warn">{rooms.flags.gap}</Badge>}
         {main.late && <Badge tone="warn">{rooms.flags.late}</Badge>}
         {main.afterDestroy && <Badge tone="warn">{history.afterDestroy}</Badge>}
       </span>
-      <ul>
+      <ul className="changes">
         {changes.map(({ field, before, after, applied }) => (
           <li key={field}>
             <span className="quiet">{fieldLabel(fields, field)}:</span>{' '}
-            {before !== null && (
+            {!isEmptyValue(before) && (
               <>
                 <del>
                   <FieldValue value={before} />
@@ -94,6 +112,7 @@ const EventCell = ({ group }: { readonly group: Group }) => {
           </li>
         ))}
       </ul>
+      {unreportedOwner && <span className="line unsure small">{history.unreportedOwner(unreportedOwner)}</span>}
       <Details entries={group.entries} />
     </>
   )
@@ -111,7 +130,7 @@ const TimeCell = ({ entry }: { readonly entry: HistoryEntry }) => {
       <Time at={occurredAt} />
       {(late || wasRecordedLate(occurredAt, recordedAt)) && (
         <span className="line quiet">
-          {texts.recorded} <Time at={recordedAt} isRelative />
+          {texts.recorded} <Time at={recordedAt} />
         </span>
       )}
     </>

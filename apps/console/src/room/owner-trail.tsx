@@ -81,6 +81,11 @@ export const OwnersTable = ({ owners }: { readonly owners: readonly Owner[] }) =
   const [isExpanded, setExpanded] = useState(false)
   const isPrinting = useIsPrinting()
   const isTruncated = owners.length > initialRowCount && !isExpanded && !isPrinting
+  // One event yields both the row that reveals a gap and the inferred row before it. The gap precedes the inferred owner.
+  const getEventIds = (link: Owner['link']) => new Set(owners.filter((owner) => owner.link === link).map(({ eventId }) => eventId))
+  const [gapEventIds, inferredEventIds] = [getEventIds('gap'), getEventIds('inferred')]
+  const followsGap = ({ link, eventId }: Owner): boolean =>
+    link === 'inferred' ? gapEventIds.has(eventId) : link === 'gap' && !inferredEventIds.has(eventId)
   const columns: readonly TableColumn<Owner>[] = [
     { title: fields.owner, cell: ({ to }) => <AccountWithAvatar account={to} /> },
     { title: texts.start, className: 'when', cell: ({ since, sinceWithin }) => <TimeOrRange at={since} within={sinceWithin} /> },
@@ -89,25 +94,32 @@ export const OwnersTable = ({ owners }: { readonly owners: readonly Owner[] }) =
       className: 'when',
       cell: ({ until, untilWithin }) => <TimeOrRange at={until} within={untilWithin} openLabel={texts.ongoing} />,
     },
-    { title: texts.changedBy, cell: (owner) => <ActorLabel {...owner} /> },
+    {
+      title: texts.changedBy,
+      cell: (owner) => (owner.link === 'inferred' ? <span className="unsure">{texts.notReported}</span> : <ActorLabel {...owner} />),
+    },
     {
       title: texts.evidence,
-      cell: ({ link, late, since, recordedAt, source, timeSource }) => (
-        <>
-          <span className="row">
-            {link === 'gap' && <Badge tone="warn">{rooms.flags.gap}</Badge>}
-            {link === 'inferred' && <Badge tone="warn">{texts.inferred}</Badge>}
-            {late && <Badge tone="warn">{rooms.flags.late}</Badge>}
-            {sources[source]}
-          </span>
-          {wasRecordedLate(since, recordedAt) && (
-            <span className="line quiet">
-              {texts.recorded} <Time at={recordedAt} isRelative />
+      cell: (owner) => {
+        const { link, late, since, recordedAt, source, timeSource } = owner
+        return (
+          <>
+            <span className="row">
+              {followsGap(owner) && <Badge tone="warn">{rooms.flags.gap}</Badge>}
+              {link === 'inferred' && <Badge tone="warn">{texts.inferred}</Badge>}
+              {late && <Badge tone="warn">{rooms.flags.late}</Badge>}
+              {link !== 'inferred' && sources[source]}
             </span>
-          )}
-          {timeSource === 'received' && <span className="line quiet">{texts.receiptTime}</span>}
-        </>
-      ),
+            {link === 'inferred' && <span className="line quiet">{texts.inferredDetail}</span>}
+            {wasRecordedLate(since, recordedAt) && (
+              <span className="line quiet">
+                {texts.recorded} <Time at={recordedAt} />
+              </span>
+            )}
+            {timeSource === 'received' && <span className="line quiet">{texts.receiptTime}</span>}
+          </>
+        )
+      },
     },
   ]
   const rows = isTruncated ? owners.slice(0, initialRowCount) : owners

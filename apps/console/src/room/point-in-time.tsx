@@ -5,7 +5,7 @@ import { Form, type FieldReader } from '../components/form.js'
 import { Button, Notice, Section } from '../components/page.js'
 import { TimeField } from '../components/pickers.js'
 import { parseTypedTime } from '../preferences/typed-time.js'
-import { usePreferences, useUiStrings, useTimeFormat, useTimeZoneName } from '../preferences/preferences.js'
+import { usePreferences, useUiStrings, useShortTimeFormat, useTimeFormat, useTimeZoneName } from '../preferences/preferences.js'
 import { usePointInTimeParams, type PointInTimeParams } from './shared.js'
 
 /** A form for viewing the room at a past time. It stores `at` and `knownAt` in the URL, where they apply to the whole room page. */
@@ -28,6 +28,7 @@ export const PointInTimeForm = ({ roomId }: { readonly roomId: string }) => {
       <Form className="time-form" onSubmit={send}>
         <TimeField label={texts.at} name="at" value={asOf.at} />
         <TimeField label={texts.knownAt} name="knownAt" value={asOf.knownAt} />
+        <p className="quiet hint">{texts.knownAtHint}</p>
         <Slider roomId={roomId} at={asOf.at} onChange={(at) => show({ ...asOf, at })} />
         <button type="submit" className="second">
           {texts.show}
@@ -47,6 +48,7 @@ interface SliderProps {
 const Slider = ({ roomId, at, onChange }: SliderProps) => {
   const texts = useUiStrings().room
   const formatTime = useTimeFormat()
+  const formatShortTime = useShortTimeFormat()
   const [dragValue, setDragValue] = useState<number>()
   const { data } = api.useQuery('get', '/v1/rooms/{roomId}/history', { params: { path: { roomId }, query: { order: 'asc', limit: 1 } } })
   const [now] = useState(Date.now)
@@ -62,18 +64,24 @@ const Slider = ({ roomId, at, onChange }: SliderProps) => {
     setDragValue(undefined)
   }
   return (
-    <input
-      type="range"
-      aria-label={texts.slider}
-      aria-valuetext={formatTime(new Date(value).toISOString())}
-      min={start}
-      max={now}
-      step={Math.max(1, Math.round((now - start) / 1_000))}
-      value={value}
-      onChange={({ target }) => setDragValue(Number(target.value))}
-      onPointerUp={commit}
-      onKeyUp={commit}
-      onBlur={commit}
-    />
+    <div>
+      <input
+        type="range"
+        aria-label={texts.slider}
+        aria-valuetext={formatTime(new Date(value).toISOString())}
+        min={start}
+        max={now}
+        step={Math.max(1, Math.round((now - start) / 1_000))}
+        value={value}
+        onChange={({ target }) => setDragValue(Number(target.value))}
+        onPointerUp={commit}
+        onKeyUp={commit}
+        onBlur={commit}
+      />
+      <p className="apart quiet hint" aria-hidden="true">
+        <span>{formatShortTime(new Date(start).toISOString())}</span>
+        <span>{dragValue === undefined ? texts.now : formatShortTime(new Date(dragValue).toISOString())}</span>
+      </p>
+    </div>
   )
 }

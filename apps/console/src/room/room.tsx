@@ -5,7 +5,7 @@ import { RoomOperationsProgress } from '../commands/progress.js'
 import { api, toProblem } from '../api/client.js'
 import { useLiveRoom } from '../api/live-events.js'
 import { RoomOperations } from '../operations/operations.js'
-import { Copyable, EmptyState, ErrorNotice, QueryResult, LoadingIndicator, Page } from '../components/page.js'
+import { Copyable, EmptyState, ErrorNotice, QueryResult, LoadingIndicator, Notice, Page } from '../components/page.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import { RoomActions, ReconcileButton } from './actions.js'
 import { usePointInTimeParams, useSelectedLife } from './shared.js'
@@ -67,6 +67,8 @@ export const RoomPage = () => {
             </div>
             <PointInTimeForm roomId={roomId} />
           </div>
+          {/* The notice follows the form, so that it does not move the slider when it appears. */}
+          {!isNow && <Notice title={texts.pastView}>{texts.pastViewDetail}</Notice>}
           {/* Before the room's first event, there is no trail or history. */}
           {hasState && <OwnerTrail roomId={roomId} position={data.position} life={(shown.data ?? data).life} />}
           {/* The on-air endpoint cannot leave out events that were recorded after "Known at". */}

@@ -102,10 +102,10 @@ const RoomsTable = ({ rooms, ...paging }: { readonly rooms: readonly Room[]; rea
       sort: 'roomId',
       cell: ({ roomId, info }) => <RoomLink roomId={roomId} name={info.roomName ?? ''} />,
     },
-    { title: fields.owner, className: 'when', cell: ({ owner }) => <AccountWithAvatar account={owner} /> },
+    { title: fields.owner, className: 'when self-evident', cell: ({ owner }) => <AccountWithAvatar account={owner} /> },
     {
       title: fields.status,
-      className: 'status',
+      className: 'status self-evident',
       cell: ({ status, flags, pendingOperations }) => (
         <span className="row">
           <Badge tone={status === 'active' ? 'good' : 'quiet'}>{texts.statuses[status]}</Badge>
@@ -118,9 +118,19 @@ const RoomsTable = ({ rooms, ...paging }: { readonly rooms: readonly Room[]; rea
         </span>
       ),
     },
-    { title: texts.broadcastNumber, className: 'number', cell: ({ life }) => life },
-    { title: texts.created, className: 'recent', sort: '-createdAt', cell: ({ createdAt }) => <Time at={createdAt} isRelative /> },
-    { title: texts.updated, className: 'recent', sort: '-updatedAt', cell: ({ updatedAt }) => <Time at={updatedAt} isRelative /> },
+    { title: texts.broadcastNumber, className: 'number secondary', cell: ({ life }) => life },
+    {
+      title: texts.created,
+      className: 'recent secondary',
+      sort: '-createdAt',
+      cell: ({ createdAt }) => <Time at={createdAt} isRelative />,
+    },
+    {
+      title: texts.updated,
+      className: 'recent self-evident',
+      sort: '-updatedAt',
+      cell: ({ updatedAt }) => <Time at={updatedAt} isRelative />,
+    },
   ]
   return <Table label={layout.rooms} columns={columns} rows={rooms} keyOf={keyOf} {...paging} sort="-updatedAt" hasExternalSearch />
 }

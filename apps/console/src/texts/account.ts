@@ -50,6 +50,18 @@ export const accountTexts = {
       mentionsDetail: ['These matches may be coincidences. Check them before you replace them.', '这些匹配可能只是巧合，替换前请先核对。'],
       replaceMentions: ['Replace these mentions too', '同时替换这些提及'],
       remaining: ['What the erasure does not cover', '抹除不包括的内容'],
+      effect: [
+        'A pseudonym replaces the account in every event. The events, their times, and the totals are kept.',
+        '所有事件中的此账号都会被化名替换。事件本身、时间和各项合计会保留。',
+      ],
+      backups: [
+        'Backups made before the erasure still contain the account. Delete them, or erase the account again after a restore.',
+        '抹除之前的备份仍包含此账号。请删除这些备份，或在恢复后再次抹除。',
+      ],
+      operatorSteps: (count: number) => [
+        `${pluralize(count, 'step', 'steps')} for the operator`,
+        `运维人员还需完成的 ${formatNumber(count)} 个步骤（英文）`,
+      ],
       running: ['The erasure has started and will finish by itself.', '抹除已开始，将自动完成。'],
       title: ['Erase this account', '抹除此账号'],
       preview: (events: number, rooms: number) => [

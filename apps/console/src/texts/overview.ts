@@ -4,7 +4,7 @@ export const overviewTexts = {
     liveNow: ['Live now', '正在直播'],
     liveDetail: ['Open at this moment', '此刻开放的房间'],
     noneLive: ['No room is live.', '没有正在直播的房间。'],
-    liveSince: ['Started', '开始于'],
+    liveSince: ['Started', '开播时间：'],
     ownerChanges: ['Recent owner changes', '最近的房主变更'],
     noOwnerChanges: ['No recent owner changes.', '最近没有房主变更。'],
     openAnomalies: ['Open anomalies', '待审核的异常'],

@@ -15,7 +15,7 @@ export const roomsTexts = {
     created: ['Created', '创建时间'],
     updated: ['Updated', '更新时间'],
     pendingCount: (count: number) => [pluralize(count, 'operation', 'operations'), `${formatNumber(count)} 个操作`],
-    flags: { gap: ['Gap', '缺失'], late: ['Late', '迟到'], uncertain: ['Uncertain', '不确定'], anomaly: ['Anomaly', '异常'] },
+    flags: { gap: ['Gap', '缺口'], late: ['Late', '迟到'], uncertain: ['Uncertain', '不确定'], anomaly: ['Anomaly', '异常'] },
     flagDetails: {
       gap: ['An owner change is missing from the owner trail.', '房主记录中缺少一次变更。'],
       late: ['A callback arrived out of order.', '有回调未按顺序到达。'],
