@@ -13,7 +13,7 @@ const toExpectedRevision = (lastRevision: number): ExpectedRevision => (lastRevi
  * truncated, which hides the placeholders from stream reads and lets the next scavenge remove them. Until then, the adapter filters them
  * out of log reads.
  */
-export const createGapAppender =
+export const createRevisionGapAppender =
   (connection: EsdbConnection, append: EventStore['append'], retryForMs: number): NonNullable<EventStore['appendAfterGap']> =>
   async (stream, events, lastRevision, firstRevision) => {
     await withRetry(connection, retryForMs, () => connection.client.setStreamMetadata(stream, { truncateBefore: firstRevision }))

@@ -1,5 +1,5 @@
 import { assertAppendable, StoreUnavailableError, type EventStore, type EventToAppend } from '#store'
-import { createGapAppender, followWithoutPlaceholders, readLogWithoutPlaceholders } from './append-after-gap.js'
+import { createRevisionGapAppender, followWithoutPlaceholders, readLogWithoutPlaceholders } from './append-after-gap.js'
 import { createRetryingAppender } from './append.js'
 import type { EsdbConnection } from './connection.js'
 import { createStreamInspector } from './inspect-stream.js'
@@ -71,7 +71,7 @@ export const createEsdbEventStore = ({ connection, reader, retryForMs, head }: E
       appendsInFlight.add(result)
       return result.finally(() => appendsInFlight.delete(result))
     },
-    appendAfterGap: createGapAppender(connection, append, retryForMs),
+    appendAfterGap: createRevisionGapAppender(connection, append, retryForMs),
     readStream: (stream, options = {}) => reader.stream(stream, options),
     readAll: async function* (options = {}) {
       const endPosition = await reader.head()

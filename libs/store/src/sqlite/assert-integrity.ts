@@ -5,7 +5,7 @@ import { consumeCleanShutdownMarker } from '#store/sqlite-file'
 import { getLastPositionFilePath, readLastPositionFile, type LastAcknowledgedEvent } from './detect-loss.js'
 import { createDamagedFileError } from './errors.js'
 import { checkIntegrity, checkIntegrityInWorker, describeCorruption, type BackgroundIntegrityCheck } from './integrity.js'
-import { storeFormatVersion, matchesSchema } from './schema.js'
+import { storeFormatVersion, matchesEventsTableSchema } from './schema.js'
 
 export interface IntegrityCheckLimits {
   /** A file up to this size is checked on the calling thread. A larger file is checked in a worker. */
@@ -79,7 +79,7 @@ const checkSchemaAndHead = (path: string, format: number, head: LastAcknowledged
   try {
     using db = new DatabaseSync(path, { readOnly: true })
     const sql = db.prepare("SELECT sql FROM sqlite_schema WHERE name = 'events'").get()?.['sql']
-    if (!matchesSchema(String(sql), format)) {
+    if (!matchesEventsTableSchema(String(sql), format)) {
       return sql === undefined ? 'the events table is missing' : 'the schema of the events table was altered'
     }
     if (head === 'absent' || head.position === 0) {

@@ -3,7 +3,7 @@ import { StoreUnavailableError, type JsonObject, type RecordedEvent } from '#sto
 import { translateSqliteError } from './errors.js'
 import { computeRowChecksum, type EventRow } from './integrity.js'
 import { isFileReplacedError } from './replaced-file.js'
-import { hasGapBefore } from './revision-gaps.js'
+import { hasRevisionGapBefore } from './revision-gaps.js'
 
 /** Reading a page blocks the event loop, so pages are limited in both row count and size. */
 const maxRowsPerPage = 500
@@ -52,10 +52,10 @@ export const createSqliteLogReader = (db: DatabaseSync): SqliteLogReader => {
       const rows = (isForward ? selectForward : selectBackward).iterate(stream, from, Math.min(limit, maxRowsPerPage))
       return readPage(rows, ({ revision, position }, previous) => {
         if (previous) {
-          return revision === previous.revision + (isForward ? 1 : -1) || hasGapBefore(db, isForward ? position : previous.position)
+          return revision === previous.revision + (isForward ? 1 : -1) || hasRevisionGapBefore(db, isForward ? position : previous.position)
         }
         // A backward read may start beyond the end of the stream.
-        return !isForward || revision === from || hasGapBefore(db, position)
+        return !isForward || revision === from || hasRevisionGapBefore(db, position)
       })
     },
     revisionOf: (stream) => Number(selectLastRevision.get(stream)?.['revision'] ?? -1),

@@ -32,7 +32,7 @@ CREATE TABLE events (
 export const addChecksumColumnSql = 'ALTER TABLE events ADD COLUMN checksum INTEGER NOT NULL DEFAULT 0'
 
 /** Checks the table definition stored in a file, because corruption there would change the meaning of the columns. */
-export const matchesSchema = (sql: string, format: number): boolean => {
+export const matchesEventsTableSchema = (sql: string, format: number): boolean => {
   const expectedSql = format === storeFormatVersion ? eventsTableSql : eventsTableSql.replace('checksum    INTEGER NOT NULL DEFAULT 0,', '')
   return removeWhitespace(`${sql};`) === removeWhitespace(expectedSql)
 }

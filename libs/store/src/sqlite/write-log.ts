@@ -12,7 +12,7 @@ import { inTransaction } from '#store/sqlite-file'
 import type { LastAcknowledgedEvent } from './detect-loss.js'
 import { translateSqliteError } from './errors.js'
 import { computeRowChecksum } from './integrity.js'
-import { recordGapBefore } from './revision-gaps.js'
+import { recordRevisionGapBefore } from './revision-gaps.js'
 import { storeFormatVersion } from './schema.js'
 
 /**
@@ -91,7 +91,7 @@ export const createSqliteLogWriter = (db: DatabaseSync): SqliteLogWriter => {
       }
       const nextRevision = firstRevision ?? head + 1
       if (nextRevision > head + 1) {
-        recordGapBefore(db, position + 1)
+        recordRevisionGapBefore(db, position + 1)
       }
       for (const [index, { id, type, data, metadata }] of rows.entries()) {
         const revision = nextRevision + index
