@@ -4,8 +4,8 @@ import { createLogCheckpointWriter, readLogCheckpoint, type ReadModelWriter, typ
 import { maxTimestamp, onAirStreamPrefix, parseRoomStreamName, roomStreamPrefix } from '#room'
 import { inTransaction } from '#store/sqlite-file'
 import { createRoomStateBuilder, getEventRecordedAt, type VersionedRoomChange, type RoomStateBuilderOptions } from './room-state-builder.js'
-import { createOnAirWriter } from './on-air-writer.js'
 import { createRoomSnapshotStore, shouldSnapshotEveryRoom } from './room-snapshots.js'
+import { createOnAirWriter, isOnAirStream } from './on-air-writer.js'
 import { newestRecordedAtSql } from './schema.js'
 import { RoomIndexingError } from './room-change.js'
 import { createRowWriter } from './row-writer.js'
@@ -183,7 +183,8 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
 
   const reindex = async (stream: string): Promise<void> => {
     if (!isRoomStream(stream)) {
-      return onAirWriter.reload([stream], indexedUpTo)
+      await onAirWriter.reload(stream, indexedUpTo)
+      return
     }
     const room = await builder.foldUpTo(stream, indexedUpTo)
     inTransaction(db, () => {
@@ -216,9 +217,15 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
       const rooms = streams.filter(isRoomStream)
       const end = readLogCheckpoint(db)!.position
       const watchedRooms = rooms.filter(watcher.isWatched)
+      const watchedOnAirStreams = new Set(streams.filter(isOnAirStream).filter(watcher.isWatched))
       streams.forEach(watcher.forget)
-      remove(rooms)
-      await onAirWriter.reload(streams, end).catch(isolateRoom)
+      removeStreams(streams)
+      for (const stream of streams.filter(isOnAirStream)) {
+        const hasEvents = await onAirWriter.reload(stream, end).catch(isolateRoom)
+        if (hasEvents && watchedOnAirStreams.has(stream)) {
+          watcher.watch(stream)
+        }
+      }
       await writeFullRooms(rooms, end)
       // Resume watching the streams, except those that are now empty because an erasure moved their events to a renamed stream.
       const movedAway = new Set(selectUnindexedRooms.all(JSON.stringify(watchedRooms.map(parseRoomStreamName))).map(({ value }) => value))
@@ -229,7 +236,7 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
       const end = (initialBuildEnd ??= (await store.last(indexedStreamPrefixes))?.position ?? -1n)
       watcher.reportForeignEvents(events)
       // Writing on-air events is idempotent, so it does not have to be in the same transaction as the checkpoint.
-      onAirWriter.write(events.filter(({ stream }) => !watcher.isWatched(stream)))
+      onAirWriter.write(events.filter(({ stream }) => !watcher.isWatched(stream))).forEach(isolateRoom)
       const initialEvents = events.filter(({ position }) => position <= end)
       const newEvents = events.slice(initialEvents.length)
       if (initialEvents.length > 0) {

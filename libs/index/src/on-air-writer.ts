@@ -1,11 +1,13 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { isOnAirEventType, onAirStreamPrefix, parseOnAirStreamName } from '#room'
+import { isOnAirEventType, onAirStreamPrefix, parseOnAirStreamName, toRoomEvent } from '#room'
 import type { EventLog, RecordedEvent } from '#store'
 import { inTransaction } from '#store/sqlite-file'
 import { createBroadcastsWriter } from './broadcasts-writer.js'
 import { createOnAirEventTable } from './on-air-events.js'
+import { RoomIndexingError } from './room-change.js'
+import { isDatabaseFailure } from './row-writer.js'
 
-const isOnAirStream = (stream: string): boolean => stream.startsWith(onAirStreamPrefix)
+export const isOnAirStream = (stream: string): boolean => stream.startsWith(onAirStreamPrefix)
 
 const isOnAirEvent = ({ stream, type, foreign }: RecordedEvent): boolean =>
   foreign === undefined && isOnAirStream(stream) && isOnAirEventType(type)
@@ -15,20 +17,31 @@ export const createOnAirWriter = (db: DatabaseSync, store: Pick<EventLog, 'readS
   const eventTable = createOnAirEventTable(db)
   const broadcasts = createBroadcastsWriter(db)
 
-  const write = (events: readonly RecordedEvent[]): void => {
-    const eventsByRoom = Map.groupBy(events.filter(isOnAirEvent), ({ stream }) => parseOnAirStreamName(stream))
-    if (eventsByRoom.size === 0) {
-      return
-    }
-    inTransaction(db, () => {
-      for (const [roomId, roomEvents] of eventsByRoom) {
-        let earliest = Infinity
-        for (const event of roomEvents) {
-          earliest = Math.min(earliest, Date.parse(eventTable.insert(event).metadata.occurredAt))
+  /** Returns the errors instead of throwing them, so that an event that cannot be indexed does not hold up the others. */
+  const insert = (roomId: string, events: readonly RecordedEvent[], updateFromMs = Infinity): readonly RoomIndexingError[] => {
+    const errors: RoomIndexingError[] = []
+    const attempt = (event: RecordedEvent, step: () => void): void => {
+      try {
+        step()
+      } catch (error) {
+        if (isDatabaseFailure(error)) {
+          throw error
         }
-        broadcasts.updateOnAir(roomId, earliest)
+        errors.push(new RoomIndexingError(event, error))
       }
-    })
+    }
+    let earliest = updateFromMs
+    for (const event of events) {
+      attempt(event, () => {
+        // This throws if a newer release wrote the event.
+        toRoomEvent(event)
+        earliest = Math.min(earliest, Date.parse(eventTable.insert(event).metadata.occurredAt))
+      })
+    }
+    if (earliest < Infinity) {
+      attempt(events.at(-1)!, () => broadcasts.updateOnAir(roomId, earliest))
+    }
+    return errors
   }
 
   const remove = (streams: readonly string[]): void => {
@@ -41,15 +54,39 @@ export const createOnAirWriter = (db: DatabaseSync, store: Pick<EventLog, 'readS
   }
 
   return {
-    write,
-    remove,
-    /** Reloads the index's copy of these streams after their events were rewritten. Events after the log position `end` are skipped. */
-    reload: async (streams: readonly string[], end: bigint): Promise<void> => {
-      remove(streams)
-      for (const stream of streams.filter(isOnAirStream)) {
-        const events = await Array.fromAsync(store.readStream(stream))
-        write(events.filter(({ position }) => position <= end))
+    /** @returns an error for each event that could not be indexed */
+    write: (events: readonly RecordedEvent[]): readonly RoomIndexingError[] => {
+      const eventsByRoom = Map.groupBy(events.filter(isOnAirEvent), ({ stream }) => parseOnAirStreamName(stream))
+      let errors: readonly RoomIndexingError[] = []
+      if (eventsByRoom.size > 0) {
+        inTransaction(db, () => {
+          errors = [...eventsByRoom].flatMap(([roomId, roomEvents]) => insert(roomId, roomEvents))
+        })
       }
+      return errors
+    },
+    remove,
+    /**
+     * Replaces the copy of an on-air stream with its current events, up to the log position `end`.
+     * @returns false if the stream has no events
+     * @throws RoomIndexingError if an event cannot be indexed. The other events are still written.
+     */
+    reload: async (stream: string, end: bigint): Promise<boolean> => {
+      const events = (await Array.fromAsync(store.readStream(stream))).filter((event) => isOnAirEvent(event) && event.position <= end)
+      if (events.length === 0) {
+        remove([stream])
+        return false
+      }
+      const roomId = parseOnAirStreamName(stream)
+      let errors: readonly RoomIndexingError[] = []
+      inTransaction(db, () => {
+        eventTable.remove(roomId)
+        errors = insert(roomId, events, 0)
+      })
+      if (errors[0]) {
+        throw errors[0]
+      }
+      return true
     },
   }
 }

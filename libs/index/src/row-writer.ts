@@ -48,7 +48,7 @@ export const createRowWriter = (db: DatabaseSync) => {
 /** The SQLite result codes TOOBIG, CONSTRAINT, and MISMATCH, which are caused by the data and not by the file. */
 const invalidDataCodes = new Set([18, 19, 20])
 
-const isDatabaseFailure = (error: unknown): boolean => {
+export const isDatabaseFailure = (error: unknown): boolean => {
   const { code, errcode = 0 } = error as { readonly code?: unknown; readonly errcode?: number }
   return code === 'ERR_INVALID_STATE' || (code === 'ERR_SQLITE_ERROR' && !invalidDataCodes.has(errcode & 0xff))
 }
