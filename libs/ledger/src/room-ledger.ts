@@ -106,6 +106,9 @@ export const createRoomLedger = (
     /** Returns the room's current state, possibly without its older history. Domain functions throw if they need the omitted history. */
     loadCurrent: loadCurrent,
 
+    /** Changes whenever cached events may be outdated, for example after a backup was restored on the server. */
+    cacheEpoch: (): unknown => options.cacheEpoch?.(),
+
     unchangedChecks: new UnchangedRoomCache(),
 
     /**

@@ -52,9 +52,9 @@ export const operationRunnerProvider: Provider<OperationRunner> = {
 
 export const pageCacheProvider: Provider<PageCache> = {
   provide: PAGE_CACHE,
-  inject: [CacheRegistry],
-  useFactory: (caches: CacheRegistry) => {
-    const pageCache = createPageCache()
+  inject: [CacheRegistry, ROOM_LEDGER],
+  useFactory: (caches: CacheRegistry, ledger: RoomLedger) => {
+    const pageCache = createPageCache(ledger.cacheEpoch)
     caches.register(() => pageCache.clear())
     return pageCache
   },

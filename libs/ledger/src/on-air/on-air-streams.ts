@@ -106,6 +106,7 @@ export class OnAirStreams {
       evolve,
       weigh: (state) => (state ? state.seatEvents.size + state.presenceKeys.size : 0),
       maxWeight: maxCachedItems,
+      cacheEpoch: ledger.cacheEpoch,
     })
   }
 

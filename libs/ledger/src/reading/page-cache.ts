@@ -29,8 +29,11 @@ const serializePage = async <Page extends object>(page: Page): Promise<Serialize
   )
 }
 
-/** Caches each page of results until the underlying data changes, because dashboards request the same pages repeatedly. */
-export const createPageCache = () => {
+/**
+ * Caches each page of results until the underlying data changes, because dashboards request the same pages repeatedly.
+ * @param cacheEpoch clears the cache when its return value changes. The server can remove a room's events without changing its revision.
+ */
+export const createPageCache = (cacheEpoch: () => unknown = () => undefined) => {
   const loadsInFlight = new Map<string, Promise<unknown>>()
   const pages = new LRUCache<string, CachedPage>({
     maxSize: maxCharacters,
@@ -38,6 +41,7 @@ export const createPageCache = () => {
   })
   /** Incremented each time the cache is cleared. */
   let generation = 0
+  let epoch = cacheEpoch()
 
   /**
    * Returns the cached page, or loads and caches it.
@@ -49,6 +53,10 @@ export const createPageCache = () => {
     version: CachedPage['version'],
     read: () => Promise<Page | Refusal>,
   ): Promise<SerializedJson<Page> | Refusal> => {
+    if (epoch !== cacheEpoch()) {
+      epoch = cacheEpoch()
+      clear()
+    }
     const key = JSON.stringify(keyParts)
     const cached = pages.get(key)
     if (cached?.version === version) {

@@ -63,3 +63,16 @@ describe('clearing the page cache', () => {
     expect([await before, await after, await pages.getOrLoad([], 1, read)]).toEqual([page, page, page])
   })
 })
+
+describe('the page cache after the server has removed events', () => {
+  it('reads a page again, although the revision of its room is unchanged', async () => {
+    let epoch = 0
+    const cache = createPageCache(() => epoch)
+    await cache.getOrLoad(['history'], 1, async () => ({ items: ['old', 'new'] }))
+
+    epoch += 1
+
+    const page = await cache.getOrLoad(['history'], 1, async () => ({ items: ['new'] }))
+    expect('text' in page && String(page.text)).toBe('{"items":["new"]}')
+  })
+})

@@ -1,0 +1,36 @@
+import { describe, expect, it } from 'vitest'
+import type { PresenceCallback } from '#live-engine'
+import type { EventStore } from '#store'
+import { createMemoryStore } from '../../../store/test/memory-store.js'
+import { decideOnAirEvents, OnAirStreams } from '../../src/on-air/on-air-streams.js'
+import { createRoomLedger } from '../../src/room-ledger.js'
+
+const report: PresenceCallback = {
+  type: 'PresenceChanged',
+  data: { roomId: 'show', accounts: ['anna'], online: false, cause: 'Leave' },
+  occurredAt: '2026-11-10T13:00:00.000Z',
+  timeSource: 'eventTime',
+  actor: { kind: 'system', id: 'unknown' },
+  ignored: [],
+}
+
+describe('appending on-air events', () => {
+  it('records a redelivered callback again if a restored backup has lost its event', async () => {
+    let server = createMemoryStore()
+    let epoch = 0
+    const store = {
+      append: (...args) => server.append(...args),
+      readStream: (...args) => server.readStream(...args),
+    } as EventStore
+    const stamp = { sdkAppId: 1, now: () => report.occurredAt }
+    const streams = new OnAirStreams(store, createRoomLedger(store, stamp, undefined, { cacheEpoch: () => epoch }), stamp)
+    const deliver = async () => (await streams.append('show', (state) => decideOnAirEvents(state, [report]))).written
+    expect(await deliver()).toEqual([true])
+    expect(await deliver()).toEqual([false])
+
+    server = createMemoryStore()
+    epoch += 1
+
+    expect(await deliver()).toEqual([true])
+  })
+})
