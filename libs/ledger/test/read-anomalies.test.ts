@@ -106,3 +106,20 @@ describe('listing anomalies for a room without events', () => {
     expect(await listLateCallbacks('other')).toEqual({ refused: 'unknown-room', roomId: 'other' })
   })
 })
+
+describe('listing anomalies of a long room with a custom threshold', () => {
+  it('lets other work run while it searches the room', async () => {
+    const { walk } = await setUp({ long: 3_000 })
+    let turns = 0
+    let timer: NodeJS.Immediate
+    const countTurn = (): void => {
+      turns += 1
+      timer = setImmediate(countTurn)
+    }
+    timer = setImmediate(countTurn)
+
+    await walk(5_000).finally(() => clearImmediate(timer))
+
+    expect(turns).toBeGreaterThan(0)
+  })
+})

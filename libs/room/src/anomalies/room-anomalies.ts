@@ -23,10 +23,24 @@ export type Anomaly = {
 }[AnomalyKind]
 
 /** Returns a room's current anomalies, newest first. The running time is proportional to the number of events. */
-export const findRoomAnomalies = (roomId: string, state: RoomState, options: AnomalyOptions): readonly Anomaly[] => {
-  const anomalies = runAnomalyFinders(roomId, toAnomalySearchInput(state), options)
-  return anomalies.map((anomaly) => withReviews(anomaly, state)).toSorted((a, b) => compareAnomalyKeys(getAnomalyKey(b), getAnomalyKey(a)))
+export const findRoomAnomalies = (roomId: string, state: RoomState, options: AnomalyOptions): readonly Anomaly[] =>
+  finishAnomalies(runAnomalyFinders(roomId, toAnomalySearchInput(state), options), state)
+
+/** Works like `findRoomAnomalies`, but pauses before each kind of anomaly, so that the caller can let other work run. */
+export function* findRoomAnomaliesInSteps(roomId: string, state: RoomState, options: AnomalyOptions): Generator<void, readonly Anomaly[]> {
+  const input = toAnomalySearchInput(state)
+  let anomalies: readonly Anomaly[] = []
+  for (const kind of anomalyKinds) {
+    yield
+    anomalies = anomalies.concat(runAnomalyFinders(roomId, input, options, [kind]))
+  }
+  yield
+  return finishAnomalies(anomalies, state)
 }
+
+/** Adds the reviews, and sorts the anomalies newest first. */
+const finishAnomalies = (anomalies: readonly Anomaly[], state: RoomState): readonly Anomaly[] =>
+  anomalies.map((anomaly) => withReviews(anomaly, state)).toSorted((a, b) => compareAnomalyKeys(getAnomalyKey(b), getAnomalyKey(a)))
 
 export const runAnomalyFinders = (
   roomId: string,
