@@ -60,8 +60,8 @@ export function registerControlRoutes(app: FastifyInstance, context: SandboxCont
     changed()
     return reply.code(204).send()
   })
-  app.delete<{ Params: { account: string } }>('/_sandbox/accounts/:account', async (request, reply) => {
-    context.rooms.deleteAccount(request.params.account)
+  app.delete<{ Params: { account: string }; Querystring: { mentions?: string } }>('/_sandbox/accounts/:account', async (request, reply) => {
+    context.rooms.deleteAccount(request.params.account, request.query.mentions === 'replace')
     changed()
     return reply.code(204).send()
   })

@@ -1,3 +1,4 @@
+import { mentionsAccount, namesAccount } from './find-account.js'
 import type { SandboxRoom } from './room.js'
 
 /** The maximum number of destroyed rooms that `GET /_sandbox/rooms` lists. Older rooms are dropped. */
@@ -57,20 +58,23 @@ export function createRoomStore(now: () => number, savedRooms: readonly SandboxR
       }
       return at
     },
-    /** Simulates deleting an account. The account is removed from all active rooms, and destroyed rooms that mention it are dropped. */
-    deleteAccount(account: string): void {
+    /**
+     * Simulates deleting an account. The account is removed from all active rooms, and destroyed rooms that name it are dropped.
+     * @param includeMentions Also drops the destroyed rooms whose ID or text contains the account as a whole word.
+     */
+    deleteAccount(account: string, includeMentions: boolean): void {
       for (const room of rooms.values()) {
         room.admins = room.admins.filter((admin) => admin !== account)
         room.members = room.members.filter((member) => member.account !== account)
         room.seats = room.seats.filter((seat) => seat.account !== account)
       }
-      const mentionsAccount = (room: SandboxRoom): boolean => JSON.stringify(room).includes(JSON.stringify(account).slice(1, -1))
-      for (const { roomId } of destroyed.filter(mentionsAccount)) {
+      const shouldDrop = (room: SandboxRoom): boolean => namesAccount(room, account) || (includeMentions && mentionsAccount(room, account))
+      for (const { roomId } of destroyed.filter(shouldDrop)) {
         if (!rooms.has(roomId)) {
           latestById.delete(roomId)
         }
       }
-      destroyed = destroyed.filter((room) => !mentionsAccount(room))
+      destroyed = destroyed.filter((room) => !shouldDrop(room))
     },
     clear(): void {
       rooms.clear()

@@ -39,7 +39,7 @@ export const erasureProviders: Provider[] = [
         withDeliveriesPaused: (task) => deliveries.withDeliveriesPaused(task),
         flushQueuedEvents: () => beforeHooks.flush(),
         onRewritten: () => caches.clearAll(),
-        onErased: (account) => eraseFromSandbox(settings, account, logger),
+        onErased: (account, mentions) => eraseFromSandbox(settings, account, mentions, logger),
         shutdownSignal: shutdown.signal,
         logger: logger.child({ context: 'erasure' }),
       }),
@@ -70,12 +70,12 @@ export const erasureProviders: Provider[] = [
 ]
 
 /** The sandbox saves its state in `DATA_DIR`, so an erasure must remove the account there too. */
-const eraseFromSandbox = async (settings: Settings, account: string, logger: Logger): Promise<void> => {
+const eraseFromSandbox = async (settings: Settings, account: string, mentions: string, logger: Logger): Promise<void> => {
   if (!settings.sandbox) {
     return
   }
   try {
-    await fetch(`${settings.live.baseUrl}/_sandbox/accounts/${encodeURIComponent(account)}`, { method: 'DELETE' })
+    await fetch(`${settings.live.baseUrl}/_sandbox/accounts/${encodeURIComponent(account)}?mentions=${mentions}`, { method: 'DELETE' })
   } catch (err) {
     logger.warn({ context: 'erasure', err: markErrorAsSensitive(err) }, 'Could not remove the erased account from the sandbox')
   }

@@ -7,7 +7,7 @@ import { roomStreamPrefix, type Requester } from '#room'
 import { markErrorAsSensitive, createDeduplicatingAppender, StoreUnavailableError, type EventStore, type RecordedEvent } from '#store'
 import { deriveId, createActionMetadata, type EnvelopeContext } from '../envelope.js'
 import { erasuresStream } from '../streams.js'
-import type { Mention } from './eraser.js'
+import { getDefaultMentionPolicy, type Mention, type MentionPolicy } from './eraser.js'
 import { ErasureJournal, type ErasureRequest, type PendingErasure } from './erasure-journal.js'
 import { planErasure, type ErasureBlocker, type ErasureCounts, type ErasureSubject, type MentionCounts } from './erasure-plan.js'
 import { scanForAccount, type AccountScan } from './find-account.js'
@@ -41,7 +41,7 @@ export interface AccountErasureServiceDeps {
   /** Stores the events that are queued in memory. If they were stored after the erasure, they could reintroduce the account. */
   readonly flushQueuedEvents?: () => Promise<void>
   /** Removes the account from places outside the ledger. Called before the erasure is complete, possibly more than once. */
-  readonly onErased?: (account: string) => Promise<void>
+  readonly onErased?: (account: string, mentions: MentionPolicy) => Promise<void>
   /** Stops the background retries. */
   readonly shutdownSignal?: AbortSignal
   readonly retryPolicy?: BackoffPolicy
@@ -194,7 +194,7 @@ export const createAccountErasureService = (deps: AccountErasureServiceDeps) => 
     // If this erasure was started by another process, its earlier changes are unknown, so the read models must be rebuilt.
     const summary = { streams: [...changes.streams], ids: [...changes.ids] }
     await Promise.all(derivedFiles.map((file) => (knownChanges ? file.rewrite(summary) : file.rebuild()))).finally(onRewritten)
-    await onErased?.(account)
+    await onErased?.(account, pending.mentions ?? getDefaultMentionPolicy(account))
     await journal.end(erasureId)
   }
 

@@ -1,0 +1,15 @@
+import type { SandboxRoom } from './room.js'
+
+/** Returns true if the room's ID or one of its account fields is exactly this account. */
+export function namesAccount(room: SandboxRoom, account: string): boolean {
+  const occupants = [...room.members, ...room.seats].map((occupant) => occupant.account)
+  return [room.roomId, room.owner, room.destroyed?.operator, ...room.admins, ...room.bots, ...occupants].includes(account)
+}
+
+/** Returns true if the room's ID or text contains the account, plain or percent-encoded, with no adjacent ASCII letter or digit. */
+export function mentionsAccount(room: SandboxRoom, account: string): boolean {
+  const spellings = [account, encodeURIComponent(account)].map((spelling) => spelling.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'))
+  const wholeWord = new RegExp(`(?<![A-Za-z0-9])(?:${spellings.join('|')})(?![A-Za-z0-9])`)
+  const values = [room.roomId, ...Object.values(room.info), ...room.metadata.flatMap(({ Key, Value }) => [Key, Value])]
+  return values.some((value) => typeof value === 'string' && wholeWord.test(value))
+}
