@@ -88,7 +88,7 @@ describe('a ledger with on-air events', () => {
     expect(await describePeriods(world, 'reused', start)).toHaveLength(4)
 
     await world.restart({ RETENTION_DAYS: '30', RETENTION_SCOPE: 'all' })
-    await eventually(async () => (await world.store.events('retentionBatches')).length === 2)
+    await eventually(async () => (await world.store.events('retentionBatches')).length === 3)
     await eventually(async () => (await describePeriods(world, 'reused', start)).length === 2)
     expect(await importLines(oldLife)).toEqual(oldLife.map(() => 'ignored'))
     expect(await describePeriods(world, 'reused', start)).toEqual(expectedPeriods('anna', 'ben'))

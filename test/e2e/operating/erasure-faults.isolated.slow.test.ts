@@ -179,7 +179,7 @@ describe('an erasure interrupted by a store failure', () => {
           await expectErased(fixture, traces, 6)
           expect([...fixture.forgotten.streams]).toEqual(expect.arrayContaining([`room-live_${fixture.account}`, `room-${sharedId}`]))
           expect(fixture.forgotten).toMatchObject({ isRebuilt: false, isCompacted: true })
-          expect(onErased).toHaveBeenCalledWith(fixture.account)
+          expect(onErased).toHaveBeenCalledWith(fixture.account, 'replace')
           expect(pauses).toBe(0)
           return hasFailed()
         })
@@ -338,6 +338,29 @@ describe('the retention job', () => {
     await createRetentionService({ ...parts, store, roomIndex: {} as never, days: 0 }).resume()
     expectRecorded(await fixture.events(), 2)
     expect(fixture.forgotten.isRebuilt).toBe(true)
+  })
+
+  it.each([
+    { release: 'this release', isMarked: true },
+    { release: 'a release that did not mark batches as finished', isMarked: false },
+  ])('does not search the log at every startup after $release has purged a room', async ({ isMarked }) => {
+    const fixture = await openFixture()
+    const { account, store, parts } = fixture
+    await fixture.recordLife(account, account)
+    const appendUnlessMarker: EventStore['append'] = (stream, events, expected) =>
+      store.append(stream, stream === 'retentionBatches' ? [] : events, expected)
+    const retention = startRetention(isMarked ? store : { ...store, append: appendUnlessMarker }, fixture, [account])
+    await expect.poll(() => fixture.forgotten.isCompacted, soon).toBe(true)
+    await retention.stop()
+    const readAll = vi.fn<EventStore['readAll']>(store.readAll)
+    const startUp = () => createRetentionService({ ...parts, store: { ...store, readAll }, roomIndex: {} as never, days: 0 }).resume()
+
+    await startUp()
+    expect(readAll).toHaveBeenCalledTimes(isMarked ? 0 : 1)
+    readAll.mockClear()
+    await startUp()
+    expect(readAll).not.toHaveBeenCalled()
+    expect(fixture.forgotten.isRebuilt).toBe(false)
   })
 
   it('purges the on-air events of expired rooms and broadcasts, and keeps those of the current broadcast', async () => {

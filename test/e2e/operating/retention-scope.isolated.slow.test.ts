@@ -77,7 +77,7 @@ describe('retention for a room ID that is still in use', () => {
   })
 
   it('purges expired broadcasts with RETENTION_SCOPE=all, and does not renumber the newer ones', async () => {
-    await restartWithFullScope(30, 2)
+    await restartWithFullScope(30, 3)
     await eventually(() => filesWith(world.folder, oldOwner).length === 0)
     // The last recorded fact belonged to an emptied life.
     const lastFact = { revision: 84, position: expect.any(String), vendorHeardAt: expect.any(String) }
@@ -120,7 +120,7 @@ describe('retention for a room ID that is still in use', () => {
   })
 
   it("purges more broadcasts when they expire, and the room's export still passes verification after an erasure", async () => {
-    await restartWithFullScope(10, 3)
+    await restartWithFullScope(10, 4)
     expect(await getLives('/v1/rooms/host/owners')).toEqual([4, 5])
     await send('DestroyRoom', startedAt + 1, { RoomId: 'host', EventType: 'DestroyByUser' })
     await world.api('post', '/v1/erasures').send({ account: 'ben', reason: 'Request 17' }).expect(202)

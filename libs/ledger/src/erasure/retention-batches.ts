@@ -30,7 +30,7 @@ type BatchType = 'RoomsEmptied' | 'EventsEmptied'
 
 /** The suffix of the stream that receives an expired room's seat and presence events, as in `emptied-{uuid}-onAir`. */
 export const emptiedOnAirSuffix = '-onAir'
-/** The stream that lists finished `EventsEmptied` batches, so that startup does not have to search all streams for their events. */
+/** The stream that lists finished batches, so that startup does not have to search the log for their events. */
 const finishedBatchesStream = 'retentionBatches'
 /** An unfinished batch counts as abandoned after this long. Until then, another instance may still be working on it. */
 const maxBatchAgeMs = 3_600_000
@@ -51,7 +51,8 @@ export class RetentionBatches {
   /** The ID of the batch in flight. It stays set if the batch fails. */
   #unfinishedBatchId: string | undefined
   #needsCompaction = false
-  #emptiedRooms = 0
+  /** Keyed by batch ID, so that a batch that is finished twice counts once. */
+  readonly #emptiedRoomsByBatch = new Map<string, number>()
 
   constructor(deps: RetentionBatchDeps) {
     this.#deps = deps
@@ -60,7 +61,7 @@ export class RetentionBatches {
 
   /** The number of rooms whose data this process has removed completely. */
   get emptiedRooms(): number {
-    return this.#emptiedRooms
+    return this.#emptiedRoomsByBatch.values().reduce((total, rooms) => total + rooms, 0)
   }
 
   get hasFailedBatch(): boolean {
@@ -88,9 +89,7 @@ export class RetentionBatches {
       const emptiedEvents = changes.map(({ after }) => after).toSorted((a, b) => Number(a.position - b.position))
       await this.#record(erasureId, emptiedEvents, this.#recorder.appendAll)
     }
-    if (type === 'EventsEmptied') {
-      await this.#markFinished(erasureId)
-    }
+    await this.#markFinished(erasureId)
     this.#unfinishedBatchId = undefined
   }
 
@@ -98,21 +97,25 @@ export class RetentionBatches {
   async finishInterrupted(): Promise<void> {
     const { store, stamp } = this.#deps
     await store.syncRewrites?.()
-    const markers = await Array.fromAsync(store.readStream(erasureJournalStream))
-    const unrecordedIds = markers.some(({ type }) => type === 'RoomsEmptied') ? await this.#findUnrecordedRoomBatches() : new Set()
     const finishedIds = new Set(await Array.fromAsync(store.readStream(finishedBatchesStream), ({ data }) => data['erasureId']))
+    const markers = (await Array.fromAsync(store.readStream(erasureJournalStream))).filter(
+      ({ type, data }) => (type === 'RoomsEmptied' || type === 'EventsEmptied') && !finishedIds.has(data['erasureId']),
+    )
+    // Earlier releases did not list finished `RoomsEmptied` batches, so a batch that is not listed may still be complete.
+    const unrecordedCounts = markers.some(({ type }) => type === 'RoomsEmptied') ? await this.#countUnrecordedRoomEvents() : undefined
     for (const { type, data, metadata } of markers) {
       const erasureId = String(data['erasureId'])
       const isOwnBatch = erasureId === this.#unfinishedBatchId
-      if (type === 'RoomsEmptied' && (isOwnBatch || unrecordedIds.has(erasureId))) {
-        await this.#finish(erasureId, [expiredRoomStreamPrefix])
+      const unrecordedCount = unrecordedCounts?.get(erasureId)
+      let hasEvents = unrecordedCount !== undefined
+      if (type === 'EventsEmptied') {
+        hasEvents = await this.#finish(erasureId, callbackStreams)
+      } else if (isOwnBatch || (unrecordedCount ?? 0) > 0) {
+        hasEvents = await this.#finish(erasureId, [expiredRoomStreamPrefix])
       }
-      if (type === 'EventsEmptied' && !finishedIds.has(erasureId)) {
-        const hasEvents = await this.#finish(erasureId, callbackStreams)
-        const isAbandoned = Date.parse(stamp.now()) - Date.parse(String(metadata['recordedAt'])) > maxBatchAgeMs
-        if (hasEvents || isOwnBatch || isAbandoned) {
-          await this.#markFinished(erasureId)
-        }
+      const isAbandoned = Date.parse(stamp.now()) - Date.parse(String(metadata['recordedAt'])) > maxBatchAgeMs
+      if (hasEvents || isOwnBatch || isAbandoned) {
+        await this.#markFinished(erasureId)
       }
     }
     this.#unfinishedBatchId = undefined
@@ -126,8 +129,8 @@ export class RetentionBatches {
     }
   }
 
-  /** Returns the IDs of interrupted `RoomsEmptied` batches. Such a batch has emptied events that no erasure record lists yet. */
-  async #findUnrecordedRoomBatches(): Promise<ReadonlySet<unknown>> {
+  /** Counts the emptied events that no erasure record lists, by batch ID. A batch with such events was interrupted. */
+  async #countUnrecordedRoomEvents(): Promise<ReadonlyMap<unknown, number>> {
     const { store } = this.#deps
     const unrecordedCounts = new Map<unknown, number>()
     const add = (erasureId: unknown, count: number): void => {
@@ -139,7 +142,7 @@ export class RetentionBatches {
     for await (const event of store.readStream(erasuresStream)) {
       add(event.data['erasureId'], -getRedactedEventHashes(event).length)
     }
-    return new Set([...unrecordedCounts].filter(([, count]) => count > 0).map(([erasureId]) => erasureId))
+    return unrecordedCounts
   }
 
   /** Completes an interrupted batch by rebuilding the read models and writing its records. Returns false if it emptied no events. */
@@ -171,7 +174,7 @@ export class RetentionBatches {
       await append(stream, streamEvents, erasureId, 'room-ledger')
     }
     const isEmptiedRoom = (stream: string): boolean => stream.startsWith(expiredRoomStreamPrefix) && !stream.endsWith(emptiedOnAirSuffix)
-    this.#emptiedRooms += new Set(events.map(({ stream }) => stream).filter(isEmptiedRoom)).size
+    this.#emptiedRoomsByBatch.set(erasureId, new Set(events.map(({ stream }) => stream).filter(isEmptiedRoom)).size)
   }
 
   async #markFinished(erasureId: string): Promise<void> {
