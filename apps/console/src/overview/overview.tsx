@@ -46,13 +46,13 @@ export const OverviewPage = () => {
       </ul>
       <div className="columns">
         {hasScope('audit:read') && <OpenAnomalies />}
-        <Section title={texts.failedOperations} actions={<ViewAll {...failuresLink} />}>
-          <QueryResult query={failures}>{({ items }) => <FailedOperations operations={items} />}</QueryResult>
-        </Section>
         <Section title={texts.liveNow} actions={<ViewAll {...liveLink} />}>
           <QueryResult query={live}>{({ items }) => <LiveRooms broadcasts={items as readonly Schemas['Broadcast'][]} />}</QueryResult>
         </Section>
         {hasScope('events:read') && <OwnerChanges />}
+        <Section title={texts.failedOperations} actions={<ViewAll {...failuresLink} />}>
+          <QueryResult query={failures}>{({ items }) => <FailedOperations operations={items} />}</QueryResult>
+        </Section>
       </div>
     </Page>
   )
