@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { EventStore, JsonObject } from '#store'
 import { openEventStoreDb } from '#store/eventstoredb'
 import { openSqliteEventStore } from '#store/sqlite'
-import { validateProjection, projectionDefinitions } from '#store/projections'
+import { validateProjection, projectionDefinitions, type ProjectionDefinition } from '#store/projections'
 import { startDouble, type Double } from '../../../test/double/index.js'
 import { callProgram } from '../../../test/support/call-program.js'
 
@@ -27,10 +27,10 @@ const anEvent = (type: string, data: JsonObject) => ({
   data,
   metadata: { occurredAt: '2026-01-01T00:00:00.000Z', recordedAt: '2026-01-01T00:00:00.000Z', source: 'callback' },
 })
-/** Writes the facts of one room. With `poisoned`, the last fact makes a projection throw. */
-const write = async (store: EventStore, { poisoned = false } = {}) => {
+/** Writes the facts of one room. */
+const write = async (store: EventStore) => {
   const facts = [anEvent('RoomCreated', { owner: 'anna' }), anEvent('OwnerChanged', { to: 'ben' })]
-  const written = await store.append('room-one', [...facts, ...(poisoned ? [anEvent('RoomUpdated', { admins: 5 })] : [])], 'noStream')
+  const written = await store.append('room-one', facts, 'noStream')
   expect(written.ok).toBe(true)
 }
 const names = ['room-history', 'owner-trail']
@@ -84,7 +84,7 @@ describe('room-ledger projections on SQLite', () => {
     expect([code, stderr]).toEqual([0, ''])
     expect(stdout).toMatch(/^name +status +version +epoch +position +head +lag +reason\n/)
     for (const name of names) {
-      expect(stdout).toMatch(new RegExp(`^${name} +Running +2 +1 +(\\d+) +\\1 +0$`, 'm'))
+      expect(stdout).toMatch(new RegExp(`^${name} +Running +3 +1 +(\\d+) +\\1 +0$`, 'm'))
     }
   })
 
@@ -119,10 +119,10 @@ describe('room-ledger projections on EventStoreDB', () => {
   beforeEach(async () => void (double = await startDouble()))
   afterEach(() => double.close())
   /** Deploys the projections and writes events, as a service would have done. */
-  const createLedger = async (options?: { poisoned: boolean }) => {
+  const createLedger = async (definitions: readonly ProjectionDefinition[] = projectionDefinitions) => {
     const { store, projections } = await openEventStoreDb({ connectionString: double.url })
-    await projections(projectionDefinitions, { check: validateProjection }).start()
-    await write(store, options)
+    await projections(definitions, { check: validateProjection }).start()
+    await write(store)
     await store.close()
   }
   const json = async () => JSON.parse((await run(env(), 'status', '--json')).stdout)
@@ -146,7 +146,11 @@ describe('room-ledger projections on EventStoreDB', () => {
   })
 
   it('exits with code 1 and prints the error of a faulted projection', async () => {
-    await createLedger({ poisoned: true })
+    // The ledger's projections skip malformed events, so only a defect in the source makes them throw.
+    const source = "fromCategory('room').when({ OwnerChanged: (state, event) => event.data.missing.field })"
+    await createLedger(
+      projectionDefinitions.map((definition) => (definition.name === 'room-history' ? { ...definition, source } : definition)),
+    )
     await expect.poll(async () => (await json())[0].status).toBe('Faulted')
     const { code, stdout } = await run(env(), 'status')
     expect([code, stdout]).toEqual([1, expect.stringMatching(/^room-history +Faulted .+TypeError.*$/m)])

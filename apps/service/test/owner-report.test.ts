@@ -1,9 +1,11 @@
 import { HtmlValidate } from 'html-validate'
 import { describe, expect, it } from 'vitest'
 import type { AuditLog } from '#audit'
-import type { RoomLedger } from '#ledger'
-import { foldRoom, type RoomEvent } from '#room'
+import { createRoomLedger } from '#ledger'
+import { toRoomStreamName, type RoomEvent } from '#room'
+import type { NewEvent } from '#store'
 import { at, recorded } from '../../../libs/room/test/fixtures.js'
+import { createMemoryStore } from '../../../libs/store/test/memory-store.js'
 import type { CheckpointsService } from '../src/audit/checkpoints.service.js'
 import type { OwnerLookupDto } from '../src/audit/dto/owner-lookup.dto.js'
 import { GetOwnerReportHandler, GetOwnerReportQuery } from '../src/audit/queries/get-owner-report.handler.js'
@@ -63,10 +65,12 @@ const checkpoint = {
   note: `room-ledger.local/1\n48213\nBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwc=\n\n— room-ledger.local/1 ${'A'.repeat(92)}\n`,
 }
 const getReport = async (events: readonly RoomEvent[], query: Partial<OwnerLookupDto> = {}): Promise<ReportPage> => {
-  const ledger = { load: async () => foldRoom(events) } as unknown as RoomLedger
+  const store = createMemoryStore()
+  await store.append(toRoomStreamName(roomId), events as unknown as readonly NewEvent[], 'noStream')
+  const ledger = createRoomLedger(store, { sdkAppId: 1, now: () => new Date().toISOString() })
   const auditLog = { indexOf: () => 48_200 } as unknown as AuditLog
   const checkpoints = { signNow: async () => checkpoint } as unknown as CheckpointsService
-  const handler = new GetOwnerReportHandler(ledger, auditLog, checkpoints)
+  const handler = new GetOwnerReportHandler(ledger, auditLog, store, checkpoints)
   const page = await handler.execute(new GetOwnerReportQuery({ roomId, ...query }, { kind: 'apiKey', id: 'auditor' }))
   if ('refused' in page) {
     throw new Error(page.refused)
