@@ -20,7 +20,7 @@ const sqlite = { env: { TEST_ENGINE: 'sqlite' } }
 /** Matches the test files with a suffix. Suffixes combine: `a.isolated.slow.test.ts` has two. CONTRIBUTING.md lists them. */
 const withSuffix = (suffix: string): string[] => [`{apps,libs,test}/**/*.${suffix}.{test,*.test}.ts`]
 
-/** Tests that start a browser, other programs, or many processes. CI runs them after `npm test`. */
+/** Tests that take more than a few seconds, or start a browser or other programs. CI runs them after `npm test`. */
 const slowTests = [...withSuffix('slow'), 'test/{browser,deploy,e2e/documented}/**/*.test.ts', 'test/chaos/*.test.ts']
 const longTests = withSuffix('long')
 const loadTests = withSuffix('load')
