@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import type { AuditLog } from '#audit'
 import { createRoomLedger } from '#ledger'
 import { toRoomStreamName, type RoomEvent } from '#room'
-import type { NewEvent } from '#store'
+import type { EventToAppend } from '#store'
 import { at, recorded } from '../../../libs/room/test/fixtures.js'
 import { createMemoryStore } from '../../../libs/store/test/memory-store.js'
 import type { CheckpointsService } from '../src/audit/checkpoints.service.js'
@@ -66,7 +66,7 @@ const checkpoint = {
 }
 const getReport = async (events: readonly RoomEvent[], query: Partial<OwnerLookupDto> = {}): Promise<ReportPage> => {
   const store = createMemoryStore()
-  await store.append(toRoomStreamName(roomId), events as unknown as readonly NewEvent[], 'noStream')
+  await store.append(toRoomStreamName(roomId), events as unknown as readonly EventToAppend[], 'noStream')
   const ledger = createRoomLedger(store, { sdkAppId: 1, now: () => new Date().toISOString() })
   const auditLog = { indexOf: () => 48_200 } as unknown as AuditLog
   const checkpoints = { signNow: async () => checkpoint } as unknown as CheckpointsService
