@@ -212,7 +212,7 @@ needing(['chromium'], 'broadcasts and room lists in the console', () => {
         expect(await table.locator('tbody tr:not(.gap)').count()).toBe(1)
       })
 
-      it('prints every loaded row, and says so if more rows exist', async () => {
+      it('prints all loaded rows, with a note if more are available', async () => {
         await page.setViewportSize({ width: 1440, height: 900 })
         await page.goto(`${setup.world.url}/rooms?q=many-`)
         await first().getByRole('link').first().waitFor()

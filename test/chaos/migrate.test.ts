@@ -7,7 +7,7 @@ import { DatabaseSync } from 'node:sqlite'
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import type { EventStore } from '#store'
-import { openEsdbEventStore } from '#store/eventstoredb'
+import { openEsdbStoreWithoutProjections } from '#store/eventstoredb'
 import { openSqliteEventStore } from '#store/sqlite'
 import { startDouble } from '../double/index.js'
 import { fillLedger, readLogWithoutPositions, runMigration } from '../support/migration.js'
@@ -54,7 +54,7 @@ const sqliteTarget = (): Target => {
 }
 
 const esdbTarget = async (name: string, url: string, kind: string, close: () => Promise<void>): Promise<Target> => {
-  const store = await openEsdbEventStore({ connectionString: url })
+  const store = await openEsdbStoreWithoutProjections({ connectionString: url })
   await store.append(`unrelated${randomUUID()}`, [{ id: randomUUID(), type: 'Noted', data: {}, metadata: {} }], 'noStream')
   return {
     name,

@@ -79,7 +79,7 @@ export interface Double {
 /**
  * @example
  * const double = await startDouble()
- * const store = await openEsdbEventStore({ connectionString: double.url })
+ * const store = await openEsdbStoreWithoutProjections({ connectionString: double.url })
  */
 export const startDouble = async (options: DoubleOptions = {}): Promise<Double> => {
   const { port = 0, users, liveBuffer = 64, tls = false } = options

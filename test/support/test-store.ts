@@ -1,7 +1,7 @@
 import { DatabaseSync } from 'node:sqlite'
 import { join } from 'node:path'
 import type { JsonObject, RecordedEvent } from '#store'
-import { openEsdbEventStore } from '#store/eventstoredb'
+import { openEsdbStoreWithoutProjections } from '#store/eventstoredb'
 import { startDouble, type Double } from '../double/index.js'
 
 /** The store that the end-to-end tests run against. Each project in vitest.config.ts selects one. */
@@ -70,7 +70,7 @@ const readFile = (file: string, prefix: string): RecordedEvent[] => {
 
 /** Reads the events of all streams with a prefix from an EventStoreDB server, in log order. */
 export const readServer = async (connectionString: string, prefix: string): Promise<RecordedEvent[]> => {
-  const store = await openEsdbEventStore({ connectionString })
+  const store = await openEsdbStoreWithoutProjections({ connectionString })
   try {
     return await Array.fromAsync(store.readAll({ prefixes: [prefix] }))
   } finally {

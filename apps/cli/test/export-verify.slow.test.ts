@@ -148,7 +148,7 @@ describe('export and verify', () => {
     expect(existsSync(pathTo('other.ndjson'))).toBe(false)
   })
 
-  it('rejects an export without a closing signature, but only warns with --allow-unsealed', async () => {
+  it('rejects an export with no closing signature, or accepts it with a warning if --allow-unsealed is set', async () => {
     const [head, ...rows] = readFileSync(pathTo('cut-twice.ndjson'), 'utf8').trimEnd().split('\n')
     const { checkpoint } = JSON.parse(rows.at(-1)!)
     writeFileSync(pathTo('bare.ndjson'), `${head!.replace(',"sealed":true', '')}\n${JSON.stringify({ checkpoint, events: 0 })}\n`)

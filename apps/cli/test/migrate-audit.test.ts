@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest'
 import { merkleTreeStreams } from '#ledger'
 import { registerSigningKey, createCheckpointSigner, openCheckpointStream, createNoteVerifier, type AuditLog } from '#audit'
 import type { EventStore } from '#store'
-import { openEsdbEventStore } from '#store/eventstoredb'
+import { openEsdbStoreWithoutProjections } from '#store/eventstoredb'
 import { openSqliteEventStore } from '#store/sqlite'
 import { openAuditLog } from '../../../libs/audit/test/support/open-audit-log.js'
 import { startDouble, type Double } from '../../../test/double/index.js'
@@ -26,7 +26,7 @@ const opened: { stop(): Promise<void> }[] = []
 beforeEach(async () => {
   directory = mkdtempSync(join(tmpdir(), 'room-ledger-migrate-'))
   double = await startDouble()
-  server = await openEsdbEventStore({ connectionString: double.url })
+  server = await openEsdbStoreWithoutProjections({ connectionString: double.url })
 })
 afterEach(async () => {
   for (const resource of opened.splice(0)) {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { ledgerStreamName, type EventStore } from '#store'
-import { openEsdbEventStore } from '#store/eventstoredb'
+import { openEsdbStoreWithoutProjections } from '#store/eventstoredb'
 import { openSqliteEventStore } from '#store/sqlite'
 import { createConsumerStore, createFeed } from '#feed'
 import { buildEvent, appendEvents } from '../../../libs/feed/test/fixtures.js'
@@ -41,7 +41,7 @@ it('preserves feed consumers and their read positions when migrating from SQLite
   const directory = await mkdtemp(join(tmpdir(), 'room-ledger-'))
   const double = await startDouble()
   const file = await openSqliteEventStore(join(directory, 'ledger.db'))
-  const server = await openEsdbEventStore({ connectionString: double.url })
+  const server = await openEsdbStoreWithoutProjections({ connectionString: double.url })
   const before = openFeed(file)
   await appendEvents(file, ledgerStreamName, buildEvent('LedgerBegun'))
   for (const n of [1, 2, 3, 4, 5, 6]) {

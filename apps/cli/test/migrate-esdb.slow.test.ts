@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import type { EventStore } from '#store'
-import { openEsdbEventStore } from '#store/eventstoredb'
+import { openEsdbStoreWithoutProjections } from '#store/eventstoredb'
 import { openSqliteEventStore } from '#store/sqlite'
 import { startDouble, type Double } from '../../../test/double/index.js'
 import { feedStart, createFeed } from '#feed'
@@ -18,7 +18,7 @@ beforeEach(async () => {
   directory = mkdtempSync(join(tmpdir(), 'room-ledger-migrate-'))
   double = await startDouble()
   source = await openSqliteEventStore(join(directory, 'source.db'))
-  server = await openEsdbEventStore({ connectionString: double.url })
+  server = await openEsdbStoreWithoutProjections({ connectionString: double.url })
   await appendToStreams(
     source,
     Array.from({ length: 120 }, (_, n) => (n % 9 === 8 ? 'auditAccess' : `room-${(n * 7) % 5}`)),

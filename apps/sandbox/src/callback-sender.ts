@@ -1,14 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Agent, request } from 'undici'
-import { addCallbackQuery, callbackCommands, memberStateChangedCommand, seatsChangedCommand } from '#live-engine/wire'
+import { addCallbackQuery, callbackCommands, memberStateCallbackType, seatsChangedCallbackType } from '#live-engine/wire'
 import type { FaultInjector } from './control/faults.js'
 import type { SandboxActor } from './rooms/room.js'
 import type { SandboxSettings } from './settings.js'
 
 export const supportedCallbackCommands: readonly string[] = [
   ...Object.values(callbackCommands),
-  memberStateChangedCommand,
-  seatsChangedCommand,
+  memberStateCallbackType,
+  seatsChangedCallbackType,
 ]
 
 /**

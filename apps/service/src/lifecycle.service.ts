@@ -2,7 +2,7 @@ import { Inject, Injectable, Optional } from '@nestjs/common'
 import type { CheckpointSigner } from '#audit'
 import type { Feed } from '#feed'
 import type { CallbackExtension, RetentionService, Reconciler } from '#ledger'
-import type { LiveEngine } from '#live-engine'
+import type { LiveEngineClient } from '#live-engine'
 import { withTimeout, LOGGER, type Logger } from '#platform'
 import { CHECKPOINT_SIGNER } from './audit/tokens.js'
 import { ReceivedCallbackLog } from './callbacks/arrival-log.js'
@@ -39,7 +39,7 @@ const extensionTimeoutMs = 500
 export class LifecycleService {
   constructor(
     @Inject(RESOURCES) private readonly resources: Resources,
-    @Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngine,
+    @Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngineClient,
     @Inject(TRACING) private readonly tracing: Tracing | undefined,
     @Inject(RECONCILER) private readonly reconciler: Reconciler,
     @Inject(RETENTION) private readonly retention: RetentionService,

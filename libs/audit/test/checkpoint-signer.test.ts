@@ -2,7 +2,7 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { eventually } from '../../../test/support/eventually.js'
 import type { EventStore } from '#store'
-import { openEsdbEventStore } from '#store/eventstoredb'
+import { openEsdbStoreWithoutProjections } from '#store/eventstoredb'
 import { startDouble } from '../../../test/double/index.js'
 import { registerSigningKey, verifyCheckpoint, openCheckpointStream, signRotationStatement } from '../src/index.js'
 import { adoptTestKey, origin, appendToStreams, computeExpectedRoot } from './support/ledger.js'
@@ -65,7 +65,7 @@ describe('the checkpoint signer', () => {
 
   const onServer = async (): Promise<EventStore> => {
     const double = await startDouble()
-    const store = await openEsdbEventStore({ connectionString: double.url })
+    const store = await openEsdbStoreWithoutProjections({ connectionString: double.url })
     onTestFinished(async () => {
       await store.close()
       await double.close()

@@ -15,7 +15,7 @@ interface FeedOptions {
   /** Returns the service's public URL, without a trailing slash. It is the base of each event's `dataschema` URL. */
   readonly baseUrl?: () => string
   readonly logger?: Logger
-  /** A stream that is written to regularly. It serves as an index for finding events by time. */
+  /** The name of a stream that receives events regularly. Their timestamps are used to find the log position for a given time. */
   readonly timeIndexStream?: string
   /** The interval between heartbeats on an idle event stream. Defaults to 15 s. */
   readonly heartbeatMs?: number

@@ -25,7 +25,7 @@ export interface PagedQuery {
   /** The index to use. By default, SQLite chooses. */
   readonly index?: string
   readonly where: readonly SqlCondition[]
-  /** Each row must match one of these conditions. The rows for each condition are read in order and then merged. */
+  /** A row must match one of these conditions. Each condition is queried separately, and the sorted results are merged. */
   readonly oneOf?: readonly SqlCondition[]
   /** The columns to sort by. Together, they must be unique among the rows that match `where`. */
   readonly order: readonly string[]

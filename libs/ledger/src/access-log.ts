@@ -11,7 +11,7 @@ import {
   type JsonObject,
   type RecordedEvent,
 } from '#store'
-import { createActionMetadata, type EnvelopeContext } from './envelope.js'
+import { createApiClientEventMetadata, type EnvelopeContext } from './envelope.js'
 import type { Refusal } from './refusal.js'
 import { accessLogStream, accessEventType } from './streams.js'
 
@@ -69,8 +69,8 @@ export interface AccessLogEntry extends Pick<AccessRecord, 'method' | 'route' | 
   /** The query parameters. */
   readonly filter: { readonly [name: string]: string }
   /**
-   * The HTTP status of the response, such as 403 if the credential lacked the scope. It is null for a request that can make changes,
-   * because such a request is recorded before it runs.
+   * The HTTP status of the response, such as 403 if the credential lacked the scope. It is null for an authorized request that can make
+   * changes, because such a request is recorded before it runs.
    */
   readonly status: number | null
   /** Matches the response's `X-Request-Id` header and the service's log. */
@@ -162,7 +162,7 @@ export const createAccessLog = (store: EventStore, { sdkAppId, now }: EnvelopeCo
      * @throws StoreUnavailableError
      */
     record: async (access: AccessRecord, status?: number): Promise<void> => {
-      const metadata = { ...createActionMetadata(access.requestedBy.id, now), sdkAppId }
+      const metadata = { ...createApiClientEventMetadata(access.requestedBy.id, now), sdkAppId }
       // The event ID is random, because a repeated request is a separate access.
       const data = status === undefined ? access : { ...access, status }
       await append(accessLogStream, [{ id: randomUUID(), type: accessEventType, data, metadata }])

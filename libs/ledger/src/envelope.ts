@@ -47,7 +47,7 @@ export const addEventMetadata = (
  * Builds the metadata of an event that records an API client's action at the current time.
  * @param by the ID of the client's credential
  */
-export const createActionMetadata = (by: string, now: () => string) => {
+export const createApiClientEventMetadata = (by: string, now: () => string) => {
   const recordedAt = now()
   return {
     schema: 1,

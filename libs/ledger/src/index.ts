@@ -20,7 +20,7 @@ export { createImportTracker, type ImportTracker } from './callbacks/import-trac
 export { createCallbackImporter, type CallbackImporter, type ImportResult } from './callbacks/import-callbacks.js'
 export { createQuarantine, type Quarantine, type QuarantinedCallback, type ReplayResult } from './callbacks/quarantine.js'
 export { createCallbackReceiver, type CallbackReceiver, type HiddenEventLookup } from './callbacks/receive-callbacks.js'
-export { createActionMetadata, encodeRoomPosition, decodePosition, encodePosition } from './envelope.js'
+export { createApiClientEventMetadata, encodeRoomPosition, decodePosition, encodePosition } from './envelope.js'
 export { mentionPolicies, type Mention, type MentionPolicy } from './erasure/eraser.js'
 export { getParameterKind } from './erasure/rules/event-fields.js'
 export { containsAccount } from './erasure/rules/replace-word.js'

@@ -1,7 +1,7 @@
 import { onTestFinished } from 'vitest'
 import { KeyedMutex } from '#async'
 import { createClock } from '#store'
-import type { LiveEngine } from '#live-engine'
+import type { LiveEngineClient } from '#live-engine'
 import { decideObservation, type RecordedFact } from '#room'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createRoomLedger } from '../src/room-ledger.js'
@@ -9,7 +9,7 @@ import { createMassDeletionGuard } from '../src/drift/mass-deletion-guard.js'
 import { createMassDeletionHold } from '../src/drift/drift-hold.js'
 import { createDriftScan, type DriftScanDeps } from '../src/drift/drift-scan.js'
 
-type RoomInfoResult = Awaited<ReturnType<LiveEngine['getRoomInfo']>>
+type RoomInfoResult = Awaited<ReturnType<LiveEngineClient['getRoomInfo']>>
 export const ownedBy =
   (owner: string) =>
   (roomId: string): RoomInfoResult => ({ outcome: 'ok', vendor: {}, room: { roomId, owner, info: {} } })
@@ -44,7 +44,7 @@ export const setUpDriftScan = async (roomIds: readonly string[], overrides: Part
         checked.push(roomId)
         return vendor.respond(roomId)
       },
-    } as LiveEngine,
+    } as LiveEngineClient,
     activeRooms: ({ after }) => roomIds.filter((roomId) => after === undefined || roomId > after).slice(0, 2),
     randomActiveRoom: () => undefined,
     isBeingReconciled: () => false,

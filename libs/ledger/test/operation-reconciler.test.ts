@@ -1,14 +1,14 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { KeyedMutex } from '#async'
 import { createClock } from '#store'
-import type { LiveEngine } from '#live-engine'
+import type { LiveEngineClient } from '#live-engine'
 import { decideRequest, isOperationOpen, type Operation } from '#room'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createRoomLedger } from '../src/room-ledger.js'
 import { createOperationReconciler } from '../src/reconciliation/operation-reconciler.js'
 import { eventually } from '../../../test/support/eventually.js'
 
-type GetRoomInfo = LiveEngine['getRoomInfo']
+type GetRoomInfo = LiveEngineClient['getRoomInfo']
 const timingOut: GetRoomInfo = async () => ({ outcome: 'unknown', cause: 'timeout' })
 const hanging: GetRoomInfo = () => new Promise(() => {})
 const ownedBy =
@@ -46,7 +46,7 @@ const setUp = async (roomIds: readonly string[], vendorFor: (roomId: string) => 
         checked.push(room.roomId)
         return vendorFor(room.roomId)(room)
       },
-    } as LiveEngine,
+    } as LiveEngineClient,
     openOperations: ({ after }) => {
       const all = [...open.values()]
       return all.slice(all.findIndex(({ operationId }) => operationId === after?.operationId) + 1).slice(0, 500)

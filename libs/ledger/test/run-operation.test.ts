@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { KeyedMutex } from '#async'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createNonRoomEvent, StoreUnavailableError, type EventStore } from '#store'
-import type { CallPermitResult, LiveEngine } from '#live-engine'
+import type { CallPermitResult, LiveEngineClient } from '#live-engine'
 import { decideRequest, type Operation } from '#room'
 import { getIdempotencyStreamName, deriveOperationId } from '../src/operations/idempotency.js'
 import { createCommandQueue } from '../src/operations/run-operation.js'
@@ -47,7 +47,7 @@ const setUp = () => {
   const calls: string[] = []
   const unrecorded: { operationId: string; error: Error }[] = []
   let admission: CallPermitResult = { permit: { take: async () => 'go', release: () => undefined } }
-  const live = { admit: async () => admission } as unknown as LiveEngine
+  const live = { admit: async () => admission } as unknown as LiveEngineClient
   const callVendor: OperationRequest['callVendor'] = async () => {
     calls.push('destroy-room')
     isUnavailable = failurePoint === 'before the outcome'

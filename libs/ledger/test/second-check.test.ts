@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { KeyedMutex } from '#async'
 import { createClock } from '#store'
-import type { LiveEngine } from '#live-engine'
+import type { LiveEngineClient } from '#live-engine'
 import {
   decideVendorEvent,
   decideOutcome,
@@ -16,7 +16,7 @@ import { createRoomLedger } from '../src/room-ledger.js'
 import { createOperationReconciler } from '../src/reconciliation/operation-reconciler.js'
 import { eventually } from '../../../test/support/eventually.js'
 
-type RoomInfoResult = Awaited<ReturnType<LiveEngine['getRoomInfo']>>
+type RoomInfoResult = Awaited<ReturnType<LiveEngineClient['getRoomInfo']>>
 const roomId = 'r'
 const ownedBy = (owner: string, notice?: string): RoomInfoResult => ({
   outcome: 'ok',
@@ -71,7 +71,7 @@ const runScenario = async (
           checks.push(performance.now())
           return respond(checks.length - 1, ledger)
         },
-      } as unknown as LiveEngine,
+      } as unknown as LiveEngineClient,
       openOperations: ({ after }) => (after ? [] : open),
       roomsToReconcile: () => [],
       onError: (error) => void errors.push(error),

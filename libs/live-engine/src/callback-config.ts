@@ -1,8 +1,8 @@
 import {
   callbackCommands,
-  memberStateChangedCommand,
+  memberStateCallbackType,
   nonBlockingHooksFlag,
-  seatsChangedCommand,
+  seatsChangedCallbackType,
   toCanonicalCommand,
 } from './wire/commands.js'
 
@@ -42,7 +42,7 @@ export const buildCallbackUrl = (publicUrl: string, pathSecret: string | undefin
  */
 export const listRequiredCommands = ({ callbackKeep, recordOnAir }: CommandRequirements): readonly string[] => {
   const keptCommands = callbackKeep.filter((command) => command !== nonBlockingHooksFlag).map(toCanonicalCommand)
-  const onAirCommands = recordOnAir ? [seatsChangedCommand, memberStateChangedCommand] : []
+  const onAirCommands = recordOnAir ? [seatsChangedCallbackType, memberStateCallbackType] : []
   return [...new Set([...Object.values(callbackCommands), ...onAirCommands, ...keptCommands])]
 }
 

@@ -16,7 +16,7 @@ export type { InvalidPresenceCallback, OnAirCallback, PresenceCallback, SeatsCal
 export type { VendorFailure, VendorResult } from './client/vendor-response.js'
 export { maxQueueMs, type LiveEngineSettings } from './client/call.js'
 export type { ConfigurationFault } from './client/configuration-faults.js'
-export { createLiveEngine, type LiveEngine, type VendorCallResult, type WriteCommand } from './client/live-engine.js'
+export { createLiveEngine, type LiveEngineClient, type VendorCallResult, type WriteCommand } from './client/live-engine.js'
 export type { CallPermitResult, CallPermit } from './client/rate-limiter.js'
 export type { NewRoomInfo, UpdatableRoomInfo, VendorRoom } from './room-info.js'
 export {

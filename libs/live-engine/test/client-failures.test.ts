@@ -178,7 +178,7 @@ describe('read retries', () => {
   })
 })
 
-describe('calls that the vendor did not execute', () => {
+describe('the client, when the vendor does not execute a call', () => {
   it("reports a rejection with the vendor's message", async () => {
     const { live, vendor } = await startClient([fail(100004, 'room absent')])
     expect(await live.destroyRoom({ roomId: 'r' })).toEqual({

@@ -1,11 +1,11 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import type { ConfigurationFault, LiveEngine } from '#live-engine'
+import type { ConfigurationFault, LiveEngineClient } from '#live-engine'
 import { breakerFailureThreshold } from '../src/client/circuit-breaker.js'
 import { startClient } from './support/client.js'
 import { fail, ok, type VendorBehavior } from './support/vendor-server.js'
 
 const gatewayDown: VendorBehavior = (response) => response.writeHead(502).end()
-const destroy = (live: LiveEngine) => live.destroyRoom({ roomId: 'r' })
+const destroy = (live: LiveEngineClient) => live.destroyRoom({ roomId: 'r' })
 const times = <Value>(count: number, make: (n: number) => Value): Value[] => Array.from({ length: count }, (_, n) => make(n))
 
 /**

@@ -158,7 +158,7 @@ describe('optional fields with an undocumented type', () => {
   })
 })
 
-describe('alternative formats of required fields', () => {
+describe('the callback parser, given required fields in other formats', () => {
   const adminsOf = (Admin_Account: unknown, opType: unknown = 'add') =>
     translateToFact(withFields(samples.adminsChanged, { Admin_Account, opType })).fact.data as unknown as {
       admins: string[]
@@ -230,7 +230,7 @@ describe('alternative formats of required fields', () => {
     expect(translateToFact(bare).fact.data).toHaveProperty('entries.key1', '144115216631667826')
   })
 
-  it('reports at most 100 invalid entries as ignored', () => {
+  it('skips invalid metadata entries and lists at most 100 of them', () => {
     const Metadata = [...Array.from({ length: 5000 }, () => 5), { Key: 'a', Value: 'b' }]
     const { fact, ignored } = translateToFact(withFields(samples.metadataSet, { Metadata }))
     expect(fact.data).toHaveProperty('entries', { a: 'b' })

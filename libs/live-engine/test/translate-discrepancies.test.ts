@@ -6,7 +6,7 @@ const { withFields, withInfoFields } = samples
 const set = 'Live.CallbackAfterSetMetadata'
 const del = 'Live.CallbackAfterDelMetadata'
 
-describe('inconsistencies in vendor callbacks', () => {
+describe('the callback parser, given inconsistent vendor callbacks', () => {
   it('handles an EventTime that is at the top level, inside RoomInfo, or missing', () => {
     const inside = withFields(createdWithInfo({ EventTime: 1703589922999 }), { EventTime: undefined })
     expect(translateToFact(inside)).toMatchObject({ occurredAt: '2023-12-26T11:25:22.999Z', timeSource: 'eventTime' })

@@ -8,7 +8,7 @@ import { isSameValue } from './evidence.js'
 import { FullHistoryRequiredError, type RoomState, type TimeBounds } from './room-state.js'
 import { findLastRecordedFact, buildRoomLifeState, foldOperations } from './room.js'
 import {
-  getChangeLowerBound,
+  getEarliestChangeTime,
   getReportedInfo,
   isDestroyEventFromReconciliation,
   maxVendorClockLeadMs,
@@ -158,7 +158,7 @@ const getLifeEnd = <T>(effective: readonly RoomTimelineEntry<T>[]): SpanEnd => {
     return { until: at }
   }
   const previous = effective.at(-2)
-  return { untilWithin: { after: previous ? getChangeLowerBound(summary, previous.at) : null, by: at } }
+  return { untilWithin: { after: previous ? getEarliestChangeTime(summary, previous.at) : null, by: at } }
 }
 
 /**
@@ -232,7 +232,7 @@ const buildValueSpans = <V, T>(
     }
     const previous = spans.at(-1)
     if (previous && lastKnownAt !== null && isReconciledChangeFrom(summary, previous.value)) {
-      lastKnownAt = getChangeLowerBound(summary, lastKnownAt)
+      lastKnownAt = getEarliestChangeTime(summary, lastKnownAt)
     }
     const bounds: TimeBounds = { after: lastKnownAt, by: at }
     const isGap = reportedFrom !== undefined && !(previous && isSameValue(reportedFrom, previous.value))

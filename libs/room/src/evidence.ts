@@ -1,6 +1,6 @@
 /**
- * Compares what an operation requested with what the vendor later reported. The comparison shows which fields have the requested value, and
- * whether a later change could have overwritten the other fields.
+ * Compares an operation's requested values with what the vendor later reported. If a field does not match, the comparison also checks
+ * whether a later change could have overwritten the requested value.
  */
 import type { Fact, OperationKind, OperationParameters, RecordedFact, RoomInfo } from './events.js'
 import { getReportedInfo, getReportedOwners, withPlausibleTime } from './timeline.js'

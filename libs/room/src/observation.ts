@@ -196,7 +196,7 @@ const computeOccurredAfter = (
  * unless an event since the request has already confirmed that field. A response without any of the requested fields proves nothing. For a
  * create command, however, it is enough that the room exists.
  */
-export const isAsRequested = (operation: Operation, observed: ObservedRoom): boolean => {
+export const matchesRequestedState = (operation: Operation, observed: ObservedRoom): boolean => {
   if (getContradictedFields(operation, observed).length > 0) {
     return false
   }

@@ -50,13 +50,14 @@ export const findOwnerAt = (
 }
 
 /**
- * Determines who owned a room at time `at`, using only the surrounding part of the owner trail and the timeline.
- * @param items Consecutive items of the owner trail. They must include the last item that began by `at` and the two items after it.
- * @param placed The facts around `at`. They must include the first fact of the broadcast that contains `at`.
+ * Finds the room's owner at time `at` without loading the room's full history.
+ * @param items Consecutive owner trail entries. They must include the last entry that starts at or before `at`, and the next two entries.
+ * @param nearbyFacts The facts around `at`, in time order. They must go back to the first fact of the room's life (creation to destruction)
+ *   that was in progress at that time.
  */
 export const findOwnerInTrail = (
   items: readonly OwnerTrailItem[],
-  placed: readonly PlacedRecordedFact[],
+  nearbyFacts: readonly PlacedRecordedFact[],
   at: string,
 ): OwnerLookupResult => {
   const owner = items.findLast((item) => wasOwnerAt(item, at) === 'yes')
@@ -67,7 +68,7 @@ export const findOwnerInTrail = (
   if (possibleOwners.length > 0) {
     return describePossibleOwners(possibleOwners, items, at)
   }
-  return explainMissingOwner(placed, items, at)
+  return explainMissingOwner(nearbyFacts, items, at)
 }
 
 /** Builds the lookup result for a time at which the owner is uncertain, because the exact time of an owner change is unknown. */

@@ -22,7 +22,7 @@ import {
 } from './room-state.js'
 import {
   compareFacts,
-  getChangeLowerBound,
+  getEarliestChangeTime,
   getFactSortKey,
   getReportedInfo,
   isDestroyEventFromReconciliation,
@@ -271,7 +271,7 @@ const applyFact = (previous: Life, { fact, summary, at }: RoomTimelineEntry<Reco
         status: 'destroyed',
         destroyedAt: at,
         ...(isDestroyEventFromReconciliation(summary) && {
-          destroyedWithin: { after: getChangeLowerBound(summary, previous.updatedAt), by: at },
+          destroyedWithin: { after: getEarliestChangeTime(summary, previous.updatedAt), by: at },
         }),
         destroyCause: fact.data.cause,
         destroyedBy: [fact.id],

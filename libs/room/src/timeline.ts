@@ -219,7 +219,7 @@ export const isDestroyEventFromReconciliation = ({ type, source }: FactSummary):
  * callback set the old value at 10:00 and a reconciliation check still saw it at 10:30, the result is 10:30.
  * @param reportedAt The time of the last event that reported the old value.
  */
-export const getChangeLowerBound = ({ source, occurredAt, occurredAfter }: FactSummary, reportedAt: string): string => {
+export const getEarliestChangeTime = ({ source, occurredAt, occurredAfter }: FactSummary, reportedAt: string): string => {
   if (source !== 'reconciliation' || occurredAfter === undefined || occurredAfter > occurredAt) {
     return reportedAt
   }

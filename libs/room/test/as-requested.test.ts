@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { foldRoom, isAsRequested, type Observation, type Request } from '../src/index.js'
+import { foldRoom, matchesRequestedState, type Observation, type Request } from '../src/index.js'
 import { at, requested } from './fixtures.js'
 
 const seen = (more: Partial<Observation> = {}): Observation => ({
@@ -52,12 +52,12 @@ const cases: [Request['type'], object, string, Observation, boolean][] = [
   ['RoomCreationRequested', {}, 'does not exist', gone, false],
 ]
 
-describe('isAsRequested', () => {
+describe('matchesRequestedState', () => {
   it.each(cases)(
     'determines whether a command took effect (command: %s, parameters: %j, the room %s)',
     (type, parameters, _, observation, expected) => {
       const [operation] = foldRoom([requested(type, 'op', parameters, 0)]).operations
-      expect(isAsRequested(operation!, observation)).toBe(expected)
+      expect(matchesRequestedState(operation!, observation)).toBe(expected)
     },
   )
 })

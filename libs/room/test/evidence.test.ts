@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { foldRoom, isAsRequested, type Fact, type RoomEvent } from '../src/index.js'
+import { foldRoom, matchesRequestedState, type Fact, type RoomEvent } from '../src/index.js'
 import {
   observedMissing,
   destroyedWithLastInfo,
@@ -234,9 +234,9 @@ describe('confirming or rejecting an operation based on later commands', () => {
   it('does not assume success for an operation that the vendor never accepted', () => {
     const [before, request] = acceptedOperationEvents('OwnerChangeRequested')
     const state = foldRoom([before!, request!, requested('OwnerChangeRequested', 'second', { newOwner: 'carla' }, 20_000)])
-    expect(isAsRequested(getOperation(state, 'op'), toObservation(observed(true, 'carla')))).toBe(false)
+    expect(matchesRequestedState(getOperation(state, 'op'), toObservation(observed(true, 'carla')))).toBe(false)
     const over = foldRoom([before!, request!, destroyed().at(20_000)])
-    expect(isAsRequested(getOperation(over, 'op'), toObservation(observedMissing))).toBe(false)
+    expect(matchesRequestedState(getOperation(over, 'op'), toObservation(observedMissing))).toBe(false)
   })
 
   it.each([
@@ -248,7 +248,7 @@ describe('confirming or rejecting an operation based on later commands', () => {
     (kind, reported, observation, proven) => {
       const [before, request] = acceptedOperationEvents(kind)
       const state = foldRoom([before!, request!, fact(reported, 20_000)])
-      expect(isAsRequested(getOperation(state, 'op'), toObservation(observation))).toBe(proven)
+      expect(matchesRequestedState(getOperation(state, 'op'), toObservation(observation))).toBe(proven)
     },
   )
 })

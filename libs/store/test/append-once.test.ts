@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { createDeduplicatingAppender, type EventStore, type EventToAppend } from '../src/index.js'
-import { openEsdbEventStore } from '#store/eventstoredb'
+import { openEsdbStoreWithoutProjections } from '#store/eventstoredb'
 import { startDouble, type Double } from '../../../test/double/index.js'
 import { createMemoryStore } from './memory-store.js'
 
@@ -18,7 +18,7 @@ describe('appending events that may be duplicates', () => {
   let store: EventStore
   beforeEach(async () => {
     double = await startDouble()
-    store = await openEsdbEventStore({ connectionString: double.url })
+    store = await openEsdbStoreWithoutProjections({ connectionString: double.url })
   })
   afterEach(async () => {
     await store.close()

@@ -53,7 +53,7 @@ needing(['curl', 'jq'], 'the lines of the page on anomalies', () => {
       ])
     })
 
-    it('has a script that applies two filters together', async () => {
+    it('provides an example script that combines two filters correctly', async () => {
       await run(['anomalies.sh', 'kind=late-callback,operator-new-to-room', 'lateMs=3600000'])
       expect((await found()).map(({ kind }) => kind)).toEqual(['operator-new-to-room', 'operator-new-to-room'])
     })

@@ -37,7 +37,7 @@ describe('the API, given input that real clients send', () => {
     expect(body).toMatchObject({ type: '/problems/invalid-request', detail: 'The URL is not valid percent-encoded UTF-8.' })
   })
 
-  it('returns command request events when the "types" parameter lists them, without requiring the "include" parameter', async () => {
+  it('returns the request events listed in "types" even if "include" is omitted', async () => {
     const { body } = await get('/v1/rooms/written/history?types=RoomCreationRequested,RoomCreated').expect(200)
     expect(body.items.map(({ type }: { type: string }) => type)).toEqual(['RoomCreationRequested', 'RoomCreated'])
   })

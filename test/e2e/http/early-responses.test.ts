@@ -40,7 +40,7 @@ describe('the server, when it rejects a request before reading the body', () => 
     expect([status, JSON.parse(answer).type]).toEqual([401, '/problems/unauthorized'])
   })
 
-  it('responds with 403 to a missing scope before it checks whether the body is JSON', async () => {
+  it('returns 403 for a missing scope before checking that the body is JSON', async () => {
     await world.reader('post', '/v1/rooms').set('Content-Type', 'application/json').send('{"a":').expect(403)
     await world.api('post', '/v1/rooms').set('Content-Type', 'application/json').send('{"a":').expect(400)
   })

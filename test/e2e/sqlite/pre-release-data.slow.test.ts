@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { startService, type RunningService } from '../../../apps/service/src/startup/start.js'
 import { createSandbox, type Sandbox } from '../../../apps/sandbox/src/index.js'
 import { copyLog } from '../../../apps/cli/src/migrate/migrate-log.js'
-import { openEsdbEventStore } from '#store/eventstoredb'
+import { openEsdbStoreWithoutProjections } from '#store/eventstoredb'
 import { openSqliteEventStore } from '#store/sqlite'
 import { signCallback } from '#live-engine/wire'
 import { startDouble } from '../../double/index.js'
@@ -131,7 +131,7 @@ describe('the service, on a data directory from a pre-release version', () => {
     expect((await room('twice')).revision).toBe(before)
   })
 
-  it('uses the owner reported by the destroy callback', async () => {
+  it('takes the last owner of a destroyed room from the destroy callback', async () => {
     expect(await room('last-owner')).toMatchObject({ owner: '144115216631667826', status: 'destroyed' })
     expect(await owners('last-other')).toMatchObject({ continuous: false, gaps: [{ expected: 'anna', found: 'ben' }] })
   })
@@ -201,7 +201,7 @@ describe('the service, on a data directory from a pre-release version', () => {
     const double = await startDouble()
     const [source, target] = await Promise.all([
       openSqliteEventStore(join(folder, 'data', 'room-ledger.db')),
-      openEsdbEventStore({ connectionString: double.url }),
+      openEsdbStoreWithoutProjections({ connectionString: double.url }),
     ])
     await copyLog(source.readAll(), target, () => undefined)
     await Promise.all([source.close(), target.close()])

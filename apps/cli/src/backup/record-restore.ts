@@ -8,7 +8,7 @@ import {
   type RestoreRecord,
   type SinkState,
 } from '#audit'
-import { createActionMetadata, merkleTreeStreams } from '#ledger'
+import { createApiClientEventMetadata, merkleTreeStreams } from '#ledger'
 import type { Settings } from '#platform/settings'
 import { openSqliteEventStore } from '#store/sqlite'
 import { printError } from '../run-command.js'
@@ -33,7 +33,7 @@ export const recordRestore = async (
     const log = await inspectAuditLog(store, merkleTreeStreams, checkpoints)
 
     const requestedBy = { kind: 'apiKey', id: 'room-ledger restore' }
-    const metadata = { ...createActionMetadata(requestedBy.id, () => new Date().toISOString()), sdkAppId: settings.live.sdkAppId }
+    const metadata = { ...createApiClientEventMetadata(requestedBy.id, () => new Date().toISOString()), sdkAppId: settings.live.sdkAppId }
     const lastNumberElsewhere = Math.max(sink?.lastRestoreNumber ?? 0, replaced?.lastRestoreNumber ?? 0)
     // No other process has this copy open, so the append cannot conflict.
     return (await appendRestore(store, { ...log, lastNumberElsewhere }, { reason, requestedBy, metadata }))!

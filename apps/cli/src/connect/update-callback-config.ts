@@ -1,4 +1,4 @@
-import type { CallbackConfig, LiveEngine, VendorFailure, VendorResult } from '#live-engine'
+import type { CallbackConfig, LiveEngineClient, VendorFailure, VendorResult } from '#live-engine'
 
 /**
  * Updates the vendor's callback configuration, and tries to roll back if a step fails. The token is set first, because the new URL
@@ -6,7 +6,7 @@ import type { CallbackConfig, LiveEngine, VendorFailure, VendorResult } from '#l
  * @returns undefined on success. On failure, `isUndone` is true if the previous configuration is known to be in place.
  */
 export const updateCallbackConfig = async (
-  vendor: Pick<LiveEngine, 'getCallbackConfig' | 'setCallback' | 'setCallbackToken'>,
+  vendor: Pick<LiveEngineClient, 'getCallbackConfig' | 'setCallback' | 'setCallbackToken'>,
   previous: CallbackConfig,
   desired: CallbackConfig & { readonly url: string },
 ): Promise<{ readonly failure: VendorFailure; readonly isUndone: boolean } | undefined> => {

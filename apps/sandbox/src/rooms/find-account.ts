@@ -6,7 +6,10 @@ export function namesAccount(room: SandboxRoom, account: string): boolean {
   return [room.roomId, room.owner, room.destroyed?.operator, ...room.admins, ...room.bots, ...occupants].includes(account)
 }
 
-/** Returns true if the room's ID or text contains the account, plain or percent-encoded, with no adjacent ASCII letter or digit. */
+/**
+ * Returns true if the account ID appears as a whole word in the room's ID, attributes, or metadata. The percent-encoded account ID also
+ * matches. A whole word has no ASCII letter or digit next to it.
+ */
 export function mentionsAccount(room: SandboxRoom, account: string): boolean {
   const spellings = [account, encodeURIComponent(account)].map((spelling) => spelling.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'))
   const wholeWord = new RegExp(`(?<![A-Za-z0-9])(?:${spellings.join('|')})(?![A-Za-z0-9])`)

@@ -1,4 +1,4 @@
-import { memberStateChangedCommand } from '#live-engine/wire'
+import { memberStateCallbackType } from '#live-engine/wire'
 import { VendorApiError } from '../vendor-api-error.js'
 import type { SandboxActor, SandboxRoom } from './room.js'
 import { withRoom, readAccount, sendCallback, type SandboxContext } from './context.js'
@@ -71,7 +71,7 @@ const reportMemberState = (
   const hasOnlineMember = room.members.some((entry) => entry.online)
   room.emptySince = hasOnlineMember ? null : (room.emptySince ?? context.now())
   const isOnline = cause === 'Enter' || cause === 'HeartbeatRecover'
-  sendCallback(context, actor, room, memberStateChangedCommand, {
+  sendCallback(context, actor, room, memberStateCallbackType, {
     // Member callbacks do not include an operator account.
     Operator_Account: undefined,
     RoomId: room.roomId,

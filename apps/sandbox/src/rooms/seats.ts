@@ -1,4 +1,4 @@
-import { seatsChangedCommand } from '#live-engine/wire'
+import { seatsChangedCallbackType } from '#live-engine/wire'
 import { sendCallback, type SandboxContext } from './context.js'
 import type { SandboxActor, SandboxRoom } from './room.js'
 
@@ -37,7 +37,7 @@ export const assignSeats = (
   const newSeats = [...holders].flatMap(([index, account]) => (account === undefined ? [] : [{ index, account }]))
   room.seats = [...room.seats.filter(({ index }) => !holders.has(index)), ...newSeats].toSorted((a, b) => a.index - b.index)
   const indexes = context.seatReports.seatList === 'all' ? listSeatIndexes(room) : [...holders.keys()].toSorted((a, b) => a - b)
-  sendCallback(context, actor, room, seatsChangedCommand, {
+  sendCallback(context, actor, room, seatsChangedCallbackType, {
     Operator_Account: undefined,
     RoomId: room.roomId,
     SeatList: toVendorSeats(room, indexes),

@@ -3,7 +3,7 @@ import { Inject, Injectable } from '@nestjs/common'
 import type { AuditLog, CheckpointSigner } from '#audit'
 import type { RoomIndex } from '#index'
 import type { RetentionService, Reconciler } from '#ledger'
-import type { LiveEngine } from '#live-engine'
+import type { LiveEngineClient } from '#live-engine'
 import { withTimeout, buildProductionChecklist, type ChecklistItem, type HealthCheck, type Settings } from '#platform'
 import type { EventStore } from '#store'
 import type { Projections } from '#store/projections'
@@ -41,7 +41,7 @@ export class StatusService {
     @Inject(PROJECTIONS) private readonly projections: Projections,
     @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
     @Inject(AUDIT_LOG) private readonly auditLog: AuditLog,
-    @Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngine,
+    @Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngineClient,
     @Inject(CHECKPOINT_SIGNER) private readonly checkpointSigner: CheckpointSigner,
     @Inject(RECONCILER) private readonly reconciler: Reconciler,
     @Inject(RETENTION) private readonly retention: RetentionService,

@@ -22,7 +22,7 @@ export class AccessLogController {
   @ApiOperation({
     summary: 'List requests that required the audit:read or admin scope, newest first',
     description:
-      'Each request was recorded before its response was sent, or before it changed anything. At most 20,000 entries are scanned per page, so a page may be short or empty even if more results exist. Continue until `nextCursor` is null.',
+      'Reads are logged before the response is sent, and writes are logged before they take effect. At most 20,000 entries are scanned per page, so a page may be short or empty even if more results exist. Continue until `nextCursor` is null.',
   })
   async listAccesses(@Query() query: ListAccessLogDto, @Req() request: AuthenticatedRequest, @Res() reply: FastifyReply): Promise<void> {
     const { format, limit, cursor, ...filter } = query

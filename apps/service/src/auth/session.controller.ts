@@ -50,7 +50,7 @@ export class SessionController {
   @ApiOperation({
     summary: 'Sign in for up to 12 hours',
     description:
-      'Send either `apiKey` or `token`. The session cookie then acts as that credential in requests without an `Authorization` header. Writes must come from the same origin, as shown by `Origin` or `Sec-Fetch-Site`.',
+      'Send either `apiKey` or `token`. The session cookie then authenticates requests that have no `Authorization` header, with the same permissions. Write requests must come from the same origin, which is checked using `Origin` or `Sec-Fetch-Site`.',
   })
   async signIn(
     @Body() { apiKey, token }: SignInDto,

@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common'
-import { findCallbackConfigProblems, type LiveEngine } from '#live-engine'
+import { findCallbackConfigProblems, type LiveEngineClient } from '#live-engine'
 import type { HealthCheck, HealthResult, Settings } from '#platform'
 import { memoizeWithTtl } from '../common/single-flight.js'
 import { LIVE_ENGINE, SETTINGS } from '../infrastructure/tokens.js'
@@ -17,7 +17,7 @@ export class CallbacksHealthCheck implements HealthCheck {
 
   constructor(
     @Inject(SETTINGS) private readonly settings: Settings,
-    @Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngine,
+    @Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngineClient,
     private readonly monitor: CallbackMonitor,
     private readonly missingCallbacks: MissingCallbacksService,
   ) {}

@@ -19,7 +19,7 @@ import { SkipEventCommand } from './commands/skip-event.handler.js'
 import { TestWebhookCommand } from './commands/test-webhook.handler.js'
 import { ListAttemptsDto } from './dto/list-attempts.dto.js'
 import { RotateSecretDto } from './dto/rotate-secret.dto.js'
-import type { PresentedWebhook } from './present-webhook.js'
+import type { WebhookView } from './present-webhook.js'
 import { GetWebhookQuery } from './queries/get-webhook.handler.js'
 import { ListWebhookAttemptsQuery } from './queries/list-webhook-attempts.handler.js'
 import { ListWebhooksQuery } from './queries/list-webhooks.handler.js'
@@ -42,13 +42,13 @@ export class OutgoingWebhooksController {
     summary: "List this credential's webhooks, sorted by name",
     description: 'With the `admin` scope, all webhooks are listed.',
   })
-  async listWebhooks(@Query() params: InMemoryPageDto, @CurrentRequester() requester: Requester): Promise<Page<PresentedWebhook>> {
+  async listWebhooks(@Query() params: InMemoryPageDto, @CurrentRequester() requester: Requester): Promise<Page<WebhookView>> {
     return unwrapOrThrow(await this.queryBus.execute(new ListWebhooksQuery(params, requester)))
   }
 
   @Get(':name')
   @ApiOperation({ summary: 'Get a webhook with its state, backlog, and recent attempts' })
-  async getWebhook(@NameParam('webhook') name: string, @CurrentRequester() requester: Requester): Promise<PresentedWebhook> {
+  async getWebhook(@NameParam('webhook') name: string, @CurrentRequester() requester: Requester): Promise<WebhookView> {
     return unwrapOrThrow(await this.queryBus.execute(new GetWebhookQuery(name, requester)))
   }
 
@@ -66,7 +66,7 @@ export class OutgoingWebhooksController {
   @Post(':name/pause')
   @HttpCode(200)
   @ApiOperation({ summary: 'Pause a webhook', description: 'No event is lost. Deliveries continue when you resume the webhook.' })
-  async pauseWebhook(@NameParam('webhook') name: string, @CurrentRequester() requester: Requester): Promise<PresentedWebhook> {
+  async pauseWebhook(@NameParam('webhook') name: string, @CurrentRequester() requester: Requester): Promise<WebhookView> {
     unwrapOrThrow(await this.commandBus.execute(new PauseWebhookCommand(name, requester)))
     return this.getWebhook(name, requester)
   }
@@ -74,7 +74,7 @@ export class OutgoingWebhooksController {
   @Post(':name/resume')
   @HttpCode(200)
   @ApiOperation({ summary: 'Resume a paused or failed webhook', description: 'Pending events are retried immediately.' })
-  async resumeWebhook(@NameParam('webhook') name: string, @CurrentRequester() requester: Requester): Promise<PresentedWebhook> {
+  async resumeWebhook(@NameParam('webhook') name: string, @CurrentRequester() requester: Requester): Promise<WebhookView> {
     unwrapOrThrow(await this.commandBus.execute(new ResumeWebhookCommand(name, requester)))
     return this.getWebhook(name, requester)
   }
@@ -86,7 +86,7 @@ export class OutgoingWebhooksController {
     @NameParam('webhook') name: string,
     @Body() { to }: SeekDto,
     @CurrentRequester() requester: Requester,
-  ): Promise<PresentedWebhook> {
+  ): Promise<WebhookView> {
     unwrapOrThrow(await this.commandBus.execute(new SeekWebhookCommand(name, to, requester)))
     return this.getWebhook(name, requester)
   }
@@ -101,7 +101,7 @@ export class OutgoingWebhooksController {
     @NameParam('webhook') name: string,
     @Body() { cursor }: EventCursorDto,
     @CurrentRequester() requester: Requester,
-  ): Promise<PresentedWebhook> {
+  ): Promise<WebhookView> {
     unwrapOrThrow(await this.commandBus.execute(new SkipEventCommand(name, cursor, requester)))
     return this.getWebhook(name, requester)
   }

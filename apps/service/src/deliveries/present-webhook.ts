@@ -42,4 +42,5 @@ export const presentWebhook = (webhook: ConsumerWithLag, recentAttempts: readonl
   }
 }
 
-export interface PresentedWebhook extends ReturnType<typeof presentWebhook> {}
+/** @schemaName Webhook */
+export interface WebhookView extends ReturnType<typeof presentWebhook> {}

@@ -11,7 +11,7 @@ import {
 import type { Requester } from '#platform'
 import { SubscriberRegistry } from '../feed/subscriber-registry.js'
 import { FEED } from '../feed/tokens.js'
-import { presentWebhook, type PresentedWebhook } from './present-webhook.js'
+import { presentWebhook, type WebhookView } from './present-webhook.js'
 import { WEBHOOK_CONSUMERS } from './tokens.js'
 
 type WebhookSecrets = ReturnType<typeof getWebhookSettings>['secrets']
@@ -36,7 +36,7 @@ export class WebhookRegistry extends SubscriberRegistry {
   }
 
   /** Loads the webhook's lag and recent attempts, and returns it as the API shows it. */
-  async describe(webhook: ConsumerRecord): Promise<PresentedWebhook> {
+  async describe(webhook: ConsumerRecord): Promise<WebhookView> {
     const webhookWithLag = await this.withLag(webhook)
     const recentAttempts = await this.listAttempts(webhook.registration, recentAttemptCount)
     return presentWebhook(webhookWithLag, recentAttempts)

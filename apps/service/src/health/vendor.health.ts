@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common'
-import type { LiveEngine } from '#live-engine'
+import type { LiveEngineClient } from '#live-engine'
 import type { HealthCheck, HealthResult } from '#platform'
 import { memoizeWithTtl } from '../common/single-flight.js'
 import { LIVE_ENGINE } from '../infrastructure/tokens.js'
@@ -14,7 +14,7 @@ export class VendorHealthCheck implements HealthCheck {
   readonly informational = true
   private readonly probe = memoizeWithTtl(probeTtlMs, () => this.liveEngine.inBackground().getRoomInfo({ roomId: 'room-ledger-health' }))
 
-  constructor(@Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngine) {}
+  constructor(@Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngineClient) {}
 
   async check(): Promise<HealthResult> {
     const { outcome } = await this.probe()

@@ -1,5 +1,5 @@
 import type { Provider } from '@nestjs/common'
-import { createLiveEngine, getRemedyForVendorCode, type LiveEngine } from '#live-engine'
+import { createLiveEngine, getRemedyForVendorCode, type LiveEngineClient } from '#live-engine'
 import { registerCounter, LOGGER, type Logger, type Settings } from '#platform'
 import { LIVE_ENGINE, SETTINGS, TRACING } from './tokens.js'
 import type { Tracing } from './tracing/tracing.js'
@@ -12,11 +12,11 @@ const vendorCalls = registerCounter(
 
 const unsentVendorCalls = registerCounter(
   'room_ledger_vendor_calls_held_total',
-  'Vendor calls that were not sent, by API and cause: busy (the queue was full) or away (the vendor was unreachable)',
+  'Vendor calls that were not sent, by API and cause. The cause is `busy` if the queue was full, or `away` if the vendor was unreachable',
   ['api', 'cause'],
 )
 
-export const liveEngineProvider: Provider<LiveEngine> = {
+export const liveEngineProvider: Provider<LiveEngineClient> = {
   provide: LIVE_ENGINE,
   inject: [SETTINGS, TRACING, LOGGER],
   useFactory: (settings: Settings, tracing: Tracing | undefined, logger: Logger) =>

@@ -28,7 +28,7 @@ export const AUDIT_LOG = Symbol('AUDIT_LOG')
 /** `SigningKey`: signs checkpoints. */
 export const SIGNING_KEY = Symbol('SIGNING_KEY')
 
-/** `LiveEngine`: the client for the vendor's REST API. */
+/** `LiveEngineClient`: the client for the vendor's REST API. */
 export const LIVE_ENGINE = Symbol('LIVE_ENGINE')
 
 /** `Tracing`, or undefined if tracing is off. */

@@ -5,7 +5,7 @@ import { RequireScopes } from '#platform'
 import { unwrapOrThrow } from '../common/errors/refusals.js'
 import { RoomIdParam } from '../common/path-parameter.js'
 import { ListOnAirDto } from './dto/list-on-air.dto.js'
-import { ListOnAirQuery, type OnAirPage } from './queries/list-on-air.handler.js'
+import { ListOnAirPeriodsQuery, type OnAirPage } from './queries/list-on-air.handler.js'
 
 @ApiTags('queries')
 @RequireScopes('rooms:read')
@@ -20,6 +20,6 @@ export class OnAirController {
       'An account is on air while it holds a seat and is not reported offline. The vendor does not report whether audio or video was flowing. Seats are recorded only with `LIVE_RECORD_ON_AIR=true`.',
   })
   async listOnAir(@RoomIdParam() roomId: string, @Query() options: ListOnAirDto): Promise<OnAirPage> {
-    return unwrapOrThrow(await this.queryBus.execute(new ListOnAirQuery(roomId, options)))
+    return unwrapOrThrow(await this.queryBus.execute(new ListOnAirPeriodsQuery(roomId, options)))
   }
 }

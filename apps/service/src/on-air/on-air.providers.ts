@@ -2,7 +2,7 @@ import type { Provider } from '@nestjs/common'
 import type { RoomIndex } from '#index'
 import type { RoomLedger } from '#ledger'
 import { OnAirRecorder, OnAirStreams, SeatReconciler } from '#ledger/on-air'
-import type { LiveEngine } from '#live-engine'
+import type { LiveEngineClient } from '#live-engine'
 import { createThrottledReporter, LOGGER, type Logger, type Settings } from '#platform'
 import type { EventStore } from '#store'
 import { CacheRegistry } from '../infrastructure/cache-registry.js'
@@ -46,7 +46,7 @@ export const onAirProviders: Provider[] = [
   {
     provide: SEAT_CHECK,
     inject: [CALLBACK_EXTENSION, OnAirStreams, LIVE_ENGINE, Clock],
-    useFactory: (recorder: OnAirRecorder | undefined, streams: OnAirStreams, live: LiveEngine, { now }: Clock) =>
+    useFactory: (recorder: OnAirRecorder | undefined, streams: OnAirStreams, live: LiveEngineClient, { now }: Clock) =>
       recorder && new SeatReconciler({ live, backgroundLive: live.inBackground(), streams, recorder, now }),
   },
 ]

@@ -2,7 +2,7 @@ import type { Provider } from '@nestjs/common'
 import type { KeyedMutex } from '#async'
 import type { RoomIndex } from '#index'
 import { createImportTracker, createReconciler, type ImportTracker, type RoomLedger, type SeatCheck } from '#ledger'
-import { maxQueueMs, type LiveEngine } from '#live-engine'
+import { maxQueueMs, type LiveEngineClient } from '#live-engine'
 import { LOGGER, type Logger, type Settings } from '#platform'
 import type { EventStore } from '#store'
 import { Clock } from '../infrastructure/clock.js'
@@ -36,7 +36,7 @@ export const reconciliationProviders: Provider[] = [
       ledger: RoomLedger,
       roomIndex: RoomIndex,
       roomMutex: KeyedMutex,
-      live: LiveEngine,
+      live: LiveEngineClient,
       importMark: ImportTracker,
       clock: Clock,
       logger: Logger,

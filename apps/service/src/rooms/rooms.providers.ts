@@ -1,7 +1,7 @@
 import type { Provider } from '@nestjs/common'
 import type { KeyedMutex } from '#async'
 import { createOperationRunner, createPageCache, type OperationRunner, type PageCache, type RoomLedger, type Reconciler } from '#ledger'
-import type { LiveEngine } from '#live-engine'
+import type { LiveEngineClient } from '#live-engine'
 import { registerCounter, LOGGER, type Logger, type Settings } from '#platform'
 import type { EventStore } from '#store'
 import { CacheRegistry } from '../infrastructure/cache-registry.js'
@@ -25,7 +25,7 @@ export const operationRunnerProvider: Provider<OperationRunner> = {
     store: EventStore,
     ledger: RoomLedger,
     roomMutex: KeyedMutex,
-    live: LiveEngine,
+    live: LiveEngineClient,
     reconciler: Reconciler,
     clock: Clock,
     shutdown: ShutdownSignal,

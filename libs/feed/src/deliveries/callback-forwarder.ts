@@ -130,10 +130,7 @@ export const createCallbackForwarder = ({
         if (consumer) {
           registrations.set(name, consumer.registration)
         } else {
-          logger.warn(
-            { target: name },
-            `Too many forwarding targets are registered. Callbacks that the ledger stores will not be forwarded to ${name}`,
-          )
+          logger.warn({ target: name }, `Too many forwarding targets are registered. Recorded callbacks will not be forwarded to ${name}`)
         }
       }
     },

@@ -12,7 +12,7 @@ import {
   type Review,
   type ReviewData,
 } from '#room'
-import { createActionMetadata, type EnvelopeContext } from '../envelope.js'
+import { createApiClientEventMetadata, type EnvelopeContext } from '../envelope.js'
 import type { Refusal } from '../refusal.js'
 import { loadRoomWithoutBodies } from './search-room.js'
 
@@ -57,7 +57,7 @@ export const createReviewRecorder = (store: EventStore, { sdkAppId, now }: Envel
       if (existing[0] && !existing.includes(undefined)) {
         return existing[0]
       }
-      const metadata = { ...createActionMetadata(by.id, now), sdkAppId, $causationId: eventId }
+      const metadata = { ...createApiClientEventMetadata(by.id, now), sdkAppId, $causationId: eventId }
       const data: ReviewData = { eventId, kinds: anomalies.map(({ kind }) => kind), note, requestedBy: by }
       const event = { id: randomUUID(), type: reviewEventType, data: data as unknown as JsonObject, metadata }
       await store.append(toRoomStreamName(roomId), [event], 'any')

@@ -10,7 +10,7 @@ import {
   type EventToAppend,
 } from '#store'
 import type { EnvelopeContext } from '../envelope.js'
-import { toRawCallbackEvent, getRawCallbackStreamName, type PassthroughCallback, type BeforeHookResponse } from './raw-callback.js'
+import { toRawCallbackEvent, getRawCallbackStreamName, type PassthroughCallback, type PreActionCallbackResponse } from './raw-callback.js'
 
 const retryDelayMs = 1_000
 /** The maximum total size of the queued events, in characters of JSON. It limits memory use during a store outage. */
@@ -52,7 +52,7 @@ export class BeforeHookRecorder {
   }
 
   /** Queues the callback to be stored as a new event, even if an identical callback is already stored. */
-  record(hook: PassthroughCallback, { status, body }: BeforeHookResponse): void {
+  record(hook: PassthroughCallback, { status, body }: PreActionCallbackResponse): void {
     const response = { status, body: body.slice(0, maxResponseLength).toWellFormed() }
     const event = toRawCallbackEvent(this.stamp, { ...hook, occurrence: randomUUID(), response })
     const size = JSON.stringify(event).length

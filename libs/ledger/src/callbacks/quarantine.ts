@@ -3,12 +3,12 @@ import type { Page } from '#index'
 import { decodeListCursor, encodeListCursor, type EventStore, type RecordedEvent } from '#store'
 import { importedCallbackSource } from '#live-engine'
 import type { CallbackEvidence } from '#room'
-import { deriveId, createActionMetadata } from '../envelope.js'
+import { deriveId, createApiClientEventMetadata } from '../envelope.js'
 import type { Refusal } from '../refusal.js'
 import { quarantinePrefix } from '../streams.js'
 import type { CallbackReceipt } from './receipt.js'
 import type { CallbackReceiver } from './receive-callbacks.js'
-import type { BeforeHookResponse } from './raw-callback.js'
+import type { PreActionCallbackResponse } from './raw-callback.js'
 
 export interface QuarantinedCallback {
   readonly eventId: string
@@ -70,14 +70,14 @@ export const createQuarantine = (store: EventStore, receive: CallbackReceiver['r
       const { callback, recordedAt } = toQuarantinedCallback(event)
       // For an imported callback, `recordedAt` is the time of the import and cannot serve as the receipt time.
       const receivedAt = callback.receivedAt ?? (callback.receivedFrom === importedCallbackSource ? undefined : recordedAt)
-      const response = event.data['response'] as BeforeHookResponse | undefined
+      const response = event.data['response'] as PreActionCallbackResponse | undefined
       // Omit the HTTP request so that the callback is not forwarded again. The original quarantined event already triggers forwarding.
       const receipt = await receive({ ...callback, receivedAt, request: undefined, occurrence: eventId, response })
       if (receipt.kind === 'quarantined' || receipt.kind === 'refused') {
         return { refused: 'still-not-recognised', why: receipt.why }
       }
       const result = receipt.kind
-      const metadata = { ...createActionMetadata(by, now), $causationId: eventId }
+      const metadata = { ...createApiClientEventMetadata(by, now), $causationId: eventId }
       const id = deriveId('replay', eventId, metadata.recordedAt)
       await store.append(event.stream, [{ id, type: 'CallbackReplayed', data: { eventId, result }, metadata }], 'any')
       return { eventId, result }

@@ -1,16 +1,16 @@
 import type { EventToAppend, JsonObject } from '#store'
-import { cloudRecordingChangedCommand, type ParsedCallback } from '#live-engine'
+import { cloudRecordingCallbackType, type ParsedCallback } from '#live-engine'
 import { deriveId, createSalt, type EnvelopeContext } from '../envelope.js'
 import { allowlistedCallbackStreamPrefix, quarantinePrefix } from '../streams.js'
 
 /** The HTTP response to a before-hook, which is a callback that the vendor sends before it performs an action. */
-export type BeforeHookResponse = { readonly status: number; readonly body: string }
+export type PreActionCallbackResponse = { readonly status: number; readonly body: string }
 
 /** Extra data for a before-hook callback. These callbacks have no ID or timestamp, so two separate calls can have identical content. */
 export interface BeforeHookDetails {
   /** Distinguishes separate callbacks that have identical content. A callback is a duplicate only if this value matches too. */
   readonly occurrence?: string | undefined
-  readonly response?: BeforeHookResponse | undefined
+  readonly response?: PreActionCallbackResponse | undefined
 }
 
 /**
@@ -46,7 +46,7 @@ export const toRawCallbackEvent = ({ sdkAppId, now }: EnvelopeContext, passthrou
   }
   // The vendor sends the cloud recording callback under two command names. Map both to one, so that they produce the same event ID.
   // Other commands are left as they are, because mapping them would change event IDs that earlier releases have already stored.
-  const queryCommand = kind === 'kept' && command === cloudRecordingChangedCommand ? cloudRecordingChangedCommand : commandInQuery
+  const queryCommand = kind === 'kept' && command === cloudRecordingCallbackType ? cloudRecordingCallbackType : commandInQuery
   const identity = [category, sdkAppId, command, queryCommand, contentSha256]
   if (occurrence !== undefined) {
     identity.push(occurrence)

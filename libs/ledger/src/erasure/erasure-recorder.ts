@@ -11,7 +11,7 @@ import {
 } from '#store'
 import { onAirStreamPrefix, parseOnAirStreamName, roomStreamPrefix, toRoomStreamName } from '#room'
 import { toMerkleLeaf } from '#audit'
-import { deriveId, createActionMetadata, type EnvelopeContext } from '../envelope.js'
+import { deriveId, createApiClientEventMetadata, type EnvelopeContext } from '../envelope.js'
 import { erasuresStream } from '../streams.js'
 import { readWholeStream } from './own-events.js'
 
@@ -106,7 +106,7 @@ export const createErasureRecorder = (
         id: deriveId('erased', erasureId, hash('sha256', remains.join())),
         type: isInRoom ? roomRecordType : 'SubjectErased',
         data: { erasureId, ...(cursorOf && { cursors: chunk.map(cursorOf) }) },
-        metadata: { ...createActionMetadata(by, now), sdkAppId, remains },
+        metadata: { ...createApiClientEventMetadata(by, now), sdkAppId, remains },
       })
     }
     await (isInRoom ? appendToRoom(recordStream, records, erasureId) : append(erasuresStream, records))

@@ -5,7 +5,7 @@ import { Backoff, KeyedMutex, PeriodicTask, type BackoffPolicy } from '#async'
 import type { Projector } from '#index/derived'
 import { roomStreamPrefix, type Requester } from '#room'
 import { markErrorAsSensitive, createDeduplicatingAppender, StoreUnavailableError, type EventStore, type RecordedEvent } from '#store'
-import { deriveId, createActionMetadata, type EnvelopeContext } from '../envelope.js'
+import { deriveId, createApiClientEventMetadata, type EnvelopeContext } from '../envelope.js'
 import { erasuresStream } from '../streams.js'
 import { getDefaultMentionPolicy, type Mention, type MentionPolicy } from './eraser.js'
 import { ErasureJournal, type ErasureRequest, type PendingErasure } from './erasure-journal.js'
@@ -108,7 +108,7 @@ export const createAccountErasureService = (deps: AccountErasureServiceDeps) => 
   let retryTimer: NodeJS.Timeout | undefined
 
   const read = (stream: string): Promise<RecordedEvent[]> => Array.fromAsync(store.readStream(stream))
-  const metadataOf = (by: string) => ({ ...createActionMetadata(by, stamp.now), sdkAppId: stamp.sdkAppId })
+  const metadataOf = (by: string) => ({ ...createApiClientEventMetadata(by, stamp.now), sdkAppId: stamp.sdkAppId })
 
   /** Pauses event deliveries. They stay paused if an erasure attempt fails, because their saved progress may still use old room IDs. */
   const pauseDeliveries = async (): Promise<void> => {

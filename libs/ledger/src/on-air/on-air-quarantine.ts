@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto'
-import { memberStateChangedCommand } from '#live-engine'
+import { memberStateCallbackType } from '#live-engine'
 import type { CallbackEvidence } from '#room'
 import { createDeduplicatingAppender, type DeduplicatingAppender, type EventStore } from '#store'
 import { getRawCallbackStreamName, toRawCallbackEvent } from '../callbacks/raw-callback.js'
@@ -26,7 +26,7 @@ export class OnAirQuarantine {
    * a change in the vendor's format is visible but cannot flood the store.
    */
   async storeWithoutBody(why: string, receivedFrom = 'unknown'): Promise<CallbackReceipt> {
-    const command = memberStateChangedCommand
+    const command = memberStateCallbackType
     const day = this.stamp.now().slice(0, 10)
     await this.append(command, why, { command, receivedFrom, body: '', bodySha256: hash('sha256', '', 'hex') }, `${day} ${why}`)
     return { kind: 'quarantined', why, isBodyOmitted: true }

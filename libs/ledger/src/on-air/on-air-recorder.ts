@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { createKeyedBatcher, forEachConcurrent, PeriodicTask } from '#async'
 import {
-  memberStateChangedCommand,
-  seatsChangedCommand,
+  memberStateCallbackType,
+  seatsChangedCallbackType,
   type InvalidPresenceCallback,
   type PresenceCallback,
   type SeatsCallback,
@@ -236,7 +236,7 @@ export class OnAirRecorder implements CallbackExtension {
           return { kind: 'ignored' }
         }
         return callback.type === 'SeatsChanged'
-          ? this.quarantine.storeInFull(seatsChangedCommand, why, callback.callback)
+          ? this.quarantine.storeInFull(seatsChangedCallbackType, why, callback.callback)
           : this.quarantine.storeWithoutBody(why)
       })
     }
@@ -260,7 +260,7 @@ export class OnAirRecorder implements CallbackExtension {
     const mayNameViewer = accounts.some((account) => !roomId || !account || !this.participants.isKnown(roomId, account))
     return mayNameViewer
       ? this.quarantine.storeWithoutBody(why, callback.receivedFrom)
-      : this.quarantine.storeInFull(memberStateChangedCommand, why, callback)
+      : this.quarantine.storeInFull(memberStateCallbackType, why, callback)
   }
 }
 

@@ -7,7 +7,7 @@ import type { RoomLedger } from '../room-ledger.js'
 /** The maximum number of seat events and presence reports to cache across all rooms. Each takes about 200 bytes. */
 const maxCachedItems = 300_000
 
-/** The state of a room's on-air stream that is needed to decide which seat and presence events to record. */
+/** The state needed to decide which seat and presence events to record. It is built from the room's earlier seat and presence events. */
 export interface OnAirState {
   /** The `SeatsChanged` events by ID, without their callbacks. */
   readonly seatEvents: Map<string, OnAirEvent>

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
-import type { LiveEngine } from '#live-engine'
+import type { LiveEngineClient } from '#live-engine'
 import { buildBroadcasts, findSeatDifferences, getOccupiedSeats, ledgerActor, type RoomState } from '#room'
 import { deriveId } from '../envelope.js'
 import type { SeatCheck, SeatCheckOutcome } from '../extensions.js'
@@ -15,8 +15,8 @@ import { listOwners } from './participants.js'
 const maxRememberedRooms = 100_000
 
 export interface SeatReconcilerDeps {
-  readonly live: Pick<LiveEngine, 'getSeatList'>
-  readonly backgroundLive: Pick<LiveEngine, 'getSeatList'>
+  readonly live: Pick<LiveEngineClient, 'getSeatList'>
+  readonly backgroundLive: Pick<LiveEngineClient, 'getSeatList'>
   readonly streams: OnAirStreams
   readonly recorder: Pick<OnAirRecorder, 'addParticipants'>
   readonly now: () => string

@@ -2,7 +2,7 @@ import { isRoomAlreadyOwned, type CallPermit, type VendorCallResult } from '#liv
 import {
   decideObservation,
   decideOutcome,
-  isAsRequested,
+  matchesRequestedState,
   needsReconciliation,
   type Operation,
   type Outcome,
@@ -69,5 +69,5 @@ const checkExistingRoom = async (deps: VendorCallDeps, operation: Operation, ven
     return ['unknown', 'held', 'throttled'].includes(observation.failure.outcome) ? { outcome } : undefined
   }
   const outcome: Outcome = { type: 'RequestAccepted', data: { operationId, vendor } }
-  return isAsRequested(operation, observation) ? { outcome, observation } : undefined
+  return matchesRequestedState(operation, observation) ? { outcome, observation } : undefined
 }

@@ -13,8 +13,8 @@ const maxCommandsPerRoom = 100
 const retryAfterMs = 1000
 
 /**
- * The vendor API that each operation calls. Each API has its own rate limit, which is applied first so that a throttled request is never
- * stored.
+ * The vendor API that each operation calls. Each API has its own rate limit. The limit is checked before the operation is stored, so a
+ * throttled request is never recorded.
  */
 const rateLimitedApis: Readonly<Record<OperationKind, WriteCommand>> = {
   'create-room': 'createRoom',

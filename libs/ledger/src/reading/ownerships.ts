@@ -1,6 +1,6 @@
 import { yieldIfBusy } from '#async'
 import {
-  buildSegmentOwnerships,
+  buildOwnershipPeriods,
   completeOwnerships,
   findOwnerInTrail,
   findSegmentAt,
@@ -89,7 +89,7 @@ const readSegmentOwnerships = async (
     const { facts } = await reader.readSegment(roomId, segment)
     const entries = await readEntries(facts)
     await yieldIfBusy()
-    ownerships = buildSegmentOwnerships(segment.snapshot, entries, at)
+    ownerships = buildOwnershipPeriods(segment.snapshot, entries, at)
     if (isCacheable) {
       reader.ownerships.set(segment, ownerships)
     }

@@ -1,11 +1,11 @@
 import type { KeyedMutex } from '#async'
-import { isRoomNotFound, type LiveEngine, type VendorFailure } from '#live-engine'
+import { isRoomNotFound, type LiveEngineClient, type VendorFailure } from '#live-engine'
 import { decideObservation, isBackfilled, type Observation, type RoomState } from '#room'
 import { deriveId } from '../envelope.js'
 import type { RoomLedger } from '../room-ledger.js'
 
 export interface RoomReconciliationDeps {
-  readonly live: LiveEngine
+  readonly live: LiveEngineClient
   readonly ledger: RoomLedger
   readonly now: () => string
   /** Serializes the vendor calls for each room. Commands and reconciliation checks use the same mutex. */

@@ -2,7 +2,7 @@ import {
   acceptedButNotDoneCause,
   decideObservation,
   decideOutcome,
-  isAsRequested,
+  matchesRequestedState,
   isOperationContradicted,
   isOperationOpen,
   type UncommittedRoomEvent,
@@ -59,7 +59,7 @@ export const resolveOperation = (deps: ResolveOperationDeps, { roomId, operation
 
 /**
  * Decides whether the room state from the vendor confirms or rejects an open operation. Returns no events if the room must be checked
- * again.
+ * again. Returns `contradicted` the first time the room state contradicts an accepted operation, because rejecting it takes a second check.
  */
 const decideResolution = (
   state: RoomState,
@@ -80,7 +80,7 @@ const decideResolution = (
     ]
   }
   if (status !== 'accepted') {
-    if (isAsRequested(operation, observation)) {
+    if (matchesRequestedState(operation, observation)) {
       return decideObservation(state, observation)
     }
     return Date.parse(observation.observedAt) < Date.parse(answeredAt ?? requestedAt) + graceMs ? [] : reject({}, 'not-as-requested')

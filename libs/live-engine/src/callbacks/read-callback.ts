@@ -5,9 +5,9 @@ import { FieldReader, isObject } from '../translate/field-reader.js'
 import { readOccurrenceTime } from '../translate/time.js'
 import {
   callbackCommands,
-  memberStateChangedCommand,
+  memberStateCallbackType,
   restApiPlatformName,
-  seatsChangedCommand,
+  seatsChangedCallbackType,
   vendorSystemAccount,
 } from '../wire/commands.js'
 import { decodeUtf8, parseVendorJson, type InvalidJson, type VendorJson, type VendorObject } from '../wire/json.js'
@@ -78,7 +78,7 @@ export const createCallbackReader = (options: CallbackReaderOptions) => {
       return withEvidence(classified)
     }
     const { command } = classified
-    if (recordOnAir && (command === seatsChangedCommand || command === memberStateChangedCommand)) {
+    if (recordOnAir && (command === seatsChangedCallbackType || command === memberStateCallbackType)) {
       return readOnAirCallback({ raw, text, command, content: parsed.value, body, now }, options)
     }
     if (classified.kind === 'other') {
@@ -134,10 +134,10 @@ const readOnAirCallback = (
   const toEvidence = (request = raw): CallbackEvidence => toStoredCallback(request, text, command, content)
   const info = body.object('RoomInfo')
   const roomId = readRoomId(body, info)
-  const change = command === seatsChangedCommand ? readSeatList(body) : readPresence(body)
+  const change = command === seatsChangedCallbackType ? readSeatList(body) : readPresence(body)
   if (roomId === undefined || change === undefined || body.problems.size > 0) {
     const why = [...body.problems].join('; ')
-    if (isKept || command === seatsChangedCommand) {
+    if (isKept || command === seatsChangedCallbackType) {
       return { ...toUnrecognizedCallback(command, why), callback: toEvidence() }
     }
     const accounts = readMemberAccounts(body) ?? []

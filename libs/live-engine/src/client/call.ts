@@ -172,7 +172,7 @@ export const createVendorCaller = (settings: LiveEngineSettings) => {
       breaker.recordFailure(true)
     }
   }
-  /** Reserves a rate limiter slot for one call. See `LiveEngine.admit`. */
+  /** Reserves a rate limiter slot for one call. See `LiveEngineClient.admit`. */
   const admit = async (command: string, background = false): Promise<CallPermitResult> => {
     if (breaker.claimProbe()) {
       await Promise.race([probe(), sleep(maxProbeMs, undefined, { ref: false })])

@@ -21,18 +21,18 @@ import type { CallPermit } from './rate-limiter.js'
  * A client for the vendor's REST API. Vendor and network failures are returned as values, never thrown. A write with an unknown
  * outcome is never retried.
  */
-export interface LiveEngine extends Readonly<ReturnType<typeof createCalls>> {
+export interface LiveEngineClient extends Readonly<ReturnType<typeof createCalls>> {
   /** Returns a client for background work. It shares this client's connections and limits, but its room reads have a lower priority. */
-  readonly inBackground: () => LiveEngine
+  readonly inBackground: () => LiveEngineClient
 }
 
 /**
  * Creates a client for the vendor's REST API.
  * @throws TypeError if `baseUrl` is not a URL
  */
-export const createLiveEngine = (settings: LiveEngineSettings): LiveEngine => {
+export const createLiveEngine = (settings: LiveEngineSettings): LiveEngineClient => {
   const caller = createVendorCaller(settings)
-  const inBackground = (): LiveEngine => ({ ...createCalls(caller, true), inBackground })
+  const inBackground = (): LiveEngineClient => ({ ...createCalls(caller, true), inBackground })
   return { ...createCalls(caller, false), inBackground }
 }
 

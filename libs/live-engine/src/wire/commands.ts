@@ -55,22 +55,22 @@ export const callbackCommands = {
   adminsChanged: 'Live.CallbackAfterModifyAdmin',
 } as const
 
-export const seatsChangedCommand = 'Mic.CallbackAfterSeatInfoChanged'
+export const seatsChangedCallbackType = 'Mic.CallbackAfterSeatInfoChanged'
 
-export const memberStateChangedCommand = 'Live.CallbackAfterMemberStateChanged'
+export const memberStateCallbackType = 'Live.CallbackAfterMemberStateChanged'
 /**
  * An alias for the member state callback. Some vendor examples use it in the query string, but not the body (see
  * https://trtc.io/document/64424).
  */
 export const memberStateChangedAlias = 'Live.CallbackMemberStateChanged'
 
-export const cloudRecordingChangedCommand = 'Live.CallbackAfterCloudRecordingChanged'
+export const cloudRecordingCallbackType = 'Live.CallbackAfterCloudRecordingChanged'
 /** The name of the cloud recording callback on the vendor's international site (see https://trtc.io/document/78428). */
 const cloudRecordingChangedAlias = 'Follow.CallbackAfterCloudRecordingChanged'
 
 const commandAliases: ReadonlyMap<string, string> = new Map([
-  [memberStateChangedAlias, memberStateChangedCommand],
-  [cloudRecordingChangedAlias, cloudRecordingChangedCommand],
+  [memberStateChangedAlias, memberStateCallbackType],
+  [cloudRecordingChangedAlias, cloudRecordingCallbackType],
 ])
 
 /** Returns the canonical name of a callback type. The vendor uses two names for some types. */
@@ -87,7 +87,7 @@ export const nonBlockingHooksFlag = 'Live.CallbackBeforeCallBackNotBlock'
  * names (see https://www.tencentcloud.com/document/product/647/78428, https://cloud.tencent.com/document/product/269/129603).
  */
 export const otherCallbackCommands = [
-  memberStateChangedCommand,
+  memberStateCallbackType,
   memberStateChangedAlias,
   'Live.CallbackAfterCreateRoomReachingThreshold',
   'Live.CallbackAfterCreateBattle',
@@ -95,13 +95,13 @@ export const otherCallbackCommands = [
   'Live.CallbackAfterEndBattle',
   'Live.CallbackBeforeSendGift',
   nonBlockingHooksFlag,
-  seatsChangedCommand,
+  seatsChangedCallbackType,
   'Group.CallbackBeforeSendMsg',
   'Group.CallbackAfterSendMsg',
   'Follow.CallbackAfterFollowAdd',
   'Follow.CallbackAfterFollowDelete',
   cloudRecordingChangedAlias,
-  cloudRecordingChangedCommand,
+  cloudRecordingCallbackType,
 ] as const
 
 /** Our own callback type for testing whether callbacks arrive. The service acknowledges it without storing it. */

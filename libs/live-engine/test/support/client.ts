@@ -1,4 +1,4 @@
-import { createLiveEngine, type LiveEngine, type LiveEngineSettings } from '#live-engine'
+import { createLiveEngine, type LiveEngineClient, type LiveEngineSettings } from '#live-engine'
 import { onTestFinished } from 'vitest'
 import { startVendor, type VendorBehavior, type VendorServer } from './vendor-server.js'
 
@@ -8,7 +8,7 @@ export const clientSettings = { sdkAppId: 1400000000, adminAccount: 'administrat
 export const startClient = async (
   behaviors: readonly VendorBehavior[],
   overrides: Partial<LiveEngineSettings> = {},
-): Promise<{ live: LiveEngine; vendor: VendorServer }> => {
+): Promise<{ live: LiveEngineClient; vendor: VendorServer }> => {
   const vendor = await startVendor(...behaviors)
   const live = createLiveEngine({ baseUrl: vendor.url, timeoutMs: 4000, ...clientSettings, ...overrides })
   onTestFinished(async () => {

@@ -56,7 +56,7 @@ const reasonsByErrorCode: Readonly<Record<string, string>> = {
   ERR_JWS_SIGNATURE_VERIFICATION_FAILED: 'The signature of the token is invalid.',
   ERR_JWKS_NO_MATCHING_KEY: 'The issuer has no signing key that matches the key ID and algorithm of the token (kid, alg).',
   ERR_JWKS_MULTIPLE_MATCHING_KEYS: 'The token must identify its signing key (kid).',
-  ERR_JOSE_ALG_NOT_ALLOWED: 'The signing algorithm of the token is not supported (alg).',
+  ERR_JOSE_ALG_NOT_ALLOWED: 'The signing algorithm (alg) of the token is not supported.',
   ERR_JOSE_NOT_SUPPORTED: 'The token uses an unsupported algorithm (alg) or requires an unknown extension (crit).',
 }
 const reasonsByClaim: Readonly<Record<string, string>> = {

@@ -50,7 +50,7 @@ export const buildProductionChecklist = (settings: Settings): readonly Checklist
     'api-keys': [false, 'API_KEYS_FILE is not set, so clients do not have their own API keys'],
     'ledger-origin': [
       !ledgerOrigin.startsWith('room-ledger.local/'),
-      'LEDGER_ORIGIN is the default, so checkpoints do not have a unique name. Set it before the first start, because it cannot be changed later',
+      'LEDGER_ORIGIN still has its default value, so checkpoints do not uniquely identify this ledger. Set it before you start the service for the first time, because it cannot be changed later',
     ],
     'checkpoint-sink': [
       audit.checkpointSink !== undefined && !isSinkInDataDir,

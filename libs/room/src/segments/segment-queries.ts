@@ -92,7 +92,7 @@ export const readSegmentHistory = (
  * Builds the ownership periods that begin in a segment, ignoring later segments. Pass the result to `completeOwnerships`.
  * @param at If set, owner changes after this time are ignored when computing each item's `late` flag.
  */
-export const buildSegmentOwnerships = (
+export const buildOwnershipPeriods = (
   snapshot: SegmentSnapshot,
   entries: readonly OwnerTrailEntry[],
   at: string | undefined,

@@ -59,8 +59,8 @@ function* findSafeBoundaries({ lifecycle }: SegmentSnapshot, placed: readonly Ti
   const unsafeSeconds = new Set(
     placed.filter(({ summary }) => isSecondPrecisionCreateEvent(summary)).map(({ summary }) => getSecond(summary.occurredAt)),
   )
-  /** Whether the room is known to be open. After a room is destroyed, a later fact may still reveal that it had been re-created. */
-  let isInCertainLife = lifecycle.isOpen
+  /** Whether the room is known to be open. False does not mean closed: a later fact may show that a destroyed room was re-created. */
+  let isKnownOpen = lifecycle.isOpen
   /** True while the order of simultaneous owner changes is undecided. The next fact that reports an owner decides the order. */
   let hasUnresolvedTie = false
   /**
@@ -74,18 +74,18 @@ function* findSafeBoundaries({ lifecycle }: SegmentSnapshot, placed: readonly Ti
     const { summary, at, beginsLife } = current
     const previous = placed[index - 1]
     const isNewTime = previous !== undefined && previous.at < at && !unsafeSeconds.has(getSecond(at))
-    if (isNewTime && isInCertainLife && !hasUnresolvedTie && Date.parse(at) > ownerSettlesAtMs) {
+    if (isNewTime && isKnownOpen && !hasUnresolvedTie && Date.parse(at) > ownerSettlesAtMs) {
       yield index
     }
 
     if (beginsLife) {
-      isInCertainLife = isCertainStart(current)
+      isKnownOpen = isCertainStart(current)
       hasUnresolvedTie = false
       ownerSettlesAtMs = -Infinity
       owner = undefined
     }
     if (summary.type === 'RoomDestroyed') {
-      isInCertainLife = false
+      isKnownOpen = false
     }
     if (summary.to === undefined) {
       continue

@@ -1,4 +1,4 @@
 /** The EventStoreDB adapter for the event store and the projections. Start reading at `open.ts`. */
 export { InvalidConnectionStringError } from './connection.js'
-export { openEsdbEventStore, openEventStoreDb, type EsdbEventStoreOptions } from './open.js'
+export { openEsdbStoreWithoutProjections, openEventStoreDb, type EsdbEventStoreOptions } from './open.js'
 export { ProjectionRequestRejectedError } from './projections/errors.js'

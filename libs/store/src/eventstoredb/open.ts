@@ -92,4 +92,5 @@ export const openEventStoreDb = async (options: EsdbEventStoreOptions) => {
 }
 
 /** Opens only the event store. Throws the same errors as `openEventStoreDb`. */
-export const openEsdbEventStore = async (options: EsdbEventStoreOptions): Promise<EventStore> => (await openEventStoreDb(options)).store
+export const openEsdbStoreWithoutProjections = async (options: EsdbEventStoreOptions): Promise<EventStore> =>
+  (await openEventStoreDb(options)).store

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { StoreUnavailableError } from '#store'
 import { startDouble, type Double } from '../../../../test/double/index.js'
 import { appendOk, collect, numberedEvent, expectWithin } from '../store-fixture.js'
-import { openEsdbEventStore } from '../../src/eventstoredb/index.js'
+import { openEsdbStoreWithoutProjections } from '../../src/eventstoredb/index.js'
 
 const users = {
   admin: { password: 'changeit', groups: ['$admins'] },
@@ -20,7 +20,8 @@ describe('a server with users and TLS', () => {
     await admin.dispose()
   })
   afterAll(() => double.close())
-  const opened = async (user: string, password: string) => openEsdbEventStore({ connectionString: double.urlAs(user, password) })
+  const opened = async (user: string, password: string) =>
+    openEsdbStoreWithoutProjections({ connectionString: double.urlAs(user, password) })
 
   it('accepts a password with percent-encoded special characters', async () => {
     const store = await opened('service', users.service.password)
@@ -80,7 +81,9 @@ describe('a server with users and TLS', () => {
 describe('a server without TLS', () => {
   it('denies access because the client silently omits the credentials', async () => {
     const double = await startDouble({ users: { admin: { password: 'changeit', groups: ['$admins'] } } })
-    const store = await openEsdbEventStore({ connectionString: double.urlAs('admin', 'wrong') }).catch((error: unknown) => error)
+    const store = await openEsdbStoreWithoutProjections({ connectionString: double.urlAs('admin', 'wrong') }).catch(
+      (error: unknown) => error,
+    )
     expect(store).toBeInstanceOf(StoreUnavailableError)
     expect(String(store)).toContain('access denied')
     await double.close()

@@ -1,6 +1,6 @@
 import { describe } from 'vitest'
 import { describeEventStoreConformance } from '../conformance.js'
-import { openEsdbEventStore } from '../../src/eventstoredb/index.js'
+import { openEsdbStoreWithoutProjections } from '../../src/eventstoredb/index.js'
 import { esdbTestServers, logTestedServers } from './test-servers.js'
 import { describeConnectionDrops } from './connection-drops.js'
 
@@ -9,12 +9,12 @@ logTestedServers('EventStoreDB conformance')
 describe.each(esdbTestServers)('on $name', (engine) => {
   const server = engine.use()
   describeEventStoreConformance(`EventStoreDB (${engine.name})`, async () => {
-    let store = await openEsdbEventStore({ connectionString: server.url })
+    let store = await openEsdbStoreWithoutProjections({ connectionString: server.url })
     return {
       store,
       reopen: async () => {
         await store.close()
-        return (store = await openEsdbEventStore({ connectionString: server.url }))
+        return (store = await openEsdbStoreWithoutProjections({ connectionString: server.url }))
       },
       close: () => store.close(),
     }

@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { describe, expect, it } from 'vitest'
 import type { EventStore } from '#store'
 import { appendOk, collect, numberedEvent, isCaughtUp, createUniqueCategory, expectWithin, flattenBatches } from '../store-fixture.js'
-import { openEsdbEventStore } from '../../src/eventstoredb/index.js'
+import { openEsdbStoreWithoutProjections } from '../../src/eventstoredb/index.js'
 
 /** Starts a TCP proxy whose connections can be cut while responses are in flight. */
 const startCuttableProxy = async (url: string) => {
@@ -44,7 +44,7 @@ export const describeConnectionDrops = (server: { readonly url: string }): void 
   describe('a connection that is dropped repeatedly', () => {
     it('does not lose or duplicate events for writers or subscribers', async () => {
       const line = await startCuttableProxy(server.url)
-      const store = await openEsdbEventStore({ connectionString: line.url })
+      const store = await openEsdbStoreWithoutProjections({ connectionString: line.url })
       const category = createUniqueCategory()
       const prefixes = [`${category}-`]
       const seen: unknown[] = []

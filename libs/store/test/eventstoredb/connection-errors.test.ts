@@ -5,13 +5,13 @@ import { StoreUnavailableError } from '#store'
 import { makeCertificate } from '../../../../test/double/certificate.js'
 import { startCluster, startDouble } from '../../../../test/double/index.js'
 import { expectWithin } from '../store-fixture.js'
-import { InvalidConnectionStringError, openEsdbEventStore } from '../../src/eventstoredb/index.js'
+import { InvalidConnectionStringError, openEsdbStoreWithoutProjections } from '../../src/eventstoredb/index.js'
 import { collectMessages } from '../../../../test/support/test-logger.js'
 
 // These tests run concurrently, because each one waits for the whole startup retry budget.
 describe.concurrent('opening a connection to EventStoreDB', () => {
   it('throws StoreUnavailableError if nothing listens on the port', async () => {
-    const opening = openEsdbEventStore({ connectionString: 'esdb://127.0.0.1:1?tls=false' })
+    const opening = openEsdbStoreWithoutProjections({ connectionString: 'esdb://127.0.0.1:1?tls=false' })
     await expect(expectWithin('a response', opening)).rejects.toThrow(StoreUnavailableError)
   })
 
@@ -19,7 +19,7 @@ describe.concurrent('opening a connection to EventStoreDB', () => {
     const silent = createServer(() => undefined)
     await new Promise<void>((resolve) => silent.listen(0, '127.0.0.1', resolve))
     const { port } = silent.address() as AddressInfo
-    const opening = openEsdbEventStore({ connectionString: `esdb://127.0.0.1:${port}?tls=false` })
+    const opening = openEsdbStoreWithoutProjections({ connectionString: `esdb://127.0.0.1:${port}?tls=false` })
     await expect(expectWithin('a response', opening)).rejects.toThrow(StoreUnavailableError)
     silent.close()
   })
@@ -27,7 +27,7 @@ describe.concurrent('opening a connection to EventStoreDB', () => {
   it('reports that the server is not responding if all cluster nodes are down', async () => {
     const cluster = await startCluster(2)
     await Promise.all([cluster.stop(0), cluster.stop(1)])
-    const opening = openEsdbEventStore({ connectionString: cluster.url })
+    const opening = openEsdbStoreWithoutProjections({ connectionString: cluster.url })
     await expect(expectWithin('a response', opening)).rejects.toThrow(/the server is not responding/)
     await cluster.close()
   })
@@ -36,7 +36,7 @@ describe.concurrent('opening a connection to EventStoreDB', () => {
     const double = await startDouble({ tls: true })
     const caFile = /tlsCAFile=(.+)/.exec(double.url)![1]!
     writeFileSync(caFile, `\uFEFF${readFileSync(caFile, 'utf8')}`, 'utf16le')
-    const store = await openEsdbEventStore({ connectionString: double.url, retryForMs: 1_000 })
+    const store = await openEsdbStoreWithoutProjections({ connectionString: double.url, retryForMs: 1_000 })
     expect(await store.head()).toBeTypeOf('bigint')
     await store.close()
     await double.close()
@@ -49,7 +49,7 @@ describe.concurrent('opening a connection to EventStoreDB', () => {
     ['an unresolvable host name', {}, (url: string) => url.replace('127.0.0.1', 'nobody.invalid'), /host name could not be resolved/],
   ])('explains how to fix a connection string with %s', async (_, options, change, message) => {
     const double = await startDouble(options)
-    const opening = openEsdbEventStore({ connectionString: change(double.url), retryForMs: 1_000 })
+    const opening = openEsdbStoreWithoutProjections({ connectionString: change(double.url), retryForMs: 1_000 })
     await expect(expectWithin('a response', opening)).rejects.toThrow(message)
     await double.close()
   })
@@ -67,7 +67,7 @@ describe('an invalid server certificate', () => {
   ])('is reported with a specific error message if the certificate %s', async (_, made, message) => {
     const certificate = await made
     const double = await startDouble({ tls: true, certificate })
-    const opening = openEsdbEventStore({ connectionString: double.url.replace('127.0.0.1', 'localhost'), retryForMs: 500 })
+    const opening = openEsdbStoreWithoutProjections({ connectionString: double.url.replace('127.0.0.1', 'localhost'), retryForMs: 500 })
     await expect(expectWithin('a response', opening)).rejects.toThrow(message)
     await double.close()
   })
@@ -79,7 +79,7 @@ describe('an unknown option in the connection string', () => {
     const printed = vi.spyOn(console, 'warn').mockImplementation(() => undefined)
     const warnings: string[] = []
     const connectionString = `${double.urlAs('admin', 'hidden-one')}&connectTimeout=5`
-    const store = await openEsdbEventStore({ connectionString, logger: collectMessages(warnings) })
+    const store = await openEsdbStoreWithoutProjections({ connectionString, logger: collectMessages(warnings) })
     expect(printed).not.toHaveBeenCalled()
     expect(warnings).toEqual([expect.stringMatching(/Unknown option key "connectTimeout"/)])
     expect(warnings.join()).not.toContain('hidden-one')
@@ -99,7 +99,7 @@ describe('an invalid connection string', () => {
     ['esdb://host:2113?throwOnAppendFailure=false', /throwOnAppendFailure/],
     ['esdb://user:secret@host:2113?tls=true&tlsCAFile=/nowhere/ca.crt', /userKeyFile does not exist/],
   ])('rejects %s with an explanation that omits the password', async (connectionString, message) => {
-    const error: unknown = await openEsdbEventStore({ connectionString }).catch((error: unknown) => error)
+    const error: unknown = await openEsdbStoreWithoutProjections({ connectionString }).catch((error: unknown) => error)
     expect(error).toBeInstanceOf(InvalidConnectionStringError)
     expect(String(error)).toMatch(message)
     expect(String(error)).not.toContain('secret')

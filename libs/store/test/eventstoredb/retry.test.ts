@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { StoreUnavailableError, type ExpectedRevision } from '#store'
 import { startCluster, type FaultKind } from '../../../../test/double/index.js'
 import { appendOk, collect, numberedEvent, numberedEvents, getEventNumbers, expectWithin, flattenBatches } from '../store-fixture.js'
-import { openEsdbEventStore } from '../../src/eventstoredb/index.js'
+import { openEsdbStoreWithoutProjections } from '../../src/eventstoredb/index.js'
 import { useEsdbDoubles } from './support.js'
 
 const { start, store: openStore } = useEsdbDoubles()
@@ -191,7 +191,7 @@ describe('a log subscription while the server is unavailable', () => {
 describe('a store on an EventStoreDB cluster', () => {
   it('stores every event once and in order when the leader dies under load', async () => {
     const cluster = await startCluster(3)
-    const store = await openEsdbEventStore({ connectionString: cluster.url })
+    const store = await openEsdbStoreWithoutProjections({ connectionString: cluster.url })
     const write = async (stream: string) => {
       for (let n = 0; n < 40; n += 1) {
         await appendOk(store, stream, [numberedEvent(n)], n === 0 ? 'noStream' : n - 1)
@@ -211,7 +211,7 @@ describe('a store on an EventStoreDB cluster', () => {
 
   it('recovers without reopening the store after a temporary discovery failure', async () => {
     const cluster = await startCluster(2)
-    const store = await openEsdbEventStore({ connectionString: cluster.url, retryForMs: 2_500 })
+    const store = await openEsdbStoreWithoutProjections({ connectionString: cluster.url, retryForMs: 2_500 })
     await Promise.all([cluster.stop(0), cluster.stop(1)])
     await expect(store.append('room-1', [numberedEvent(0)], 'any')).rejects.toThrow(StoreUnavailableError)
     await cluster.start(1)

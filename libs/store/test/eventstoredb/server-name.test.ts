@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
 import { createServer } from 'node:tls'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { openEsdbEventStore } from '#store/eventstoredb'
+import { openEsdbStoreWithoutProjections } from '#store/eventstoredb'
 import { makeCertificate } from '../../../../test/double/certificate.js'
 import { startDouble } from '../../../../test/double/index.js'
 
@@ -22,7 +22,7 @@ describe('a TLS connection to an IP address', () => {
     const { port } = server.address() as AddressInfo
 
     const connectionString = `esdb://127.0.0.1:${port}?tls=true&tlsCAFile=${certificate.caFile}`
-    await expect(openEsdbEventStore({ connectionString, retryForMs: 100 })).rejects.toThrow(/not responding/)
+    await expect(openEsdbStoreWithoutProjections({ connectionString, retryForMs: 100 })).rejects.toThrow(/not responding/)
 
     expect(new Set(serverNames)).toEqual(new Set([false]))
   })
@@ -35,7 +35,7 @@ describe('a TLS connection to an IP address', () => {
       certificate.remove()
     })
 
-    await expect(openEsdbEventStore({ connectionString: double.url, retryForMs: 100 })).rejects.toThrow(
+    await expect(openEsdbStoreWithoutProjections({ connectionString: double.url, retryForMs: 100 })).rejects.toThrow(
       /certificate of 127\.0\.0\.1 does not match/,
     )
   })

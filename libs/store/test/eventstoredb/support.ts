@@ -1,7 +1,7 @@
 import { afterEach } from 'vitest'
 import type { EventStore } from '#store'
 import { startDouble, type Double, type DoubleOptions } from '../../../../test/double/index.js'
-import { openEsdbEventStore, type EsdbEventStoreOptions } from '../../src/eventstoredb/index.js'
+import { openEsdbStoreWithoutProjections, type EsdbEventStoreOptions } from '../../src/eventstoredb/index.js'
 
 /** Starts protocol doubles and opens stores on them. All of them are closed after each test. */
 export const useEsdbDoubles = () => {
@@ -18,7 +18,7 @@ export const useEsdbDoubles = () => {
       return double
     },
     async store(double: { readonly url: string }, options: Partial<EsdbEventStoreOptions> = {}): Promise<EventStore> {
-      const store = await openEsdbEventStore({ connectionString: double.url, ...options })
+      const store = await openEsdbStoreWithoutProjections({ connectionString: double.url, ...options })
       open.push(store)
       return store
     },

@@ -1,7 +1,7 @@
 import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import type { CheckpointSigner } from '#audit'
-import { createActionMetadata } from '#ledger'
+import { createApiClientEventMetadata } from '#ledger'
 import type { Requester, Settings } from '#platform'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { Clock } from '../../infrastructure/clock.js'
@@ -28,7 +28,7 @@ export class AcknowledgeRestoreHandler implements ICommandHandler<AcknowledgeRes
   ) {}
 
   async execute({ reason, requester }: AcknowledgeRestoreCommand): Promise<PresentedRestore | ApiErrorResult> {
-    const metadata = { ...createActionMetadata(requester.id, this.clock.now), sdkAppId: this.settings.live.sdkAppId }
+    const metadata = { ...createApiClientEventMetadata(requester.id, this.clock.now), sdkAppId: this.settings.live.sdkAppId }
     try {
       const restore = await this.signer.acknowledgeRestore({ reason, requestedBy: { ...requester }, metadata })
       return restore ? presentRestore(restore) : { refused: 'nothing-to-acknowledge' }

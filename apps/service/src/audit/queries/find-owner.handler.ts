@@ -24,7 +24,7 @@ export interface OwnerAtTime extends OwnerSummary, TimeInterval {
   readonly at: string
   /** The IDs of the events that the result is based on. */
   readonly evidence: readonly string[]
-  /** The owner according to the events that had been recorded by `knownAt`, which defaults to the queried time. */
+  /** The owner, based only on events recorded at or before `knownAt`. By default, `knownAt` is the queried time. */
   readonly knownThen: OwnerSummary
 }
 

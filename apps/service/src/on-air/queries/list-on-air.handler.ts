@@ -11,7 +11,7 @@ import type { ListOnAirDto } from '../dto/list-on-air.dto.js'
 
 export type OnAirPage = Page<RoomOnAirPeriod> & IndexLag
 
-export class ListOnAirQuery extends Query<OnAirPage | ApiErrorResult> {
+export class ListOnAirPeriodsQuery extends Query<OnAirPage | ApiErrorResult> {
   constructor(
     readonly roomId: string,
     readonly options: ListOnAirDto,
@@ -20,15 +20,15 @@ export class ListOnAirQuery extends Query<OnAirPage | ApiErrorResult> {
   }
 }
 
-@QueryHandler(ListOnAirQuery)
-export class ListOnAirHandler implements IQueryHandler<ListOnAirQuery> {
+@QueryHandler(ListOnAirPeriodsQuery)
+export class ListOnAirPeriodsHandler implements IQueryHandler<ListOnAirPeriodsQuery> {
   constructor(
     @Inject(ROOM_INDEX) private readonly roomIndex: RoomIndex,
     @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
     private readonly readConsistency: ReadConsistencyService,
   ) {}
 
-  async execute({ roomId, options }: ListOnAirQuery): Promise<OnAirPage | ApiErrorResult> {
+  async execute({ roomId, options }: ListOnAirPeriodsQuery): Promise<OnAirPage | ApiErrorResult> {
     const { minPosition, limit = defaultPageSize, ...filter } = options
     const refusal = validateTimeRange(filter) ?? (await this.readConsistency.waitForIndex(minPosition))
     if (refusal) {

@@ -2,7 +2,7 @@ import { Inject, Optional } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import type { KeyedMutex } from '#async'
 import { reconcileRoom, type RoomLedger, type SeatCheck, type SeatCheckOutcome } from '#ledger'
-import type { LiveEngine } from '#live-engine'
+import type { LiveEngineClient } from '#live-engine'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { presentRoom, type PresentedRoom } from '../../common/room.presenter.js'
 import { Clock } from '../../infrastructure/clock.js'
@@ -34,7 +34,7 @@ export class ReconcileRoomCommand extends Command<ReconciledRoom | ApiErrorResul
 @CommandHandler(ReconcileRoomCommand)
 export class ReconcileRoomHandler implements ICommandHandler<ReconcileRoomCommand> {
   constructor(
-    @Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngine,
+    @Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngineClient,
     @Inject(ROOM_LEDGER) private readonly ledger: RoomLedger,
     @Inject(ROOM_MUTEX) private readonly roomMutex: KeyedMutex,
     private readonly clock: Clock,

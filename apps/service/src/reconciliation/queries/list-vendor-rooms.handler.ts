@@ -1,7 +1,7 @@
 import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import type { Page } from '#ledger'
-import type { LiveEngine, VendorRoom } from '#live-engine'
+import type { LiveEngineClient, VendorRoom } from '#live-engine'
 import { decryptCursor, encryptCursor } from '#store'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { LIVE_ENGINE } from '../../infrastructure/tokens.js'
@@ -32,7 +32,7 @@ export class ListVendorRoomsQuery extends Query<Page<PresentedVendorRoom> | ApiE
 /** Returns a page of the vendor's public rooms. Its cursor is an offset into a changing list, so a room can be repeated or missed. */
 @QueryHandler(ListVendorRoomsQuery)
 export class ListVendorRoomsHandler implements IQueryHandler<ListVendorRoomsQuery> {
-  constructor(@Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngine) {}
+  constructor(@Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngineClient) {}
 
   async execute({ limit = maxPageSize, cursor = '' }: ListVendorRoomsQuery): Promise<Page<PresentedVendorRoom> | ApiErrorResult> {
     const next = decryptCursor(cursor)

@@ -1,7 +1,7 @@
 import { Inject } from '@nestjs/common'
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs'
 import type { OperationRunner } from '#ledger'
-import type { LiveEngine } from '#live-engine'
+import type { LiveEngineClient } from '#live-engine'
 import type { Operation } from '#room'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { LIVE_ENGINE } from '../../infrastructure/tokens.js'
@@ -23,7 +23,7 @@ export class DestroyRoomCommand extends Command<Operation | ApiErrorResult> {
 export class DestroyRoomHandler implements ICommandHandler<DestroyRoomCommand> {
   constructor(
     @Inject(OPERATION_RUNNER) private readonly operationRunner: OperationRunner,
-    @Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngine,
+    @Inject(LIVE_ENGINE) private readonly liveEngine: LiveEngineClient,
   ) {}
 
   async execute({ roomId, reason, context }: DestroyRoomCommand): Promise<Operation | ApiErrorResult> {

@@ -104,7 +104,7 @@ export const createErasedEventIndex = () => {
       lines[slot]! *= -1
       return true
     },
-    /** Returns the line numbers that have no erasure record, in ascending order. */
+    /** Returns the line numbers of the erased events that have no matching erasure record, in ascending order. */
     unsettled: (): Int32Array => lines.filter((line) => line > 0).toSorted(),
   }
 }

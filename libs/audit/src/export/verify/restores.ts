@@ -25,7 +25,11 @@ const describeRestore = ({ number, requestedBy, recordedAt, reason = '(erased)' 
  * Extends a checkpoint mismatch message with the restore that may have caused the mismatch. Returns the message unchanged if no restore
  * could have affected a checkpoint of that size.
  */
-export const addRestoreAsCause = (problem: VerifierMessage, olderSize: number, restores: readonly RestoreRecord[]): VerifierMessage => {
+export const attributeMismatchToBackupRestore = (
+  problem: VerifierMessage,
+  olderSize: number,
+  restores: readonly RestoreRecord[],
+): VerifierMessage => {
   const candidates = restores.filter(({ intactSize }) => intactSize < olderSize)
   const cause = candidates.find(({ checkpoint }) => olderSize <= (checkpoint?.size ?? Infinity))
   const restore = cause ?? candidates.at(-1)

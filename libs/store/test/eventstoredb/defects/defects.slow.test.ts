@@ -16,7 +16,7 @@ import {
   expectWithin,
   flattenBatches,
 } from '../../store-fixture.js'
-import { openEsdbEventStore } from '../../../src/eventstoredb/index.js'
+import { openEsdbStoreWithoutProjections } from '../../../src/eventstoredb/index.js'
 import { useEsdbDoubles } from '../support.js'
 import { collectMessages } from '../../../../../test/support/test-logger.js'
 
@@ -92,7 +92,7 @@ describe('client defect: throwOnAppendFailure=false reports the wrong revision',
 
   it('does not affect the store, which rejects that option and reports the actual revision', async () => {
     const double = await start()
-    await expect(openEsdbEventStore({ connectionString: `${double.url}&throwOnAppendFailure=false` })).rejects.toThrow(
+    await expect(openEsdbStoreWithoutProjections({ connectionString: `${double.url}&throwOnAppendFailure=false` })).rejects.toThrow(
       /throwOnAppendFailure/,
     )
     const store = await openStore(double)

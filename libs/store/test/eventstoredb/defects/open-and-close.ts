@@ -1,8 +1,8 @@
 // defects.slow.test.ts runs this script as a child process, which must exit by itself once the store is closed.
-import { openEsdbEventStore } from '../../../src/eventstoredb/index.js'
+import { openEsdbStoreWithoutProjections } from '../../../src/eventstoredb/index.js'
 import { flattenBatches } from '../../store-fixture.js'
 
-const store = await openEsdbEventStore({ connectionString: process.argv[2]! })
+const store = await openEsdbStoreWithoutProjections({ connectionString: process.argv[2]! })
 await store.append('room-1', [{ id: crypto.randomUUID(), type: 'T', data: {}, metadata: {} }], 'any')
 for await (const item of flattenBatches(store.follow())) {
   if ('caughtUp' in item) {
