@@ -32,7 +32,7 @@ needing(['chromium'], 'console access control', () => {
       return denied
     }
 
-    it('shows a read-only key only the Overview, Rooms, Broadcasts, and Operations pages, with no command buttons', async () => {
+    it('limits a read-only key to the Overview, Rooms, Broadcasts, and Operations pages, with no command buttons', async () => {
       const page = await open(readOnlyKey)
       const denied = recordDenials(page)
       expect(await links(page)).toEqual(['Overview', 'Rooms', 'Broadcasts', 'Operations'])
@@ -80,7 +80,7 @@ needing(['chromium'], 'console access control', () => {
       await page.close()
     })
 
-    it('opens the Audit page for an audit-only key and requests nothing that needs another scope', async () => {
+    it('opens the Audit page for an audit-only key without making requests that need other scopes', async () => {
       const page = await open(auditKey)
       const denied = recordDenials(page)
       await page.waitForURL('**/audit')

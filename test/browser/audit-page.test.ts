@@ -50,7 +50,7 @@ needing(['chromium'], 'the Audit page', () => {
       expect(await page.getByLabel('Room', { exact: true }).inputValue()).toBe(roomId)
     })
 
-    it('leads with the owner and readable times, given a room name and a relative time', async () => {
+    it('accepts a room name and a relative time, and shows the owner first with formatted times', async () => {
       await eventually(async () => (await setup.world.api('get', '/v1/search?q=First')).body.rooms.length === 1)
       const page = await lookUpOwner('just now', 'first')
       const answer = page.getByRole('status')
@@ -104,7 +104,7 @@ needing(['chromium'], 'the Audit page', () => {
       await page.getByRole('table', { name: 'Anomalies' }).getByRole('link', { name: roomId }).waitFor()
     })
 
-    it('marks the gap on the inferred owner and in the history, without naming an actor', async () => {
+    it('shows an ownership gap in the owner trail and the history, with the actor marked as not reported', async () => {
       const [{ roomId }] = (await setup.world.api('get', '/v1/audit/anomalies?kind=owner-gap')).body.items
       const page = await openConsole(setup.browser, setup.world, `/rooms/${roomId}`)
       const gapRow = page.getByRole('table', { name: 'Owner trail' }).getByRole('row').filter({ hasText: 'Gap' })
@@ -119,7 +119,7 @@ needing(['chromium'], 'the Audit page', () => {
       expect(page.url()).toBe(`${setup.world.url}/audit/anomalies${suffix.replace('#anomalies', '')}`)
     })
 
-    it('says who did what, and hides a handover by the owner unless the user asks for it', async () => {
+    it('summarizes each anomaly, and hides routine ownership transfers by default', async () => {
       const { create, act } = stepsIn(setup.world)
       await create('handed').set('Prefer', 'wait=10').expect(200)
       await act('transferOwner', 'handed', { account: 'anna', newOwner: 'ben' })

@@ -110,7 +110,7 @@ needing(['chromium'], 'broadcasts and room lists in the console', () => {
       ])
     })
 
-    it('offers the last 7 days and names calendar periods', async () => {
+    it('can show the last 7 days, a calendar month, or a calendar week, each with its own heading', async () => {
       await page.goto(`${setup.world.url}/broadcasts`)
       await page.getByLabel('Period').selectOption('Last 7 days')
       await page.getByRole('region', { name: 'Last 7 days' }).getByText('Show as table').click()
@@ -122,7 +122,7 @@ needing(['chromium'], 'broadcasts and room lists in the console', () => {
       await page.getByRole('heading', { name: 'Week of 10 Feb 2025' }).waitFor()
     })
 
-    it('accepts printed formats in date fields, and explains an invalid date', async () => {
+    it('accepts dates in the formats that the console displays, and shows an error for an invalid date', async () => {
       await page.goto(`${setup.world.url}/accounts/maya`)
       const [from, to] = [page.getByLabel('From', { exact: true }), page.getByLabel('To', { exact: true })]
       await from.fill('12 Feb 2025, 14:05:00 UTC')

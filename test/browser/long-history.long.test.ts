@@ -35,7 +35,7 @@ needing(['chromium'], 'a room with a long history', () => {
       expect(await page.locator('*').count()).toBeLessThan(3_000)
     }
 
-    it('gives earlier owners one timeline lane and initially lists only the most recent owners', async () => {
+    it('groups earlier owners into one timeline lane and initially lists only the most recent owners', async () => {
       await page.getByRole('button', { name: `Show all ${entries.toLocaleString('en')}` }).waitFor()
       expect(await page.getByRole('list', { name: 'Owners over time' }).getByRole('listitem').count()).toBe(7)
       await table('Owner trail')

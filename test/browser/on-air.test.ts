@@ -41,7 +41,7 @@ needing(['chromium'], 'time on air in the console', () => {
       page = await openConsole(setup.browser, setup.world)
     })
 
-    it('draws who was on air in the selected broadcast, and hatches an uncertain end', async () => {
+    it('shows a timeline of who was on air in the selected broadcast, and marks an uncertain end time', async () => {
       await open('/rooms/show')
       await expect.poll(() => getLanes().allTextContents()).toEqual(['anna10 min'])
 
@@ -58,12 +58,12 @@ needing(['chromium'], 'time on air in the console', () => {
       [20, 'annaben'],
       [29, 'annapossibly ben'],
       [50, 'nobody'],
-    ])('names who was on air %i minutes after midnight', async (minutes, accounts) => {
+    ])('lists the accounts that were on air %i minutes after midnight', async (minutes, accounts) => {
       await open(`/rooms/show?at=${new Date(minute(minutes)).toISOString()}`)
       await expect.poll(() => page.getByText('On air on').textContent()).toMatch(new RegExp(`UTC:${accounts}$`))
     })
 
-    it('shows the time on air next to the open time within the period, and marks idle time', async () => {
+    it('shows time on air next to how long each room was open, and flags broadcasts with idle time', async () => {
       await open(`/broadcasts?period=day&date=${day}`)
       const broadcasts = await readRows(page.getByRole('table', { name: 'Broadcasts' }))
       expect(broadcasts.map((row) => row.slice(3, 5))).toEqual([
@@ -100,7 +100,7 @@ needing(['chromium'], 'time on air in the console', () => {
       await page.getByRole('region', { name: 'Summary' }).getByText('Time on air18 min').waitFor()
     })
 
-    it('hides time on air where no seat was recorded', async () => {
+    it('hides time on air for accounts and rooms that have no on-air data', async () => {
       await open('/accounts/carl')
       await page.getByText('Open time45 min').waitFor()
       await page.getByRole('table', { name: 'Rooms owned in this period' }).waitFor()

@@ -43,7 +43,7 @@ needing(['chromium'], 'the overview, feed, and event pages', () => {
       await page.getByRole('row', { name: /dora.*rejected/ }).waitFor()
     })
 
-    it('uses its own font, and links to the API documentation from the user menu', async () => {
+    it('loads the bundled font and links to the API documentation from the user menu', async () => {
       const page = await openConsole(setup.browser, setup.world)
       await page.getByRole('button', { name: 'Signed in as all', exact: true }).click()
       expect(await page.getByRole('link', { name: 'API documentation' }).getAttribute('href')).toBe('/docs')

@@ -31,7 +31,7 @@ needing(['chromium'], 'personal data in the console', () => {
       expect(lines.join()).toContain('"type":"RoomCreated"')
     })
 
-    it('names what blocks an erasure and does not let the user start it', async () => {
+    it('shows which room blocks an erasure and disables the submit button', async () => {
       const { page, dialog } = await openDialog('gina')
       await dialog.getByRole('alert').getByRole('link', { name: 'talk' }).waitFor()
       await page.getByLabel(/^Reason/).fill('A request')
@@ -39,7 +39,7 @@ needing(['chromium'], 'personal data in the console', () => {
       expect(await getSubmitButton(page).isDisabled()).toBe(true)
     })
 
-    it('previews the mentions, and erases only after the user has typed the account and submitted', async () => {
+    it('previews where the account is mentioned, and erases it only after the user types its ID and clicks the submit button', async () => {
       const { room } = stepsIn(setup.world)
       const { page, dialog } = await openDialog('frank')
       const erasures: string[] = []

@@ -46,7 +46,7 @@ needing(['chromium'], 'the point-in-time view', () => {
       await page.getByText('Its last owner was carla.').waitFor()
     })
 
-    it('accepts a time in the format that the page prints', async () => {
+    it('accepts a time in the format that the page displays', async () => {
       const page = await open()
       const printed = await page.getByRole('table', { name: 'Owner trail' }).locator('time').first().innerText()
       await page.getByLabel('At', { exact: true }).fill(printed)
@@ -54,7 +54,7 @@ needing(['chromium'], 'the point-in-time view', () => {
       await page.waitForURL((url) => Date.parse(url.searchParams.get('at') ?? '') === Date.parse(printed))
     })
 
-    it('keeps an ownership of one second visible on a timeline of one day', async () => {
+    it('keeps a one-second ownership period visible on a one-day timeline', async () => {
       const startedAt = Date.now() - 86_400_000
       const report = (command: string, after: number, body: object) =>
         setup.world.callback({ CallbackCommand: `Live.CallbackAfter${command}`, EventTime: startedAt + after, ...body }).expect(200)

@@ -21,7 +21,7 @@ const auditRoute = createRoute({
   getParentRoute: () => root,
   path: '/audit',
   component: lazyRouteComponent(() => import('./audit/audit.js'), 'AuditPage'),
-  // Bookmarks can have anomaly filters or `#anomalies` on this path.
+  // Redirect bookmarked URLs that have anomaly filters or `#anomalies` to the anomalies page.
   beforeLoad: ({ search: { room, kind, roomId, reviewed }, location }): void => {
     if (location.hash === 'anomalies' || (!room && (kind ?? roomId ?? reviewed))) {
       throw redirect({ to: '/audit/anomalies', search: { kind, roomId, reviewed }, replace: true })

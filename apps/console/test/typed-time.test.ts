@@ -53,6 +53,6 @@ it.each([
   expect(parseTypedDays(text, 'local', now)).toEqual({ first, last })
 })
 
-it.each(['', '30 Feb 2026', 'Foo 2026', 'Week of nothing', '1 Feb 2025 –'])('finds no days in "%s"', (text) => {
+it.each(['', '30 Feb 2026', 'Foo 2026', 'Week of nothing', '1 Feb 2025 –'])('rejects "%s" as a date range', (text) => {
   expect(parseTypedDays(text, 'local', now)).toBeUndefined()
 })

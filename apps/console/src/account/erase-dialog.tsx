@@ -21,7 +21,7 @@ const fetchDryRun = async (account: string, mentions: MentionPolicy): Promise<Er
   return data
 }
 
-/** Previews an erasure with a dry run. The erasure cannot be undone, so the user must give a reason and type the account. */
+/** Previews an erasure with a dry run. An erasure cannot be undone, so the user must give a reason and type the account ID. */
 export const EraseDialog = ({ account, onClose }: { readonly account: string; readonly onClose: () => void }) => {
   const {
     account: { erasure: texts },
@@ -32,7 +32,7 @@ export const EraseDialog = ({ account, onClose }: { readonly account: string; re
   const [mentions, setMentions] = useState<MentionPolicy>()
   const [confirmation, setConfirmation] = useState('')
   const erasure = api.useMutation('post', '/v1/erasures', {
-    // Refetching the account's events would write the erased name to the access log.
+    // Clear the account's cached events instead of refetching them. A refetch would write the erased account ID to the access log.
     onSuccess: () => {
       queryClient.setQueryData(['events of', account], [])
       void queryClient.invalidateQueries({ queryKey: ['get'] })
@@ -103,7 +103,7 @@ const ErasureResult = ({ erasure }: { readonly erasure: Erasure }) => {
 
 interface DryRunProps {
   readonly dryRun: Erasure
-  /** The user's choice. If undefined, the service decides by the length of the account. */
+  /** Whether to also replace the account ID in free text. If undefined, the service decides based on the length of the ID. */
   readonly policy: MentionPolicy
   readonly onPolicyChange: (policy: MentionPolicy) => void
 }
@@ -154,7 +154,7 @@ const DryRun = ({ dryRun, policy, onPolicyChange }: DryRunProps) => {
   )
 }
 
-/** Says what an erasure leaves behind. The service's instructions are in English, and are collapsed until the erasure has started. */
+/** Lists the manual steps that follow an erasure. The steps are always in English, and stay collapsed until the erasure starts. */
 const RemainingSteps = ({ erasure: { remaining, status } }: { readonly erasure: Pick<Erasure, 'remaining' | 'status'> }) => {
   const texts = useUiStrings().account.erasure
   const hasStarted = status === 'running' || status === 'done'

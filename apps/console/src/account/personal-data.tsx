@@ -5,7 +5,7 @@ import { Button, DownloadLink, Section } from '../components/page.js'
 import { useUiStrings } from '../preferences/preferences.js'
 import { EraseDialog } from './erase-dialog.js'
 
-/** The actions for a person's privacy request: export everything about the account, or erase it. */
+/** Buttons for handling a privacy request. The user can export all data about the account or erase it. */
 export const PersonalData = ({ account }: { readonly account: string }) => {
   const texts = useUiStrings().account
   const hasScope = useHasScope()

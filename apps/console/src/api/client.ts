@@ -17,10 +17,10 @@ export const withBasePath = (path: string): string => basePath + path
 /** Returns the absolute URL of a service path, for use outside this page. */
 export const serviceUrl = (path: string): string => location.origin + withBasePath(path)
 
-/** The published client. It needs no API key, because the browser sends the session cookie. */
+/** The same API client that is published for other programs. It needs no API key here, because the browser sends the session cookie. */
 export const ledger = createLedgerClient({ url: serviceUrl('') })
 
-/** The client's path-based interface, which returns `{ data, error, response }` instead of throwing. */
+/** The low-level API client, which takes URL paths and returns `{ data, error, response }` instead of throwing. */
 export const apiClient = ledger.http
 
 /** React Query hooks for the same API, such as `api.useQuery('get', '/v1/rooms/{roomId}', …)`. */
@@ -32,7 +32,7 @@ export const canRetry = (error: unknown): boolean => {
   return status === 0 || isRetryableStatus(status)
 }
 
-/** Returns the problem details of a failed request. Any other error yields status 0, which means that the service is unreachable. */
+/** Returns the problem details of an API error response. Any other error is given status 0, which means "service unreachable". */
 export const toProblem = (error: unknown): Problem => {
   const body = error instanceof LedgerError ? error.problem : error
   if (typeof body === 'object' && body !== null && 'type' in body && 'status' in body) {

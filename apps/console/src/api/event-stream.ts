@@ -24,7 +24,7 @@ export const matchesFilter = (filter: string, { type, subject }: FeedEvent): boo
  */
 const reconnectDelayMs = 5_000
 
-/** Creates one feed connection for any number of listeners. It stays open while it has listeners, and resumes after an interruption. */
+/** Creates one event feed connection that listeners share. The connection stays open while it has listeners, and reconnects if it drops. */
 export const createEventStream = () => {
   const listeners = new Set<StreamListener>()
   let source: EventSource | undefined

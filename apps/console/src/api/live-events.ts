@@ -6,8 +6,8 @@ import type { StreamMessage, SubscribeMessage } from './shared-stream-worker.js'
 import { createEventStream, type StreamListener } from './event-stream.js'
 
 /**
- * Detects other console tabs in browsers that support shared workers. A single tab uses its own connection instead of the shared worker,
- * because the browser reports the page as still loading while the worker runs.
+ * Detects whether other console tabs are open, in browsers that support shared workers. The console uses the shared worker only if
+ * there are other tabs, because the browser shows the page as loading while the worker runs.
  */
 const tabChannel = 'SharedWorker' in globalThis ? new BroadcastChannel('room-ledger windows') : undefined
 let isOnlyTab = true
@@ -30,7 +30,7 @@ const subscribeShared = ({ filter, onEvent, onOpen }: StreamListener): (() => vo
   return () => port.postMessage(undefined)
 }
 
-/** Subscribes with this tab's own connection, and moves to the shared one when another tab opens. Returns an unsubscribe function. */
+/** Subscribes on this tab's own connection, and switches to the shared worker if another tab opens. Returns an unsubscribe function. */
 const subscribe = ({ filter, onEvent, onOpen }: StreamListener): (() => void) => {
   if (!isOnlyTab) {
     return subscribeShared({ filter, onEvent, onOpen })
@@ -100,8 +100,8 @@ export const useLiveEvents = ({ onEvent, onOpen, filter = '' }: Pick<StreamListe
 const roomQueryPaths = ['/v1/rooms/{roomId}', '/v1/rooms/{roomId}/operations', '/v1/operations/{operationId}']
 
 /**
- * Returns an `invalidateQueries` predicate that matches the queries for a room and for its list of operations. It also matches every
- * single-operation query, even for other rooms, because that query key has no room ID.
+ * Returns an `invalidateQueries` predicate that matches the queries for a room and for its list of operations. The query for a single
+ * operation has no room ID in its key, so all such queries match too.
  *
  * The page's other queries have the room's log position in their keys, so they refetch when the position changes.
  */

@@ -29,8 +29,8 @@ export const paginationOptions = {
 } as const
 
 /**
- * Pagination options for a query whose key includes a log position, and therefore changes with each new event. The old result stays
- * visible while the new one loads, and is evicted soon after.
+ * Pagination options for a query whose key includes an event log position, so the key changes with each new event. The old result
+ * stays visible while the new result loads, and is then evicted from the cache.
  */
 export const livePaginationOptions = { ...paginationOptions, placeholderData: keepPreviousData, gcTime: 10_000 } as const
 

@@ -127,7 +127,7 @@ interface ReviewFormProps {
   readonly selectable: readonly Anomaly[]
 }
 
-/** Adds a review note to the selected anomalies. The form is visible even with nothing selected, so that the rows never shift. */
+/** Adds a review note to the selected anomalies. The form is always visible, so that selecting a row does not shift the table. */
 const ReviewForm = ({ selected, onSelect: setSelected, selectable }: ReviewFormProps) => {
   const texts = useUiStrings().audit
   const queryClient = useQueryClient()

@@ -5,7 +5,7 @@ import { useUiStrings } from '../preferences/preferences.js'
 import { IntegrityAlert } from './integrity-check.js'
 import { SigningStoppedAlert } from './restores.js'
 
-/** The frame of the audit pages. It has a tab for each page, and warns on all of them if the ledger cannot be trusted. */
+/** The layout shared by the audit pages. It shows a tab for each page, and a warning if the ledger cannot be trusted. */
 export const AuditLayout = ({ children }: { readonly children: ReactNode }) => {
   const { layout, audit: texts } = useUiStrings()
   const tabs = [

@@ -34,7 +34,10 @@ export const IntegrityAlert = () => {
   )
 }
 
-/** If a restore explains why the saved checkpoint no longer fits, names it and lets the user start over from the current checkpoint. */
+/**
+ * If a backup restore explains why the ledger no longer matches this browser's saved checkpoint, shows who acknowledged the restore.
+ * The user can then choose to trust the current checkpoint.
+ */
 const RestoreSinceLastVisit = () => {
   const { restores: texts, actor } = useUiStrings()
   const formatTime = useTimeFormat()

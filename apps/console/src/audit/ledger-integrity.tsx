@@ -73,6 +73,6 @@ const IntegrityMessage = ({ result, isSigningStopped }: { readonly result: Integ
       </Notice>
     )
   }
-  // The layout shows the warning.
+  // `AuditLayout` already shows the integrity warning, so it is not repeated here.
   return <p>{signed}</p>
 }

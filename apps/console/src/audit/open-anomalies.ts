@@ -6,11 +6,11 @@ export type Anomaly = Schemas['AnomaliesItem']
 
 export const getAnomalyKey = ({ kind, eventIds }: Anomaly): string => `${kind} ${eventIds.join(' ')}`
 
-/** Returns the number of anomalies that need a review. Routine handovers do not count. */
+/** Returns the number of anomalies that need a review. Routine ownership transfers are not counted. */
 export const useOpenAnomalyCount = (): number | undefined =>
   api.useQuery('get', '/v1/audit/anomalies/open', { params: { query: { routine: false } } }, { refetchInterval: 15_000 }).data?.open
 
-/** Returns a function that says in one sentence who did what. */
+/** Returns a function that summarizes an anomaly in one sentence. */
 export const useAnomalySummary = (): ((anomaly: Anomaly) => string) => {
   const { anomalySummaries: texts, actor: actorTexts, operations, duration } = useUiStrings()
   const { getTitle, describeActor } = useEventDescriptions()

@@ -29,7 +29,7 @@ export const OwnerLookup = () => {
   const [{ room: roomId = '', at: atText = '', ...otherFilters }, setFilters] = useFilters()
   const at = parseTime(atText, zone)
   const queryId = `${roomId} ${at}`
-  /** The ID of the lookup whose result is hidden because the user has started entering a new lookup. */
+  /** The ID of the previous lookup. Its result is hidden once the user starts entering a new one. */
   const [hiddenQueryId, setHiddenQueryId] = useState<string>()
   const find = (read: FieldReader) => {
     const next = { room: read('roomId'), at: parseTypedTime(read('at'), zone) }
@@ -48,7 +48,7 @@ export const OwnerLookup = () => {
   )
 }
 
-/** Finds the room that the user means. The text is a room ID, or a name that only one room has. */
+/** Finds a room from the user's input, which can be a room ID or a unique room name. */
 const findRoom = async (text: string) => {
   const { data } = await apiClient.GET('/v1/search', { params: { query: { q: text } } })
   const rooms = data?.rooms ?? []
@@ -98,7 +98,7 @@ const LookupResult = ({ roomId, at }: OwnerQuery) => {
   )
 }
 
-/** Leads with the owner and the period of ownership. The sentence below them is the one that the API and the report use. */
+/** Shows the owner and the period of ownership, followed by the summary sentence that the API and the printable report also use. */
 const Answer = ({ lookup }: { readonly lookup: Lookup }) => {
   const { audit: texts, trail } = useUiStrings()
   const formatTime = useTimeFormat()
@@ -128,7 +128,7 @@ const Answer = ({ lookup }: { readonly lookup: Lookup }) => {
   )
 }
 
-/** Matches the timestamps in a sentence from the API. They are in UTC or have an offset. */
+/** Matches the timestamps in the API's summary sentence. Each timestamp is in UTC or has a UTC offset. */
 const sentenceTimePattern = /\d{4}-\d\d-\d\d[T\s][\d:.]+(Z|\s(GMT|[+−-]\d\d?(:\d\d)?))/g
 
 /** Shows the supporting events, and what the ledger knew at the time, which can differ if a callback arrived late. */

@@ -7,7 +7,7 @@ import { Button, ErrorNotice, Notice, Section } from '../components/page.js'
 import { useReadiness } from '../health/readiness.js'
 import { Time, useUiStrings } from '../preferences/preferences.js'
 
-/** Reports that the service no longer signs checkpoints, with the remedy. An administrator can acknowledge a restore here. */
+/** Warns that the service has stopped signing checkpoints, and explains the fix. An administrator can acknowledge a backup restore here. */
 export const SigningStoppedAlert = () => {
   const texts = useUiStrings().restores
   const signingProblem = useReadiness()?.signingProblem
@@ -57,7 +57,7 @@ const AcknowledgeDialog = ({ onClose }: { readonly onClose: () => void }) => {
 
 export const useRestores = () => api.useQuery('get', '/v1/audit/restores', {}, { refetchOnWindowFocus: false }).data?.items ?? []
 
-/** Lists the acknowledged restores. Renders nothing if there are none. */
+/** Lists the backup restores that an administrator has acknowledged. Renders nothing if there are none. */
 export const RestoreList = () => {
   const { restores: texts, actor } = useUiStrings()
   const restores = useRestores()

@@ -15,7 +15,7 @@ export interface Period {
    */
   readonly to: string
   readonly today: string
-  /** The date that selects a day, a week, or a month. */
+  /** The reference date. For a day, week, or month, the period is the one that contains this date. */
   readonly date: string
   /** The last date of the period, which can be in the future. */
   readonly lastDate: string

@@ -29,7 +29,7 @@ interface TotalsDownloadProps {
   readonly selection: BroadcastFilter
 }
 
-/** Downloads the API's summary as CSV. The summary by owner and day is the pay statement. */
+/** A link that downloads the broadcast totals as CSV. The totals grouped by owner and day serve as the pay statement. */
 export const TotalsDownload = ({ by, selection }: TotalsDownloadProps) => {
   const { broadcasts: texts, downloadCsv } = useUiStrings()
   const href = toCsvUrl('/v1/broadcasts/summary', { by, ...selection, zone: useTimeZoneName() })
@@ -98,7 +98,7 @@ interface TotalsTableProps {
   readonly onEnd?: () => void
   /** True if no broadcast is counted in more than one row, in which case the rows' broadcast counts can be summed. */
   readonly isDisjoint?: boolean
-  /** True if the rows are accounts. Several accounts can be on air at once, so their time on air has no total. */
+  /** True if each row is an account. Time on air is then not totaled, because several accounts can be on air at once. */
   readonly isByOwner?: boolean
 }
 
@@ -127,7 +127,7 @@ export const computeGrandTotal = (totals: readonly Totals[]): Row => {
  */
 const hasStatistics = (sum: Totals): boolean => sum.withoutStatistics > 0 || statisticFields.some((name) => sum[name] > 0)
 
-/** Returns whether a seat was recorded for any of the broadcasts in the totals. */
+/** Returns whether on-air data was recorded for any of the broadcasts in the totals. */
 const hasOnAirTime = ({ onAirSeconds, withoutOnAir, broadcasts }: Totals): boolean => onAirSeconds > 0 || withoutOnAir < broadcasts
 
 const OnAirTime = ({ totals }: { readonly totals: Totals }) => (
@@ -183,9 +183,9 @@ export const TotalsTable = ({ label, keyTitle, totals, renderKey, isComplete, on
 
 interface KeyFiguresProps {
   readonly totals: Totals
-  /** A remark below the time on air. */
+  /** A note shown below the "Time on air" figure. */
   readonly onAirNote?: string | undefined
-  /** More `DescriptionItem` elements. */
+  /** Additional `DescriptionItem` elements to show with the figures. */
   readonly children?: ReactNode
 }
 
@@ -212,7 +212,7 @@ export const KeyFigures = ({ totals, onAirNote, children }: KeyFiguresProps) => 
   )
 }
 
-/** Explains what the times and the vendor's statistics measure. */
+/** Footnotes that explain how the durations and the vendor's statistics are measured. */
 export const FigureNotes = () => {
   const texts = useUiStrings().broadcasts
   return (

@@ -9,13 +9,13 @@ export interface Bar {
 
 const maxLabels = 3
 
-/** Rounds a value up to an even number with one significant digit, so that the middle of the axis is a whole number too. */
+/** Rounds a value up to a round, even number for the top of the axis, so that the axis midpoint is also a whole number. */
 const roundUpAxis = (value: number): number => {
   const step = Math.max(2, 10 ** Math.floor(Math.log10(Math.max(1, value))))
   return Math.max(step, Math.ceil(value / step) * step)
 }
 
-/** A bar chart. It is hidden from screen readers, so offer the same data as a table. */
+/** A bar chart. It is hidden from screen readers, so callers should also show the data as a table. */
 export const BarChart = ({ bars, formatTick }: { readonly bars: readonly Bar[]; readonly formatTick: (value: number) => string }) => {
   const axisMax = roundUpAxis(Math.max(...bars.map(({ value }) => value)))
   const labelStep = Math.ceil(bars.length / maxLabels)

@@ -11,20 +11,20 @@ interface DateFieldProps {
   readonly label: string
   /** A date such as `2026-03-26`. */
   readonly value: string
-  /** The latest date. A later date is replaced by this one. */
+  /** The latest allowed date. If the user enters a later date, this one is used instead. */
   readonly max: string
-  /** Which day to use if the text names several, such as `March 2026`. */
+  /** Which day to use if the user enters a range of days, such as `March 2026`. */
   readonly edge?: 'first' | 'last'
   readonly onChange: (date: string) => void
 }
 
-/** An input for a day, which can be picked from the browser's calendar, typed, or pasted in any format that the console prints. */
+/** A date input. The user can pick a date from the browser's calendar, or enter one in any format that the console displays. */
 export const DateField = ({ label, value, max, edge = 'first', onChange }: DateFieldProps) => {
   const { zone } = usePreferences()
   const texts = useUiStrings().timeInput
   const calendarInput = useRef<HTMLInputElement>(null)
   const errorId = useId()
-  /** The text that the user is editing, and the value that it replaces. The text is dropped when the value changes. */
+  /** The text being edited, and the `value` prop that it belongs to. The draft is discarded when that prop changes. */
   const [draft, setDraft] = useState<{ readonly text: string; readonly value: string; readonly isInvalid?: boolean }>()
   if (draft && draft.value !== value) {
     setDraft(undefined)

@@ -1,6 +1,6 @@
 import { useUiStrings } from '../preferences/preferences.js'
 
-/** Displays a duration such as `12 h 15 min`. The tooltip and the `datetime` attribute also have the seconds. */
+/** Displays a duration such as `12 h 15 min`. The tooltip and the `datetime` attribute include the seconds. */
 export const Duration = ({ seconds }: { readonly seconds: number }) => {
   const { duration, exactDuration } = useUiStrings()
   return (

@@ -119,7 +119,7 @@ interface EmptyStateProps {
   readonly children?: ReactNode
 }
 
-/** Shown in place of data that does not exist. */
+/** A placeholder shown when there is no data to display. */
 export const EmptyState = ({ title, icon: Icon, children }: EmptyStateProps) => (
   <div className="empty">
     {Icon && <Icon />}

@@ -119,8 +119,8 @@ export const IdField = ({ suggest, value = '', ...field }: PickerProps & Pick<Su
 }
 
 /**
- * An input for a date and time, which can be picked from the browser's calendar, typed in the displayed time zone, or pasted in
- * any format that the console prints. If the time occurs twice because clocks were set back, the field asks which one the user means.
+ * A date and time input. The user can pick a value from the browser's calendar, type it in the displayed time zone, or paste it in
+ * any format that the console displays. If the time occurs twice because clocks were set back, the field asks which one the user means.
  *
  * @param props.value The initial value, in RFC 3339 format.
  */

@@ -28,7 +28,7 @@ interface TableProps<Row> {
   /** The text shown instead of the table if there are no rows. */
   readonly emptyText?: string
   readonly emptyIcon?: LucideIcon
-  /** Whether there are more rows that have not been loaded. A printout says so. */
+  /** Whether there are more rows that have not been loaded. If so, a printed page notes that the table is incomplete. */
   readonly hasMore?: boolean
   /** Called when the last rows scroll into view. */
   readonly onEnd?: (() => void) | undefined
@@ -79,7 +79,7 @@ export const PagedTable = <Row,>({ query, ...table }: Omit<TableProps<Row>, 'row
   )
 }
 
-/** Renders only the visible rows. Spacers above and below them stand in for the others. A printout has every loaded row. */
+/** Renders only the visible rows, with spacers in place of the rest. When the page is printed, all loaded rows are rendered. */
 const VirtualTable = <Row,>(props: TableProps<Row>) => {
   const { label, columns, rows: allRows, keyOf, onEnd, rowHeight = 42, sort, getSearchText = toSearchText, hasExternalSearch } = props
   const texts = useUiStrings()
@@ -110,7 +110,7 @@ const VirtualTable = <Row,>(props: TableProps<Row>) => {
   const visibleRows = virtualizer.getVirtualItems()
   const last = visibleRows.at(-1)
   const isShort = rows.length <= maxRowsWithoutVirtualization
-  // A search with few matches makes the table short, so it keeps loading pages.
+  // A short table counts as scrolled to the end, so a search with few matches keeps loading more pages.
   const isAtEnd = isShort || (last !== undefined && last.index >= rows.length - 20)
   useEffect(() => {
     if (isAtEnd) {

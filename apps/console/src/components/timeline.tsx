@@ -6,16 +6,16 @@ import { getAccountColorStyle } from './inline.js'
 export interface TimelineSpan {
   readonly from: string
   readonly to: string
-  /** An uncertain period is hatched. */
+  /** Whether the period is uncertain, in which case its bar is drawn with a hatched pattern. */
   readonly isUncertain?: boolean
 }
 
 export interface TimelineLane {
   readonly key: string
   readonly label: ReactNode
-  /** The account that gives the bars their color. Without one, they are gray. */
+  /** The account whose color is used for the bars. If omitted, the bars are gray. */
   readonly account?: string
-  /** Shown at the end of the lane, such as its total duration. */
+  /** A note shown at the end of the lane, such as the lane's total duration. */
   readonly note?: ReactNode
   /** The periods, in chronological order. */
   readonly spans: readonly TimelineSpan[]
@@ -27,7 +27,7 @@ interface TimelineProps extends Pick<TimelineSpan, 'from' | 'to'> {
   readonly lanes: readonly TimelineLane[]
 }
 
-/** Two bars are merged if the distance between them is less than this fraction of the timeline. */
+/** Two bars are merged if the distance between them is less than this fraction of the timeline's width. */
 const minVisibleGap = 0.004
 
 const mergeCloseSpans = (spans: readonly TimelineSpan[], minGapMs: number): readonly TimelineSpan[] => {

@@ -3,7 +3,7 @@ import { useHasScope } from '../api/session.js'
 import { fieldLabel } from '../components/inline.js'
 import { useUiStrings } from '../preferences/preferences.js'
 
-/** The data fields that a summary uses. Each event type has only some of them. */
+/** The event data fields that are used to summarize an event. Each event type has only some of them. */
 export interface EventData {
   readonly roomId?: string
   readonly operationId?: string
@@ -48,7 +48,7 @@ export const fromFeedEvent = ({ type, data, authtype, authid, origin, operationi
 /** The vendor often repeats every room property in an update. A summary names the properties only if there are at most this many. */
 const maxNamedFields = 3
 
-/** Returns functions that put an event's type, actor, and content into words. */
+/** Returns functions that describe an event's type, actor, and content in readable text. */
 export const useEventDescriptions = () => {
   const { eventTypes, eventSummaries: texts, actor: actorTexts, fields } = useUiStrings()
 
@@ -68,7 +68,7 @@ export const useEventDescriptions = () => {
 
   const buildSummary = (event: DescribedEvent): string => {
     const { type, data, actor, source } = event
-    // The vendor attributes every command to this service's admin account, whose name would tell the reader nothing.
+    // The vendor attributes every command to this service's admin account. That name is not informative, so show a generic label.
     const reportedActor = event.operationId && actor?.kind === 'apiClient' ? actorTexts.command : describeActor(actor)
     const who = data.requestedBy ? actorTexts.requester(data.requestedBy) : reportedActor
     const isFoundByCheck = source === 'reconciliation'
@@ -114,7 +114,7 @@ export const useEventDescriptions = () => {
   return { getTitle: (type: string): string => fieldLabel(eventTypes, type), describeActor, summarize }
 }
 
-/** Summarizes one event. If a command caused it, fetches the operation, because only the operation names the requester. */
+/** Summarizes one event. If a command caused the event, this also fetches the operation to find out who requested it. */
 export const useEventSummary = (event: DescribedEvent): string => {
   const { summarize } = useEventDescriptions()
   const { operationId = '', data } = event

@@ -23,11 +23,11 @@ export const useRecentEvents = ({ filter, initialCount, maxCount }: RecentEvents
     if (event.type !== 'room-ledger.SubjectErased') {
       return setLiveEvents((events) => [event, ...events].slice(0, maxCount))
     }
-    // The events on the page may name the erased account.
+    // Clear the displayed events after an erasure, because they may contain the erased account ID.
     setLiveEvents([])
     void query.refetch()
   }
-  // Refetch when the stream connects, so that no event falls between the list and the stream.
+  // Refetch when the stream connects, so that events recorded between the initial fetch and the connection are not missed.
   useLiveEvents({ onEvent: handleEvent, onOpen: () => void query.refetch(), filter })
 
   // Events that arrived before the filter changed may not match it.

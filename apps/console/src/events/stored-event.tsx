@@ -5,7 +5,7 @@ import { useUiStrings } from '../preferences/preferences.js'
 export const useStoredEvent = (eventId: string) =>
   api.useQuery('get', '/v1/audit/events/{eventId}', { params: { path: { eventId } } }, { staleTime: Infinity })
 
-/** Shows a value as JSON when the user asks for it. */
+/** Shows a value as JSON in a collapsible section. */
 export const JsonDetails = ({ label, value }: { readonly label: string; readonly value: unknown }) => (
   <details>
     <summary>{label}</summary>
@@ -13,7 +13,7 @@ export const JsonDetails = ({ label, value }: { readonly label: string; readonly
   </details>
 )
 
-/** Offers a stored event in full. For a callback, this includes the exact body. */
+/** Shows the full stored event in a collapsible section. If the event came from a callback, the raw body is included. */
 export const StoredEventJson = ({ event: { callback, ...event } }: { readonly event: Schemas['KeptEvent'] }) => {
   const texts = useUiStrings().event
   return (

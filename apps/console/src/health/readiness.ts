@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import { apiClient } from '../api/client.js'
 
-/** Why the service has stopped signing checkpoints, and what to do about it. The sentences are in English. */
+/** Explains why the service has stopped signing checkpoints and how to fix it. The text is always in English. */
 export interface SigningProblem {
   readonly isAfterRestore: boolean
   readonly problem: string
@@ -33,5 +33,5 @@ const fetchReadiness = async (): Promise<{ readonly state: ReadinessState; reado
   return { state: data.details['deliveries']?.['reachable'] === false ? 'webhooksFailing' : 'ready' }
 }
 
-/** Polls the service's readiness check, which needs no scope, and returns its most important finding. */
+/** Polls the service's readiness endpoint, which requires no scope. Returns the most severe problem, or `ready` if there is none. */
 export const useReadiness = () => useQuery({ queryKey: ['health'], queryFn: fetchReadiness, refetchInterval: 15_000 }).data

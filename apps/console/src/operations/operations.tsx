@@ -138,7 +138,7 @@ const OperationsTable = ({ operations, withRoom, ...table }: OperationsTableProp
   return <Table {...table} label={layout.operations} columns={columns} rows={operations} keyOf={({ operationId }) => operationId} />
 }
 
-/** Shows the vendor's result. The request ID matters mostly for errors, so a success shows it on demand. */
+/** Shows the vendor's response. The request ID is mainly useful for errors, so it is collapsed if the call succeeded. */
 const VendorResponse = ({ operation: { vendor } }: { readonly operation: Operation }) => {
   if (!vendor?.requestId && !vendor?.errorInfo) {
     return <span className="quiet none">–</span>

@@ -15,8 +15,8 @@ import { AnomaliesStat, CallbacksStat, Stat } from './stats.js'
 
 const rowsPerList = 5
 /**
- * The figures count up to this many items. It must differ from the page size of the paginated lists, because identical requests share a
- * cache entry, and a paginated entry has a different shape.
+ * The maximum count shown on the overview. Higher counts appear as "99+". This limit must differ from the page size of the paginated
+ * lists. Otherwise, the two queries would share a cache entry, although their data has different shapes.
  */
 const countLimit = 99
 const weekMs = 7 * 24 * 3_600_000
@@ -25,7 +25,7 @@ const polling = { refetchInterval: 5_000 }
 const formatCount = (page: { readonly items: readonly unknown[]; readonly nextCursor: string | null } | undefined): string | undefined =>
   page && `${page.items.length}${page.nextCursor === null ? '' : '+'}`
 
-/** The start page. It shows what is live, what changed, and what needs attention, as far as the user's scopes allow. */
+/** The home page. It shows live rooms, recent changes, and items that need attention, limited to what the user's scopes allow. */
 export const OverviewPage = () => {
   const { overview: texts, layout, broadcasts } = useUiStrings()
   const hasScope = useHasScope()

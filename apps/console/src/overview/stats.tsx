@@ -29,7 +29,7 @@ export const AnomaliesStat = () => {
 
 const callbackTones = { arriving: 'good', quiet: 'quiet', missing: 'bad', none: 'warn' }
 
-/** Silence alone is not a problem, because the vendor sends nothing while no room changes. */
+/** Classifies recent callback activity. A quiet period is not a problem, because the vendor sends callbacks only when rooms change. */
 const getCallbackState = ({ unreportedChanges, recent, minutes }: Schemas['CallbackReport']): keyof typeof callbackTones => {
   if (unreportedChanges.callbacksMissing) {
     return 'missing'

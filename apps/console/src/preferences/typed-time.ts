@@ -26,7 +26,7 @@ const parseElapsedMs = (text: string): number | undefined => {
   return Number(count) * (unit === 'min' || unit === '分钟' ? 60_000 : 3_600_000)
 }
 
-/** Converts a date to the form `2026-12-25`. A date without a year is its most recent occurrence. */
+/** Converts a date to the form `2026-12-25`. If the year is omitted, the most recent occurrence of that date is used. */
 const normalizeDate = (text: string, today: string): string | undefined => {
   const daysAgo = daysAgoByWord.get(text)
   if (daysAgo !== undefined) {
@@ -56,8 +56,8 @@ const formatOffset = (offset: string): string => {
 }
 
 /**
- * Converts any time that the console prints, in either language, to a form that `parseTime` accepts. It also understands `today` and
- * `yesterday`. A time without a date is today. Text that is not recognized is returned unchanged.
+ * Converts any time that the console displays, in either language, to a form that `parseTime` accepts. It also understands `today` and
+ * `yesterday`. If the date is omitted, today is assumed. Text that is not recognized is returned unchanged.
  */
 export const normalizeTypedTime = (typed: string, zone: TimeZoneChoice, now = new Date()): string => {
   const text = typed
@@ -94,8 +94,8 @@ interface Days {
 }
 
 /**
- * Returns the days that the user typed or pasted, or undefined if the text is invalid. The text is any time that `normalizeTypedTime`
- * accepts, or a period as the console names it: a week, a month, or two dates with a dash between them.
+ * Parses user input as a range of days. Returns undefined if the input is invalid. The input can be any time that `normalizeTypedTime`
+ * accepts, or a period in the console's display format: a week, a month, or two dates separated by a dash.
  */
 export const parseTypedDays = (typed: string, zone: TimeZoneChoice, now = new Date()): Days | undefined => {
   const parseDay = (text: string): string | undefined => {

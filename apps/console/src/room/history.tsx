@@ -60,7 +60,7 @@ const keyOf = ({ key }: Group): string => key
 
 interface HistoryTableProps {
   readonly entries: readonly HistoryEntry[]
-  /** The owners that are known only because an event names them as the previous owner, by the ID of that event. */
+  /** Maps an event ID to the previous owner that the event names, if that owner is not known from any other event. */
   readonly inferredOwners: ReadonlyMap<string, string>
   readonly hasMore: boolean
   readonly onEnd: () => void

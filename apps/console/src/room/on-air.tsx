@@ -13,7 +13,7 @@ import { TimeOrRange, usePointInTimeParams, type RoomSectionProps } from './shar
 type OnAirPeriod = Schemas['OnAirPeriod']
 type Owner = Schemas['OwnersItem']
 
-/** Seat changes do not change the room's position, so the periods of a live broadcast are polled. */
+/** How often to poll for who is on air during a live broadcast. Seat changes do not trigger a refetch of the room, so polling is needed. */
 const pollIntervalMs = 10_000
 
 interface OnAirSectionProps extends RoomSectionProps {
@@ -21,13 +21,13 @@ interface OnAirSectionProps extends RoomSectionProps {
   readonly isLive: boolean
 }
 
-/** Shows who was on air during one broadcast. Renders nothing if no seat was recorded for it. */
+/** Shows who was on air during one broadcast. Renders nothing if the broadcast has no on-air data. */
 export const OnAirSection = ({ roomId, position, life, isLive }: OnAirSectionProps) => {
   const { onAir: texts, showAsTable } = useUiStrings()
   const { at } = usePointInTimeParams()
   const trail = useOwnerTrail({ roomId, position }).data
   const owners = trail ? flattenPages(trail) : []
-  // The endpoint has no filter for a life, so skip the other broadcasts by their times.
+  // The endpoint cannot filter by broadcast, so use a time range that excludes the room's earlier and later broadcasts.
   const from = owners.findLast((owner) => owner.life < life && owner.since)?.since ?? undefined
   const to = owners.find((owner) => owner.life > life && owner.since && owner.since !== from)?.since ?? undefined
   const query = api.useInfiniteQuery(
@@ -58,7 +58,7 @@ export const OnAirSection = ({ roomId, position, life, isLive }: OnAirSectionPro
   )
 }
 
-/** Names the accounts that were on air, or may have been, at the selected time. */
+/** Lists the accounts that were on air, or may have been, at the selected time. */
 const OnAirAt = ({ periods, at }: { readonly periods: readonly OnAirPeriod[]; readonly at: string }) => {
   const texts = useUiStrings().onAir
   const formatTime = useTimeFormat()
@@ -82,7 +82,7 @@ const OnAirAt = ({ periods, at }: { readonly periods: readonly OnAirPeriod[]; re
   )
 }
 
-/** Splits a period into its certain part and the uncertain parts before and after it. */
+/** Splits an on-air period into timeline spans: the time when the account was definitely on air, and any uncertain time on either side. */
 const toSpans = (period: OnAirPeriod, now: number): readonly TimelineSpan[] => {
   const certain = getKnownOnAirInterval(period)
   const from = new Date(certain.from).toISOString()

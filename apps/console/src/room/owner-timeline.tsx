@@ -3,7 +3,7 @@ import { Duration } from '../components/duration.js'
 import { Timeline, type TimelineLane } from '../components/timeline.js'
 import { useUiStrings } from '../preferences/preferences.js'
 
-/** The number of owners that get their own lane. Earlier owners share one. */
+/** The number of recent owners that each get their own timeline lane. All earlier owners share a single lane. */
 const maxOwnerLanes = 6
 /** The maximum number of possible owners to list for the periods whose owner is unknown. */
 const maxNamedCandidates = 5
@@ -36,7 +36,7 @@ export const OwnerTimeline = ({ owners, fetchedAt }: OwnerTimelineProps) => {
     .map((account): TimelineLane => {
       const spans = knownSegments.get(account) ?? []
       const seconds = spans.reduce((sum, { from, to }) => sum + Date.parse(to) - Date.parse(from), 0) / 1000
-      // An owner may be known only at one instant. That instant still gets a bar.
+      // Sometimes an account is known to have been the owner at only one instant. Draw a bar for that instant too.
       const instants = owners.flatMap(({ to, since, sinceWithin }) => (to === account ? (since ?? sinceWithin?.by ?? []) : []))
       return {
         key: `account ${account}`,

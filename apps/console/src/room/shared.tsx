@@ -74,7 +74,7 @@ export const usePointInTimeParams = (): PointInTimeParams => {
   return { ...(at && { at }), ...(knownAt && { knownAt }) }
 }
 
-/** Returns the number of the broadcast that the URL selects, or else `latestLife`. */
+/** Returns the broadcast number from the URL, or `latestLife` if the URL does not select a broadcast. */
 export const useSelectedLife = (latestLife: number): number => {
   const [{ life }] = useFilters()
   return Number(life ?? latestLife)
@@ -83,6 +83,6 @@ export const useSelectedLife = (latestLife: number): number => {
 /** Props shared by the sections of the room page. */
 export interface RoomSectionProps {
   readonly roomId: string
-  /** The event log position of the displayed room state. Sections send it as `minPosition`, so that their data is never older. */
+  /** The event log position of the displayed room state. Sections send it as `minPosition`, so that their data is at least as recent. */
   readonly position: string
 }

@@ -130,7 +130,7 @@ export const auditTexts = {
     sinceLastVisit: (who: string, at: string) => [`${who} acknowledged a restore on ${at}.`, `${who} 于 ${at} 确认了一次恢复。`],
     trustCurrent: ['Trust the current checkpoint', '信任当前检查点'],
   },
-  /** One sentence for each anomaly. `who` is the name of the actor, and `action` is one of `actions`. */
+  /** A one-sentence summary for each kind of anomaly. `who` is the actor's name, and `action` is a phrase from `actions` below. */
   anomalySummaries: {
     'owner-change-unreported': (from: string, to: string) => [
       `The owner changed from ${from} to ${to} without a callback.`,

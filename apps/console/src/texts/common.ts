@@ -20,7 +20,7 @@ export const commonTexts = {
     `This printout has only the first ${formatNumber(rows)} rows. To print all of them, scroll to the end of the table first.`,
     `此打印件只包含前 ${formatNumber(rows)} 行。如需打印全部，请先滚动到表格末尾。`,
   ],
-  /** Whole minutes, or seconds for a duration of less than a minute. */
+  /** Formats a duration to the minute, or in seconds if it is shorter than a minute. */
   duration: (seconds: number) => [formatDuration(seconds, englishUnits), formatDuration(seconds, chineseUnits)],
   exactDuration: (seconds: number) => [formatDuration(seconds, englishUnits, true), formatDuration(seconds, chineseUnits, true)],
   states: {

@@ -1,4 +1,4 @@
-/** The texts that the console shares with the offline verifier page. */
+/** UI strings shared by the console and the offline verifier page. */
 export const verifierTexts = {
   en: {
     verify: 'Verify an export',
