@@ -1018,7 +1018,7 @@ var parseRestoreRecord = (event) => {
 };
 var isMissingEventList = (value) => Array.isArray(value) && value.every((range) => typeof range?.stream === "string" && Number.isSafeInteger(range.from) && (range.to === null || Number.isSafeInteger(range.to)));
 /** Returns true if the record lists every event of the range as missing. */
-var listsMissingRange = ({ missingEvents }, { stream, from, to }) => missingEvents.some((listed) => listed.stream === stream && listed.from <= from && (listed.to ?? Infinity) >= (to ?? Infinity));
+var isRangeRecordedAsMissing = ({ missingEvents }, { stream, from, to }) => missingEvents.some((listed) => listed.stream === stream && listed.from <= from && (listed.to ?? Infinity) >= (to ?? Infinity));
 // libs/room/src/on-air/events.ts
 var onAirEventTypes = ["SeatsChanged", "PresenceChanged"];
 var isOnAirEventType = (type) => onAirEventTypes.some((name) => name === type);
@@ -1583,7 +1583,7 @@ var createFindingCollector = () => {
 var maxNamedRanges = 20;
 /** Returns true if the restore record accounts for this range of missing events. */
 var isAcknowledgedGap = (gap, restore) => {
-	return restore.omittedRanges > 0 || restore.isErased && restore.skippedRevisions > 0 || listsMissingRange(restore, gap);
+	return restore.omittedRanges > 0 || restore.isErased && restore.skippedRevisions > 0 || isRangeRecordedAsMissing(restore, gap);
 };
 var describeRange = ({ stream, from, to }) => to === null ? {
 	code: "whole-stream",
@@ -1609,7 +1609,7 @@ var describeRestore = ({ number, requestedBy, recordedAt, reason = "(erased)" })
 * Extends a checkpoint mismatch message with the restore that may have caused the mismatch. Returns the message unchanged if no restore
 * could have affected a checkpoint of that size.
 */
-var addRestoreAsCause = (problem, olderSize, restores) => {
+var attributeMismatchToBackupRestore = (problem, olderSize, restores) => {
 	const candidates = restores.filter(({ intactSize }) => intactSize < olderSize);
 	const cause = candidates.find(({ checkpoint }) => olderSize <= (checkpoint?.size ?? Infinity));
 	const restore = cause ?? candidates.at(-1);
@@ -1645,7 +1645,7 @@ var addRestoreAsPossibleCause = (problem, older, restores) => {
 var buildRestoreNotes = (restores, roomStream) => restores.flatMap((restore, index) => {
 	const { number, checkpoint, missingEvents, omittedRanges } = restore;
 	const previous = restores[index - 1];
-	const newRanges = missingEvents.filter((range) => !previous || !listsMissingRange(previous, range)).toSorted((a, b) => Number(b.stream === roomStream) - Number(a.stream === roomStream));
+	const newRanges = missingEvents.filter((range) => !previous || !isRangeRecordedAsMissing(previous, range)).toSorted((a, b) => Number(b.stream === roomStream) - Number(a.stream === roomStream));
 	const notes = [{
 		code: checkpoint ? "restored-without" : "restored",
 		values: {
@@ -1757,7 +1757,7 @@ var createErasedEventIndex = () => {
 			lines[slot] *= -1;
 			return true;
 		},
-		/** Returns the line numbers that have no erasure record, in ascending order. */
+		/** Returns the line numbers of the erased events that have no matching erasure record, in ascending order. */
 		unsettled: () => lines.filter((line) => line > 0).toSorted()
 	};
 };
@@ -1988,7 +1988,7 @@ var checkContinuation = (findings, scan, current, older) => {
 				size: current.size
 			}
 		};
-		return findings.add("inconsistent", addRestoreAsCause(problem, size, scan.restores));
+		return findings.add("inconsistent", attributeMismatchToBackupRestore(problem, size, scan.restores));
 	}
 	const isConsistent = extendsCheckpoint(scan, current, older);
 	if (isConsistent === void 0) {
@@ -1997,7 +1997,7 @@ var checkContinuation = (findings, scan, current, older) => {
 			values: { older: size }
 		};
 		findings.add("not-compared", addRestoreAsPossibleCause(problem, older, scan.restores));
-	} else if (!isConsistent) findings.add("inconsistent", addRestoreAsCause({
+	} else if (!isConsistent) findings.add("inconsistent", attributeMismatchToBackupRestore({
 		code: "events-rewritten",
 		values: { older: size }
 	}, size, scan.restores));

@@ -1068,7 +1068,7 @@ export interface paths {
     }
     /**
      * List requests that required the audit:read or admin scope, newest first
-     * @description Each request was recorded before its response was sent, or before it changed anything. At most 20,000 entries are scanned per page, so a page may be short or empty even if more results exist. Continue until `nextCursor` is null.
+     * @description Reads are logged before the response is sent, and writes are logged before they take effect. At most 20,000 entries are scanned per page, so a page may be short or empty even if more results exist. Continue until `nextCursor` is null.
      */
     get: operations['listAccesses']
     put?: never
@@ -1360,7 +1360,7 @@ export interface paths {
     put?: never
     /**
      * Sign in for up to 12 hours
-     * @description Send either `apiKey` or `token`. The session cookie then acts as that credential in requests without an `Authorization` header. Writes must come from the same origin, as shown by `Origin` or `Sec-Fetch-Site`.
+     * @description Send either `apiKey` or `token`. The session cookie then authenticates requests that have no `Authorization` header, with the same permissions. Write requests must come from the same origin, which is checked using `Origin` or `Sec-Fetch-Site`.
      */
     post: operations['signIn']
     /** Sign out */
@@ -1618,7 +1618,7 @@ export interface components {
       stream: string
       /** @enum {string} */
       kind: 'hard-deleted' | 'access-denied' | 'soft-deleted' | 'read-only' | 'limited' | 'truncated' | 'foreign-events' | 'unreadable'
-      /** @description The log position of the event that is foreign or unreadable. Null for other kinds. */
+      /** @description The log position of the event that caused the problem. Null unless `kind` is `foreign-events` or `unreadable`. */
       position: string | null
       /** @description Explains the effect on the room and what to do. */
       message: string
@@ -1660,7 +1660,7 @@ export interface components {
       lastHour: number
       /** Format: date-time */
       lastFoundAt: string | null
-      /** @description True if a change without a callback was found in the last hour, or if no callback has arrived since the latest such change. */
+      /** @description True if an unreported change was found in the last hour, or if no callback has arrived since the last one was found. */
       callbacksMissing: boolean
     }
     ChecklistItem: {
@@ -1821,7 +1821,7 @@ export interface components {
       filter: {
         [key: string]: string
       }
-      /** @description The HTTP status of the response, such as 403 if the credential lacked the scope. It is null for a request that can make changes, because such a request is recorded before it runs. */
+      /** @description The HTTP status of the response, such as 403 if the credential lacked the scope. It is null for an authorized request that can make changes, because such a request is recorded before it runs. */
       status: number | null
       /** @description Matches the response's `X-Request-Id` header and the service's log. */
       requestId: string
@@ -2114,7 +2114,7 @@ export interface components {
       at: string
       /** @description The IDs of the events that the result is based on. */
       evidence: string[]
-      /** @description The result based only on the events that had been recorded by `knownAt`, which defaults to the queried time. */
+      /** @description The owner, based only on events recorded at or before `knownAt`. By default, `knownAt` is the queried time. */
       knownThen: components['schemas']['KnownThen']
       /** @description Null if the owner is not known, or if the room had no owner. */
       owner: string | null
@@ -2231,22 +2231,22 @@ export interface components {
       /** @description The checkpoint in the C2SP signed note format. */
       note: string
     }
-    /** @description The record of an acknowledged loss of events. */
+    /** @description A record that events were lost, for example when a backup was restored, and that an administrator acknowledged the loss. */
     Restore: {
-      /** @description Counts the restores from 1. After restore N, the files in the sink are named `checkpoint-SIZE.N.txt`. */
+      /** @description The sequence number of the restore, starting at 1. After restore N, checkpoint copies are named `checkpoint-SIZE.N.txt`. */
       number: number
       /** @description The ID of the `RestoreAcknowledged` event in the audit log. */
       eventId: string
       /** Format: date-time */
       acknowledgedAt: string
       acknowledgedBy: components['schemas']['RestoreRequester']
-      /** @description Null if an erasure removed it. */
+      /** @description The administrator's explanation of the loss, or null if it was removed when personal data was erased. */
       reason: string | null
-      /** @description The largest signed checkpoint that the log no longer extends, or null if none is known. */
+      /** @description The largest signed checkpoint that is no longer consistent with the log, or null if none is known. */
       checkpoint: null | components['schemas']['LostCheckpoint']
-      /** @description Checkpoints up to this size were not affected. */
+      /** @description The tree size up to which checkpoints were not affected by the loss. */
       intactSize: number
-      /** @description The events that EventStoreDB had removed in a scavenge. At most 2,000 ranges are listed. */
+      /** @description The ranges of events that an EventStoreDB scavenge had permanently removed. At most 2,000 ranges are listed. */
       missingEvents: components['schemas']['MissingEventRange'][]
     }
     /** @description Who is signed in to the console. */
@@ -2263,7 +2263,7 @@ export interface components {
         /** Format: date-time */
         expiresAt: string
       } | null
-      /** @description Null unless a user is signed in. */
+      /** @description Details about this service. Null unless a user is signed in. */
       service: {
         version: string
         sdkAppId: number
@@ -2351,18 +2351,18 @@ export interface components {
     }
     /** @description The totals of a group of broadcasts. */
     BroadcastSum: {
-      /** @description The account, room ID, day, or `DAY/ACCOUNT`. With `by=owner`, `null` collects the time for which the owner is unknown. */
+      /** @description The account, room ID, day, or `DAY/ACCOUNT` of this group. With `by=owner`, time with an unknown owner is grouped under `null`. */
       key: string | null
-      /** @description Present only with `by=owner-day`. It is `null` for the time for which the owner is unknown. */
+      /** @description The account of this group, or `null` if the owner is unknown. Present only with `by=owner-day`. */
       account?: string | null
-      /** @description Present only with `by=owner-day`. */
+      /** @description The date of this group. Present only with `by=owner-day`. */
       day?: string
       broadcasts: number
       /** @description How long the rooms are known to have been open, in seconds. */
       seconds: number
-      /** @description Like `seconds`, but time in which the account owned several rooms counts once. Present only when grouping by owner. */
+      /** @description Like `seconds`, but overlapping time in several rooms is counted only once. Present only when grouping by owner. */
       distinctSeconds?: number
-      /** @description The number of entries into the rooms. A viewer who returns is counted again. */
+      /** @description The number of times that viewers entered the rooms. A viewer who returns is counted again. */
       viewers: number
       giftsSent: number
       giftCoins: number
@@ -2370,13 +2370,13 @@ export interface components {
       likes: number
       /** @description The number of ended broadcasts for which the vendor reported no statistics. */
       withoutStatistics: number
-      /** @description The number of broadcasts whose exact start, end, or time of an owner change is unknown. */
+      /** @description The number of broadcasts for which the exact time of the start, the end, or an owner change is unknown. */
       uncertain: number
-      /** @description The number of broadcasts whose open time includes the idle period after which the vendor closed the room. */
+      /** @description The number of broadcasts that the vendor ended for inactivity. Their duration includes the idle period. */
       withIdleTime: number
-      /** @description Certain time on air. When grouping by owner, it is the account's own time, also as a co-host, with overlaps counted once. Otherwise, it is the sum of the broadcasts' `onAirSeconds`. */
+      /** @description The confirmed time on air, in seconds. When grouping by owner, this is the time that the account spent on air as a host or co-host, with overlaps counted once. Otherwise, it is the sum of the broadcasts' `onAirSeconds`. */
       onAirSeconds: number
-      /** @description The number of broadcasts for which no seat was recorded, so that their time on air is unknown. */
+      /** @description The number of broadcasts whose time on air is unknown, because no seat data was recorded. */
       withoutOnAir: number
     }
     Summary: {
@@ -2407,7 +2407,7 @@ export interface components {
       result: string
       /** @description The time from when the event occurred until its callback arrived. Null if the callback had no timestamp or produced no new event. */
       delayMs: number | null
-      /** @description The room of the recorded event. It is absent for other results, and for callbacks from before the last restart or erasure. */
+      /** @description The ID of the room that the callback was about. It is absent if the callback produced no new event, or if the callback arrived before the last restart or data erasure. */
       roomId?: string
     }
     RefusedCallback: {
@@ -2620,7 +2620,7 @@ export interface components {
       /** @description The match and the text around it. */
       excerpt: string
     }
-    /** @description The result of an erasure, with the manual steps that remain. A dry run returns only the counts, the mentions, the blockers, and the steps. */
+    /** @description The result of erasing an account, with the manual steps that remain. A dry run returns only a preview: the counts, the mentions of the account, anything that blocks the erasure, and the manual steps. */
     ErasureAnswer: {
       rooms: number
       /** @description The reasons why the erasure would be rejected with status 409. Omitted if there are none. */
@@ -2638,7 +2638,7 @@ export interface components {
         total: number
         /** @description The number of mentions that the erasure leaves in place. */
         kept: number
-        /** @description The first 100 mentions. Only a dry run lists them. */
+        /** @description The first 100 places where the account is mentioned. Present only for a dry run. */
         items?: components['schemas']['Mention'][]
       }
       /** @description The manual steps that remain after the erasure. */
@@ -2953,7 +2953,7 @@ export interface components {
     }
     OnAirPeriod: {
       life: number
-      /** @description Present only if the request has `at`. It is false if `at` lies within the bounds of the period's start or end. */
+      /** @description Whether the account is known to have been on air at the requested time (`at`). It is false if the period's exact start or end is unknown and could be on either side of that time. Present only if the request includes `at`. */
       certain?: boolean
       account: string
       seat: number
@@ -2982,7 +2982,7 @@ export interface components {
       indexLag?: number
     }
     DriftReport: {
-      /** @description How many of the missing rooms in the latest hold have not been marked as destroyed yet. The number decreases once an administrator accepts the deletions. Null if the scan has never been on hold. */
+      /** @description The drift scan pauses when too many rooms are missing at the vendor. This is the number of those rooms that are not marked as destroyed yet. It decreases once an administrator confirms the deletions. Null if the scan has never been paused. */
       remaining: number | null
       /** @enum {string} */
       state: 'running' | 'held' | 'accepted'
@@ -3024,7 +3024,7 @@ export interface components {
       /** Format: date-time */
       by: string
     }
-    /** @description A field is null if its value at the requested time is unknown. */
+    /** @description The attributes of a room. An attribute is null if its value at the requested time is unknown. */
     KnownInfo: {
       roomName?: string | null
       maxMemberCount?: number | null
