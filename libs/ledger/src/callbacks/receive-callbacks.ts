@@ -18,6 +18,7 @@ import type { RoomLedger } from '../room-ledger.js'
 import { createErasedCallbackFinder } from './erased-callbacks.js'
 import { isPassthroughCallback, toRawCallbackEvent, getRawCallbackStreamName, type BeforeHookDetails } from './raw-callback.js'
 import type { CallbackReceipt, ImportReceipt } from './receipt.js'
+import { retryIfDenied } from './retry-if-denied.js'
 
 /**
  * A callback as it was received. The `BeforeHookDetails` fields apply only to before-hooks (callbacks that precede an action). A
@@ -69,7 +70,7 @@ export const createCallbackReceiver = (deps: CallbackReceiverDeps) => {
   const record = async (callbacks: readonly ParsedCallback[]): Promise<readonly CallbackReceipt[]> => {
     const facts = callbacks.flatMap((callback) => (callback.kind === 'fact' ? [callback.fact] : []))
     if (facts.length > 0) {
-      return recordFacts(deps, facts).catch(async (error: unknown) => {
+      return retryIfDenied(() => recordFacts(deps, facts)).catch(async (error: unknown) => {
         // The vendor may not retry, so quarantine the callback. An administrator can replay it after correcting the stream's ACL.
         if (error instanceof StreamAccessDeniedError) {
           const receipts = await quarantine(facts, "the event store denies access to the room's stream")

@@ -10,6 +10,7 @@ import {
 import { isRemovedByRetention } from '#room'
 import { chunkForAppend, StreamAccessDeniedError, StreamDeleted, type EventStore } from '#store'
 import type { CallbackReceipt } from '../callbacks/receipt.js'
+import { retryIfDenied } from '../callbacks/retry-if-denied.js'
 import type { EnvelopeContext } from '../envelope.js'
 import type { CallbackExtension, ProcessedCallback } from '../extensions.js'
 import type { RoomLedger } from '../room-ledger.js'
@@ -224,7 +225,7 @@ export class OnAirRecorder implements CallbackExtension {
   /** Records one room's callbacks, and returns one receipt for each callback. */
   private async record(roomId: string, callbacks: readonly ValidCallback[]): Promise<readonly CallbackReceipt[]> {
     try {
-      return await this.append(roomId, callbacks)
+      return await retryIfDenied(() => this.append(roomId, callbacks))
     } catch (error) {
       if (!(error instanceof StreamDeleted || error instanceof StreamAccessDeniedError)) {
         throw error
