@@ -11,7 +11,8 @@ import { openConsole, setUpBrowserAndService } from './console.js'
 
 type Line = Readonly<Record<string, string>>
 type By = 'owner' | 'room' | 'day'
-const figures = ['seconds', 'broadcasts', 'viewers', 'giftsSent', 'giftCoins', 'likes'] as const
+/** The columns of a totals table, after the first. */
+const figures = ['seconds', 'onAirSeconds', 'broadcasts', 'viewers', 'giftsSent', 'giftCoins', 'likes'] as const
 type Figure = (typeof figures)[number]
 
 interface Question {
@@ -30,10 +31,14 @@ const now = Date.now()
  * Simulates unreliable delivery: every callback arrives twice, and every second one arrives late. The first broadcast's destroy
  * callback is lost, and its last event is an update one hour after the start.
  */
-const withUnreliableDelivery = ([begin, , ...others]: readonly string[]): readonly string[] => {
+const withUnreliableDelivery = ([begin, ...rest]: readonly string[]): readonly string[] => {
+  const others = rest.toSpliced(
+    rest.findIndex((line) => line.includes('Live.CallbackAfterDestroyRoom')),
+    1,
+  )
   const { body } = JSON.parse(begin!) as { readonly body: { readonly EventTime: number } }
   const update = { ...body, CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', EventTime: body.EventTime + 3_600_000 }
-  const [late, onTime] = [1, 0].map((rest) => others.filter((_, index) => index % 2 === rest))
+  const [late, onTime] = [1, 0].map((parity) => others.filter((_, index) => index % 2 === parity))
   return [begin!, JSON.stringify({ body: update }), ...onTime!, ...late!].flatMap((line) => [line, line])
 }
 const fourDaysAgo = new Date(now - 4 * 86_400_000).toISOString().slice(0, 10)
@@ -51,12 +56,20 @@ const secondsOn = (day: string, since: string, until: string): number => {
 
 const questions: readonly Question[] = [
   {
-    text: 'How long was maya live?',
+    text: "How long were maya's rooms open?",
     by: 'owner',
     key: 'maya',
     figure: 'seconds',
     sql: "SELECT sum(seconds) FROM broadcast_owners WHERE account = 'maya'",
     csv: (lines) => sum(lines, ownedBy('maya')),
+  },
+  {
+    text: 'How long was dora on air, as a host or a co-host?',
+    by: 'owner',
+    key: 'dora',
+    figure: 'onAirSeconds',
+    sql: "SELECT sum(extract(epoch FROM until - since)) FROM on_air WHERE account = 'dora'",
+    csv: (lines) => sum(lines, ({ onAir }) => /(?:^|; )dora: (\d+)/.exec(onAir!)?.[1]),
   },
   {
     text: 'How many broadcasts did ben own at some point?',
@@ -83,7 +96,7 @@ const questions: readonly Question[] = [
     csv: (lines) => sum(lines.filter(ledBy('dora')), ({ giftCoins }) => giftCoins),
   },
   {
-    text: 'How long was open-stage live?',
+    text: 'How long was open-stage open?',
     by: 'room',
     key: 'open-stage',
     figure: 'seconds',
@@ -146,7 +159,7 @@ const questions: readonly Question[] = [
 ]
 
 needing(['chromium', 'curl', 'duckdb'], 'broadcast analytics', () => {
-  const setup = setUpBrowserAndService()
+  const setup = setUpBrowserAndService({ LIVE_RECORD_ON_AIR: 'true' })
   let directory: string
   let lines: readonly Line[]
   let page: Page

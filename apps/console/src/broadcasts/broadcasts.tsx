@@ -61,7 +61,8 @@ export const BroadcastsPage = () => {
         <SelectFilter name="by" label={texts.groupBy} options={{ room: rooms.room }} emptyLabel={fields.owner} />
       </FilterBar>
       <PeriodSummary period={period} selection={selection} />
-      <TotalsSection by={by} title={by === 'room' ? texts.byRoom : texts.byOwner} selection={selection} />
+      {/* The key discards the previous grouping's rows, which would otherwise appear under the new title while it loads. */}
+      <TotalsSection key={by} by={by} title={by === 'room' ? texts.byRoom : texts.byOwner} selection={selection} />
       <BroadcastsTable title={layout.broadcasts} selection={selection} />
       <FigureNotes />
     </Page>
