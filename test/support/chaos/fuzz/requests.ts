@@ -106,7 +106,7 @@ const listed: readonly Route[] = [
   ['GET', '/v1/audit/public-key', undefined, audit],
   ['GET', '/v1/audit/public-keys'],
   ['GET', '/v1/audit/restores'],
-  ['POST', '/v1/audit/restores', { reason: 'disk failure' }],
+  ['POST', '/v1/audit/restores', () => ({ reason: 'disk failure' })],
   ['GET', '/v1/audit/report', undefined, ['roomId=x', 'roomId=']],
   ['GET', '/v1/audit/anomalies', undefined, [...page, ...audit]],
   ['GET', '/v1/audit/access-log', undefined, page],
