@@ -162,4 +162,4 @@ export const createReadModelFile = (file: string, { formatVersion, tables }: Rea
  */
 const connectionPragmas = `
   PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;
-  PRAGMA journal_size_limit = ${64 * 1024 * 1024}; PRAGMA cache_size = ${-16 * 1024};`
+  PRAGMA journal_size_limit = ${64 * 1024 * 1024}; PRAGMA cache_size = ${-6 * 1024};`
