@@ -97,12 +97,14 @@ describe('compactRoom', () => {
   })
 
   it('does not compact simultaneous owner changes until a later change determines their order', () => {
+    // Compaction retains more events in a room with high revisions, so do not use the fixtures' shared counter.
+    const numberFrom = (first: number, events: readonly RoomEvent[]) => events.map((event, n) => ({ ...event, revision: first + n }))
     const tied = [ownerChanged(undefined, 'ben').at(1_000), ownerChanged(undefined, 'dora').at(1_000)]
-    const room = foldRoom([created('anna').at(0), ...tied, updated({ roomName: 'later' }).at(2_000)])
+    const room = foldRoom(numberFrom(0, [created('anna').at(0), ...tied, updated({ roomName: 'later' }).at(2_000)]))
     expect(compactRoom(room, limits).snapshot).toBeUndefined()
     const owners = ['ben', 'emil', 'fred', 'gina', 'hugo', 'ida', 'jon']
     const later = owners.slice(1).map((to, n) => ownerChanged(owners[n], to).at(3_000 + n * 1_000))
-    const decided = evolveRoom(room, later)
+    const decided = evolveRoom(room, numberFrom(4, later))
     expect(compactRoom(decided, limits).snapshot).toBeDefined()
   })
 })

@@ -45,7 +45,8 @@ export const createGrowingLog = ({ rooms, every, looksAt }: LogOptions) => {
       {
         now: new Date().toISOString(),
         rest: async function* () {
-          yield* events.filter((event) => event.lane === lane && event.revision > revision)
+          const laterEvents = events.filter((event) => event.lane === lane && event.revision > revision)
+          yield* laterEvents.map((event) => ({ stream: lane, revision: event.revision }))
         },
         locate: async (to) => BigInt(to),
         after: async function* (position) {
