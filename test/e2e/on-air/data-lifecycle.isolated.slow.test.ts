@@ -14,7 +14,7 @@ const daysAgo = (days: number): number => Date.now() - days * 24 * 3_600_000
 const start = daysAgo(1)
 const onAirTypes = 'types=SeatsChanged,PresenceChanged'
 
-/** The co-host's report precedes the seat callback that makes it relevant. */
+/** Returns the callbacks of one broadcast. The co-host's member callback arrives before the seat callback, so it must be buffered. */
 const broadcast = (roomId: string, host: string, coHost: string, from: number) => [
   createBody(roomId, host, from),
   memberBody(roomId, 'Leave', [coHost, 'viewer'], from + 180_000),
@@ -64,6 +64,17 @@ describe('a ledger with on-air events', () => {
     expect(await verifyExportOf(world, '?roomId=live_erased:2')).toMatchObject({ ok: true })
     expect(await verifyExportOf(world, `?roomId=live_erased:2&${onAirTypes}`)).toMatchObject({ ok: true })
   }, 90_000)
+
+  it('counts each room once in an erasure, including a room in which the account was only a co-host', async () => {
+    world = await createWorld(settings)
+    await sendCallbacks(world, ...broadcast('live_plugh', 'plugh', 'ben', start), ...broadcast('show', 'anna', 'plugh', start))
+
+    const dryRun = await world.api('post', '/v1/erasures?dryRun=true').send({ account: 'plugh', reason: 'Requested' }).expect(200)
+    await erase('plugh')
+
+    expect(dryRun.body.rooms).toBe(2)
+    expect((await world.api('get', '/v1/erasures')).body.items).toMatchObject([{ rooms: 2, events: dryRun.body.events }])
+  }, 60_000)
 
   it('discards buffered member callbacks about an account when that account is erased', async () => {
     world = await createWorld(settings)

@@ -1,7 +1,7 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import { isAuditedStream } from '#audit'
 import { isRoomNotFound } from '#live-engine'
-import { foldRoom, isOperationOpen, parseRoomStreamName, readRoomEvents, roomStreamPrefix } from '#room'
+import { foldRoom, getRoomIdOfStream, isOperationOpen, parseRoomStreamName, readRoomEvents, roomStreamPrefix } from '#room'
 import type { EventStore } from '#store'
 import { merkleTreeStreams } from '../streams.js'
 import { createEraser, getDefaultMentionPolicy, type Eraser, type Mention, type MentionPolicy } from './eraser.js'
@@ -96,7 +96,7 @@ export const planErasure = async (
 
   const blockers: ErasureBlocker[] = []
   const eventIds = new Set<string>()
-  let rooms = 0
+  const roomIds = new Set<string>()
   let events = 0
   for (const stream of sortStreamsForErasure(streams)) {
     if (isDeliveryProgressStream(stream)) {
@@ -108,14 +108,17 @@ export const planErasure = async (
       events += replacements.length
       replacements.forEach(({ before }) => eventIds.add(before.id))
     }
+    const roomId = getRoomIdOfStream(stream)
+    if (roomId !== undefined && replacements.length > 0) {
+      roomIds.add(roomId)
+    }
     if (stream.startsWith(roomStreamPrefix) && replacements.length > 0) {
-      rooms += 1
       blockers.push(...(await findBlockers(store, stream, account, eraser)))
     }
     await yieldToEventLoop()
   }
   const kept = mentions === 'keep' ? mentionCount : 0
-  return { rooms, events, mentions: { total: mentionCount, kept }, mentionItems, blockers, eventIds }
+  return { rooms: roomIds.size, events, mentions: { total: mentionCount, kept }, mentionItems, blockers, eventIds }
 }
 
 /**

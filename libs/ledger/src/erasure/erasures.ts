@@ -3,7 +3,7 @@ import { LRUCache } from 'lru-cache'
 import type { Logger } from 'pino'
 import { Backoff, KeyedMutex, PeriodicTask, type BackoffPolicy } from '#async'
 import type { Projector } from '#index/derived'
-import { roomStreamPrefix, type Requester } from '#room'
+import { getRoomIdOfStream, type Requester } from '#room'
 import { markErrorAsSensitive, createDeduplicatingAppender, StoreUnavailableError, type EventStore, type RecordedEvent } from '#store'
 import { deriveId, createApiClientEventMetadata, type EnvelopeContext } from '../envelope.js'
 import { erasuresStream } from '../streams.js'
@@ -169,15 +169,18 @@ export const createAccountErasureService = (deps: AccountErasureServiceDeps) => 
   /** Appends `SubjectErased` events for the given streams, and then stores a summary of the whole erasure. */
   const recordErasure = async (pending: PendingErasure, streams: Iterable<string>): Promise<void> => {
     const { erasureId, by } = pending
-    let rooms = 0
+    const roomIds = new Set<string>()
     let events = 0
     for (const stream of streams) {
       const erasedEvents = (await readWholeStream(store, stream)).filter((event) => getErasureId(event) === erasureId)
       await recorder.appendMissing(stream, erasedEvents, erasureId, by.id)
-      rooms += Number(stream.startsWith(roomStreamPrefix) && erasedEvents.length > 0)
+      const roomId = getRoomIdOfStream(stream)
+      if (roomId !== undefined && erasedEvents.length > 0) {
+        roomIds.add(roomId)
+      }
       events += erasedEvents.length
     }
-    const data = describe(pending, { rooms, events })
+    const data = describe(pending, { rooms: roomIds.size, events })
     await append(erasuresStream, [{ id: deriveId('erasure', erasureId), type: 'ErasureRequested', data, metadata: metadataOf(by.id) }])
   }
 
