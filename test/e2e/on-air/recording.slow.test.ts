@@ -111,6 +111,34 @@ describe('on-air recording', () => {
     await eventually(() => [badSeats, aboutOwner, aboutViewer].every((invalid) => countForwarded(invalid) === 1))
   })
 
+  it('quarantines a member callback without its body if it is unclear which accounts the body names', async () => {
+    const valid = memberBody('unclear', 'Leave', ['anna'], minute(2))
+    const aboutViewer = memberBody('unclear', 'Leave', ['viewer-6'], minute(2))
+    const bodies = [
+      JSON.stringify({ ...valid, MemberList: 'viewer-6' }),
+      JSON.stringify({ ...valid, MemberList: undefined, Members: ['viewer-6'] }),
+      JSON.stringify({ ...valid, EventType: 'Away', Operator_Account: 'viewer-6' }),
+      JSON.stringify({ ...aboutViewer, CallbackCommand: seatsCommand }),
+      JSON.stringify([aboutViewer]),
+      JSON.stringify(aboutViewer).replace('{', '{"RoomId":"unclear",'),
+    ]
+    await send(createBody('unclear', 'anna', minute(0)))
+    for (const body of bodies) {
+      await world.callback(body, { command: memberCommand }).expect(200)
+    }
+    await world.callback({ ...aboutViewer, EventTime: minute(3) }, { command: seatsCommand }).expect(200)
+
+    const { body } = await world.api('get', '/v1/quarantine').expect(200)
+    expect(body.items.map(({ why }: { why: string }) => why)).toEqual(
+      expect.arrayContaining(['MemberList is required', 'not a JSON object']),
+    )
+    expect(JSON.stringify((await world.store.events('')).map(({ data, metadata }) => [data, metadata]))).not.toContain('viewer-6')
+    await eventually(() => bodies.every((sent) => backend.deliveries.some((delivery) => delivery.body === sent)))
+
+    const replay = await world.api('post', `/v1/quarantine/${body.items.at(-1).eventId}/replay`).expect(422)
+    expect(replay.body.detail).toContain('its body is not stored')
+  })
+
   it('forwards a duplicate seat callback only once, but forwards every copy of a member callback', async () => {
     const seats = seatsBody('forwarded', { 0: 'anna' }, minute(1))
     const member = memberBody('forwarded', 'Leave', ['anna'], minute(2))

@@ -68,6 +68,9 @@ export const createQuarantine = (store: EventStore, receive: CallbackReceiver['r
         return { refused: 'not-in-quarantine', eventId }
       }
       const { callback, recordedAt } = toQuarantinedCallback(event)
+      if (!callback.body) {
+        return { refused: 'still-not-recognised', why: 'its body is not stored, because it may contain personal data' }
+      }
       // For an imported callback, `recordedAt` is the time of the import and cannot serve as the receipt time.
       const receivedAt = callback.receivedAt ?? (callback.receivedFrom === importedCallbackSource ? undefined : recordedAt)
       const response = event.data['response'] as PreActionCallbackResponse | undefined

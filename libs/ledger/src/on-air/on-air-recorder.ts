@@ -19,7 +19,7 @@ import { decideOnAirEvents, listSeatHolders, type OnAirStreams } from './on-air-
 import { listOwners, Participants, type ParticipantIndex } from './participants.js'
 import { PresenceBuffer } from './presence-buffer.js'
 
-/** How often to check whether another instance has recorded a viewer with buffered presence reports as an owner or seat holder. */
+/** How often to check whether a buffered account has become an owner or seat holder, for example through another instance. */
 const sweepIntervalMs = 250
 /**
  * The timeout for looking up a participant in the store. The vendor waits only 2 s for a response, and a callback about a viewer must
@@ -231,7 +231,8 @@ export class OnAirRecorder implements CallbackExtension {
         throw error
       }
       // The stream is deleted or protected, so a retry by the vendor would fail too. Quarantine the callbacks instead.
-      const why = `a stream of the room ${error instanceof StreamDeleted ? 'was permanently deleted from' : 'is protected by an ACL in'} the event store`
+      const problem = error instanceof StreamDeleted ? 'was permanently deleted from' : 'is protected by an ACL in'
+      const why = `a stream of the room ${problem} the event store`
       return Array.fromAsync(callbacks, (callback): CallbackReceipt | Promise<CallbackReceipt> => {
         if (isEmpty(callback)) {
           return { kind: 'ignored' }
@@ -258,7 +259,7 @@ export class OnAirRecorder implements CallbackExtension {
   }
 
   private receiveInvalidPresence({ why, roomId, accounts, callback }: InvalidPresenceCallback): Promise<CallbackReceipt> {
-    const mayNameViewer = accounts.some((account) => !roomId || !account || !this.participants.isKnown(roomId, account))
+    const mayNameViewer = !accounts || accounts.some((account) => !roomId || !this.participants.isKnown(roomId, account))
     return mayNameViewer
       ? this.quarantine.storeWithoutBody(why, callback.receivedFrom)
       : this.quarantine.storeInFull(memberStateCallbackType, why, callback)
@@ -270,7 +271,7 @@ const isEmpty = (callback: ValidCallback): boolean =>
 
 /**
  * Combines the receipts for a member callback and its presence event. The callback's body is stored only if `LIVE_CALLBACK_KEEP` lists its
- * command, in which case `ownReceipt.kind` is `kept`.
+ * command, in which case `bodyReceipt.kind` is `kept`.
  */
-const combineReceipts = (presenceReceipt: CallbackReceipt, ownReceipt: CallbackReceipt): CallbackReceipt =>
-  presenceReceipt.kind === 'ignored' ? ownReceipt : { ...presenceReceipt, isBodyOmitted: ownReceipt.kind !== 'kept' }
+const combineReceipts = (presenceReceipt: CallbackReceipt, bodyReceipt: CallbackReceipt): CallbackReceipt =>
+  presenceReceipt.kind === 'ignored' ? bodyReceipt : { ...presenceReceipt, isBodyOmitted: bodyReceipt.kind !== 'kept' }

@@ -5,6 +5,7 @@
 import type { Actor, CallbackEvidence, OnAirReport, Seat } from '#room'
 import { coerceToString, type FieldReader } from '../translate/field-reader.js'
 import type { OccurrenceTime } from '../translate/time.js'
+import type { VendorObject } from '../wire/json.js'
 
 interface CallbackDetails extends OccurrenceTime {
   readonly actor: Actor
@@ -23,8 +24,8 @@ export interface InvalidPresenceCallback {
   readonly type: 'InvalidPresence'
   readonly why: string
   readonly roomId: string | undefined
-  /** The account ID of each member in the callback. An entry is undefined if the account ID is unreadable. */
-  readonly accounts: readonly (string | undefined)[]
+  /** Every account that the body names, or undefined if the body may name accounts that cannot be identified. */
+  readonly accounts: readonly string[] | undefined
   readonly callback: CallbackEvidence
 }
 
@@ -52,8 +53,22 @@ const readSeat = (seat: FieldReader): Seat | undefined => {
 }
 
 /** Lists the account IDs in `MemberList`. An entry is undefined if the account ID is unreadable. */
-export const readMemberAccounts = (body: FieldReader): readonly (string | undefined)[] | undefined =>
+const readMemberAccounts = (body: FieldReader): readonly (string | undefined)[] | undefined =>
   body.objects('MemberList')?.map((member) => member.account('Member_Account'))
+
+const memberCallbackFields = new Set(['CallbackCommand', 'RoomId', 'EventType', 'EventCause', 'MemberList', 'EventTime'])
+
+/**
+ * Lists every account that a member callback names. Returns undefined if the list may be incomplete, because the body has an undocumented
+ * field or `MemberList` is unreadable.
+ */
+export const listNamedAccounts = (content: VendorObject, body: FieldReader): readonly string[] | undefined => {
+  if (Object.keys(content).some((field) => !memberCallbackFields.has(field))) {
+    return undefined
+  }
+  const accounts = 'MemberList' in content ? readMemberAccounts(body) : []
+  return accounts?.every((account) => account !== undefined) ? accounts : undefined
+}
 
 /** Reads which members went online or offline. If that is missing or invalid, it records a validation error and returns undefined. */
 export const readPresence = (body: FieldReader): Omit<PresenceCallback['data'], 'roomId'> | undefined => {

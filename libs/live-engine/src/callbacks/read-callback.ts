@@ -8,12 +8,13 @@ import {
   memberStateCallbackType,
   restApiPlatformName,
   seatsChangedCallbackType,
+  toCanonicalCommand,
   vendorSystemAccount,
 } from '../wire/commands.js'
 import { decodeUtf8, parseVendorJson, type InvalidJson, type VendorJson, type VendorObject } from '../wire/json.js'
 import { vendorLimits } from '../wire/limits.js'
 import { classifyCallback, includesCommand, roomEventParsers, toUnrecognizedCallback, type UnrecognizedCallback } from './commands.js'
-import { readMemberAccounts, readPresence, readSeatList, type OnAirCallback } from './on-air-callbacks.js'
+import { listNamedAccounts, readPresence, readSeatList, type OnAirCallback } from './on-air-callbacks.js'
 import type { VerifiedSender } from '../wire/callback-sign.js'
 
 export interface CallbackRoomEvent extends IncomingFact {
@@ -69,13 +70,13 @@ export const createCallbackReader = (options: CallbackReaderOptions) => {
       callback: toStoredCallback(raw, text, result.command, parsed.value),
     })
     if (!parsed.ok) {
-      return withEvidence(toUnrecognizedCallback(raw.command, parsed.problem))
+      return protectViewers(withEvidence(toUnrecognizedCallback(raw.command, parsed.problem)), options)
     }
 
     const body = new FieldReader(parsed.value)
     const classified = classifyCallback(raw.command, body.text('CallbackCommand'), parsed.value, keep)
     if (classified.kind === 'unrecognised') {
-      return withEvidence(classified)
+      return 'MemberList' in parsed.value ? protectViewers(withEvidence(classified), options) : withEvidence(classified)
     }
     const { command } = classified
     if (recordOnAir && (command === seatsChangedCallbackType || command === memberStateCallbackType)) {
@@ -113,6 +114,24 @@ const getReceivedAt = ({ receivedAt, receivedFrom }: RawCallback, now: string): 
   return receivedFrom === importedCallbackSource ? undefined : now
 }
 
+/**
+ * Prevents a malformed member callback from being quarantined with its body, which may name a viewer. Other callbacks are returned
+ * unchanged.
+ */
+const protectViewers = (
+  unrecognized: Extract<ParsedCallback, UnrecognizedCallback>,
+  { recordOnAir, keep = [] }: CallbackReaderOptions,
+): ParsedCallback => {
+  const command = memberStateCallbackType
+  const { why, callback } = unrecognized
+  // The body and the query string can name different commands.
+  const isMemberCallback = [unrecognized.command, callback.command].some((name) => toCanonicalCommand(name) === command)
+  if (!recordOnAir || !isMemberCallback || includesCommand(keep, command)) {
+    return unrecognized
+  }
+  return { kind: 'ignored', command, onAir: { type: 'InvalidPresence', why, roomId: undefined, accounts: undefined, callback } }
+}
+
 interface DecodedCallback {
   readonly raw: RawCallback
   readonly text: string
@@ -140,7 +159,7 @@ const readOnAirCallback = (
     if (isKept || command === seatsChangedCallbackType) {
       return { ...toUnrecognizedCallback(command, why), callback: toEvidence() }
     }
-    const accounts = readMemberAccounts(body) ?? []
+    const accounts = listNamedAccounts(content, body)
     return { kind: 'ignored', command, onAir: { type: 'InvalidPresence', why, roomId, accounts, callback: toEvidence() } }
   }
 
