@@ -30,7 +30,7 @@ describe('time on air in simulated rooms with late, duplicate, and lost callback
     periodsByRoom = Map.groupBy(index.onAirPeriods, ({ roomId }) => roomId)
   })
 
-  /** Returns the certain time on air that the API reports outside of the `allowed` intervals. */
+  /** Returns the number of seconds that the API counts as time on air although no `allowed` interval covers them. */
   const countExcessSeconds = (roomId: string, allowed: readonly AccountInterval[]): number => {
     const periods = periodsByRoom.get(roomId) ?? []
     const excesses = simulatedAccounts.map((account) => {

@@ -1,5 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite'
-import { toBroadcastView, type Broadcast, type Interval, type StoredBroadcast } from '#room'
+import { compareStrings, toBroadcastView, type Broadcast, type Interval, type StoredBroadcast } from '#room'
 import { createBroadcastColumns, type BroadcastColumns } from './broadcast-columns.js'
 import type { TotalsGrouping } from './totals/totals-query.js'
 import { createTotalsCalculator, type TotalsCalculation, type TimeBucket, type TotalsFilter } from './totals/broadcast-totals.js'
@@ -137,8 +137,6 @@ const toRange = ({ from, to }: BroadcastFilter): Interval | undefined => {
   }
   return { from: from === undefined ? -Infinity : Date.parse(from), to: to === undefined ? Infinity : Date.parse(to) }
 }
-
-const compareStrings = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
 
 /** Creates a predicate that tests a broadcast against the filter. */
 const createMatcher = (

@@ -12,7 +12,15 @@ import {
 import type { Operation } from './operations.js'
 import { FullHistoryRequiredError, type Life, type RoomState } from './room-state.js'
 import { findLastRecordedFact } from './room.js'
-import { getReportedInfo, getReportedOwners, maxTimestamp, maxVendorClockLeadMs, buildRoomTimeline, summarizeFact } from './timeline.js'
+import {
+  addMilliseconds,
+  getReportedInfo,
+  getReportedOwners,
+  maxTimestamp,
+  maxVendorClockLeadMs,
+  buildRoomTimeline,
+  summarizeFact,
+} from './timeline.js'
 
 /** A reconciliation check that found an active room unchanged, and therefore stored no events. */
 export interface UnchangedRoomObservation {
@@ -93,8 +101,6 @@ const getCheckEventTime = ({ facts }: RoomState, observedAt: string): string => 
   const newest = facts.findLast(({ metadata }) => metadata.recordedAt < observedAt && metadata.occurredAt <= limit)
   return newest && newest.metadata.occurredAt >= observedAt ? addMilliseconds(newest.metadata.occurredAt, 1) : observedAt
 }
-
-const addMilliseconds = (time: string, ms: number): string => new Date(Date.parse(time) + ms).toISOString()
 
 /**
  * Returns the events to store for a reconciliation check.

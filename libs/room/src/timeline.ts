@@ -111,7 +111,10 @@ export const compareFacts = (a: FactSortKey, b: FactSortKey): number =>
 /** Returns the later of two timestamps, which must have the same format. */
 export const maxTimestamp = (a: string, b: string): string => (a > b ? a : b)
 
-const compareStrings = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
+export const addMilliseconds = (time: string, ms: number): string => new Date(Date.parse(time) + ms).toISOString()
+
+/** Compares strings by UTF-16 code unit, so that the order does not depend on the locale. */
+export const compareStrings = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
 
 /** A room's lifecycle at a point in its timeline: how many times it has been created, and whether it is still open. */
 export interface LifecycleState {

@@ -254,7 +254,7 @@ class RoomSimulation {
     const life = findLife()!
     const observation = { seats: this.listSeats(seatIndexes), observedAt, previousCheckAt: this.lastSeatCheck }
     const differences = findSeatDifferences(life, this.onAir.filter(hasArrived), observation)
-    if (differences === 'overtaken') {
+    if (differences === 'stale') {
       return
     }
     const { seats, lastKnownAt } = differences

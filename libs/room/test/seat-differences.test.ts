@@ -31,6 +31,6 @@ describe('findSeatDifferences', () => {
   })
 
   it('discards a response that a newer callback contradicts', () => {
-    expect(findSeatDifferences(life, [seatsChanged(10, ben)], { seats: [], observedAt: at(9) })).toBe('overtaken')
+    expect(findSeatDifferences(life, [seatsChanged(10, ben)], { seats: [], observedAt: at(9) })).toBe('stale')
   })
 })

@@ -37,8 +37,8 @@ export class AccountTimeCalculator {
     const { leader, isShared, hasOnAir, latest } = broadcasts.columns
     const rangeStart = query.starts[0]!
     for (let broadcast = startIndex; broadcast < endIndex; broadcast += 1) {
-      const mayMatter = isOnPage[leader[broadcast]!] === 1 || isShared[broadcast] === 1 || hasOnAir[broadcast] === 1
-      if (!mayMatter || latest[broadcast]! < rangeStart || !matchesBroadcastFilters(broadcasts.columns, query, broadcast)) {
+      const mayInvolvePageAccount = isOnPage[leader[broadcast]!] === 1 || isShared[broadcast] === 1 || hasOnAir[broadcast] === 1
+      if (!mayInvolvePageAccount || latest[broadcast]! < rangeStart || !matchesBroadcastFilters(broadcasts.columns, query, broadcast)) {
         continue
       }
       this.collectPeriods(getOwnerPeriods(broadcasts, broadcast), 'open')

@@ -20,7 +20,7 @@ export const addOnAirToTotals = (
   endIndex: number,
 ): void => {
   const { columns } = broadcasts
-  const addBroadcast = isGroupedByOwner(query.by) ? addRowsOfAccounts : addTimeOfBroadcast
+  const addBroadcast = isGroupedByOwner(query.by) ? addAccountRows : addBroadcastOnAirTime
   const rangeStart = query.starts[0]!
   for (let broadcast = startIndex; broadcast < endIndex; broadcast += 1) {
     const endedBeforeRange = columns.latest[broadcast]! < rangeStart
@@ -34,7 +34,7 @@ export const addOnAirToTotals = (
  * Creates a row for every account that was on air, even if it never owned a room. The durations are filled in by a second pass, because an
  * account's periods in different rooms can overlap.
  */
-const addRowsOfAccounts = ({ columns, onAirOf }: BroadcastColumns, query: TotalsQuery, table: TotalsTable, broadcast: number): void => {
+const addAccountRows = ({ columns, onAirOf }: BroadcastColumns, query: TotalsQuery, table: TotalsTable, broadcast: number): void => {
   for (const period of onAirOf(broadcast)) {
     if (query.owner === undefined || period.account === query.owner) {
       forEachTimeBucket(query, period, (bucket) => table.useRow(bucket, columns.room[broadcast]!, period.account))
@@ -43,7 +43,7 @@ const addRowsOfAccounts = ({ columns, onAirOf }: BroadcastColumns, query: Totals
 }
 
 /** Adds the time during which at least one account was on air. */
-const addTimeOfBroadcast = (broadcasts: BroadcastColumns, query: TotalsQuery, table: TotalsTable, broadcast: number): void => {
+const addBroadcastOnAirTime = (broadcasts: BroadcastColumns, query: TotalsQuery, table: TotalsTable, broadcast: number): void => {
   const { columns, onAirOf } = broadcasts
   if (query.owner !== undefined && !getOwnerPeriods(broadcasts, broadcast).some(({ account }) => account === query.owner)) {
     return

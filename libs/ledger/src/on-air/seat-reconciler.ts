@@ -12,7 +12,7 @@ import { listOwners } from './participants.js'
  * The maximum number of rooms whose last check time is cached. Evicting a room is safe. It only widens the time range that is reported for
  * the next seat change found in that room.
  */
-const maxRememberedRooms = 100_000
+const maxCachedRooms = 100_000
 
 export interface SeatReconcilerDeps {
   readonly live: Pick<LiveEngineClient, 'getSeatList'>
@@ -25,7 +25,7 @@ export interface SeatReconcilerDeps {
 /** Reads a room's seats from the vendor, and records the seats that differ from the ledger's. */
 export class SeatReconciler implements SeatCheck {
   /** When each room's seats were last read. The key is a hash, because a room ID can contain an account. */
-  private readonly lastCheckedAt = new LRUCache<string, string>({ maxSize: maxRememberedRooms, sizeCalculation: () => 1 })
+  private readonly lastCheckedAt = new LRUCache<string, string>({ maxSize: maxCachedRooms, sizeCalculation: () => 1 })
   private readonly deps: SeatReconcilerDeps
 
   constructor(deps: SeatReconcilerDeps) {
@@ -61,7 +61,7 @@ export class SeatReconciler implements SeatCheck {
       findSeatDifferences(life, [...seatEvents.values()], { seats: response.seats, observedAt, previousCheckAt })
     const decide = (state: OnAirState): readonly NewOnAirEvent[] => {
       const differences = findDifferences(state)
-      if (differences === 'overtaken' || differences.seats.length === 0) {
+      if (differences === 'stale' || differences.seats.length === 0) {
         return []
       }
       const { seats, lastKnownAt } = differences
@@ -76,7 +76,8 @@ export class SeatReconciler implements SeatCheck {
     }
     const { written } = await this.deps.streams.append(roomId, decide)
 
-    if (written.length > 0 || findDifferences(await this.deps.streams.load(roomId)) !== 'overtaken') {
+    // A stale response confirms nothing, so it must not narrow the time range of the next change that is found.
+    if (written.length > 0 || findDifferences(await this.deps.streams.load(roomId)) !== 'stale') {
       this.lastCheckedAt.set(roomKey, observedAt)
     }
     if (written.length === 0) {

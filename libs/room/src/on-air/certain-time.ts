@@ -44,7 +44,7 @@ export const sumOnAirTime = (periods: readonly OnAirPeriod[] | undefined, now: n
     return { onAir: null, onAirSeconds: null }
   }
   const intervals = periods.map(getKnownOnAirInterval).map(({ account, from, to }) => ({ account, from, to: to ?? Math.max(from, now) }))
-  const toSeconds = (some: readonly Interval[]): number => getTotalCoveredMs(some) / 1000
+  const toSeconds = (selection: readonly Interval[]): number => getTotalCoveredMs(selection) / 1000
   const onAir = [...Map.groupBy(intervals, ({ account }) => account)]
     .map(([account, ownIntervals]) => ({ account, seconds: toSeconds(ownIntervals) }))
     .toSorted((a, b) => b.seconds - a.seconds)

@@ -3,6 +3,7 @@
  * or history.
  */
 import type { RoomEventMetadata } from '../events.js'
+import { compareStrings } from '../timeline.js'
 
 export interface Seat {
   /**
@@ -66,8 +67,6 @@ const rankWithinMillisecond = (event: OnAirEvent): number => {
   }
   return isLostHeartbeat(event) ? 1 : 2
 }
-
-const compareStrings = (a: string, b: string): number => Number(a > b) - Number(a < b)
 
 /** Removes duplicates and sorts the events by the time at which they occurred. The result does not depend on the order of arrival. */
 export const sortOnAirEvents = (events: readonly OnAirEvent[]): readonly OnAirEvent[] =>

@@ -1,5 +1,6 @@
 /** Determines who was on air during a broadcast. An account is on air while it occupies a seat and has not been reported as offline. */
 import type { TimeBounds } from '../room-state.js'
+import { addMilliseconds, maxTimestamp } from '../timeline.js'
 import { isLostHeartbeat, sortOnAirEvents, type OnAirEvent, type Seat } from './events.js'
 
 /** A period in which one account was on air in one seat. */
@@ -39,6 +40,7 @@ export const getLifeWindow = (life: LifeTimes): { readonly from: string | undefi
   to: life.endedAt ?? life.endedWithin?.by,
 })
 
+/** Returns the first millisecond of the interval `(after, by]`, or undefined if the interval has no lower bound. */
 const findEarliestTime = ({ after, by }: TimeBounds): string | undefined => {
   if (after === null) {
     return undefined
@@ -55,16 +57,16 @@ export const buildOnAirPeriods = (life: LifeTimes, events: readonly OnAirEvent[]
   if (!eventsOfLife.some(({ type }) => type === 'SeatsChanged')) {
     return null
   }
-  const stage = replay(life, eventsOfLife)
+  const tracker = replay(life, eventsOfLife)
   const end = life.endedAt === null ? life.endedWithin : { by: life.endedAt }
-  return stage.finish(end).toSorted(compareOnAirPeriods)
+  return tracker.finish(end).toSorted(compareOnAirPeriods)
 }
 
 /**
  * Returns the seats that are occupied after a broadcast's latest event, ordered by index. An account keeps its seat while it is offline.
  */
 export const getOccupiedSeats = (life: LifeTimes, events: readonly OnAirEvent[]): readonly Seat[] =>
-  replay(life, selectEventsOfLife(life, events)).occupiedSeats()
+  replay(life, selectEventsOfLife(life, events)).listOccupiedSeats()
 
 /** Returns the start of an on-air period, or the latest possible start if the exact time is unknown. */
 export const getLatestOnAirStart = ({ since, sinceWithin }: OnAirPeriod): string => since ?? sinceWithin!.by
@@ -77,16 +79,16 @@ const selectEventsOfLife = (life: LifeTimes, events: readonly OnAirEvent[]): rea
   return sortOnAirEvents(events.filter(({ metadata: { occurredAt } }) => occurredAt >= from && (to === undefined || occurredAt < to)))
 }
 
-const replay = (life: LifeTimes, events: readonly OnAirEvent[]): Stage => {
-  const stage = new Stage(life.startedAt ?? life.startedWithin?.after ?? null)
+const replay = (life: LifeTimes, events: readonly OnAirEvent[]): SeatTracker => {
+  const tracker = new SeatTracker(life.startedAt ?? life.startedWithin?.after ?? null)
   for (const event of events) {
-    stage.apply(event)
+    tracker.apply(event)
   }
-  return stage
+  return tracker
 }
 
 /** Tracks who occupies each seat and who is offline while the events of one broadcast are replayed. All seats are free at the start. */
-class Stage {
+class SeatTracker {
   private readonly holderOfSeat = new Map<number, string>()
   private readonly seatOfAccount = new Map<string, number>()
   /** The last time at which an event listed each seat. */
@@ -124,7 +126,7 @@ class Stage {
     }
   }
 
-  occupiedSeats(): readonly Seat[] {
+  listOccupiedSeats(): readonly Seat[] {
     return [...this.holderOfSeat].map(([index, account]) => ({ index, account })).toSorted((a, b) => a.index - b.index)
   }
 
@@ -134,7 +136,7 @@ class Stage {
       if (lifeEnd) {
         this.endPeriod(account, lifeEnd, 'room-ended')
       } else {
-        this.periods.push({ account, seat, ...describeStart(start), until: null, endedBy: null })
+        this.periods.push({ account, seat, ...toStartFields(start), until: null, endedBy: null })
       }
     }
     return this.periods
@@ -185,9 +187,10 @@ class Stage {
     if (metadata.source !== 'reconciliation') {
       return { by: metadata.occurredAt }
     }
-    const lastKnownAt = findLatest(this.earliestLifeStart, this.seatReportedAt.get(index), metadata.occurredAfter)
-    const after = lastKnownAt !== null && lastKnownAt > metadata.occurredAt ? metadata.occurredAt : lastKnownAt
-    return { after, by: metadata.occurredAt }
+    const knownTimes = [this.earliestLifeStart, this.seatReportedAt.get(index), metadata.occurredAfter]
+    const lastKnownAt = knownTimes.map((time) => time ?? '').reduce(maxTimestamp)
+    const after = lastKnownAt > metadata.occurredAt ? metadata.occurredAt : lastKnownAt
+    return { after: after || null, by: metadata.occurredAt }
   }
 
   private startPeriod(account: string, start: ChangeTime): void {
@@ -206,17 +209,17 @@ class Stage {
     const { seat, start } = openPeriod
     const isEmpty = start.after === undefined && start.by === end.by
     if (!isEmpty) {
-      this.periods.push({ account, seat, ...describeStart(start), ...describeEnd(start, end), endedBy })
+      this.periods.push({ account, seat, ...toStartFields(start), ...toEndFields(start, end), endedBy })
     }
   }
 }
 
-const describeStart = ({ after, by }: ChangeTime): Pick<OnAirPeriod, 'since' | 'sinceWithin'> =>
+const toStartFields = ({ after, by }: ChangeTime): Pick<OnAirPeriod, 'since' | 'sinceWithin'> =>
   after === undefined ? { since: by } : { since: null, sinceWithin: { after, by } }
 
 /** Returns the end of an on-air period, as an exact time or a range of possible times. The range never begins before the period's start. */
-const describeEnd = (start: ChangeTime, { after, by }: ChangeTime): Pick<OnAirPeriod, 'until' | 'untilWithin'> =>
-  after === undefined ? { until: by } : { until: null, untilWithin: { after: findLatest(after, start.by), by } }
+const toEndFields = (start: ChangeTime, { after, by }: ChangeTime): Pick<OnAirPeriod, 'until' | 'untilWithin'> =>
+  after === undefined ? { until: by } : { until: null, untilWithin: { after: maxTimestamp(after ?? '', start.by), by } }
 
 const isCertainlyBefore = (time: string, { after, by }: ChangeTime): boolean => {
   if (after === undefined) {
@@ -224,8 +227,3 @@ const isCertainlyBefore = (time: string, { after, by }: ChangeTime): boolean => 
   }
   return after !== null && time <= after
 }
-
-const findLatest = (...times: readonly (string | null | undefined)[]): string | null =>
-  times.reduce<string | null>((latest, time) => (time && (latest === null || time > latest) ? time : latest), null)
-
-const addMilliseconds = (time: string, ms: number): string => new Date(Date.parse(time) + ms).toISOString()

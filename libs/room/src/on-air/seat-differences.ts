@@ -1,4 +1,5 @@
 /** Compares the seats that the ledger has recorded for a broadcast with the seats that a reconciliation check read from the vendor. */
+import { maxTimestamp } from '../timeline.js'
 import type { OnAirEvent, Seat } from './events.js'
 import { getOccupiedSeats, type LifeTimes } from './periods.js'
 
@@ -19,14 +20,14 @@ export interface SeatDifferences {
 }
 
 /**
- * Returns the seats that differ between the ledger and the vendor's response. Returns `overtaken` if an event for one of those seats
- * occurred or was recorded after the request began, because the response may then be stale.
+ * Returns the seats that differ between the ledger and the vendor's response. Returns `stale` if an event for one of those seats
+ * occurred or was recorded after the request began, because the response may then be out of date.
  */
 export const findSeatDifferences = (
   life: LifeTimes,
   events: readonly OnAirEvent[],
   { seats: observedSeats, observedAt, previousCheckAt = '' }: SeatObservation,
-): SeatDifferences | 'overtaken' => {
+): SeatDifferences | 'stale' => {
   const recordedHolders = toHolderMap(getOccupiedSeats(life, events))
   const observedHolders = toHolderMap(observedSeats)
   const seats = [...new Set([...recordedHolders.keys(), ...observedHolders.keys()])]
@@ -39,14 +40,14 @@ export const findSeatDifferences = (
   for (const { index } of seats) {
     const reports = events.filter((event) => event.type === 'SeatsChanged' && event.data.seats.some((seat) => seat.index === index))
     if (reports.some(({ metadata }) => metadata.occurredAt > observedAt || metadata.recordedAt > observedAt)) {
-      return 'overtaken'
+      return 'stale'
     }
     const times = [lifeStart, previousCheckAt, ...reports.map(({ metadata }) => metadata.occurredAt)]
-    knownTimes.push(times.toSorted().at(-1)!)
+    knownTimes.push(times.reduce(maxTimestamp))
   }
   // Also discard the result if the broadcast appears to start after the check. This can happen if the vendor's clock is ahead of ours.
   const [earliest = ''] = knownTimes.toSorted()
-  return earliest > observedAt ? 'overtaken' : { seats, lastKnownAt: earliest || null }
+  return earliest > observedAt ? 'stale' : { seats, lastKnownAt: earliest || null }
 }
 
 const toHolderMap = (seats: readonly Seat[]): ReadonlyMap<number, string | null> =>

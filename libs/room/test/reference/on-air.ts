@@ -37,7 +37,10 @@ const listSeats = (event: OnAirEvent) => (event.type === 'SeatsChanged' ? event.
 const findLastReport = (events: readonly OnAirEvent[], seat: number): OnAirEvent | undefined =>
   events.findLast((event) => listSeats(event).some(({ index }) => index === seat))
 
-/** A change that a check found happened after the life began, and after the seat was last reported or checked. */
+/**
+ * Returns the range of possible times for a seat change that a reconciliation check found. The change happened after the life began, and
+ * after the seat was last reported or checked.
+ */
 const getCheckBounds = (life: ReferenceBroadcast, check: OnAirEvent, earlier: readonly OnAirEvent[], seat: number): ReferenceBounds => ({
   after: latestOf(getEarliestStart(life), check.metadata.occurredAfter, findLastReport(earlier, seat)?.metadata.occurredAt),
   by: timeOf(check),
@@ -53,7 +56,7 @@ const findHolder = (events: readonly OnAirEvent[], seat: number): string | null 
 
 /**
  * A life starts with nobody offline. Taking a seat implies being online, so an account is online if it took a seat after it was last
- * reported offline. For a seat that a check found, the whole range of the bounds must lie after that report.
+ * reported offline. If a check found the account on the seat, even the earliest possible time must be after that report.
  */
 const isOnline = (life: ReferenceBroadcast, events: readonly OnAirEvent[], account: string): boolean => {
   const report = events.findLast((event) => event.type === 'PresenceChanged' && event.data.accounts.includes(account))
@@ -72,7 +75,7 @@ const isOnline = (life: ReferenceBroadcast, events: readonly OnAirEvent[], accou
   })
 }
 
-/** Returns the events of a life in the order in which they occurred. Events within the bounds of its start or end belong to it. */
+/** Returns the events of a life in the order in which they occurred. If its start or end is uncertain, the widest range is used. */
 const selectEvents = (life: ReferenceBroadcast, events: readonly OnAirEvent[]): OnAirEvent[] => {
   const start = getEarliestStart(life) ?? ''
   const end = life.endedAt ?? life.endedWithin?.by
@@ -110,7 +113,7 @@ const endWithLife = ({ status, endedAt, endedWithin }: ReferenceBroadcast, since
   return { until: endedAt, endedBy: status === 'ended' ? 'room-ended' : null }
 }
 
-/** A period is a run of events after each of which the same account holds the same seat and is online. */
+/** Finds out who is on air in each seat after each event. Consecutive events with the same account on air form one period. */
 export const referencePeriods = (life: ReferenceBroadcast, allEvents: readonly OnAirEvent[]): ReferencePeriod[] => {
   const events = selectEvents(life, allEvents)
   const seats = new Set(events.flatMap(listSeats).map(({ index }) => index))
@@ -134,7 +137,7 @@ export const referencePeriods = (life: ReferenceBroadcast, allEvents: readonly O
   })
 }
 
-/** Returns the part of a period that is outside the bounds of its start and end. */
+/** Returns the time in which the account was certainly on air: from the period's latest possible start to its earliest possible end. */
 export const getCertainInterval = (
   { since, sinceWithin, until, untilWithin }: Pick<ReferencePeriod, 'since' | 'sinceWithin' | 'until' | 'untilWithin'>,
   now: number,
@@ -143,7 +146,7 @@ export const getCertainInterval = (
   return { from: Date.parse(since ?? sinceWithin!.by), to: end ? Date.parse(end) : now }
 }
 
-/** Returns the number of seconds that at least one of `intervals` covers and none of `exceptions` does. */
+/** Returns the number of seconds that are covered by `intervals` but not by `exceptions`. Overlaps count once. */
 export const countSeconds = (intervals: readonly Interval[], exceptions: readonly Interval[] = []): number => {
   const edges = [...intervals, ...exceptions].flatMap(({ from, to }) => [from, to]).toSorted((a, b) => a - b)
   const covers = (list: readonly Interval[], time: number): boolean => list.some(({ from, to }) => from <= time && time < to)
