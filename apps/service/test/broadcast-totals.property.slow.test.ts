@@ -6,10 +6,10 @@ import { roomIndexSchema } from '../../../libs/index/src/schema.js'
 import { arbitraryLedgers, withTotals } from '../../../libs/room/test/ledgers.js'
 import { arbitraryOnAirEvents } from '../../../libs/room/test/on-air-events.js'
 import { referenceBroadcasts, referenceTotals } from '../../../libs/room/test/reference/broadcasts.js'
-import { casesOf } from '../../../test/support/random-cases.js'
+import { casesOf, isAll } from '../../../test/support/random-cases.js'
 import { createReadModelFile } from '#index/derived'
 import type { RoomIndex } from '#index'
-import { buildOnAirPeriods, foldRoom, getKnownOnAirInterval, type RecordedFact } from '#room'
+import { buildOnAirPeriods, foldRoom, getKnownOnAirInterval, maxVendorClockLeadMs, type RecordedFact } from '#room'
 import { SummarizeBroadcastsHandler, SummarizeBroadcastsQuery } from '../src/broadcasts/queries/summarize-broadcasts.handler.js'
 import { readConsistencyStub } from './always-consistent.js'
 import { finishCalculation, writeOnAirEvents } from './indexed-broadcasts.js'
@@ -54,10 +54,16 @@ const queries = fc.record({
 
 const onAirEvents = arbitraryOnAirEvents(fc.integer({ min: -10, max: 200 }).map((step) => start + (step * hour) / 4))
 
-describe('broadcast summaries', () => {
+/** The 2,000 random cases are divided among several tests, so that each test stays far below the timeout on a busy machine. */
+const parts = [1, 2, 3, 4, 5, 6, 7, 8]
+const casesPerPart = casesOf(2000) / parts.length
+
+describe('the broadcast summary', () => {
   afterEach(() => void vi.useRealTimers())
 
-  it('matches the reference model on 2,000 random ledgers, for every grouping and filter', async () => {
+  it.each(parts)('matches the reference model on random ledgers, for every grouping and filter (part %i)', async (part) => {
+    // Each part needs its own seed, or the parts would repeat the same cases. Read the clock before it is frozen.
+    const seed = isAll ? Date.now() % 2 ** 30 : part
     const now = start + 100 * day
     vi.useFakeTimers({ now, toFake: ['Date'] })
     await fc.assert(
@@ -75,10 +81,10 @@ describe('broadcast summaries', () => {
           for (const { roomId, facts, onAir } of rooms) {
             const half = foldRoom(facts.slice(0, facts.length / 2))
             writer.write({ roomId, state: half, previous: undefined })
-            writeOnAirEvents(db, roomId, onAir.slice(0, 7))
+            writeOnAirEvents(db, writer, roomId, onAir.slice(0, 7))
             reader.loadBroadcasts()
             writer.write({ roomId, state: foldRoom([...facts, ...facts.slice(0, 3)]), previous: half })
-            writeOnAirEvents(db, roomId, onAir.slice(5))
+            writeOnAirEvents(db, writer, roomId, onAir.slice(5))
           }
           const rows = rooms.flatMap(({ roomId, facts, onAir }) =>
             referenceBroadcasts(facts).map((row) => {
@@ -91,7 +97,7 @@ describe('broadcast summaries', () => {
           const directory = { ...reader, loadBroadcasts: async () => undefined, sumBroadcasts }
           const handler = new SummarizeBroadcastsHandler(directory as unknown as RoomIndex, readConsistencyStub)
           for (const { by, zone, period, owner, minSeconds } of summaryQueries) {
-            const [from, to] = period ?? [0, now + 1]
+            const [from, to] = period ?? [0, Infinity]
             const options = {
               by,
               zone,
@@ -100,7 +106,7 @@ describe('broadcast summaries', () => {
               ...(period && { from: new Date(from).toISOString(), to: new Date(to).toISOString() }),
             }
             const result = await handler.execute(new SummarizeBroadcastsQuery(options as SummarizeBroadcastsQuery['options']))
-            const expected = referenceTotals(rows, { by, zone, from, to: Math.min(to, now + 1), now, owner, minSeconds })
+            const expected = referenceTotals(rows, { by, zone, from, to: Math.min(to, now + maxVendorClockLeadMs), now, owner, minSeconds })
             expect({ options, items: 'items' in result && result.items.toSorted(byKey) }).toEqual({
               options,
               items: expected.toSorted(byKey),
@@ -108,7 +114,7 @@ describe('broadcast summaries', () => {
           }
         },
       ),
-      { numRuns: casesOf(2000) },
+      { numRuns: casesPerPart, seed },
     )
   })
 })

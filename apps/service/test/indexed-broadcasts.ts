@@ -3,7 +3,7 @@ import type { BroadcastTotals, RoomOnAirPeriod, TimeBucket, TotalsGrouping } fro
 import { createReadModelFile } from '#index/derived'
 import { foldRoom, type Broadcast, type OnAirEvent, type RoomEvent } from '#room'
 import type { EventLog, RecordedEvent } from '#store'
-import { createBroadcastsWriter } from '../../../libs/index/src/broadcasts-writer.js'
+import { createBroadcastsWriter, type BroadcastsWriter } from '../../../libs/index/src/broadcasts-writer.js'
 import { createBroadcastReader } from '../../../libs/index/src/broadcasts.js'
 import { createOnAirReader } from '../../../libs/index/src/on-air-reader.js'
 import { createOnAirWriter } from '../../../libs/index/src/on-air-writer.js'
@@ -19,9 +19,9 @@ interface IndexedBroadcasts {
   readonly summarize: (by: TotalsGrouping, buckets: readonly TimeBucket[], minSeconds?: number) => readonly BroadcastTotals[]
 }
 
-export const writeOnAirEvents = (db: DatabaseSync, roomId: string, events: readonly OnAirEvent[]): void => {
+export const writeOnAirEvents = (db: DatabaseSync, writer: BroadcastsWriter, roomId: string, events: readonly OnAirEvent[]): void => {
   const recorded = events.map((event) => ({ ...event, stream: `onAir-${roomId}` }) as unknown as RecordedEvent)
-  createOnAirWriter(db, {} as EventLog).write(recorded)
+  createOnAirWriter(db, {} as EventLog, writer).write(recorded)
 }
 
 /** Runs every step of a summary and returns its result. */
@@ -45,7 +45,7 @@ export const indexBroadcasts = async (
   const writer = createBroadcastsWriter(db)
   for (const { roomId, events, onAir = [] } of rooms) {
     writer.write({ roomId, state: foldRoom(events), previous: undefined })
-    writeOnAirEvents(db, roomId, onAir)
+    writeOnAirEvents(db, writer, roomId, onAir)
   }
 
   const reader = createBroadcastReader(db)

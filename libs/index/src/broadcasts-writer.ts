@@ -34,11 +34,20 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
   const selectEndingAfter = db.prepare(
     'SELECT view FROM broadcasts JOIN broadcast_figures ON broadcast = id WHERE broadcasts.room_id = ? AND (latest_ms IS NULL OR latest_ms > ?)',
   )
+  const selectRecordedBetween = db.prepare(
+    'SELECT id FROM broadcasts JOIN broadcast_figures ON broadcast = id WHERE broadcasts.room_id = ? AND recorded_ms >= ? AND recorded_ms < ?',
+  )
+  const updateRecordedAt = db.prepare(
+    'UPDATE broadcast_figures SET change = (SELECT max(change) + 1 FROM broadcast_figures), recorded_ms = ? WHERE broadcast = ?',
+  )
   const onAirEvents = createOnAirEventTable(db)
 
   const addOnAirPeriods = (stored: StoredBroadcast): StoredBroadcast => {
+    const events = onAirEvents.readLife(stored.roomId, stored)
+    if (events.length === 0 && !stored.onAirPeriods) {
+      return stored
+    }
     const { onAirPeriods: _outdated, ...broadcast } = stored
-    const events = onAirEvents.readLife(broadcast.roomId, broadcast)
     const onAirPeriods = buildOnAirPeriods(broadcast, events)
     if (!onAirPeriods) {
       return broadcast
@@ -89,7 +98,15 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
   }
 
   return {
+    onAirEvents,
     remove,
+    /** Makes the `recordedSince` filter treat the room's broadcasts that changed at or after `recordedAt` as changed at `correctedAt`. */
+    raiseRecordedAt: (roomId: string, recordedAt: string, correctedAt: string): void => {
+      const correctedMs = Date.parse(correctedAt)
+      for (const { id } of selectRecordedBetween.all(roomId, Date.parse(recordedAt), correctedMs)) {
+        updateRecordedAt.run(correctedMs, id!)
+      }
+    },
     /** Recomputes the on-air periods of the room's broadcasts, skipping those that ended before `since` (Unix milliseconds). */
     updateOnAir: (roomId: string, since: number): void => {
       for (const row of selectEndingAfter.all(roomId, since)) {
@@ -111,6 +128,7 @@ export const createBroadcastsWriter = (db: DatabaseSync) => {
     },
   }
 }
+export type BroadcastsWriter = ReturnType<typeof createBroadcastsWriter>
 
 const parseTime = (time: string | null | undefined): number | null => (time ? Date.parse(time) : null)
 

@@ -1,8 +1,9 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { StreamAccessDeniedError, type RecordedEvent } from '#store'
 import { createLogCheckpointWriter, readLogCheckpoint, type ReadModelWriter, type ProjectorOptions } from '#index/derived'
-import { maxTimestamp, onAirStreamPrefix, parseRoomStreamName, roomStreamPrefix } from '#room'
+import { getRoomIdOfStream, maxTimestamp, onAirStreamPrefix, parseRoomStreamName, roomStreamPrefix } from '#room'
 import { inTransaction } from '#store/sqlite-file'
+import { createBroadcastsWriter } from './broadcasts-writer.js'
 import { createRoomStateBuilder, getEventRecordedAt, type VersionedRoomChange, type RoomStateBuilderOptions } from './room-state-builder.js'
 import { createRoomSnapshotStore, shouldSnapshotEveryRoom } from './room-snapshots.js'
 import { createOnAirWriter, isOnAirStream } from './on-air-writer.js'
@@ -19,11 +20,21 @@ export const indexedStreamPrefixes = [roomStreamPrefix, onAirStreamPrefix]
 const isRoomStream = (stream: string): boolean => stream.startsWith(roomStreamPrefix)
 const selectRoomEvents = (events: readonly RecordedEvent[]): readonly RecordedEvent[] => events.filter(({ stream }) => isRoomStream(stream))
 
+interface SkewCorrection {
+  /** The earliest `recordedAt` that is out of order in a stream. */
+  readonly recordedAt: string
+  /** The later time that the index uses instead. */
+  readonly correctedAt: string
+}
+/** The corrections by stream name. */
+type SkewCorrections = ReadonlyMap<string, SkewCorrection>
+
 /** Applies room events to the tables of the index. */
 export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions & ProjectorOptions): ReadModelWriter => {
   const { store, logger } = options
-  const writer = createRowWriter(db)
-  const onAirWriter = createOnAirWriter(db, store)
+  const broadcasts = createBroadcastsWriter(db)
+  const writer = createRowWriter(db, broadcasts)
+  const onAirWriter = createOnAirWriter(db, store, broadcasts)
   const snapshots = createRoomSnapshotStore(db)
   const builder = createRoomStateBuilder(store, options, snapshots.read)
   const writeCheckpoint = createLogCheckpointWriter(db)
@@ -42,18 +53,18 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
   /**
    * Corrects for clock skew between instances. If an event's `recordedAt` is earlier than that of a preceding event, it is indexed with the
    * later time. Otherwise, a client that polls with `recordedSince` would miss the event.
-   * @returns The corrected times, keyed by stream name.
    */
-  const correctClockSkew = (events: readonly RecordedEvent[]): ReadonlyMap<string, string> => {
-    const corrections = new Map<string, string>()
-    for (const event of selectRoomEvents(events)) {
+  const correctClockSkew = (events: readonly RecordedEvent[]): SkewCorrections => {
+    const corrections = new Map<string, SkewCorrection>()
+    for (const event of events) {
       const recordedAt = getEventRecordedAt(event)
       if (event.foreign !== undefined) {
         continue
       }
       if (recordedAt < newestRecordedAt) {
-        corrections.set(event.stream, newestRecordedAt)
-      } else {
+        const previous = corrections.get(event.stream)?.recordedAt ?? recordedAt
+        corrections.set(event.stream, { recordedAt: previous < recordedAt ? previous : recordedAt, correctedAt: newestRecordedAt })
+      } else if (isRoomStream(event.stream)) {
         newestRecordedAt = recordedAt
       }
     }
@@ -86,7 +97,7 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
     }
   }
 
-  const write = (folded: readonly VersionedRoomChange[], corrections: ReadonlyMap<string, string>, checkpoint?: RecordedEvent): void => {
+  const write = (folded: readonly VersionedRoomChange[], corrections: SkewCorrections, checkpoint?: RecordedEvent): void => {
     try {
       commit(folded, corrections, checkpoint)
     } catch (error) {
@@ -96,12 +107,16 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
     }
   }
 
-  const commit = (folded: readonly VersionedRoomChange[], corrections: ReadonlyMap<string, string>, checkpoint?: RecordedEvent): void => {
+  const commit = (folded: readonly VersionedRoomChange[], corrections: SkewCorrections, checkpoint?: RecordedEvent): void => {
     let compacted: readonly VersionedRoomChange[] = []
     inTransaction(db, () => {
       compacted = writeRooms(folded)
-      for (const [stream, recordedAt] of corrections) {
-        raiseRecordedAt.run({ roomId: parseRoomStreamName(stream), recordedAt })
+      for (const [stream, { recordedAt, correctedAt }] of corrections) {
+        const roomId = getRoomIdOfStream(stream)!
+        broadcasts.raiseRecordedAt(roomId, recordedAt, correctedAt)
+        if (isRoomStream(stream)) {
+          raiseRecordedAt.run({ roomId, recordedAt: correctedAt })
+        }
       }
       if (checkpoint) {
         writeCheckpoint(checkpoint)

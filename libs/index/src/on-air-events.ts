@@ -14,7 +14,7 @@ const toOnAirEvent = ({ id, type, data, metadata }: RecordedEvent): OnAirEvent =
 
 /**
  * Stores a copy of the on-air events, ordered by room and time. They are needed to recompute on-air periods when a late event changes the
- * start or end of a broadcast.
+ * start or end of a broadcast. Create only one instance per database, because an instance does not notice another one's inserts.
  */
 export const createOnAirEventTable = (db: DatabaseSync) => {
   const insertEvent = db.prepare('INSERT OR REPLACE INTO on_air_events VALUES (?, ?, ?, ?)')
@@ -22,10 +22,14 @@ export const createOnAirEventTable = (db: DatabaseSync) => {
   const deleteEvents = db.prepare('DELETE FROM on_air_events WHERE room_id = ?')
   const insertSeatHolder = db.prepare(`INSERT OR IGNORE INTO participants VALUES (NULL, ?, ?, 'seat')`)
   const deleteSeatHolders = db.prepare(`DELETE FROM participants WHERE room_id = ? AND role = 'seat'`)
+  // Most ledgers never record on-air events, and this flag saves them one query per broadcast. It is never reset, because the transaction
+  // that removes the last event may be rolled back.
+  let mayHaveEvents = db.prepare('SELECT 1 FROM on_air_events LIMIT 1').get() !== undefined
   return {
     insert: (recorded: RecordedEvent): OnAirEvent => {
       const event = toOnAirEvent(recorded)
       const roomId = parseOnAirStreamName(recorded.stream)
+      mayHaveEvents = true
       insertEvent.run(roomId, event.metadata.occurredAt, event.id, JSON.stringify(event))
       for (const { account } of event.type === 'SeatsChanged' ? event.data.seats : []) {
         if (account !== null) {
@@ -35,6 +39,9 @@ export const createOnAirEventTable = (db: DatabaseSync) => {
       return event
     },
     readLife: (roomId: string, life: LifeTimes): readonly OnAirEvent[] => {
+      if (!mayHaveEvents) {
+        return []
+      }
       const { from = '', to = endOfTime } = getLifeWindow(life)
       return selectEvents.all(roomId, from, to).map(parseViewColumn<OnAirEvent>)
     },

@@ -2,8 +2,7 @@ import type { DatabaseSync } from 'node:sqlite'
 import { isOnAirEventType, onAirStreamPrefix, parseOnAirStreamName, toRoomEvent } from '#room'
 import type { EventLog, RecordedEvent } from '#store'
 import { inTransaction } from '#store/sqlite-file'
-import { createBroadcastsWriter } from './broadcasts-writer.js'
-import { createOnAirEventTable } from './on-air-events.js'
+import type { BroadcastsWriter } from './broadcasts-writer.js'
 import { RoomIndexingError } from './room-change.js'
 import { isDatabaseFailure } from './row-writer.js'
 
@@ -13,9 +12,8 @@ const isOnAirEvent = ({ stream, type, foreign }: RecordedEvent): boolean =>
   foreign === undefined && isOnAirStream(stream) && isOnAirEventType(type)
 
 /** Copies on-air events into the index, and updates the broadcasts that they belong to. Other kinds of events are ignored. */
-export const createOnAirWriter = (db: DatabaseSync, store: Pick<EventLog, 'readStream'>) => {
-  const eventTable = createOnAirEventTable(db)
-  const broadcasts = createBroadcastsWriter(db)
+export const createOnAirWriter = (db: DatabaseSync, store: Pick<EventLog, 'readStream'>, broadcasts: BroadcastsWriter) => {
+  const eventTable = broadcasts.onAirEvents
 
   /** Returns the errors instead of throwing them, so that an event that cannot be indexed does not hold up the others. */
   const insert = (roomId: string, events: readonly RecordedEvent[], updateFromMs = Infinity): readonly RoomIndexingError[] => {

@@ -1,7 +1,7 @@
 import type { DatabaseSync } from 'node:sqlite'
 import { computeRoomFlags, isOperationOpen, needsReconciliation, maxTimestamp, findUnreportedChanges, toRoomView } from '#room'
 import { createAnomaliesWriter } from './anomalies-writer.js'
-import { createBroadcastsWriter } from './broadcasts-writer.js'
+import type { BroadcastsWriter } from './broadcasts-writer.js'
 import { normalizeForSearch } from './filters.js'
 import { createOwnersWriter } from './owners-writer.js'
 import { RoomIndexingError, type RoomChange, type TableWriter } from './room-change.js'
@@ -9,8 +9,7 @@ import type { VersionedRoomChange } from './room-state-builder.js'
 import { perRoomTables } from './schema.js'
 
 /** Writes and removes all rows of a room. Call its methods inside a transaction. */
-export const createRowWriter = (db: DatabaseSync) => {
-  const broadcasts = createBroadcastsWriter(db)
+export const createRowWriter = (db: DatabaseSync, broadcasts: BroadcastsWriter) => {
   const writers = [createRoomsWriter, createOperationsWriter, createOwnersWriter, createReconciliationWriter, createAnomaliesWriter]
     .map((create) => create(db))
     .concat(broadcasts.write)

@@ -86,7 +86,7 @@ describe('the broadcasts API', () => {
     ])
   })
 
-  it("credits each owner with their airtime, and attributes the broadcast's statistics to the longest-serving owner", async () => {
+  it("credits each owner with the time that they owned the room, and attributes the broadcast's statistics to the longest-serving owner", async () => {
     const { items } = await get('/summary', { by: 'owner', from: '2026-03-29T09:00:00Z', to: '2026-03-30T00:00:00Z' })
     expect(items).toMatchObject([
       { key: 'ben', seconds: 3600, broadcasts: 1, withoutStatistics: 1 },
@@ -123,7 +123,7 @@ describe('the broadcasts API', () => {
     expect(await sums({ owner: 'nobody' })).toEqual([])
   })
 
-  it('splits airtime at midnight, even on a 23-hour day, and assigns viewer and gift statistics to the day the broadcast ended', async () => {
+  it('splits open time at midnight, even on a 23-hour day, and assigns viewer and gift statistics to the day the broadcast ended', async () => {
     const period = { from: '2026-03-27T23:00:00Z', to: '2026-03-29T22:00:00Z' }
     const days = await get('/summary', { by: 'day', zone: 'Europe/Berlin', ...period })
     expect(days.items).toMatchObject([
@@ -274,6 +274,15 @@ describe('the broadcasts API', () => {
         '',
       ])
     })
+  })
+
+  it("returns the same figures in the list and the summary if the vendor's clock is ahead of ours", async () => {
+    const end = Date.now() + 50_000
+    const [from, to] = [new Date(end - hour).toISOString(), new Date(end).toISOString()]
+    await broadcast({ roomId: 'b-ahead', from, to, owners: [['zoe']], totals: { TotalGiftCoins: 7 } })
+
+    expect((await get('', { roomId: 'b-ahead', from })).items).toMatchObject([{ secondsInRange: 3600, totalsInRange: true }])
+    expect((await get('/summary', { roomId: 'b-ahead', from })).items).toMatchObject([{ key: 'zoe', seconds: 3600, giftCoins: 7 }])
   })
 
   it('denies access to a key without the required scope', async () => {

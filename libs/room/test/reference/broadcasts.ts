@@ -90,18 +90,18 @@ export const referenceBroadcasts = (facts: readonly RecordedFact[]): ReferenceBr
 }
 
 const quarter = 900_000
-/** Caches dates by time zone and quarter hour, because formatting a date takes longer than everything else here. */
-const dates = new Map<string, string>()
-const dateIn = (zone: string) => {
+/** Creates a function that returns the date of a time in `zone`. It caches dates by quarter hour, because formatting a date is slow. */
+const createDateFormatter = (zone: string): ((time: number) => string) => {
   const format = new Intl.DateTimeFormat('en-CA', { timeZone: zone, year: 'numeric', month: '2-digit', day: '2-digit' })
-  return (time: number): string => {
-    const key = `${zone} ${Math.floor(time / quarter)}`
-    if (!dates.has(key)) {
-      dates.set(key, format.format(time))
-    }
-    return dates.get(key)!
+  const dates = new Map<number, string>()
+  return (time) => {
+    const key = Math.floor(time / quarter)
+    const date = dates.get(key) ?? format.format(time)
+    dates.set(key, date)
+    return date
   }
 }
+const dateFormatterByZone = new Map<string, (time: number) => string>()
 
 type Span = { account: string | null; since: number; until: number }
 type SummarizedBroadcast = ReferenceBroadcast & { roomId: string; onAir: Span[] | null }
@@ -130,7 +130,8 @@ export const referenceTotals = (
   rows: readonly SummarizedBroadcast[],
   { by, zone, from, to, now, owner, minSeconds = 0 }: SummaryOptions,
 ) => {
-  const dateOf = dateIn(zone)
+  const dateOf = dateFormatterByZone.get(zone) ?? createDateFormatter(zone)
+  dateFormatterByZone.set(zone, dateOf)
   const byOwner = by.startsWith('owner')
   const byDay = by.endsWith('day')
   type Group = {

@@ -2,6 +2,7 @@ import { Inject } from '@nestjs/common'
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs'
 import { isGroupedByDay, type BroadcastTotals, type RoomIndex } from '#index'
 import type { Page } from '#ledger'
+import { maxVendorClockLeadMs } from '#room'
 import { validateTimeRange } from '../../common/dto/time-range.js'
 import type { ApiErrorResult } from '../../common/errors/refusals.js'
 import { ReadConsistencyService, type IndexLag } from '../../infrastructure/read-consistency.service.js'
@@ -41,7 +42,9 @@ export class SummarizeBroadcastsHandler implements IQueryHandler<SummarizeBroadc
 
     const now = Date.now()
     await this.roomIndex.loadBroadcasts()
-    const to = options.to === undefined ? now + 1 : Math.min(Date.parse(options.to), now + 1)
+    // The vendor's clock may be ahead of ours, so a broadcast that has already ended can have an end time in the near future.
+    const latestEnd = now + maxVendorClockLeadMs
+    const to = options.to === undefined ? latestEnd : Math.min(Date.parse(options.to), latestEnd)
     let from = options.from === undefined ? -Infinity : Date.parse(options.from)
     // If the range might exceed `maxDays`, shorten it to start at the earliest broadcast. Finding that broadcast is slow, so do it only
     // when needed.
