@@ -4,13 +4,15 @@ import type { Participant, RoomIndex } from '#index'
 import { getReportedOwners, type Fact } from '#room'
 import type { RoomLedger } from '../room-ledger.js'
 import type { OnAirStreams } from './on-air-streams.js'
-import { toParticipantKey } from './presence-buffer.js'
 
 /** The number of recently recorded participants to cache until the room index has them, which normally takes well under a second. */
 const maxRecentParticipants = 50_000
 const participantsPerPage = 2_000
 
 export type ParticipantIndex = Pick<RoomIndex, 'status' | 'fileId' | 'isParticipant' | 'listParticipants' | 'lastParticipantId'>
+
+/** Joins a room ID and an account into a cache key. The key is unambiguous, because a room ID cannot contain a line break. */
+const toParticipantKey = (roomId: string, account: string): string => `${roomId}\n${account}`
 
 export const listOwners = (facts: readonly Fact[]): readonly string[] =>
   facts.map(getReportedOwners).flatMap(({ from, to }) => [from, to].filter((account) => account !== undefined))

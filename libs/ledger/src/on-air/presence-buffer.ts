@@ -1,76 +1,89 @@
-import { LRUCache } from 'lru-cache'
+import { DatabaseSync } from 'node:sqlite'
 import type { PresenceCallback } from '#live-engine'
 
 const retentionMs = 60_000
-/** The default limit on the buffer's estimated memory use. It is enough for about 75,000 presence reports. */
+/** The default limit on the buffer's estimated memory use. It is enough for about 100,000 presence reports. */
 const defaultMaxBytes = 32 * 1024 * 1024
-const bytesPerReport = 400
-/** Only this many of an account's latest reports are buffered. This limits the work for an account that keeps entering and leaving. */
+const rowOverheadBytes = 50
+/** Only this many of an account's latest reports are returned. This limits the work for an account that keeps entering and leaving. */
 const maxReportsPerAccount = 32
 
 /** A buffered report that one account entered or left a room. */
 export interface BufferedReport {
+  readonly id: number
   readonly callback: PresenceCallback
-  readonly expiresAt: number
 }
 
-/** Joins a room ID and an account into a cache key. The key is unambiguous, because a room ID cannot contain a line break. */
-export const toParticipantKey = (roomId: string, account: string): string => `${roomId}\n${account}`
+const toKey = (roomId: string, account: string): string => JSON.stringify([roomId, account])
+
+const openDatabase = (): DatabaseSync => {
+  const db = new DatabaseSync(':memory:')
+  db.exec(`
+    CREATE TABLE reports (id INTEGER PRIMARY KEY, key TEXT NOT NULL, expires_at INTEGER NOT NULL, callback TEXT NOT NULL);
+    CREATE INDEX reports_by_key ON reports (key);
+  `)
+  return db
+}
 
 /**
  * Keeps presence reports about viewers in memory for 60 seconds, in case a late seat callback shows that a viewer was a co-host. For
  * example, if the seat callback for `ann` arrives 5 seconds after her presence report, the report is still recorded. If the buffer is full,
  * the oldest reports are dropped early.
+ *
+ * The reports are in an in-memory SQLite database, outside the JavaScript heap. As objects, they would cause a full garbage collection
+ * every few seconds under load, and each collection delays room callbacks.
  */
 export class PresenceBuffer {
-  /** The reports for each room and account. Read them with `peek`, because `get` would change the order in which they are evicted. */
-  private readonly entries: LRUCache<string, readonly BufferedReport[]>
+  private readonly db = openDatabase()
+  private readonly insert = this.db.prepare('INSERT INTO reports VALUES (?, ?, ?, ?)')
+  private readonly selectLatest = this.db.prepare(
+    'SELECT id, callback FROM reports WHERE key = ? AND expires_at > ? ORDER BY id DESC LIMIT ?',
+  )
+  private readonly selectAny = this.db.prepare('SELECT 1 FROM reports LIMIT 1')
+  private readonly selectOldestUnexpired = this.db.prepare('SELECT id FROM reports WHERE expires_at > ? ORDER BY id LIMIT 1')
+  private readonly deleteById = this.db.prepare('DELETE FROM reports WHERE id = ?')
+  private readonly deleteBefore = this.db.prepare('DELETE FROM reports WHERE id < ?')
+  private readonly maxBytes: number
+  /** The total size of all reports ever added. A report's ID is the total before it was added, so IDs also measure distance in bytes. */
+  private totalBytes = 0
 
   constructor(maxBytes = defaultMaxBytes) {
-    this.entries = new LRUCache({
-      maxSize: maxBytes,
-      sizeCalculation: (reports, key) =>
-        reports.reduce((bytes, { callback }) => bytes + bytesPerReport + key.length + (callback.data.cause?.length ?? 0), 0),
-    })
+    this.maxBytes = maxBytes
   }
 
   get isEmpty(): boolean {
-    return this.entries.size === 0
+    return this.selectAny.get() === undefined
   }
 
   add(callback: PresenceCallback, account: string): void {
-    const { roomId } = callback.data
-    const report = { callback: { ...callback, data: { ...callback.data, accounts: [account] } }, expiresAt: Date.now() + retentionMs }
-    this.entries.set(toParticipantKey(roomId, account), [...this.find(roomId, account), report].slice(-maxReportsPerAccount))
+    const key = toKey(callback.data.roomId, account)
+    const json = JSON.stringify({ ...callback, data: { ...callback.data, accounts: [account] } })
+    this.insert.run(this.totalBytes, key, Date.now() + retentionMs, json)
+    // The key is stored twice: in the table and in its index.
+    this.totalBytes += rowOverheadBytes + 2 * Buffer.byteLength(key) + Buffer.byteLength(json)
+    this.deleteBefore.run(this.totalBytes - this.maxBytes)
   }
 
+  /** Returns the account's unexpired reports, oldest first. */
   find(roomId: string, account: string): readonly BufferedReport[] {
-    return this.entries.peek(toParticipantKey(roomId, account))?.filter(({ expiresAt }) => expiresAt > Date.now()) ?? []
+    return this.selectLatest
+      .all(toKey(roomId, account), Date.now(), maxReportsPerAccount)
+      .map(({ id, callback }) => ({ id: Number(id), callback: JSON.parse(String(callback)) as PresenceCallback }))
+      .toReversed()
   }
 
   /** Removes only the given reports. Newer reports about the same accounts stay in the buffer. */
   remove(reports: readonly BufferedReport[]): void {
-    for (const report of reports) {
-      const { roomId, accounts } = report.callback.data
-      const key = toParticipantKey(roomId, accounts[0]!)
-      const remaining = this.entries.peek(key)?.filter((other) => other !== report) ?? []
-      if (remaining.length > 0) {
-        this.entries.set(key, remaining)
-      } else {
-        this.entries.delete(key)
-      }
+    for (const { id } of reports) {
+      this.deleteById.run(id)
     }
   }
 
   removeExpired(): void {
-    const isExpired = (reports: readonly BufferedReport[] | void): boolean =>
-      reports !== undefined && reports.at(-1)!.expiresAt <= Date.now()
-    while (isExpired(this.entries.rvalues().next().value)) {
-      this.entries.pop()
-    }
+    this.deleteBefore.run(this.selectOldestUnexpired.get(Date.now())?.['id'] ?? this.totalBytes)
   }
 
   clear(): void {
-    this.entries.clear()
+    this.deleteBefore.run(this.totalBytes)
   }
 }

@@ -66,6 +66,29 @@ describe('reports about viewers', () => {
     }
 
     const buffered = accounts.filter((account) => buffer.find('show', account).length > 0)
-    expect(buffered).toEqual(accounts.slice(-23))
+    expect(buffered).toEqual(accounts.slice(-31))
+  })
+
+  it('removes only the given reports, and returns the rest in the order in which they arrived', () => {
+    const buffer = new PresenceBuffer()
+    const reportWithCause = (cause: string) => ({ ...report, data: { ...report.data, cause } })
+    buffer.add(reportWithCause('first'), 'viewer')
+    const recorded = buffer.find('show', 'viewer')
+    buffer.add(reportWithCause('second'), 'viewer')
+    buffer.add(reportWithCause('third'), 'viewer')
+
+    buffer.remove(recorded)
+
+    expect(buffer.find('show', 'viewer').map(({ callback }) => callback)).toEqual([reportWithCause('second'), reportWithCause('third')])
+  })
+
+  it('forgets every report when the buffer is cleared', () => {
+    const buffer = new PresenceBuffer()
+    buffer.add(report, 'viewer')
+    buffer.add(report, 'other')
+
+    buffer.clear()
+
+    expect(buffer.isEmpty).toBe(true)
   })
 })
