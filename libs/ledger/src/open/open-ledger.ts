@@ -1,10 +1,10 @@
-import { lookup } from 'node:dns/promises'
 import { existsSync } from 'node:fs'
 import type { Logger } from 'pino'
 import { loadCursorCipher, StoreUnavailableError } from '#store'
 import { initializeLedger, readLedgerIdentity } from '#ledger'
-import { SettingsError, findVendorAppMismatch, type EventStoreSettings, type Settings } from '#platform/settings'
+import { SettingsError, findVendorAppMismatch, type Settings } from '#platform/settings'
 import { detectMisplacedLedger } from './find-other-ledger.js'
+import { isInvalidStoreUrl } from './invalid-store-url.js'
 import { openStore, type OpenedStore, type OpenStoreOptions } from './open-store.js'
 
 /**
@@ -55,16 +55,3 @@ export const addSettingNameToStoreError = (error: unknown): unknown =>
   error instanceof StoreUnavailableError ? prefixWithSetting(error) : error
 
 const prefixWithSetting = (error: Error): Error => new Error(`EVENT_STORE_URL: ${error.message}`, { cause: error })
-
-/** Returns true if the driver rejected the connection string, or if DNS lookup fails for every host in it. */
-const isInvalidStoreUrl = async (eventStore: EventStoreSettings, { name }: Error): Promise<boolean> => {
-  if (eventStore.kind === 'sqlite') {
-    return false
-  }
-  if (name === 'InvalidConnectionStringError') {
-    return true
-  }
-  const hosts = /^[^:]+:\/\/(?:.*@)?([^/?]*)/s.exec(eventStore.connectionString)?.[1]?.split(',') ?? []
-  const lookups = await Promise.allSettled(hosts.map((host) => lookup(host.replace(/:\d+$/, '').replace(/^\[|\]$/g, ''))))
-  return lookups.every(({ status }) => status === 'rejected')
-}

@@ -115,7 +115,7 @@ const diagnoseMisconfiguration = (error: unknown): string | undefined => {
     return 'The server does not use TLS. A server in insecure mode needs tls=false in the connection string'
   }
   if (/name resolution failed/i.test(message)) {
-    return 'The host name could not be resolved. Check the host in the connection string'
+    return 'The host name could not be resolved. Check the host in the connection string, and that DNS is available'
   }
   return undefined
 }
