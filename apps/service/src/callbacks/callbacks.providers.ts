@@ -23,7 +23,7 @@ import { AUDIT_LOG, CALLBACK_EXTENSION, EVENT_STORE, ROOM_INDEX, ROOM_LEDGER, SE
 import { IMPORT_MARK, RECONCILER } from '../reconciliation/tokens.js'
 import { ReceivedCallbackLog } from './arrival-log.js'
 import { BeforeHookService } from './before-hook.service.js'
-import { createHiddenEventLookup } from './hidden-events.js'
+import { createHiddenEventLookup } from '../infrastructure/hidden-events.js'
 import { CALLBACK_IMPORT, CALLBACK_READER, CALLBACK_RECEIVER, QUARANTINE } from './tokens.js'
 
 export const callbackProviders: Provider[] = [

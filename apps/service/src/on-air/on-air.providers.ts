@@ -1,4 +1,5 @@
 import type { Provider } from '@nestjs/common'
+import type { AuditLog } from '#audit'
 import type { RoomIndex } from '#index'
 import type { RoomLedger } from '#ledger'
 import { OnAirRecorder, OnAirStreams, SeatReconciler } from '#ledger/on-air'
@@ -7,7 +8,17 @@ import { createThrottledReporter, LOGGER, type Logger, type Settings } from '#pl
 import type { EventStore } from '#store'
 import { CacheRegistry } from '../infrastructure/cache-registry.js'
 import { Clock } from '../infrastructure/clock.js'
-import { CALLBACK_EXTENSION, EVENT_STORE, LIVE_ENGINE, ROOM_INDEX, ROOM_LEDGER, SEAT_CHECK, SETTINGS } from '../infrastructure/tokens.js'
+import { createHiddenEventLookup } from '../infrastructure/hidden-events.js'
+import {
+  AUDIT_LOG,
+  CALLBACK_EXTENSION,
+  EVENT_STORE,
+  LIVE_ENGINE,
+  ROOM_INDEX,
+  ROOM_LEDGER,
+  SEAT_CHECK,
+  SETTINGS,
+} from '../infrastructure/tokens.js'
 
 /** The providers for on-air tracking. `CALLBACK_EXTENSION` and `SEAT_CHECK` are undefined unless `LIVE_RECORD_ON_AIR` is enabled. */
 export const onAirProviders: Provider[] = [
@@ -19,12 +30,13 @@ export const onAirProviders: Provider[] = [
   },
   {
     provide: CALLBACK_EXTENSION,
-    inject: [SETTINGS, EVENT_STORE, ROOM_LEDGER, ROOM_INDEX, OnAirStreams, CacheRegistry, Clock, LOGGER],
+    inject: [SETTINGS, EVENT_STORE, ROOM_LEDGER, ROOM_INDEX, AUDIT_LOG, OnAirStreams, CacheRegistry, Clock, LOGGER],
     useFactory: (
       { live }: Settings,
       store: EventStore,
       ledger: RoomLedger,
       roomIndex: RoomIndex,
+      auditLog: AuditLog,
       streams: OnAirStreams,
       caches: CacheRegistry,
       { now }: Clock,
@@ -38,7 +50,16 @@ export const onAirProviders: Provider[] = [
         logger.warn({ context: 'on-air', reason, count }, 'Could not process presence reports. They are retried for up to 60 s'),
       )
       const onError = (error: unknown): void => warn(error instanceof Error ? error.name : 'Error', '')
-      const recorder = new OnAirRecorder({ store, ledger, roomIndex, streams, stamp: { sdkAppId: live.sdkAppId, now }, onError })
+      const hiddenEvents = store.inspectStream && createHiddenEventLookup(roomIndex, auditLog)
+      const recorder = new OnAirRecorder({
+        store,
+        ledger,
+        roomIndex,
+        hiddenEvents,
+        streams,
+        stamp: { sdkAppId: live.sdkAppId, now },
+        onError,
+      })
       caches.register(() => recorder.clearCaches())
       return recorder
     },

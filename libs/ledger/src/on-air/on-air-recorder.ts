@@ -7,15 +7,17 @@ import {
   type PresenceCallback,
   type SeatsCallback,
 } from '#live-engine'
-import { isRemovedByRetention } from '#room'
+import { isRemovedByRetention, toOnAirStreamName } from '#room'
 import { chunkForAppend, StreamAccessDeniedError, StreamDeleted, type EventStore } from '#store'
 import type { CallbackReceipt } from '../callbacks/receipt.js'
+import type { HiddenEventLookup } from '../callbacks/receive-callbacks.js'
 import { retryIfDenied } from '../callbacks/retry-if-denied.js'
 import type { EnvelopeContext } from '../envelope.js'
 import type { CallbackExtension, ProcessedCallback } from '../extensions.js'
 import type { RoomLedger } from '../room-ledger.js'
+import { removeRecordedReports } from './hidden-duplicates.js'
 import { OnAirQuarantine } from './on-air-quarantine.js'
-import { decideOnAirEvents, listSeatHolders, type OnAirStreams } from './on-air-streams.js'
+import { decideOnAirEvents, listSeatHolders, withAccounts, type OnAirStreams } from './on-air-streams.js'
 import { listOwners, Participants, type ParticipantIndex } from './participants.js'
 import { PresenceBuffer } from './presence-buffer.js'
 
@@ -37,6 +39,8 @@ export interface OnAirRecorderDeps {
   readonly stamp: EnvelopeContext
   /** The index used to look up participants. If it is omitted, as in a local import, participants are looked up in the store. */
   readonly roomIndex?: ParticipantIndex
+  /** Finds duplicates of events that are no longer readable in an on-air stream. If omitted, only the readable events are checked. */
+  readonly hiddenEvents?: HiddenEventLookup | undefined
   /** Called with errors that do not cause a callback to fail, such as a failed participant lookup. */
   readonly onError: (error: unknown) => void
 }
@@ -194,7 +198,7 @@ export class OnAirRecorder implements CallbackExtension {
         this.buffer.add(callback, account)
       }
     }
-    return { ...callback, data: { ...callback.data, accounts } }
+    return withAccounts(callback, accounts)
   }
 
   private async recordBuffered(roomId: string, accounts: readonly string[]): Promise<void> {
@@ -249,13 +253,27 @@ export class OnAirRecorder implements CallbackExtension {
     const isRecordable = (callback: ValidCallback): boolean => !isEmpty(callback) && !isRemovedByRetention(room, callback.occurredAt)
     const receipts = new Map<ValidCallback, CallbackReceipt>()
     for (const chunk of chunkForAppend([...new Set(callbacks)].filter(isRecordable), (callback) => JSON.stringify(callback).length)) {
-      const { written, position } = await this.deps.streams.append(roomId, (state) => decideOnAirEvents(state, chunk))
+      const { written, position } = await this.appendChunk(roomId, chunk)
       for (const [index, callback] of chunk.entries()) {
         const occurredAt = callback.timeSource === 'received' ? undefined : callback.occurredAt
         receipts.set(callback, written[index] ? { kind: 'recorded', position, occurredAt } : { kind: 'duplicate' })
       }
     }
     return callbacks.map((callback) => receipts.get(callback) ?? { kind: 'ignored' })
+  }
+
+  private async appendChunk(roomId: string, callbacks: readonly ValidCallback[]): ReturnType<OnAirStreams['append']> {
+    const { streams, hiddenEvents } = this.deps
+    // The state cannot detect duplicates of events that were deleted or truncated. If there may be such events, write nothing yet.
+    const result = await streams.append(roomId, (state) => {
+      const mayHideEvents = hiddenEvents && (state.hasMissingEvents || hiddenEvents.isRestricted(toOnAirStreamName(roomId)))
+      return mayHideEvents ? [] : decideOnAirEvents(state, callbacks)
+    })
+    if (!hiddenEvents || result.written.length > 0) {
+      return result
+    }
+    const newReports = await removeRecordedReports(hiddenEvents, callbacks)
+    return streams.append(roomId, (state) => decideOnAirEvents(state, newReports))
   }
 
   private receiveInvalidPresence({ why, roomId, accounts, callback }: InvalidPresenceCallback): Promise<CallbackReceipt> {

@@ -15,6 +15,10 @@ export interface OnAirState {
   readonly seatHolders: Set<string>
   /** The deduplication keys of the recorded presence reports. Each account in a `PresenceChanged` event has its own key. */
   readonly presenceKeys: Set<string>
+  /** The revision that the next event is expected to have. */
+  nextRevision: number
+  /** True if a read has skipped revisions, because the server hides or has removed those events. */
+  hasMissingEvents: boolean
 }
 
 export type NewOnAirEvent = OnAirReport & {
@@ -33,13 +37,34 @@ const toPresenceKey = (account: string, { online, cause }: PresenceCallback['dat
   return JSON.stringify([account, online, cause, vendorTime])
 }
 
-const createState = (): OnAirState => ({ seatEvents: new Map(), seatHolders: new Set(), presenceKeys: new Set() })
+/** Derives the ID of the event that records the reports about all of the callback's accounts. */
+export const derivePresenceEventId = (callback: PresenceCallback): string => {
+  const keys = callback.data.accounts.map((account) => toPresenceKey(account, callback.data, callback))
+  return deriveId('presence', callback.data.roomId, ...keys.toSorted())
+}
+
+export const withAccounts = (callback: PresenceCallback, accounts: readonly string[]): PresenceCallback => ({
+  ...callback,
+  data: { ...callback.data, accounts },
+})
+
+const createState = (): OnAirState => ({
+  seatEvents: new Map(),
+  seatHolders: new Set(),
+  presenceKeys: new Set(),
+  nextRevision: 0,
+  hasMissingEvents: false,
+})
 
 /**
  * Applies events to the state in place. Mutation is safe, because applying an event twice has no further effect, and rewriting the stream
  * clears the cache.
  */
 const evolve = (state: OnAirState = createState(), events: readonly RecordedEvent[]): OnAirState => {
+  for (const { revision } of events) {
+    state.hasMissingEvents ||= revision > state.nextRevision
+    state.nextRevision = Math.max(state.nextRevision, revision + 1)
+  }
   const ownEvents = events.filter(({ foreign }) => foreign === undefined)
   for (const event of ownEvents as unknown as readonly (OnAirReport & { readonly id: string; readonly metadata: RoomEventMetadata })[]) {
     if (event.type === 'SeatsChanged') {
@@ -60,13 +85,16 @@ const evolve = (state: OnAirState = createState(), events: readonly RecordedEven
 export const listSeatHolders = ({ data }: Pick<SeatsCallback, 'data'>): readonly string[] =>
   data.seats.flatMap(({ account }) => account ?? [])
 
-/** Returns one item for each callback: the event to append, or undefined if the callback is a duplicate. */
+/** Returns one item for each callback: the event to append, or undefined if the callback is a duplicate or is undefined. */
 export const decideOnAirEvents = (
   state: OnAirState,
-  callbacks: readonly (SeatsCallback | PresenceCallback)[],
+  callbacks: readonly (SeatsCallback | PresenceCallback | undefined)[],
 ): readonly (NewOnAirEvent | undefined)[] => {
   const keysInBatch = new Set<string>()
   return callbacks.map((callback) => {
+    if (!callback) {
+      return undefined
+    }
     const { occurredAt, timeSource, claimedAt, ignored, actor } = callback
     const metadata = { occurredAt, timeSource, claimedAt, ...(ignored.length > 0 && { ignored }), source: 'callback', actor } as const
     if (callback.type === 'SeatsChanged') {
@@ -82,12 +110,11 @@ export const decideOnAirEvents = (
     if (accounts.length === 0) {
       return undefined
     }
-    const keys = accounts.map(toKey)
-    for (const key of keys) {
-      keysInBatch.add(key)
+    for (const account of accounts) {
+      keysInBatch.add(toKey(account))
     }
-    const id = deriveId('presence', callback.data.roomId, ...keys.toSorted())
-    return { id, type: callback.type, data: { ...callback.data, accounts }, metadata } as NewOnAirEvent
+    const report = withAccounts(callback, accounts)
+    return { id: derivePresenceEventId(report), type: report.type, data: report.data, metadata } as NewOnAirEvent
   })
 }
 
