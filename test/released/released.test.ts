@@ -243,6 +243,14 @@ describe.each(releases)('the service, on a data directory from release $release'
     expect(uncorrected(breaks)).toEqual([])
   })
 
+  it('accepts every event that the old release wrote as its own', async () => {
+    const { answer } = await eventually(
+      () => ask({ method: 'GET', path: '/v1/status' }),
+      (response) => (response.answer as { directory: { lag: number } }).directory.lag === 0,
+    )
+    expect(answer).toMatchObject({ streamProblems: [] })
+  })
+
   it('does not restore erased accounts or rooms removed by the retention policy', async () => {
     expect((await ask({ method: 'GET', path: `/v1/rooms/live_${erasedAccount}` })).status).toBe(404)
     expect((await ask({ method: 'GET', path: `/v1/rooms/${expiredRoomId}` })).status).toBe(404)

@@ -45,13 +45,20 @@ const startServer = async (): Promise<{ readonly adminUrl: string; readonly ledg
 }
 
 /** Starts the service as the least-privilege user from the manual, on a server that an administrator and other programs also use. */
-export const startSharedServer = async (beforeStart?: (admin: EventStoreDBClient) => Promise<void>) => {
+export const startSharedServer = async (
+  beforeStart?: (admin: EventStoreDBClient) => Promise<void>,
+  settings: Record<string, string> = {},
+) => {
   const { adminUrl, ledgerUrl, double } = await startServer()
   const admin = EventStoreDBClient.connectionString(adminUrl)
   const acls = { $userStreamAcl: everyone, $systemStreamAcl: { ...adminsOnly, $r: ['$admins', 'ledger'] } }
   await admin.appendToStream('$settings', jsonEvent({ type: 'update-default-acl', data: acls }))
   await beforeStart?.(admin)
-  const world: World = await createWorld({ EVENT_STORE_URL: ledgerUrl, LOG_LEVEL: process.env['TEST_LOG_LEVEL'] ?? 'fatal' }, {}, 'sqlite')
+  const world: World = await createWorld(
+    { EVENT_STORE_URL: ledgerUrl, LOG_LEVEL: process.env['TEST_LOG_LEVEL'] ?? 'fatal', ...settings },
+    {},
+    'sqlite',
+  )
   const get = async (path: string) => (await world.api('get', path).expect(200)).body
   let eventTime = Date.now() - 30_000
 
@@ -78,6 +85,7 @@ export const startSharedServer = async (beforeStart?: (admin: EventStoreDBClient
     world,
     admin,
     double,
+    ledgerUrl,
     get,
     findListed,
     problemsOf,

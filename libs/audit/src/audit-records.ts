@@ -1,5 +1,5 @@
 import { v5 } from 'uuid'
-import { createNonRoomEvent, type EventStore, type JsonObject } from '#store'
+import { createNonRoomEvent, appendPastForeignEvents, type EventStore, type JsonObject } from '#store'
 
 const eventIdNamespace = '5d0a4f52-6a2b-5f0e-8f67-2f1b0f6c3a90'
 
@@ -10,12 +10,19 @@ const eventIdNamespace = '5d0a4f52-6a2b-5f0e-8f67-2f1b0f6c3a90'
 type AuditRecord = Readonly<{ type: string; data: JsonObject; recordedAt: string; identity: string }>
 
 /**
- * Appends one of the audit log's own records, such as a key or a checkpoint, at exactly the given revision.
- * @returns False if another instance has already written that revision.
+ * Appends one of the audit log's own records, such as a key or a checkpoint, at the given revision. If another program's events
+ * occupy that revision, the record follows them.
+ * @returns The record's revision, or undefined if another instance has appended a record first.
  * @throws StoreUnavailableError
  */
-export const appendAuditRecord = async (store: EventStore, stream: string, revision: number, record: AuditRecord): Promise<boolean> => {
+export const appendAuditRecord = async (
+  store: EventStore,
+  stream: string,
+  revision: number,
+  record: AuditRecord,
+): Promise<number | undefined> => {
   const { type, data, recordedAt, identity } = record
   const event = createNonRoomEvent(type, data, recordedAt, v5(JSON.stringify([type, revision, identity]), eventIdNamespace))
-  return (await store.append(stream, [event], revision === 0 ? 'noStream' : revision - 1)).ok
+  const result = await appendPastForeignEvents(store, stream, [event], revision - 1)
+  return result.ok ? result.revision : undefined
 }

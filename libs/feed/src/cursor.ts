@@ -5,6 +5,7 @@ import {
   getSaltPrefix,
   loadCursorCipher,
   readEventAt,
+  withoutForeignEvents,
   type EventStore,
   type RecordedEvent,
   type CursorCipher,
@@ -125,7 +126,9 @@ export const createCursorResolver = (store: EventStore, timeIndexStream: string 
     if (timeIndexStream === undefined) {
       return -1
     }
-    return (await bisectStream(store, timeIndexStream, (marker) => getRecordedAtMs(marker) < time - maxClockSkewMs)) - 1
+    return (
+      (await bisectStream(withoutForeignEvents(store), timeIndexStream, (marker) => getRecordedAtMs(marker) < time - maxClockSkewMs)) - 1
+    )
   }
   const getMarkerPosition = async (marker: number): Promise<bigint> => {
     if (timeIndexStream === undefined || marker < 0) {
@@ -160,7 +163,8 @@ export const createCursorResolver = (store: EventStore, timeIndexStream: string 
     const { recordedAt } = cursor
     // A legacy cursor has no time to search by. If there has been an erasure, replay the whole feed to guarantee at-least-once delivery.
     if (recordedAt === undefined) {
-      return (await readEvent('erasures', 0)) && feedStart
+      const [erasure] = await Array.fromAsync(withoutForeignEvents(store).readStream('erasures', { limit: 1 }))
+      return erasure && feedStart
     }
     const after = await getMarkerPosition(await findMarkerBefore(recordedAt))
     for await (const event of store.readAll({ after, prefixes: [...perRoomStreamPrefixes, emptiedPrefix] })) {

@@ -224,6 +224,7 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
 
   return {
     remove: removeStreams,
+    reportForeignEvents: watcher.reportForeignEvents,
     ...(store.inspectStream && { watch: (streams) => streams.forEach(watcher.watch) }),
     isRefreshDue: () => !isBuilding() && watcher.isCheckDue(),
     refresh: watcher.refresh,
@@ -233,7 +234,7 @@ export const createIndexer = (db: DatabaseSync, options: RoomStateBuilderOptions
       const end = readLogCheckpoint(db)!.position
       const watchedRooms = rooms.filter(watcher.isWatched)
       const watchedOnAirStreams = new Set(streams.filter(isOnAirStream).filter(watcher.isWatched))
-      streams.forEach(watcher.forget)
+      await watcher.resetAfterRewrite(streams)
       removeStreams(streams)
       for (const stream of streams.filter(isOnAirStream)) {
         const hasEvents = await onAirWriter.reload(stream, end).catch(isolateRoom)

@@ -3,7 +3,8 @@ import type { StreamRestriction } from '#store'
 
 /**
  * The kinds of problems that a room's stream can have. These are the server's restrictions (`StreamRestriction`) and two more:
- * - `foreign-events`: another program has written to the stream. Those events are skipped.
+ * - `foreign-events`: another program has written to the stream. Those events are skipped. This is also reported for the ledger's other
+ *   streams, such as `webhooks`.
  * - `unreadable`: an event cannot be indexed, for example because a newer release wrote it.
  */
 export type StreamProblemKind = StreamRestriction | 'foreign-events' | 'unreadable'

@@ -1,6 +1,6 @@
 import type { DatabaseSync } from 'node:sqlite'
 import type { Logger } from 'pino'
-import { StreamAccessDeniedError, type EventLog, type RecordedEvent, type StreamInspection } from '#store'
+import { isForeignEvent, StreamAccessDeniedError, type EventLog, type RecordedEvent, type StreamInspection } from '#store'
 import { RoomIndexingError } from './room-change.js'
 import { describeStreamProblem, type StreamProblemKind } from './stream-problems.js'
 
@@ -60,6 +60,27 @@ export const createStreamWatcher = (db: DatabaseSync, { store, logger, reindex, 
   const unwatch = (stream: string): void => {
     deleteWatched.run(stream)
     watchedStreams.delete(stream)
+  }
+
+  /** Stores the event as its stream's latest foreign event, and returns a description of it. */
+  const recordForeignEvent = ({ stream, revision, position, foreign }: RecordedEvent): string => {
+    const reason = `revision ${revision}: ${foreign}`
+    saveForeignEvent.run(stream, revision, String(position), reason)
+    return reason
+  }
+  const findLastForeignEvent = async (stream: string): Promise<RecordedEvent | undefined> => {
+    try {
+      for await (const event of store.readStream(stream, { direction: 'backwards' })) {
+        if (isForeignEvent(event)) {
+          return event
+        }
+      }
+    } catch (error) {
+      if (!(error instanceof StreamAccessDeniedError)) {
+        throw error
+      }
+    }
+    return undefined
   }
 
   const tryReindex = async (stream: string, condition: StreamCondition): Promise<StreamCondition> => {
@@ -131,10 +152,10 @@ export const createStreamWatcher = (db: DatabaseSync, { store, logger, reindex, 
 
     /** Reports events that another program wrote to our streams. For each stream in the batch, the last such event is stored and logged. */
     reportForeignEvents: (events: readonly RecordedEvent[]): void => {
-      const lastByStream = new Map(events.filter(({ foreign }) => foreign !== undefined).map((event) => [event.stream, event]))
-      for (const [stream, { revision, position, foreign }] of lastByStream) {
-        const reason = `revision ${revision}: ${foreign}`
-        saveForeignEvent.run(stream, revision, String(position), reason)
+      const lastByStream = new Map(events.filter(isForeignEvent).map((event) => [event.stream, event]))
+      for (const [stream, event] of lastByStream) {
+        const { revision, position } = event
+        const reason = recordForeignEvent(event)
         logger?.warn(
           { stream, problem: 'foreign-events', revision, position: String(position) },
           describeStreamProblem(stream, 'foreign-events', reason),
@@ -142,10 +163,23 @@ export const createStreamWatcher = (db: DatabaseSync, { store, logger, reindex, 
       }
     },
 
-    /** Deletes the watcher's records of a stream, because the stream name may contain the ID of an erased account. */
-    forget: (stream: string): void => {
-      unwatch(stream)
-      deleteForeignEvents.run(stream)
+    /**
+     * Deletes the watcher's records of rewritten streams, because a stream name may contain the ID of an erased account. Foreign events
+     * that still exist are reported again, under their stream's current name.
+     */
+    resetAfterRewrite: async (streams: readonly string[]): Promise<void> => {
+      let hadForeignEvents = false
+      for (const stream of streams) {
+        unwatch(stream)
+        hadForeignEvents = deleteForeignEvents.run(stream).changes > 0 || hadForeignEvents
+      }
+      // A rewrite can move events to another of the listed streams, so search all of them.
+      for (const stream of hadForeignEvents ? streams : []) {
+        const event = await findLastForeignEvent(stream)
+        if (event) {
+          recordForeignEvent(event)
+        }
+      }
     },
   }
 }

@@ -7,6 +7,7 @@ import {
   createDeduplicatingAppender,
   decodeListCursor,
   encodeListCursor,
+  withoutForeignEvents,
   type EventStore,
   type JsonObject,
   type RecordedEvent,
@@ -93,7 +94,10 @@ async function* readAccesses(store: EventStore, filter: AccessFilter, before?: n
   const earliest = from === undefined ? -Infinity : Date.parse(from) - maxClockSkewMs
   const latest = to === undefined ? undefined : Date.parse(to) + maxClockSkewMs
   const end =
-    before ?? (latest === undefined ? undefined : await bisectStream(store, accessLogStream, (event) => recordedAtMsOf(event) < latest))
+    before ??
+    (latest === undefined
+      ? undefined
+      : await bisectStream(withoutForeignEvents(store), accessLogStream, (event) => recordedAtMsOf(event) < latest))
   if (end === 0) {
     return
   }

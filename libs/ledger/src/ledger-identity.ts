@@ -1,4 +1,4 @@
-import { createNonRoomEvent, ledgerStreamName, type EventLog, type EventStore } from '#store'
+import { createNonRoomEvent, ledgerStreamName, appendPastForeignEvents, withoutForeignEvents, type EventLog, type EventStore } from '#store'
 import { merkleTreeStreams } from './streams.js'
 
 interface LedgerIdentity {
@@ -12,7 +12,7 @@ interface LedgerIdentity {
  * @throws StoreUnavailableError
  */
 export const readLedgerIdentity = async (store: EventLog): Promise<LedgerIdentity | undefined> => {
-  for await (const { data } of store.readStream(ledgerStreamName, { limit: 1 })) {
+  for await (const { data } of withoutForeignEvents(store).readStream(ledgerStreamName, { limit: 1 })) {
     return { sdkAppId: Number(data['sdkAppId']), isSandbox: data['isSandbox'] === true }
   }
   for await (const { metadata, foreign } of store.readAll({ prefixes: merkleTreeStreams })) {
@@ -37,7 +37,8 @@ export const initializeLedger = async (store: EventStore, identity: LedgerIdenti
   }
   const { sdkAppId, isSandbox = false } = identity
   // Use a random event ID, so that two ledgers for the same vendor application can be told apart.
-  const { ok } = await store.append(ledgerStreamName, [createNonRoomEvent('LedgerBegun', { sdkAppId, isSandbox }, now())], 'noStream')
+  const event = createNonRoomEvent('LedgerBegun', { sdkAppId, isSandbox }, now())
+  const { ok } = await appendPastForeignEvents(store, ledgerStreamName, [event], -1)
   // If another instance initialized the ledger first, return the identity that it stored.
   return ok ? identity : ((await readLedgerIdentity(store)) ?? identity)
 }

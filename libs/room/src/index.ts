@@ -17,6 +17,7 @@ export * from './events.js'
 export * from './per-room-streams.js'
 export * from './room-stream.js'
 export * from './validate-event.js'
+export * as fieldChecks from './field-checks.js'
 export * from './reviews.js'
 // Folding events into the state of a room and its operations.
 export * from './timeline.js'

@@ -1,46 +1,28 @@
 import { emptiedEventType, type livesEmptiedEventType } from './emptied-lives.js'
 import { currentSchemaVersion, type RoomEvent, type RoomInfo, type Statistics } from './events.js'
+import {
+  arrayOf,
+  findInvalidField,
+  isBoolean,
+  isNumber,
+  isObject,
+  isString,
+  isText,
+  isTime,
+  objectWith,
+  oneOf,
+  optional,
+  optionalBoolean,
+  optionalNumber,
+  optionalString,
+  optionalText,
+  type Check,
+  type FieldChecks,
+  type Fields,
+} from './field-checks.js'
 import type { OnAirReport } from './on-air/events.js'
 import type { reviewEventType } from './reviews.js'
 import type { StoredEvent } from './room-stream.js'
-
-type Check = (value: unknown) => boolean
-type Fields = Readonly<Record<string, unknown>>
-type FieldChecks = readonly (readonly [name: string, check: Check])[]
-
-const isObject = (value: unknown): value is Fields => typeof value === 'object' && value !== null && !Array.isArray(value)
-const isString: Check = (value) => typeof value === 'string'
-const isNumber: Check = (value) => typeof value === 'number'
-const isBoolean: Check = (value) => typeof value === 'boolean'
-const isTime: Check = (value) => typeof value === 'string' && /^[+-]?\d{4,6}-\d\d-\d\dT/.test(value) && !Number.isNaN(Date.parse(value))
-
-const optional =
-  (check: Check): Check =>
-  (value) =>
-    value === undefined || check(value)
-const oneOf =
-  (...values: readonly unknown[]): Check =>
-  (value) =>
-    values.includes(value)
-const arrayOf =
-  (check: Check): Check =>
-  (value) =>
-    Array.isArray(value) && value.every(check)
-
-const findInvalidField = (fields: Fields, checks: FieldChecks): string | undefined =>
-  checks.find(([name, check]) => !check(fields[name]))?.[0]
-
-/** Unknown fields are allowed, because a newer release may add them. */
-const objectWith = (checksByName: Readonly<Record<string, Check>>): Check => {
-  const checks = Object.entries(checksByName)
-  return (value) => isObject(value) && findInvalidField(value, checks) === undefined
-}
-const optionalString = optional(isString)
-/** Accepts a string or `null`, because erased text is stored as `null`. */
-const isText: Check = (value) => value === null || isString(value)
-const optionalText = optional(isText)
-const optionalNumber = optional(isNumber)
-const optionalBoolean = optional(isBoolean)
 
 const infoFields: Record<keyof RoomInfo, Check> = {
   roomName: optionalText,

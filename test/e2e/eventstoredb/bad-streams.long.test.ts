@@ -2,8 +2,11 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { jsonEvent } from '@eventstore/db-client'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { getReadModelFilePath } from '#index/derived'
+import { openEsdbStoreWithoutProjections } from '#store/eventstoredb'
+import { createTestReceiver, today } from '../../../libs/ledger/test/callbacks/receiver.js'
+import { createBody } from '../../support/on-air-steps.js'
 import { foreignEvents, startSharedServer, type SharedServer } from '../../support/shared-server.js'
 import { eventually } from '../../support/world.js'
 
@@ -125,6 +128,25 @@ describe('the service, when one stream on a shared EventStoreDB is damaged or re
     const { eventId } = (await server.get('/v1/quarantine')).items.at(-1)
     await server.world.api('post', `/v1/quarantine/${eventId}/replay`).expect(200)
     await server.expectOwner('locked', 'ben')
+  })
+
+  it('records a callback instead of quarantining it if an ACL denies only the first attempt', async () => {
+    const store = await openEsdbStoreWithoutProjections({ connectionString: server.ledgerUrl })
+    onTestFinished(() => store.close())
+    await server.admin.setStreamMetadata('room-briefly', { acl: { writeRoles: ['$admins'] } })
+    let denials = 0
+    const liftAcl = async (error: unknown): Promise<never> => {
+      denials += 1
+      await server.admin.setStreamMetadata('room-briefly', {})
+      throw error
+    }
+    const { receive } = createTestReceiver({ ...store, append: (...args) => store.append(...args).catch(liftAcl) })
+    const body = createBody('briefly', 'anna', Date.parse(today))
+
+    const receipt = await receive({ command: body.CallbackCommand, body: JSON.stringify(body), receivedFrom: '127.0.0.1' })
+
+    expect({ denials, kind: receipt.kind }).toEqual({ denials: 1, kind: 'recorded' })
+    await server.expectOwner('briefly', 'anna')
   })
 
   it('restarts even if an ACL denies access to the last indexed event', async () => {

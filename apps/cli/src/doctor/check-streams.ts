@@ -1,20 +1,22 @@
 import { describeStreamProblem, type StreamProblemKind } from '#index'
 import { projectionStreamPrefixes } from '#ledger'
+import { nonRoomStreams } from '#ledger/open'
 import { currentSchemaVersion, onAirStreamPrefix, roomStreamPrefix } from '#room'
 import type { EventStore } from '#store'
 import { createErrorFinding, createNoteFinding, type DoctorFinding } from './finding.js'
 
-/** The time limit for reading the room events, so that `doctor` also finishes on a large ledger. */
+/** The time limit for reading the ledger's events, so that `doctor` also finishes on a large ledger. */
 const scanTimeoutMs = 15_000
 const maxFindings = 50
 const roomPrefixes = [roomStreamPrefix, onAirStreamPrefix]
+const isPerRoomStream = (stream: string): boolean => roomPrefixes.some((prefix) => stream.startsWith(prefix))
 
 /** The kinds of stream problems that cannot be repaired. */
 const permanentProblems: readonly StreamProblemKind[] = ['foreign-events', 'hard-deleted', 'truncated']
 
-/** Finds room streams and projection output streams that another program has modified. */
+/** Finds the ledger's streams and projection output streams that another program has modified. */
 export const checkStreams = async (store: EventStore): Promise<readonly DoctorFinding[]> => {
-  const { findings, deletedStreams, isComplete } = await scanRoomEvents(store)
+  const { findings, deletedStreams, isComplete } = await scanEvents(store)
   const configuredRooms = (await store.listConfiguredStreams?.(roomPrefixes)) ?? []
   for (const stream of new Set([...deletedStreams, ...configuredRooms])) {
     const restriction = (await store.inspectStream?.(stream))?.restriction
@@ -37,22 +39,23 @@ export const checkStreams = async (store: EventStore): Promise<readonly DoctorFi
 const toFinding = (stream: string, kind: StreamProblemKind, reason?: string): DoctorFinding =>
   (permanentProblems.includes(kind) ? createNoteFinding : createErrorFinding)('streams', describeStreamProblem(stream, kind, reason))
 
-const scanRoomEvents = async (store: EventStore) => {
+const scanEvents = async (store: EventStore) => {
   const findings = new Map<string, DoctorFinding>()
   const deletedStreams = new Set<string>()
   let isComplete = false
-  for await (const batch of store.follow({ prefixes: roomPrefixes, signal: AbortSignal.timeout(scanTimeoutMs) })) {
+  const prefixes = [...roomPrefixes, ...nonRoomStreams]
+  for await (const batch of store.follow({ prefixes, signal: AbortSignal.timeout(scanTimeoutMs) })) {
     for (const { stream, position, foreign, metadata } of batch.events) {
       if (foreign !== undefined) {
         findings.set(`foreign ${stream}`, toFinding(stream, 'foreign-events', `position ${position}: ${foreign}`))
-      } else if (Number(metadata['schema']) > currentSchemaVersion) {
+      } else if (isPerRoomStream(stream) && Number(metadata['schema']) > currentSchemaVersion) {
         findings.set(
           `newer ${stream}`,
           toFinding(stream, 'unreadable', `position ${position}: a newer release wrote it. Upgrade Room Ledger`),
         )
       }
     }
-    batch.deleted?.forEach((stream) => deletedStreams.add(stream))
+    batch.deleted?.filter(isPerRoomStream).forEach((stream) => deletedStreams.add(stream))
     if (batch.caughtUp) {
       isComplete = true
       break

@@ -44,7 +44,7 @@ export class ReadModelMetrics implements OnModuleInit {
     )
     registerSingleLabelGauge(
       'room_ledger_stream_problems',
-      'Room streams that were changed outside the ledger, by kind of problem',
+      'Streams that were changed outside the ledger, by kind of problem',
       'kind',
       async () => {
         const counts = this.roomIndex.countStreamProblems()

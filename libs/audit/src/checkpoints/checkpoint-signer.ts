@@ -127,11 +127,12 @@ export const createCheckpointSigner = (options: CheckpointSignerOptions) => {
     const root = auditLog.root(size)
     const note = signNote(formatCheckpoint({ origin, size, root }), { name: origin, privateKey })
     const next = { size, root, note, createdAt: now(), revision: (last?.revision ?? -1) + 1, restore: restore?.number }
-    if (!(await checkpoints.add(next, verifier.keyId))) {
+    const revision = await checkpoints.add(next, verifier.keyId)
+    if (revision === undefined) {
       return false
     }
-    last = next
-    largest = next
+    last = { ...next, revision }
+    largest = last
     return true
   }
   const setRefusal = (next: typeof refused): void => {

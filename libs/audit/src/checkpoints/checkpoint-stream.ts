@@ -1,4 +1,4 @@
-import { bisectStream, type EventLog, type EventStore, type RecordedEvent } from '#store'
+import { bisectStream, withoutForeignEvents, type EventLog, type EventStore, type RecordedEvent } from '#store'
 import { appendAuditRecord } from '../audit-records.js'
 
 export const checkpointStreamName = 'auditCheckpoints'
@@ -19,7 +19,7 @@ export interface SignedCheckpoint {
 
 /** @throws StoreUnavailableError */
 export const readLastCheckpoint = async (store: Pick<EventLog, 'readStream'>): Promise<SignedCheckpoint | undefined> => {
-  const [event] = await Array.fromAsync(store.readStream(checkpointStreamName, { direction: 'backwards', limit: 1 }))
+  const [event] = await Array.fromAsync(withoutForeignEvents(store).readStream(checkpointStreamName, { direction: 'backwards', limit: 1 }))
   return event && toCheckpoint(event)
 }
 
@@ -32,7 +32,11 @@ export type CheckpointStream = ReturnType<typeof openCheckpointStream>
 /** Every method can throw `StoreUnavailableError`. */
 export const openCheckpointStream = (store: EventStore) => {
   const page = async (limit: number, from?: number): Promise<readonly SignedCheckpoint[]> => {
-    const events = store.readStream(checkpointStreamName, { direction: 'backwards', limit, ...(from !== undefined && { from }) })
+    const events = withoutForeignEvents(store).readStream(checkpointStreamName, {
+      direction: 'backwards',
+      limit,
+      ...(from !== undefined && { from }),
+    })
     return (await Array.fromAsync(events)).map(toCheckpoint)
   }
   /**
@@ -40,7 +44,7 @@ export const openCheckpointStream = (store: EventStore) => {
    * not.
    */
   const findLast = async (test: (checkpoint: SignedCheckpoint) => boolean): Promise<SignedCheckpoint | undefined> => {
-    const firstFailing = await bisectStream(store, checkpointStreamName, (event) => test(toCheckpoint(event)))
+    const firstFailing = await bisectStream(withoutForeignEvents(store), checkpointStreamName, (event) => test(toCheckpoint(event)))
     return firstFailing === 0 ? undefined : (await page(1, firstFailing - 1))[0]
   }
   /** Returns the newest checkpoint that covers at most `size` events. */
@@ -68,8 +72,8 @@ export const openCheckpointStream = (store: EventStore) => {
       const [event] = await Array.fromAsync(store.readStream(checkpointStreamName, { from: revision, limit: 1 }))
       return event?.position ?? -1n
     },
-    /** Returns false if another checkpoint already has this revision. */
-    add: ({ size, root, note, createdAt, revision, restore }: SignedCheckpoint, keyId: string): Promise<boolean> => {
+    /** Returns the revision at which the checkpoint was stored, or undefined if another instance has stored a checkpoint first. */
+    add: ({ size, root, note, createdAt, revision, restore }: SignedCheckpoint, keyId: string): Promise<number | undefined> => {
       const data = { size, root: root.toString('base64'), note, keyId, ...(restore !== undefined && { restore }) }
       return appendAuditRecord(store, checkpointStreamName, revision, {
         type: 'CheckpointSigned',

@@ -1,4 +1,4 @@
-import type { EventLog, EventStore } from '#store'
+import { withoutForeignEvents, type EventLog, type EventStore } from '#store'
 import { parseNoteVerifier, type NoteVerifier } from '../notes/verifier.js'
 import { appendAuditRecord } from '../audit-records.js'
 import { collectTrustedKeys, type TrustedKey } from '../notes/rotation.js'
@@ -11,6 +11,8 @@ interface AdoptedKey {
   readonly statement: string | null
   /** An RFC 3339 timestamp. */
   readonly adoptedAt: string
+  /** The revision of the event that registered the key. */
+  readonly revision: number
 }
 
 /**
@@ -19,13 +21,13 @@ interface AdoptedKey {
  */
 export const readRegisteredSigningKeys = async (store: EventLog): Promise<readonly AdoptedKey[]> => {
   const keys: AdoptedKey[] = []
-  for await (const { data, metadata } of store.readStream(keyStream)) {
+  for await (const { data, metadata, revision } of withoutForeignEvents(store).readStream(keyStream)) {
     const parsed = parseNoteVerifier(String(data['vkey']))
     if (!parsed.ok) {
       continue
     }
     const statement = typeof data['statement'] === 'string' ? data['statement'] : null
-    keys.push({ verifier: parsed.verifier, statement, adoptedAt: String(metadata['recordedAt']) })
+    keys.push({ verifier: parsed.verifier, statement, adoptedAt: String(metadata['recordedAt']), revision })
   }
   return keys
 }
@@ -63,8 +65,9 @@ export const registerSigningKey = async ({ store, verifier, statements, now }: A
     }
     const { vkey } = next.verifier
     const data = { vkey, statement: next.statement ?? null }
+    const revision = (keys.at(-1)?.revision ?? -1) + 1
     // Write conflicts can be ignored here. The next iteration reads the stored key, regardless of which instance wrote it.
-    await appendAuditRecord(store, keyStream, keys.length, { type: 'AuditKeyAdopted', data, recordedAt: now(), identity: vkey })
+    await appendAuditRecord(store, keyStream, revision, { type: 'AuditKeyAdopted', data, recordedAt: now(), identity: vkey })
   }
   throw new Error(`Could not register the signing key: all ${maxAttempts} attempts conflicted with other writes to the ${keyStream} stream`)
 }

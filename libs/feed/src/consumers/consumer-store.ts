@@ -1,5 +1,14 @@
 import { KeyedMutex } from '#async'
-import { createNonRoomEvent, ConcurrencyExhaustedError, AggregateStore, type EventStore, type Json, type JsonObject } from '#store'
+import {
+  createNonRoomEvent,
+  ConcurrencyExhaustedError,
+  AggregateStore,
+  appendPastForeignEvents,
+  withoutForeignEvents,
+  type EventStore,
+  type Json,
+  type JsonObject,
+} from '#store'
 import { feedStart, type LocateCursorResult, type FeedLocation } from '../cursor.js'
 import {
   checkConsumerRegistration,
@@ -65,7 +74,7 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
   /** Creates an event for internal bookkeeping. These events are not part of the audit log's Merkle tree. */
   const createEvent = (type: string, data: JsonObject) => createNonRoomEvent(type, data, now())
   const readNewestEvents = (name: string, limit: number) =>
-    Array.fromAsync(store.readStream(streams.progress + name, { direction: 'backwards', limit }))
+    Array.fromAsync(withoutForeignEvents(store).readStream(streams.progress + name, { direction: 'backwards', limit }))
 
   /** @param last The data of the last event in the progress stream. It may belong to an earlier consumer with the same name. */
   const toProgress = ({ id, cursor }: ConsumerRegistration, last: JsonObject | undefined): Progress =>
@@ -93,7 +102,7 @@ export const createConsumerStore = ({ store, locate, now, streams = feedStreams 
    */
   const saveProgress = async ({ id, name }: ConsumerRegistration, progress: Progress, revision: number, type = 'ConsumerPushed') => {
     const event = createEvent(type, { registration: id, ...(progress as unknown as JsonObject) })
-    const result = await store.append(streams.progress + name, [event], revision < 0 ? 'noStream' : revision)
+    const result = await appendPastForeignEvents(store, streams.progress + name, [event], revision)
     return result.ok ? result.revision : undefined
   }
 

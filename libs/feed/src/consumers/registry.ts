@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import type { Json, JsonObject, RecordedEvent } from '#store'
+import { isForeignEvent, type Json, type JsonObject, type RecordedEvent } from '#store'
 import { decodeFeedCursor } from '../cursor.js'
 
 /** The maximum number of consumers that can be registered at the same time. */
@@ -34,7 +34,7 @@ export type ConsumerRegistrationRequest = Omit<ConsumerRegistration, 'id' | 'cre
 
 export const evolveConsumerRegistry = (registry: ConsumerRegistry, events: readonly RecordedEvent[]): ConsumerRegistry => {
   const next = new Map(registry)
-  for (const { id, type, data, metadata } of events) {
+  for (const { id, type, data, metadata } of events.filter((event) => !isForeignEvent(event))) {
     const { name, from, cursor, types, target, push, by = null } = data as unknown as ConsumerRegistrationRequest & { readonly by?: Json }
     if (type === 'ConsumerRegistered') {
       next.set(name, { id, name, from, cursor, types, target, push, createdAt: String(metadata['recordedAt']), createdBy: by })

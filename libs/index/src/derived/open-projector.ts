@@ -2,7 +2,15 @@ import { randomUUID } from 'node:crypto'
 import type { DatabaseSync } from 'node:sqlite'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Backoff, KeyedMutex } from '#async'
-import { markErrorAsSensitive, LogReplacedError, pauseFor, type RecordedEvent, type RewriteSummary } from '#store'
+import {
+  markErrorAsSensitive,
+  LogReplacedError,
+  pauseFor,
+  isForeignEvent,
+  type LogBatch,
+  type RecordedEvent,
+  type RewriteSummary,
+} from '#store'
 import { isSqliteCorruptionError } from '#store/sqlite-file'
 import { openReadModelFile, type ReadModelFileOptions, type ReadModelSchema } from './derived-file.js'
 import type { ProjectorStatus, Projector } from './projector.js'
@@ -27,6 +35,8 @@ export interface ReadModelWriter {
   writeBatch(events: readonly RecordedEvent[]): void | Promise<void>
   /** Implements `Projector.rewrite`. It is called only after every event up to the checkpoint has been applied. */
   rewrite(change: RewriteSummary): void | Promise<void>
+  /** Receives the foreign events in the streams of `ProjectorOptions.monitoredPrefixes`. */
+  reportForeignEvents?(events: readonly RecordedEvent[]): void
   /** Removes the rows of streams that were permanently deleted. Without this method, the rows are kept. */
   remove?(streams: readonly string[]): void
   /** Marks streams for `refresh` after they were deleted or reconfigured on the server. If omitted, the read model keeps their events. */
@@ -40,9 +50,20 @@ export interface ReadModelWriter {
 export interface ProjectorOptions extends ReadModelFileOptions {
   /** The maximum number of events per transaction. Default: 2,000. Larger batches use more memory and are barely faster. */
   readonly batchSize?: number
+  /** The name prefixes of other streams to check for foreign events. Their events are not passed to `ReadModelWriter.writeBatch`. */
+  readonly monitoredPrefixes?: readonly string[]
   /** Called after each status change. */
   readonly onStatusChange?: () => void
 }
+
+/** Returns the part of a batch that concerns the matching streams. */
+const selectStreams = (batch: LogBatch, isMatch: (stream: string) => boolean) => ({
+  ...batch,
+  events: batch.events.filter(({ stream }) => isMatch(stream)),
+  deleted: batch.deleted?.filter(isMatch) ?? [],
+  reconfigured: batch.reconfigured?.filter(isMatch) ?? [],
+  rewritten: batch.rewritten?.streams.some(isMatch) ? batch.rewritten : undefined,
+})
 
 /**
  * Opens a projector. Once started, it keeps a read-model database (see `openReadModelFile`) up to date with the event log. Use
@@ -58,7 +79,7 @@ export const openProjector = async (
   prefixes: readonly string[],
   createWriter: (db: DatabaseSync) => ReadModelWriter,
 ): Promise<Projector> => {
-  const { store, batchSize = 2_000, onStatusChange, logger } = options
+  const { store, batchSize = 2_000, monitoredPrefixes = [], onStatusChange, logger } = options
   const file = await openReadModelFile(options, schema)
   let writer = createWriter(file.db)
   let status: ProjectorStatus = {
@@ -102,6 +123,8 @@ export const openProjector = async (
     }
   }
 
+  const isSourceStream = (stream: string): boolean => prefixes.some((prefix) => stream.startsWith(prefix))
+
   const consumeSubscription = async (signal: AbortSignal): Promise<void> => {
     let buffered: RecordedEvent[] = []
     const flush = async (count: number): Promise<void> => {
@@ -111,12 +134,9 @@ export const openProjector = async (
       // The batch is committed, so the position must advance even if the refresh fails.
       await refreshIfDue().finally(() => updateStatus({ position: batch.at(-1)!.position, failures: 0 }))
     }
-    for await (const { events, position, caughtUp, deleted = [], reconfigured = [], rewritten } of store.follow({
-      after: status.position,
-      prefixes,
-      canWait: true,
-      signal,
-    })) {
+    const subscription = store.follow({ after: status.position, prefixes: [...prefixes, ...monitoredPrefixes], canWait: true, signal })
+    for await (const batch of subscription) {
+      const { events, position, caughtUp, deleted, reconfigured, rewritten } = selectStreams(batch, isSourceStream)
       if (rewritten && !signal.aborted && buffered.length > 0) {
         await flush(buffered.length)
       }
@@ -126,6 +146,7 @@ export const openProjector = async (
       if (rewritten) {
         await rewrite(rewritten)
       }
+      writer.reportForeignEvents?.(batch.events.filter((event) => isForeignEvent(event) && !isSourceStream(event.stream)))
       buffered = buffered.concat(events)
       if (deleted.length > 0) {
         writer.remove?.(deleted)

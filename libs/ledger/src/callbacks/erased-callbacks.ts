@@ -2,7 +2,7 @@ import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import { LRUCache } from 'lru-cache'
 import type { ParsedCallback } from '#live-engine'
 import type { CallbackEvidence } from '#room'
-import type { EventStore, RecordedEvent } from '#store'
+import { withoutForeignEvents, type EventStore, type RecordedEvent } from '#store'
 import { readBodyValues, readRoomAndTime } from '../erasure/rules/callback-body.js'
 import { getCallback } from '../erasure/rules/stored-callback.js'
 import { callbackStreams, erasuresStream } from '../streams.js'
@@ -97,7 +97,7 @@ export const createErasedCallbackFinder = (store: EventStore) => {
   const cache = new LRUCache<number, ErasedCallbacks>({ max: 1, ttl: cacheTtlMs, ttlAutopurge: true, updateAgeOnGet: true })
 
   return async (callbacks: readonly ParsedCallback[]): Promise<ReadonlySet<ParsedCallback>> => {
-    const erasureRecords = await Array.fromAsync(store.readStream(erasuresStream, { limit: 1 }))
+    const erasureRecords = await Array.fromAsync(withoutForeignEvents(store).readStream(erasuresStream, { limit: 1 }))
     if (erasureRecords.length === 0) {
       return new Set()
     }

@@ -1,5 +1,5 @@
 import { PeriodicTask } from '#async'
-import { createNonRoomEvent, type EventStore } from '#store'
+import { createNonRoomEvent, withoutForeignEvents, type EventStore } from '#store'
 
 const importStream = 'imports'
 /** An import is considered finished when no line has been imported for this long. */
@@ -41,7 +41,7 @@ export const createImportTracker = (store: EventStore, now: () => string) => {
     },
     /** @throws StoreUnavailableError */
     isImporting: async (): Promise<boolean> => {
-      for await (const { metadata } of store.readStream(importStream, { direction: 'backwards', limit: 1 })) {
+      for await (const { metadata } of withoutForeignEvents(store).readStream(importStream, { direction: 'backwards', limit: 1 })) {
         return Date.parse(now()) - Date.parse(String(metadata['recordedAt'])) < idleTimeoutMs + heartbeatIntervalMs
       }
       return false

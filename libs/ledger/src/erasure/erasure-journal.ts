@@ -1,4 +1,4 @@
-import { createNonRoomEvent, StoreUnavailableError, type JsonObject, type EventStore, type RecordedEvent } from '#store'
+import { createNonRoomEvent, StoreUnavailableError, isForeignEvent, type JsonObject, type EventStore, type RecordedEvent } from '#store'
 import type { Requester } from '#room'
 import type { ErasureSubject, MentionCounts } from './erasure-plan.js'
 import { loadJournalCipher } from './journal-cipher.js'
@@ -101,14 +101,14 @@ export class ErasureJournal {
   /** Removes the account from the journal. The erasure cannot be resumed afterward. */
   async end(erasureId: string): Promise<void> {
     await rewriteWithRetry(this.#store, async () => {
-      const events = (await this.#read()).filter(({ data }) => data['erasureId'] === erasureId)
+      const events = (await this.#read()).filter((event) => !isForeignEvent(event) && event.data['erasureId'] === erasureId)
       return events.map((before) => ({ before, after: { ...before, data: { erasureId } } }))
     })
   }
 
   async #findPending(events: readonly RecordedEvent[]): Promise<readonly PendingErasure[]> {
     const pending: PendingErasure[] = []
-    for (const event of events) {
+    for (const event of events.filter((each) => !isForeignEvent(each))) {
       const { encrypted } = event.data
       // Earlier releases stored the request unencrypted.
       const request = typeof encrypted === 'string' ? (await loadJournalCipher(this.#store)).decrypt(encrypted) : event.data

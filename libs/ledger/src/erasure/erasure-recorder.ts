@@ -4,6 +4,7 @@ import {
   getSaltPrefix,
   chunkForAppend,
   StreamDeleted,
+  isForeignEvent,
   type EventStore,
   type EventToAppend,
   type JsonObject,
@@ -121,7 +122,8 @@ export const createErasureRecorder = (
     const records = await (recordStream === erasuresStream
       ? Array.fromAsync(store.readStream(recordStream))
       : readWholeStream(store, recordStream))
-    const recordedHashes = new Set(records.filter(({ data }) => data['erasureId'] === erasureId).flatMap(getRedactedEventHashes))
+    const ownRecords = records.filter((record) => !isForeignEvent(record) && record.data['erasureId'] === erasureId)
+    const recordedHashes = new Set(ownRecords.flatMap(getRedactedEventHashes))
     const missing = recordedHashes.size === 0 ? events : events.filter((event) => !recordedHashes.has(hashRedactedEvent(event)))
     await appendAll(stream, missing, erasureId, by)
   }

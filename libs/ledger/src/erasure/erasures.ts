@@ -4,7 +4,14 @@ import type { Logger } from 'pino'
 import { Backoff, KeyedMutex, PeriodicTask, type BackoffPolicy } from '#async'
 import type { Projector } from '#index/derived'
 import { getRoomIdOfStream, type Requester } from '#room'
-import { markErrorAsSensitive, createDeduplicatingAppender, StoreUnavailableError, type EventStore, type RecordedEvent } from '#store'
+import {
+  markErrorAsSensitive,
+  createDeduplicatingAppender,
+  StoreUnavailableError,
+  withoutForeignEvents,
+  type EventStore,
+  type RecordedEvent,
+} from '#store'
 import { deriveId, createApiClientEventMetadata, type EnvelopeContext } from '../envelope.js'
 import { erasuresStream } from '../streams.js'
 import { getDefaultMentionPolicy, type Mention, type MentionPolicy } from './eraser.js'
@@ -107,7 +114,7 @@ export const createAccountErasureService = (deps: AccountErasureServiceDeps) => 
   let endPause: (() => Promise<void>) | undefined
   let retryTimer: NodeJS.Timeout | undefined
 
-  const read = (stream: string): Promise<RecordedEvent[]> => Array.fromAsync(store.readStream(stream))
+  const read = (stream: string): Promise<RecordedEvent[]> => Array.fromAsync(withoutForeignEvents(store).readStream(stream))
   const metadataOf = (by: string) => ({ ...createApiClientEventMetadata(by, stamp.now), sdkAppId: stamp.sdkAppId })
 
   /** Pauses event deliveries. They stay paused if an erasure attempt fails, because their saved progress may still use old room IDs. */

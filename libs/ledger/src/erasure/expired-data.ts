@@ -13,7 +13,7 @@ import {
   roomStreamPrefix,
   type ExpiredRoomLives,
 } from '#room'
-import type { EventLog, RecordedEvent } from '#store'
+import { withoutForeignEvents, type EventLog, type RecordedEvent } from '#store'
 import { allowlistedCallbackStreamPrefix, callbackStreams, quarantinePrefix } from '../streams.js'
 import { readWholeStream } from './own-events.js'
 
@@ -45,7 +45,7 @@ const isExpiredStoredCallback = (event: RecordedEvent, cutoff: string): boolean 
   !event.stream.startsWith(roomStreamPrefix) && storedCallbackTypes.has(event.type) && isOlderThan(event, cutoff)
 
 const hasFact = async (log: EventLog, roomId: string): Promise<boolean> => {
-  for await (const event of log.readStream(toRoomStreamName(roomId))) {
+  for await (const event of withoutForeignEvents(log).readStream(toRoomStreamName(roomId))) {
     if (isFact(event)) {
       return true
     }

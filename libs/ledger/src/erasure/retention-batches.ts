@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { emptiedEventType, livesEmptiedEventType } from '#room'
-import { createNonRoomEvent, type EventReplacement, type JsonObject, type RecordedEvent } from '#store'
+import { createNonRoomEvent, withoutForeignEvents, type EventReplacement, type JsonObject, type RecordedEvent } from '#store'
 import { callbackStreams, erasuresStream, expiredRoomStreamPrefix } from '../streams.js'
 import { erasureJournalStream } from './erasure-journal.js'
 import {
@@ -97,8 +97,10 @@ export class RetentionBatches {
   async finishInterrupted(): Promise<void> {
     const { store, stamp } = this.#deps
     await store.syncRewrites?.()
-    const finishedIds = new Set(await Array.fromAsync(store.readStream(finishedBatchesStream), ({ data }) => data['erasureId']))
-    const markers = (await Array.fromAsync(store.readStream(erasureJournalStream))).filter(
+    const finishedIds = new Set(
+      await Array.fromAsync(withoutForeignEvents(store).readStream(finishedBatchesStream), ({ data }) => data['erasureId']),
+    )
+    const markers = (await Array.fromAsync(withoutForeignEvents(store).readStream(erasureJournalStream))).filter(
       ({ type, data }) => (type === 'RoomsEmptied' || type === 'EventsEmptied') && !finishedIds.has(data['erasureId']),
     )
     // Earlier releases did not list finished `RoomsEmptied` batches, so a batch that is not listed may still be complete.
@@ -139,7 +141,7 @@ export class RetentionBatches {
     for await (const event of store.readAll({ prefixes: [expiredRoomStreamPrefix] })) {
       add(getErasureId(event), 1)
     }
-    for await (const event of store.readStream(erasuresStream)) {
+    for await (const event of withoutForeignEvents(store).readStream(erasuresStream)) {
       add(event.data['erasureId'], -getRedactedEventHashes(event).length)
     }
     return unrecordedCounts

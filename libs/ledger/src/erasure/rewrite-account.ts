@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { parseRoomStreamName, roomStreamPrefix } from '#room'
-import type { EventStore, RecordedEvent, EventReplacement } from '#store'
+import { withoutForeignEvents, type EventStore, type RecordedEvent, type EventReplacement } from '#store'
 import { getIdempotencyStreamName, erasedRequestHash } from '../operations/idempotency.js'
 import { accessLogStream } from '../streams.js'
 import { planLegacyCursorRewrites } from './legacy-cursors.js'
@@ -40,7 +40,9 @@ const redactClaims = async (store: EventStore, erasedEvents: readonly RecordedEv
   await rewriteWithRetry(store, async () => {
     const claims: EventReplacement[] = []
     for (const { data } of requests) {
-      for await (const before of store.readStream(getIdempotencyStreamName(String(data['operationId'])), { limit: 1 })) {
+      for await (const before of withoutForeignEvents(store).readStream(getIdempotencyStreamName(String(data['operationId'])), {
+        limit: 1,
+      })) {
         const claim = { ...before.data, sha256: erasedRequestHash, roomId: data['roomId']! }
         claims.push({ before, after: { ...before, id: randomUUID(), data: claim } })
       }

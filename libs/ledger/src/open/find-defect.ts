@@ -1,6 +1,5 @@
 import type { RecordedEvent } from '#store'
 import {
-  findMetadataDefect,
   findOnAirEventDefect,
   findRoomEventDefect,
   onAirStreamPrefix,
@@ -8,11 +7,11 @@ import {
   parseRoomStreamName,
   roomStreamPrefix,
 } from '#room'
-import { accessLogStream, allowlistedCallbackStreamPrefix, erasuresStream, quarantinePrefix } from '../streams.js'
+import { streamFormats } from './stream-formats.js'
 
 /**
- * Checks that an event has the format that the ledger writes. Returns a description of the problem, or undefined if there is none. Only
- * room, on-air, callback, access log, and erasure streams are checked.
+ * Checks that an event has the format that the ledger writes. Returns a description of the problem, or undefined if there is none. The
+ * streams of other applications are not checked.
  */
 export const findEventDefect = (event: RecordedEvent): string | undefined => {
   const { stream } = event
@@ -22,13 +21,6 @@ export const findEventDefect = (event: RecordedEvent): string | undefined => {
   if (stream.startsWith(onAirStreamPrefix)) {
     return findOnAirEventDefect(parseOnAirStreamName(stream), event)
   }
-  if (
-    stream.startsWith(quarantinePrefix) ||
-    stream.startsWith(allowlistedCallbackStreamPrefix) ||
-    stream === accessLogStream ||
-    stream === erasuresStream
-  ) {
-    return findMetadataDefect(event)
-  }
-  return undefined
+  const prefix = stream.slice(0, stream.indexOf('-') + 1)
+  return streamFormats.get(prefix || stream)?.(event)
 }

@@ -2,3 +2,4 @@
 export { detectMisplacedLedger } from './find-other-ledger.js'
 export { addSettingNameToStoreError, openLedger } from './open-ledger.js'
 export { openEventLog, openStore, type OpenedStore, type OpenStoreOptions } from './open-store.js'
+export { nonRoomStreams } from './stream-formats.js'

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto'
-import { createNonRoomEvent, type EventStore } from '#store'
+import { createNonRoomEvent, appendPastForeignEvents, withoutForeignEvents, type EventStore } from '#store'
 import type { OperationCommand, Operation, Requester } from '#room'
 import { deriveId } from '../envelope.js'
 
@@ -24,7 +24,7 @@ export const findIdempotencyKeyClaim = async (
   store: EventStore,
   operationId: string,
 ): Promise<Partial<Record<'roomId' | 'sha256', string>> | undefined> => {
-  for await (const { data } of store.readStream(getIdempotencyStreamName(operationId), { limit: 1 })) {
+  for await (const { data } of withoutForeignEvents(store).readStream(getIdempotencyStreamName(operationId), { limit: 1 })) {
     return data
   }
   return undefined
@@ -47,7 +47,7 @@ export const claimIdempotencyKey = async (
   // The event ID includes the request hash. An identical request therefore counts as a retry, while a different body or `On-Behalf-Of`
   // value causes a conflict.
   const claim = createNonRoomEvent('IdempotencyKeyClaimed', { operationId, sha256 }, now(), deriveId('claim', operationId, sha256))
-  if (recorded === undefined && (await store.append(getIdempotencyStreamName(operationId), [claim], 'noStream')).ok) {
+  if (recorded === undefined && (await appendPastForeignEvents(store, getIdempotencyStreamName(operationId), [claim], -1)).ok) {
     return true
   }
   const claimedHash = (await findIdempotencyKeyClaim(store, operationId))?.sha256

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { RoomIndex } from '#index'
-import type { EventStore } from '#store'
+import { withoutForeignEvents, type EventStore } from '#store'
 import { decodePosition } from '../envelope.js'
 import type { Refusal } from '../refusal.js'
 import type { RoomLedger } from '../room-ledger.js'
@@ -33,7 +33,7 @@ export const createReadConsistencyBarrier = ({ store, ledger, roomIndex }: ReadC
    * reached.
    */
   const hasAnyErasure = async (): Promise<boolean> => {
-    for await (const _ of store.readStream(erasuresStream, { limit: 1 })) {
+    for await (const _ of withoutForeignEvents(store).readStream(erasuresStream, { limit: 1 })) {
       return true
     }
     return false

@@ -73,7 +73,7 @@ export const openEventStoreDb = async (options: EsdbEventStoreOptions) => {
 
   const reader = createEsdbReader(connection, retryForMs)
   const serverStore = createEsdbEventStore({ connection, reader, retryForMs, head })
-  const { store, rewritten } = await createRewritableStore(serverStore).catch(async (error: unknown) => {
+  const { store, rewritten } = await createRewritableStore(serverStore, logger).catch(async (error: unknown) => {
     await connection.close()
     throw error
   })

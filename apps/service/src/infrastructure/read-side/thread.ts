@@ -5,7 +5,7 @@ import { isRoomNotFound } from '#live-engine'
 import { createLogger, type Logger } from '#platform/logging'
 import type { Settings } from '#platform/settings'
 import { getReadModelFilePath, serveProjectors, type ProjectorHostFactory } from '#index/derived'
-import { openEventLog } from '#ledger/open'
+import { nonRoomStreams, openEventLog } from '#ledger/open'
 import { openAuditLogWriter } from '#audit'
 import type { EventLog } from '#store'
 
@@ -31,7 +31,8 @@ export const createProjectorFactory =
       ...getReadModelFileOptions(name, settings, store, logger),
       onStatusChange: () => onChange(name),
     })
-    const roomIndex = cleanup.adopt(await openIndexWriter({ ...getOptions('directory'), isRoomNotFound }), (resource) => resource.stop())
+    const indexOptions = { ...getOptions('directory'), isRoomNotFound, monitoredPrefixes: nonRoomStreams }
+    const roomIndex = cleanup.adopt(await openIndexWriter(indexOptions), (resource) => resource.stop())
     const auditLog = await openAuditLogWriter({ ...getOptions('audit'), streams: merkleTreeStreams })
     cleanup.move()
     return { projectors: { directory: roomIndex, audit: auditLog }, store }

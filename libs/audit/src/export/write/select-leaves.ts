@@ -1,5 +1,5 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
-import type { EventStore, RecordedEvent } from '#store'
+import { withoutForeignEvents, type EventStore, type RecordedEvent } from '#store'
 import { isOnAirEventType, toOnAirStreamName, toRoomStreamName } from '#room'
 import { hashLeaf, isAuditedStream, restoresStream, toMerkleLeaf, type AuditLog, type MissingEventRange, type NoteSigner } from '#audit'
 import { getFieldAtPath, matchesExportFilter, createExportSelector, type ExportFilter } from '../filter.js'
@@ -151,7 +151,7 @@ export async function* readEventsForExport(
     }
     // Detect an erasure in progress. An erasure is announced in this stream before it changes any event, but its erasure records are
     // written only afterward.
-    for await (const { data } of store.readStream('erasing')) {
+    for await (const { data } of withoutForeignEvents(store).readStream('erasing')) {
       if (selector.lacksRecordOf(data['erasureId'])) {
         throw new ErasedAfterCheckpointError()
       }

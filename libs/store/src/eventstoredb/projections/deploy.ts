@@ -109,7 +109,7 @@ export const withDeploymentLease = async (store: EventStore, work: () => Promise
   let leaseRevision: number | undefined
   while (leaseRevision === undefined && performance.now() < deadline) {
     const [last] = await Array.fromAsync(store.readStream(leaseStream, { direction: 'backwards', limit: 1 }))
-    if (last && Number(last.data['ends']) > Date.now()) {
+    if (last?.type === 'TurnTaken' && Number(last.data['ends']) > Date.now()) {
       await delay(leasePollIntervalMs)
     } else {
       leaseRevision = await appendLeaseEvent('TurnTaken', Date.now() + leaseDurationMs, last?.revision)

@@ -59,6 +59,23 @@ export const splitRewriteIntoChunks = (rewritingId: string, replacements: readon
   }))
 }
 
+const isObject = (value: unknown): value is JsonObject => typeof value === 'object' && value !== null && !Array.isArray(value)
+const isString = (value: unknown): value is string => typeof value === 'string'
+const isListOf = (value: unknown, isItem: (item: unknown) => boolean): boolean => Array.isArray(value) && value.every(isItem)
+
+const isReplacement = (value: unknown): boolean =>
+  isObject(value) &&
+  [value['position'], value['idBefore'], value['id'], value['type']].every(isString) &&
+  /^\d+$/.test(String(value['position'])) &&
+  [value['data'], value['metadata']].every((part) => typeof part === 'object' && part !== null)
+
+const isStreamMove = (value: unknown): boolean =>
+  isObject(value) && isString(value['from']) && isString(value['to']) && Number.isSafeInteger(value['end'])
+
+/** Returns false if another program must have written the event. */
+export const isRewriteChunk = ({ data: { rewritingId, events, streams = [], moved = [] } }: RecordedEvent): boolean =>
+  isString(rewritingId) && isListOf(events, isReplacement) && isListOf(streams, isString) && isListOf(moved, isStreamMove)
+
 const isNonEmpty = ({ first, end }: StreamSegment): boolean => first < end
 
 /** Keeps all rewrites in memory, and applies them to the events that are read from the server. */
@@ -126,11 +143,8 @@ export const createRewriteOverlay = () => {
       return { streams: [...new Set(relevant.flatMap(({ streams }) => streams))], ids: relevant.flatMap(({ ids }) => ids) }
     },
 
-    /** Adds a stored chunk to the overlay. A rewrite takes effect with its last chunk. Other programs' events are ignored. */
+    /** Adds an event that satisfies `isRewriteChunk` to the overlay. A rewrite takes effect with its last chunk. */
     addChunk: ({ data, position }: RecordedEvent): void => {
-      if (typeof data['rewritingId'] !== 'string' || !Array.isArray(data['events'])) {
-        return
-      }
       const { rewritingId, events, streams, moved = [] } = data as unknown as RewriteChunk
       const allEvents = [...(incompleteRewrites.get(rewritingId) ?? []), ...events]
       incompleteRewrites.set(rewritingId, allEvents)

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto'
+import type { Logger } from 'pino'
 import { KeyedMutex } from '#async'
 import {
   createNonRoomEvent,
@@ -11,7 +12,7 @@ import {
   type ReadStreamOptions,
   type RecordedEvent,
 } from '#store'
-import { createRewriteOverlay, splitRewriteIntoChunks, type StreamSegment } from './overlay.js'
+import { createRewriteOverlay, isRewriteChunk, splitRewriteIntoChunks, type StreamSegment } from './overlay.js'
 
 /** The server stream that stores the replacement events. It is hidden from readers of the log. */
 const overlayStream = 'rewrittenEvents'
@@ -41,7 +42,7 @@ const toServerRevision = ({ first, shift }: StreamSegment, expected: ExpectedRev
  * Adds `rewrite` to a store whose events are immutable. Replacement events are stored in a separate stream and applied on every read.
  * Rewrites by other processes become visible after the next `syncRewrites`, or when a subscriber reaches them in the log.
  */
-export const createRewritableStore = async (store: EventStore) => {
+export const createRewritableStore = async (store: EventStore, logger?: Logger) => {
   const overlay = createRewriteOverlay()
   const mutex = new KeyedMutex()
   let overlayRevision = -1
@@ -51,7 +52,14 @@ export const createRewritableStore = async (store: EventStore) => {
   const syncRewrites = (): Promise<bigint> =>
     mutex.runExclusive('sync', async () => {
       for await (const event of store.readStream(overlayStream, { from: overlayRevision + 1 })) {
-        overlay.addChunk(event)
+        if (isRewriteChunk(event)) {
+          overlay.addChunk(event)
+        } else {
+          logger?.warn(
+            { stream: overlayStream, problem: 'foreign-events', revision: event.revision, position: String(event.position) },
+            `Stream ${overlayStream} contains an event that the ledger did not write. It is skipped`,
+          )
+        }
         overlayRevision = event.revision
         overlayPosition = event.position
       }

@@ -1,0 +1,146 @@
+/**
+ * The formats of the events in every stream except room and on-air streams. An event that does not match is skipped, so each format must
+ * accept everything that any release has written, also after an erasure. Only the fields that readers depend on are checked.
+ */
+import { checkpointStreamName } from '#audit'
+import { parseNoteVerifier, parseRestoreRecord, restoresStream } from '#audit/verify'
+import { emptiedEventType, fieldChecks, findMetadataDefect } from '#room'
+import { ledgerStreamName, type RecordedEvent } from '#store'
+import {
+  accessEventType,
+  accessLogStream,
+  allowlistedCallbackStreamPrefix,
+  erasuresStream,
+  expiredRoomStreamPrefix,
+  quarantinePrefix,
+} from '../streams.js'
+
+const { arrayOf, findInvalidField, isBoolean, isNumber, isObject, isString, isText, isTime, objectWith, oneOf, optional } = fieldChecks
+
+/** Returns why the ledger cannot have written the event, or undefined if the event is valid. The reason never includes event content. */
+export type EventValidator = (event: RecordedEvent) => string | undefined
+type Shape = Readonly<Record<string, fieldChecks.Check>>
+
+const withShape = (part: 'data' | 'metadata', shape: Shape): EventValidator => {
+  const checks = Object.entries(shape)
+  return (event) => {
+    const fields = event[part]
+    if (!isObject(fields)) {
+      return `${part} is not an object`
+    }
+    const field = findInvalidField(fields, checks)
+    return field === undefined ? undefined : `${part}.${field} is missing or invalid`
+  }
+}
+
+const allOf =
+  (first: EventValidator, second: EventValidator): EventValidator =>
+  (event) =>
+    first(event) ?? second(event)
+
+/** Accepts the listed event types. Each type has either the shape of its data or its own validator. */
+const withTypes = (formatsByType: Readonly<Record<string, Shape | EventValidator>>): EventValidator => {
+  const validators = new Map(
+    Object.entries(formatsByType).map(([type, format]) => [type, typeof format === 'function' ? format : withShape('data', format)]),
+  )
+  return (event) => (validators.has(event.type) ? validators.get(event.type)!(event) : 'the event type is unknown')
+}
+
+/** The format of a stream that the Merkle tree covers. */
+const audited: typeof withTypes = (formatsByType) => allOf(findMetadataDefect, withTypes(formatsByType))
+/** The format of a stream whose events are created with `createNonRoomEvent`. */
+const unaudited: typeof withTypes = (formatsByType) =>
+  allOf(withShape('metadata', { schema: isNumber, recordedAt: isTime }), withTypes(formatsByType))
+
+const recordOf =
+  (check: fieldChecks.Check): fieldChecks.Check =>
+  (value) =>
+    isObject(value) && Object.values(value).every(check)
+
+const requester = objectWith({ kind: isString, id: isString })
+const ofErasure: Shape = { erasureId: isString }
+
+const storedCallback = allOf(
+  withShape('data', { command: isString, response: optional(objectWith({ body: isString })) }),
+  withShape('metadata', { callback: objectWith({ request: optional(objectWith({ query: isString, headers: recordOf(isString) })) }) }),
+)
+
+const consumer: Shape = { name: isString }
+const consumerRegistration: Shape = { ...consumer, from: isString, cursor: isString, types: optional(arrayOf(isString)) }
+const consumerRegistry = unaudited({ ConsumerRegistered: consumerRegistration, ConsumerChanged: consumer, ConsumerRemoved: consumer })
+
+const webhookSecrets = arrayOf(objectWith({ secret: isString, until: isText }))
+const webhookRegistry = unaudited({
+  ConsumerRegistered: {
+    ...consumerRegistration,
+    target: objectWith({ url: isString }),
+    push: objectWith({ secrets: webhookSecrets, state: isString }),
+  },
+  ConsumerChanged: { ...consumer, push: objectWith({ secrets: optional(webhookSecrets), state: optional(isString) }) },
+  ConsumerRemoved: consumer,
+})
+
+const progress: Shape = {
+  registration: isString,
+  acked: isString,
+  delivered: isString,
+  standing: optional(objectWith({ lanes: optional(recordOf(isObject)), attempts: optional(arrayOf(isObject)) })),
+}
+const consumerProgress = unaudited({
+  ConsumerDelivered: progress,
+  ConsumerAcknowledged: progress,
+  ConsumerMoved: progress,
+  ConsumerPushed: progress,
+})
+
+const isVerifierKey: fieldChecks.Check = (value) => typeof value === 'string' && parseNoteVerifier(value).ok
+
+/** The validator for each stream. A name that ends in `-` is a prefix. */
+export const streamFormats: ReadonlyMap<string, EventValidator> = new Map(
+  Object.entries({
+    [quarantinePrefix]: audited({ CallbackQuarantined: storedCallback, CallbackReplayed: { eventId: isString }, [emptiedEventType]: {} }),
+    [allowlistedCallbackStreamPrefix]: audited({ CallbackKept: storedCallback, [emptiedEventType]: {} }),
+    // Retention also empties the foreign events of a room, which may have no recording time.
+    [expiredRoomStreamPrefix]: withTypes({ [emptiedEventType]: withShape('metadata', { erasure: objectWith({ id: isString }) }) }),
+    [accessLogStream]: audited({
+      [accessEventType]: { method: isString, route: isString, path: isString, query: isObject, requestedBy: requester },
+    }),
+    [erasuresStream]: audited({
+      ErasureRequested: { ...ofErasure, rooms: isNumber, events: isNumber, reason: optional(isText), requestedBy: requester },
+      ErasureCompleted: ofErasure,
+      SubjectErased: allOf(withShape('data', ofErasure), withShape('metadata', { remains: optional(arrayOf(isString)) })),
+    }),
+    [restoresStream]: (event: RecordedEvent) => (parseRestoreRecord(event) ? undefined : 'the event is not a restore record'),
+
+    [ledgerStreamName]: unaudited({ LedgerBegun: { sdkAppId: isNumber, isSandbox: optional(isBoolean) } }),
+    [checkpointStreamName]: unaudited({ CheckpointSigned: { size: Number.isSafeInteger, root: isString, note: isString } }),
+    auditKeys: unaudited({ AuditKeyAdopted: { vkey: isVerifierKey } }),
+    erasing: unaudited({
+      // Earlier releases stored the request unencrypted. A finished erasure has no request.
+      ErasureBegun: allOf(withShape('data', { ...ofErasure, encrypted: optional(isString) }), (event) =>
+        event.data['account'] === undefined ? undefined : withShape('data', { account: isString, reason: isString, by: requester })(event),
+      ),
+      RoomsEmptied: ofErasure,
+      EventsEmptied: ofErasure,
+    }),
+    resumedErasures: unaudited({ ErasureResumed: ofErasure }),
+    retentionBatches: unaudited({ RetentionBatchFinished: ofErasure }),
+    imports: unaudited({ CallbacksImported: {} }),
+    drift: unaudited({
+      DriftHeld: { missing: isNumber, looked: isNumber, roomIds: arrayOf(isString) },
+      DriftDecided: { decision: oneOf('accept', 'discard'), by: requester },
+      DriftResumed: {},
+    }),
+    'idempotency-': unaudited({ IdempotencyKeyClaimed: { operationId: isString, sha256: isString } }),
+    feedConsumers: consumerRegistry,
+    forwards: consumerRegistry,
+    webhooks: webhookRegistry,
+    'feedConsumer-': consumerProgress,
+    'forward-': consumerProgress,
+    'webhook-': consumerProgress,
+    projectionDeployments: withTypes({ TurnTaken: { ends: isNumber }, TurnEnded: { ends: isNumber } }),
+  }),
+)
+
+/** The names and prefixes of the streams that `streamFormats` describes. */
+export const nonRoomStreams: readonly string[] = [...streamFormats.keys()]
