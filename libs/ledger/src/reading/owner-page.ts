@@ -1,6 +1,13 @@
 import { decodeListCursor, encodeListCursor } from '#store'
 import type { Page } from '#index'
-import { hasUncertainPeriodBegun, type OwnerGap, type OwnerTrailEntry, type OwnerTrailItem, type PointInTimeFilter } from '#room'
+import {
+  buildSegmentTimeline,
+  hasUncertainPeriodBegun,
+  type OwnerGap,
+  type OwnerTrailEntry,
+  type OwnerTrailItem,
+  type PointInTimeFilter,
+} from '#room'
 import { encodeRoomPosition } from '../envelope.js'
 import type { Refusal } from '../refusal.js'
 import { readOwnerships, type OwnerTrailOptions } from './ownerships.js'
@@ -103,6 +110,8 @@ const startOfTrail: PageStart = { segment: 0, skipCount: 0 }
 /**
  * Finds the place after the item that the cursor points to, or returns undefined if the cursor is invalid. The cursor includes the item's
  * `link` field, because one event can produce two items: one for the new owner, and one for a previous owner that no earlier event reported.
+ *
+ * A late fact can change the item's `link` or remove the item, so the place is defined by the item's event instead of the item itself.
  */
 const findStart = async (timeline: RoomTimeline, cursor: string, options: OwnerTrailOptions): Promise<PageStart | undefined> => {
   const cursorKey = decodeListCursor(cursor, ['count', 'text'])
@@ -114,11 +123,19 @@ const findStart = async (timeline: RoomTimeline, cursor: string, options: OwnerT
   if (segment < 0) {
     return undefined
   }
-  for await (const ownerships of readOwnerships(timeline, { ...options, firstSegment: segment })) {
-    const index = ownerships.findIndex((item) => item.revision === revision && item.link === link)
-    return index < 0 ? undefined : { segment, skipCount: index + 1 }
+  const { snapshot, hasOwnerships } = timeline.segments[segment]!
+  const { facts } = await timeline.reader.readSegment(timeline.roomId, timeline.segments[segment]!)
+  const revisionsByTime = buildSegmentTimeline(snapshot, facts).map(({ fact }) => fact.revision)
+  const cursorIndex = revisionsByTime.indexOf(revision)
+  if (cursorIndex < 0) {
+    return undefined
   }
-  return undefined
+  const earlierRevisions = new Set(revisionsByTime.slice(0, cursorIndex))
+  const isBeforePage = (item: OwnerTrailItem): boolean =>
+    item.revision === revision ? link !== 'inferred' || item.link === 'inferred' : earlierRevisions.has(item.revision)
+  const firstBatch = hasOwnerships ? await readOwnerships(timeline, { ...options, firstSegment: segment }).next() : undefined
+  const ownerships: readonly OwnerTrailItem[] = firstBatch?.value ?? []
+  return { segment, skipCount: ownerships.filter(isBeforePage).length }
 }
 
 const findSegmentOfRevision = ({ segments }: RoomTimeline, revision: number): number =>
