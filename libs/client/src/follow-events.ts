@@ -3,8 +3,8 @@ import type { EventType, FeedEvent } from './feed-event.js'
 import type { OperationMethods, OperationParams, OperationResult } from './operation-types.js'
 
 export interface FollowOptions<Type extends EventType = EventType> {
-  /** Where to start reading: after an event's `cursor`, at a timestamp, at `now`, or at `start` (the default). */
-  readonly after?: string | undefined
+  /** Where to start reading: after an event's `cursor`, at a time, at `now`, or at `start` (the default). */
+  readonly after?: string | number | Date | undefined
   /** Returns only events of these types. */
   readonly types?: readonly Type[]
   /** Returns only events from this room. */
@@ -31,7 +31,7 @@ export async function* followEvents<Type extends EventType>(
   { after = 'start', types, roomId, signal, onRetry }: FollowOptions<Type> = {},
 ): AsyncGenerator<FeedEvent<Type>, void> {
   // The first request uses `wait: 0` to get a cursor immediately. Retrying with `after: 'now'` instead of a cursor could skip events.
-  let params: OperationParams<'listEvents'> = { after, types: types?.join(','), roomId, limit: pageSize, wait: 0 }
+  let params: OperationParams<'listEvents'> = { after, types, roomId, limit: pageSize, wait: 0 }
   let retryDelayMs = initialRetryDelayMs
   const isStopped = (): boolean => signal?.aborted === true
 

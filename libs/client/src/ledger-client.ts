@@ -42,6 +42,9 @@ export const createLedgerClient = ({ url, apiKey, fetch }: LedgerClientOptions):
   ) as unknown as OperationMethods
 
   async function* pages(operationId: keyof typeof routes, params: Params = {}, options?: SendOptions): AsyncGenerator<Page, void> {
+    if (!Object.hasOwn(routes, operationId)) {
+      throw new TypeError("The first argument must be the name of a list method, such as 'listRooms'.")
+    }
     let cursor = params['cursor']
     do {
       const page = (await sendRequest(http, routes[operationId], { ...params, cursor }, options)) as Page

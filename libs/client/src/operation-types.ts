@@ -15,14 +15,21 @@ type RequestBody<Id extends OperationId> = operations[Id] extends { requestBody:
   ? Body
   : {}
 
+type TimeParamName = 'at' | 'knownAt' | 'from' | 'to' | 'since' | 'updatedSince' | 'recordedSince' | 'after'
+
+/** The other forms in which a string parameter can be passed: a time as Unix milliseconds or a `Date`, and `types` as an array. */
+type OtherForms<Name> = Name extends TimeParamName ? number | Date : Name extends 'types' ? readonly string[] : never
+
+type QueryParams<Query> = { [Name in keyof Query]: string extends Query[Name] ? Query[Name] | OtherForms<Name> : Query[Name] }
+
 /** An operation's path parameters, query parameters, and body fields, in one object. */
 export type OperationParams<Id extends OperationId> = OrEmpty<operations[Id]['parameters']['path']> &
-  OrEmpty<operations[Id]['parameters']['query']> &
+  QueryParams<OrEmpty<operations[Id]['parameters']['query']>> &
   RequestBody<Id>
 
 export interface RequestOptions<Id extends OperationId = OperationId> {
   /** Additional request headers. To send `If-None-Match`, use `LedgerClient.http`, which exposes the response's status and `ETag`. */
-  readonly headers?: Omit<OrEmpty<operations[Id]['parameters']['header']>, 'If-None-Match'>
+  readonly headers?: Omit<OrEmpty<operations[Id]['parameters']['header']>, 'If-None-Match'> | Headers
   readonly signal?: AbortSignal | undefined
 }
 

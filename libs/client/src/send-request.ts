@@ -16,7 +16,7 @@ export interface Route {
 export type Params = Readonly<Record<string, unknown>>
 
 export interface SendOptions {
-  readonly headers?: Readonly<Record<string, string | undefined>>
+  readonly headers?: Readonly<Record<string, string | undefined>> | Headers
   readonly signal?: AbortSignal | undefined
 }
 
@@ -32,8 +32,7 @@ export const sendRequest = async (http: HttpClient, route: Route, params: Params
   const { signal, headers = {} } = options
   const { path, query, body } = splitParams(route, params)
   // Validate the headers before sending, so that an invalid header is not reported as a network failure.
-  const validHeaders = new Headers(Object.entries(headers).filter((header): header is [string, string] => header[1] !== undefined))
-  const init = { params: { path, query }, body, headers: validHeaders, signal, parseAs: 'stream' }
+  const init = { params: { path, query }, body, headers: toHeaders(headers), signal, parseAs: 'stream' }
   const throwConnectionError = (cause: unknown): never => {
     signal?.throwIfAborted()
     throw new LedgerConnectionError(cause)
@@ -70,10 +69,25 @@ const splitParams = (route: Route, params: Params): { path: Params; query: Param
     if (route.body && !route.body.except.includes(name)) {
       body[name] = value
     } else {
-      query[name] = value instanceof Date ? value.toISOString() : value
+      query[name] = toQueryValue(value)
     }
   }
   return { path, query, body: route.body && body }
+}
+
+const toHeaders = (headers: NonNullable<SendOptions['headers']>): Headers => {
+  if (headers instanceof Headers) {
+    return headers
+  }
+  return new Headers(Object.entries(headers).filter((header): header is [string, string] => header[1] !== undefined))
+}
+
+/** Formats a `Date` as RFC 3339, and an array as a comma-separated list. The service rejects a repeated parameter. */
+const toQueryValue = (value: unknown): unknown => {
+  if (value instanceof Date) {
+    return value.toISOString()
+  }
+  return Array.isArray(value) ? value.join(',') : value
 }
 
 /** Converts a path parameter to a string. Throws if it is empty, `.`, or `..`, because the request would then go to a different route. */

@@ -32,6 +32,27 @@ describe('a client method', () => {
     expect([requests[0]!.url, requests[0]!.headers.get('Authorization')]).toEqual(['https://example.org/ledger/v1/events', 'Bearer key'])
   })
 
+  it('sends headers that are passed as a Headers object', async () => {
+    const { ledger, requests } = createScriptedClient(page('c'))
+
+    await ledger.destroyRoom({ roomId: 'live-42' }, { headers: new Headers({ 'Idempotency-Key': 'once' }) })
+
+    expect([requests[0]!.headers.get('Idempotency-Key'), requests[0]!.headers.get('Authorization')]).toEqual(['once', 'Bearer key'])
+  })
+
+  it('sends an array as a comma-separated list, a Date as RFC 3339, and Unix milliseconds unchanged', async () => {
+    const { ledger, requests } = createScriptedClient(page('c'))
+    const from = Date.UTC(2026, 2, 1)
+
+    await ledger.getRoomHistory({ roomId: 'live-42', types: ['RoomCreated', 'OwnerChanged'], from, to: new Date(from + 1) })
+
+    expect([...new URL(requests[0]!.url).searchParams]).toEqual([
+      ['types', 'RoomCreated,OwnerChanged'],
+      ['from', '1772323200000'],
+      ['to', '2026-03-01T00:00:00.001Z'],
+    ])
+  })
+
   it('reports the HTTP status when a proxy responds with an error page', async () => {
     const { ledger } = createScriptedClient(status(502, { 'Retry-After': '3' }))
 
@@ -54,6 +75,16 @@ describe('a client method', () => {
       await expect(createScriptedClient().ledger.getRoom({ roomId: roomId! })).rejects.toThrow('roomId is required')
     },
   )
+})
+
+describe('paginate', () => {
+  it('explains its first argument if it is not an operation ID', async () => {
+    const { ledger } = createScriptedClient()
+
+    await expect(ledger.paginate('listRoom' as 'listRooms').next()).rejects.toThrow(
+      "must be the name of a list method, such as 'listRooms'",
+    )
+  })
 })
 
 describe('creating a client', () => {

@@ -10,6 +10,7 @@ export async function checkMethods(): Promise<void> {
   const broadcasts: Schemas['Broadcast'][] = (await ledger.listBroadcasts()).items
   const stream: ReadableStream = await ledger.exportEvents()
   const nothing: undefined = await ledger.deleteConsumer({ name: 'reports' })
+  await ledger.getRoomHistory({ roomId: 'live-42', from: Date.now() - 60_000, to: new Date(), types: ['OwnerChanged'] })
   console.log(csv, broadcasts, stream, nothing)
 
   // @ts-expect-error -- roomId is required
