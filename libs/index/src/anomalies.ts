@@ -1,6 +1,6 @@
 import type { DatabaseSync } from 'node:sqlite'
 import type { Anomaly, AnomalyKind } from '#room'
-import { readPage, optionalCondition, type SqlCondition, type Page, type PageRequest } from './paging.js'
+import { readPage, optionalCondition, type SqlCondition, type Page, type PageRequest, type PageResult } from './paging.js'
 
 export interface AnomalyFilter {
   /** Matches anomalies of any of these kinds. */
@@ -42,7 +42,7 @@ export const anomalyTotalsSql = (filter: AnomalyFilter): string => {
     WHERE true ${where.join(' ')} GROUP BY +kind HAVING total > 0`
 }
 
-/** Creates the query that lists anomalies. */
+/** Creates the queries that list anomalies. */
 export const createAnomalyReader = (db: DatabaseSync) => ({
   listAnomalies: (filter: AnomalyFilter & PageRequest): AnomaliesPage | { readonly refused: 'bad-cursor' } => {
     const where = anomalyConditions(filter)
@@ -53,4 +53,7 @@ export const createAnomalyReader = (db: DatabaseSync) => ({
     const totals = db.prepare(anomalyTotalsSql(filter)).all(...where.flatMap(([, ...values]) => values))
     return { ...page, total: Object.fromEntries(totals.map(({ kind, total }) => [kind, total])) }
   },
+  /** Lists one room's anomalies in primary key order. The cost of a page does not depend on how many anomalies the room has. */
+  scanRoomAnomalies: (roomId: string, page: PageRequest): PageResult<Anomaly> =>
+    readPage<Anomaly>(db, page, { table: 'anomalies', where: [['room_id = ?', roomId]], order: ['event_id', 'kind'], descending: false }),
 })

@@ -60,6 +60,7 @@ export const openIndexReader = (projector: Projector, options: ReadModelFileOpti
   return {
     ...lifecycle,
     listAnomalies: query('listAnomalies'),
+    scanRoomAnomalies: query('scanRoomAnomalies'),
     listBroadcasts: query('listBroadcasts'),
     firstBroadcastStart: query('firstBroadcastStart'),
     listOnAirPeriods: query('listOnAirPeriods'),

@@ -1,16 +1,18 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { JsonObject } from '#store'
 import { defaultLateCallbackMs, type Anomaly } from '#room'
 import { createMemoryStore } from '../../store/test/memory-store.js'
 import { createAnomalyListReader } from '../src/anomalies/read-anomalies.js'
 import { isRefusal } from '../src/refusal.js'
+import { createRoomLedger, type RoomLedger } from '../src/room-ledger.js'
 
 const at = (ms: number): string => new Date(Date.UTC(2026, 2, 26, 17) + ms).toISOString()
+const stamp = { sdkAppId: 1, now: () => at(0) }
 
 /** Sets up rooms with the given numbers of callbacks, all of which are late. */
 const setUp = async (rooms: Readonly<Record<string, number>>) => {
   const store = createMemoryStore()
-  let read = 0
+  let eventsSearched = 0
   for (const [roomId, count] of Object.entries(rooms)) {
     const events = Array.from({ length: count }, (_, i) => ({
       id: `${roomId}-${i}`,
@@ -26,14 +28,10 @@ const setUp = async (rooms: Readonly<Record<string, number>>) => {
     }))
     await store.append(`room-${roomId}`, events, 'noStream')
   }
-  const counted = {
-    ...store,
-    async *readStream(...args: Parameters<typeof store.readStream>) {
-      for await (const event of store.readStream(...args)) {
-        read += 1
-        yield event
-      }
-    },
+  const ledger = createRoomLedger(store, stamp)
+  const queryTimeline: RoomLedger['queryTimeline'] = (roomId, run) => {
+    eventsSearched += rooms[roomId]!
+    return ledger.queryTimeline(roomId, run)
   }
   const roomIds = ({ limit, after = '' }: { limit: number; after?: string }) =>
     Object.keys(rooms)
@@ -41,21 +39,22 @@ const setUp = async (rooms: Readonly<Record<string, number>>) => {
       .filter((id) => id > after)
       .slice(0, limit)
   const listAnomalies = () => ({ refused: 'bad-cursor' }) as const
-  const anomalies = createAnomalyListReader(counted, { roomIds, listAnomalies })
+  const scanRoomAnomalies = () => ({ items: [], nextCursor: null })
+  const anomalies = createAnomalyListReader(store, { queryTimeline }, { roomIds, listAnomalies, scanRoomAnomalies })
   const walk = async (limit: number, kinds?: readonly string[]) => {
     const pages: { items: readonly Anomaly[]; read: number }[] = []
     for (let cursor: string | null | undefined; cursor !== null;) {
-      read = 0
+      eventsSearched = 0
       const page = await anomalies({ lateMs: 59_999, limit, kinds, cursor })
       if (isRefusal(page)) {
         throw new Error(page.refused)
       }
-      pages.push({ items: page.items, read })
+      pages.push({ items: page.items, read: eventsSearched })
       cursor = page.nextCursor
     }
     return pages
   }
-  return { walk }
+  return { walk, anomalies, ledger }
 }
 const eventsOf = (pages: readonly { items: readonly Anomaly[] }[]) =>
   pages.flatMap(({ items }) => items.flatMap(({ eventIds }) => eventIds))
@@ -95,9 +94,11 @@ describe('scanning rooms for anomalies with a custom lateness threshold', () => 
 
 describe('listing anomalies for a room without events', () => {
   /** The index has one anomaly for the room `asked-for`, but none of the requested kind. */
-  const anomalies = createAnomalyListReader(createMemoryStore(), {
+  const store = createMemoryStore()
+  const anomalies = createAnomalyListReader(store, createRoomLedger(store, stamp), {
     roomIds: () => [],
-    listAnomalies: ({ roomId, kinds }) => ({ items: roomId === 'asked-for' && !kinds ? [{} as Anomaly] : [], nextCursor: null, total: {} }),
+    listAnomalies: () => ({ items: [], nextCursor: null, total: {} }),
+    scanRoomAnomalies: (roomId) => ({ items: roomId === 'asked-for' ? [{} as Anomaly] : [], nextCursor: null }),
   })
   const listLateCallbacks = (roomId: string) => anomalies({ roomId, kinds: ['late-callback'], lateMs: defaultLateCallbackMs, limit: 10 })
 
@@ -108,18 +109,26 @@ describe('listing anomalies for a room without events', () => {
 })
 
 describe('listing anomalies of a long room with a custom threshold', () => {
-  it('lets other work run while it searches the room', async () => {
-    const { walk } = await setUp({ long: 3_000 })
-    let turns = 0
-    let timer: NodeJS.Immediate
-    const countTurn = (): void => {
-      turns += 1
-      timer = setImmediate(countTurn)
+  it('examines only a few callbacks in each turn of the event loop', async () => {
+    const { anomalies, ledger } = await setUp({ long: 3_000 })
+    await ledger.loadCurrent('long')
+    // The number of parsed timestamps is a measure of the work done. The search parses two for each callback.
+    const parse = vi.spyOn(Date, 'parse')
+    const workPerTurn: number[] = []
+    const endTurn = (): void => {
+      workPerTurn.push(parse.mock.calls.length)
+      parse.mockClear()
+      timer = setImmediate(endTurn)
     }
-    timer = setImmediate(countTurn)
+    let timer = setImmediate(endTurn)
+    onTestFinished(() => {
+      clearImmediate(timer)
+      parse.mockRestore()
+    })
 
-    await walk(5_000).finally(() => clearImmediate(timer))
+    const page = await anomalies({ roomId: 'long', lateMs: 59_999, limit: 2 })
 
-    expect(turns).toBeGreaterThan(0)
+    expect(page).toMatchObject({ items: [{ eventIds: ['long-2999'] }, { eventIds: ['long-2998'] }], total: { 'late-callback': 3_000 } })
+    expect(Math.max(...workPerTurn, parse.mock.calls.length)).toBeLessThan(6_000)
   })
 })

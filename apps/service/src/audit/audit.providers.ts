@@ -8,12 +8,13 @@ import {
   createAnomalyListReader,
   createReviewRecorder,
   type ReviewRecorder,
+  type RoomLedger,
 } from '#ledger'
 import { LOGGER, type Logger, type Settings } from '#platform'
 import type { EventStore } from '#store'
 import { Clock } from '../infrastructure/clock.js'
 import type { SigningKey } from '../infrastructure/signing-key.js'
-import { AUDIT_LOG, EVENT_STORE, ROOM_INDEX, SETTINGS, SIGNING_KEY } from '../infrastructure/tokens.js'
+import { AUDIT_LOG, EVENT_STORE, ROOM_INDEX, ROOM_LEDGER, SETTINGS, SIGNING_KEY } from '../infrastructure/tokens.js'
 import { ACCESS_LOG, ANOMALY_FINDER, CHECKPOINT_SIGNER, CHECKPOINT_STREAM, REVIEW_RECORDER } from './tokens.js'
 
 export const auditProviders: readonly Provider[] = [
@@ -56,13 +57,14 @@ export const auditProviders: readonly Provider[] = [
   },
   {
     provide: ANOMALY_FINDER,
-    inject: [EVENT_STORE, ROOM_INDEX],
-    useFactory: (store: EventStore, roomIndex: RoomIndex): AnomalyListReader => createAnomalyListReader(store, roomIndex),
+    inject: [EVENT_STORE, ROOM_LEDGER, ROOM_INDEX],
+    useFactory: (store: EventStore, ledger: RoomLedger, roomIndex: RoomIndex): AnomalyListReader =>
+      createAnomalyListReader(store, ledger, roomIndex),
   },
   {
     provide: REVIEW_RECORDER,
-    inject: [SETTINGS, EVENT_STORE, Clock],
-    useFactory: (settings: Settings, store: EventStore, clock: Clock): ReviewRecorder =>
-      createReviewRecorder(store, { sdkAppId: settings.live.sdkAppId, now: clock.now }),
+    inject: [SETTINGS, EVENT_STORE, ROOM_LEDGER, ROOM_INDEX, Clock],
+    useFactory: (settings: Settings, store: EventStore, ledger: RoomLedger, roomIndex: RoomIndex, clock: Clock): ReviewRecorder =>
+      createReviewRecorder(store, { ledger, roomIndex }, { sdkAppId: settings.live.sdkAppId, now: clock.now }),
   },
 ]

@@ -1,8 +1,17 @@
 import type { AnomaliesPage, AnomalyFilter, RoomIndex, Page, PageRequest } from '#index'
-import { type Anomaly, getAnomalyKey, compareAnomalyKeys, legacyAnomalyKinds, isFact, toRoomStreamName, defaultLateCallbackMs } from '#room'
+import {
+  type Anomaly,
+  type AnomalyOptions,
+  getAnomalyKey,
+  compareAnomalyKeys,
+  legacyAnomalyKinds,
+  isFact,
+  toRoomStreamName,
+  defaultLateCallbackMs,
+} from '#room'
 import { decodeListCursor, encodeListCursor, type EventStore } from '#store'
 import { isRefusal, type Refusal } from '../refusal.js'
-import { searchRoomAnomalies, type AnomalySearch } from './search-room.js'
+import { searchRoomAnomalies, type AnomalySources } from './search-room.js'
 
 /**
  * Limits how many events and rooms are scanned for one page. A room is always searched in full, even if that exceeds the event limit. On
@@ -33,17 +42,23 @@ const decodeScanCursor = (cursor: string): ScanPosition | undefined => {
   return occurredAt === undefined ? { roomId } : { roomId, key: [occurredAt, legacyAnomalyKinds[kind!] ?? kind!, eventId!] }
 }
 
+const matchesFilter = (anomaly: Anomaly, { kinds, reviewed, routine, since = '' }: AnomalyFilter): boolean =>
+  (!kinds || kinds.includes(anomaly.kind)) &&
+  (reviewed === undefined || reviewed === (anomaly.reviews !== undefined)) &&
+  (routine === undefined || routine === 'routine' in anomaly) &&
+  anomaly.knownAt >= since
+
 /**
  * Scans rooms in ID order, and each room's anomalies in time order. The work per page is limited, so a page can be short or empty and
  * still have a `nextCursor`.
  */
 const scanRooms = async (
-  store: EventStore,
+  sources: AnomalySources,
   rooms: Iterable<string>,
   query: AnomaliesQuery,
   from?: ScanPosition,
 ): Promise<Page<Anomaly>> => {
-  const { limit } = query
+  const { limit, lateMs } = query
   const items: Anomaly[] = []
   const toPage = (lastRoomId?: string): Page<Anomaly> => {
     if (items.length > limit) {
@@ -58,14 +73,17 @@ const scanRooms = async (
     if (items.length > limit || scanned.rooms >= scanLimits.rooms || scanned.events >= scanLimits.events) {
       return toPage(lastRoomId)
     }
-    const { anomalies, events } = await searchRoomAnomalies(store, room, query)
     const key = from?.roomId === room ? from.key : undefined
-    const remaining = key ? anomalies.filter((anomaly) => compareAnomalyKeys(keyOf(anomaly), key) > 0) : anomalies
-    for (const anomaly of remaining.toSorted((a, b) => compareAnomalyKeys(keyOf(a), keyOf(b)))) {
-      items.push(anomaly)
-    }
+    const { anomalies, eventCount } = await searchRoomAnomalies(sources, room, {
+      lateMs,
+      matches: (anomaly) => matchesFilter(anomaly, query),
+      isOnPage: (anomaly) => key === undefined || compareAnomalyKeys(keyOf(anomaly), key) > 0,
+      compare: (a, b) => compareAnomalyKeys(keyOf(a), keyOf(b)),
+      limit: limit + 1,
+    })
+    items.push(...anomalies)
     scanned.rooms += 1
-    scanned.events += events
+    scanned.events += eventCount
     lastRoomId = room
   }
   return toPage()
@@ -86,7 +104,7 @@ function* iterateRoomIds(roomIndex: Pick<RoomIndex, 'roomIds'>, from: ScanPositi
   }
 }
 
-type AnomaliesQuery = AnomalyFilter & AnomalySearch & PageRequest
+type AnomaliesQuery = AnomalyFilter & AnomalyOptions & PageRequest
 /** A page of anomalies. `total` is omitted if only some of the rooms were scanned. */
 export type AnomalyListPage = Page<Anomaly> & Partial<Pick<AnomaliesPage, 'total'>>
 
@@ -94,13 +112,19 @@ export type AnomalyListPage = Page<Anomaly> & Partial<Pick<AnomaliesPage, 'total
  * Lists anomalies from the index, newest first. The index uses the default threshold for late callbacks, so any other threshold requires
  * reading the rooms' streams.
  */
-export const createAnomalyListReader = (store: EventStore, roomIndex: Pick<RoomIndex, 'roomIds' | 'listAnomalies'>) => {
+export const createAnomalyListReader = (
+  store: EventStore,
+  ledger: AnomalySources['ledger'],
+  roomIndex: Pick<RoomIndex, 'roomIds' | 'listAnomalies' | 'scanRoomAnomalies'>,
+) => {
+  const sources = { ledger, roomIndex }
+
   /**
    * Returns true if the room has at least one event or anomaly. A room can have an anomaly without any room events, for example if its
    * creation was requested but never happened.
    */
   const isKnownRoom = async (roomId: string): Promise<boolean> => {
-    const page = roomIndex.listAnomalies({ roomId, limit: 1 })
+    const page = roomIndex.scanRoomAnomalies(roomId, { limit: 1 })
     if (!isRefusal(page) && page.items.length > 0) {
       return true
     }
@@ -113,22 +137,23 @@ export const createAnomalyListReader = (store: EventStore, roomIndex: Pick<RoomI
   }
 
   const listFromRoomStream = async (roomId: string, query: AnomaliesQuery): Promise<AnomalyListPage | Refusal> => {
-    const { limit, cursor } = query
+    const { limit, lateMs, cursor } = query
     const [room, ...key] = decodeListCursor(cursor ?? '', ['text', 'text', 'text', 'text', 'text']) ?? []
     if (cursor !== undefined && room !== roomId) {
       return { refused: 'bad-cursor' }
     }
-    const { anomalies, isKnown } = await searchRoomAnomalies(store, roomId, query)
-    if (!isKnown) {
+    if (!(await isKnownRoom(roomId))) {
       return { refused: 'unknown-room', roomId }
     }
-    const remaining = room === undefined ? anomalies : anomalies.filter((anomaly) => compareAnomalyKeys(getAnomalyKey(anomaly), key) < 0)
-    const items = remaining.slice(0, limit)
-    const total: Record<string, number> = {}
-    for (const { kind } of anomalies) {
-      total[kind] = (total[kind] ?? 0) + 1
-    }
-    return { items, nextCursor: remaining.length > limit ? encodeListCursor(roomId, ...getAnomalyKey(items.at(-1)!)) : null, total }
+    const { anomalies, total } = await searchRoomAnomalies(sources, roomId, {
+      lateMs,
+      matches: (anomaly) => matchesFilter(anomaly, query),
+      isOnPage: (anomaly) => room === undefined || compareAnomalyKeys(getAnomalyKey(anomaly), key) < 0,
+      compare: (a, b) => compareAnomalyKeys(getAnomalyKey(b), getAnomalyKey(a)),
+      limit: limit + 1,
+    })
+    const items = anomalies.slice(0, limit)
+    return { items, nextCursor: anomalies.length > limit ? encodeListCursor(roomId, ...getAnomalyKey(items.at(-1)!)) : null, total }
   }
 
   return async (query: AnomaliesQuery): Promise<AnomalyListPage | Refusal> => {
@@ -140,7 +165,7 @@ export const createAnomalyListReader = (store: EventStore, roomIndex: Pick<RoomI
       if (!isValidCursor) {
         return { refused: 'bad-cursor' }
       }
-      return scanRooms(store, roomId === undefined ? iterateRoomIds(roomIndex, from) : [roomId], query, from)
+      return scanRooms(sources, roomId === undefined ? iterateRoomIds(roomIndex, from) : [roomId], query, from)
     }
     if (!isIndexed) {
       return listFromRoomStream(roomId!, query)

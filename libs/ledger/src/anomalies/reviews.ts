@@ -2,19 +2,10 @@ import { randomUUID } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
 import { KeyedMutex } from '#async'
 import { type EventStore, type JsonObject } from '#store'
-import {
-  findRoomAnomalies,
-  reviewEventType,
-  toRoomStreamName,
-  type Anomaly,
-  type AnomalyKind,
-  type Requester,
-  type Review,
-  type ReviewData,
-} from '#room'
+import { reviewEventType, toRoomStreamName, type Anomaly, type AnomalyKind, type Requester, type Review, type ReviewData } from '#room'
 import { createApiClientEventMetadata, type EnvelopeContext } from '../envelope.js'
 import type { Refusal } from '../refusal.js'
-import { loadRoomWithoutBodies } from './search-room.js'
+import { searchRoomAnomalies, type AnomalySources } from './search-room.js'
 
 interface NewReview {
   readonly events: readonly { readonly roomId: string; readonly eventId: string }[]
@@ -32,18 +23,19 @@ interface NewReview {
  * Reviews are stored in the room's stream, because anomaly detection already reads that stream and the Merkle tree covers it. A review
  * does not change the room's state or appear in the feed. A repeated note, for example from a double click, is stored only once.
  */
-export const createReviewRecorder = (store: EventStore, { sdkAppId, now }: EnvelopeContext) => {
+export const createReviewRecorder = (store: EventStore, sources: AnomalySources, { sdkAppId, now }: EnvelopeContext) => {
   const mutex = new KeyedMutex()
 
   const review = async ({ events, kinds: selectedKinds, note, by, lateMs }: NewReview): Promise<readonly Review[] | Refusal> => {
+    const reviewedIds = new Set(events.map(({ eventId }) => eventId))
+    const matches = ({ eventIds, kind }: Anomaly): boolean => reviewedIds.has(eventIds.at(-1)!) && (selectedKinds?.includes(kind) ?? true)
     const anomaliesByRoom = new Map<string, readonly Anomaly[]>()
     for (const roomId of new Set(events.map((event) => event.roomId))) {
-      anomaliesByRoom.set(roomId, findRoomAnomalies(roomId, await loadRoomWithoutBodies(store, roomId), { lateMs }))
+      const { anomalies } = await searchRoomAnomalies(sources, roomId, { lateMs, matches })
+      anomaliesByRoom.set(roomId, anomalies)
     }
     const targets = events.map(({ roomId, eventId }) => {
-      const anomalies = anomaliesByRoom
-        .get(roomId)!
-        .filter(({ eventIds, kind }) => eventIds.at(-1) === eventId && (selectedKinds?.includes(kind) ?? true))
+      const anomalies = anomaliesByRoom.get(roomId)!.filter(({ eventIds }) => eventIds.at(-1) === eventId)
       return { roomId, eventId, anomalies }
     })
     const withoutAnomaly = targets.find(({ anomalies }) => anomalies.length === 0)

@@ -1,8 +1,11 @@
+import type { RecordedFact } from '../events.js'
 import type { Review } from '../reviews.js'
 import type { RoomState } from '../room-state.js'
+import type { RoomTimelineEntry } from '../timeline.js'
 import { anomalyFinders, type AnomalyOptions } from './finders.js'
-import { toAnomalySearchInput, type AnomalySearchInput } from './search-input.js'
+import { toAnomalySearchInput, withEffectiveTime, type AnomalySearchInput } from './search-input.js'
 
+export type { AnomalyOptions }
 export type AnomalyKind = keyof typeof anomalyFinders
 export const anomalyKinds = Object.keys(anomalyFinders) as AnomalyKind[]
 
@@ -24,23 +27,19 @@ export type Anomaly = {
 
 /** Returns a room's current anomalies, newest first. The running time is proportional to the number of events. */
 export const findRoomAnomalies = (roomId: string, state: RoomState, options: AnomalyOptions): readonly Anomaly[] =>
-  finishAnomalies(runAnomalyFinders(roomId, toAnomalySearchInput(state), options), state)
+  runAnomalyFinders(roomId, toAnomalySearchInput(state), options)
+    .map((anomaly) => withReviews(anomaly, state))
+    .toSorted((a, b) => compareAnomalyKeys(getAnomalyKey(b), getAnomalyKey(a)))
 
-/** Works like `findRoomAnomalies`, but pauses before each kind of anomaly, so that the caller can let other work run. */
-export function* findRoomAnomaliesInSteps(roomId: string, state: RoomState, options: AnomalyOptions): Generator<void, readonly Anomaly[]> {
-  const input = toAnomalySearchInput(state)
-  let anomalies: readonly Anomaly[] = []
-  for (const kind of anomalyKinds) {
-    yield
-    anomalies = anomalies.concat(runAnomalyFinders(roomId, input, options, [kind]))
-  }
-  yield
-  return finishAnomalies(anomalies, state)
+/** Returns the late callbacks in a part of a room's timeline, without their reviews. */
+export const findLateCallbackAnomalies = (
+  roomId: string,
+  entries: readonly RoomTimelineEntry<RecordedFact>[],
+  options: AnomalyOptions,
+): readonly Anomaly[] => {
+  const input = { placed: entries.map(withEffectiveTime), facts: [], operations: [], calls: [], firstRevision: 0 }
+  return runAnomalyFinders(roomId, input, options, ['late-callback'])
 }
-
-/** Adds the reviews, and sorts the anomalies newest first. */
-const finishAnomalies = (anomalies: readonly Anomaly[], state: RoomState): readonly Anomaly[] =>
-  anomalies.map((anomaly) => withReviews(anomaly, state)).toSorted((a, b) => compareAnomalyKeys(getAnomalyKey(b), getAnomalyKey(a)))
 
 export const runAnomalyFinders = (
   roomId: string,
@@ -50,7 +49,8 @@ export const runAnomalyFinders = (
 ): readonly Anomaly[] =>
   kinds.flatMap((kind) => anomalyFinders[kind](input, options).map((details) => ({ kind, roomId, ...details }) as Anomaly))
 
-const withReviews = (anomaly: Anomaly, { reviews }: RoomState): Anomaly => {
+/** Adds the room's reviews of an anomaly to that anomaly. */
+export const withReviews = (anomaly: Anomaly, { reviews }: RoomState): Anomaly => {
   const matching = reviews.filter(({ eventId, kinds }) => eventId === anomaly.eventIds.at(-1) && kinds.includes(anomaly.kind))
   return matching.length === 0 ? anomaly : { ...anomaly, reviews: matching.map(({ review }) => review) }
 }

@@ -15,7 +15,7 @@ export const toAnomalySearchInput = (state: RoomState): AnomalySearchInput => ({
 })
 
 /** Returns a copy of a timeline entry in which the event's `occurredAt` is replaced by the entry's effective time (`at`). */
-const withEffectiveTime = (placed: RoomTimelineEntry<RecordedFact>): RoomTimelineEntry<RecordedFact> => {
+export const withEffectiveTime = (placed: RoomTimelineEntry<RecordedFact>): RoomTimelineEntry<RecordedFact> => {
   const { fact, at } = placed
   return { ...placed, fact: { ...fact, metadata: { ...fact.metadata, occurredAt: at } } }
 }

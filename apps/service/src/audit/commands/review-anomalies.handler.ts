@@ -44,6 +44,10 @@ export class ReviewAnomaliesHandler implements ICommandHandler<ReviewAnomaliesCo
       }
       events.push({ roomId: parseRoomStreamName(event.stream), eventId })
     }
+    // Most kinds of anomalies are looked up in the room index, so the index must include the events under review.
+    if (!(await this.roomIndex.catchUp(indexCatchUpTimeoutMs))) {
+      return { refused: 'not-caught-up' }
+    }
     // When late callbacks are reviewed explicitly, treat any delay as late. The reviewer may have listed them with a custom threshold.
     const lateMs = kinds?.includes('late-callback') ? 0 : defaultLateCallbackMs
     const reviews = await this.recordReviews({ events, kinds, note, by: requester, lateMs })
