@@ -25,7 +25,7 @@ const fact = (revision: number, data: JsonObject, metadata: JsonObject = {}, str
   },
 })
 const eraseIn = (events: readonly RecordedEvent[], account = 'ann') => createEraser({ ...erasure, account }).eraseIn(events)
-const eraseEvent = (event: RecordedEvent, account?: string) => eraseIn([event], account)[0]?.after
+const eraseEvent = async (event: RecordedEvent, account?: string) => (await eraseIn([event], account))[0]?.after
 
 describe('erasing an account from a stored before-hook response', () => {
   const command = 'Live.CallbackBeforeSendGift'
@@ -41,12 +41,12 @@ describe('erasing an account from a stored before-hook response', () => {
     ['the account follows an escape', 'ann', 'ben', String.raw`{"ErrorInfo":"blocked:\nann"}`],
     ['the response escapes a letter', 'ann', 'ben', String.raw`{"ErrorInfo":"\u0061nn"}`],
     ['the response escapes a Chinese account', '张三', 'ben', String.raw`{"ErrorInfo":"\u5f20\u4e09"}`],
-  ])('clears the response body when %s', (_, account, sender, responseBody) => {
-    expect(eraseEvent(storedHook(sender, responseBody), account)?.data).toEqual({ command, response: { status: 200, body: '' } })
+  ])('clears the response body when %s', async (_, account, sender, responseBody) => {
+    expect((await eraseEvent(storedHook(sender, responseBody), account))?.data).toEqual({ command, response: { status: 200, body: '' } })
   })
 
-  it('does not mistake the error code in the response for a numeric account ID with the same digits', () => {
-    expect(eraseEvent(storedHook('ben', '{"ErrorCode":102100}'), '102100')).toBeUndefined()
+  it('does not mistake the error code in the response for a numeric account ID with the same digits', async () => {
+    expect(await eraseEvent(storedHook('ben', '{"ErrorCode":102100}'), '102100')).toBeUndefined()
   })
 })
 
@@ -73,18 +73,18 @@ describe('erasing an account from event data', () => {
       { to: 'ann', reason: 'Ann moved to Rome', note: 'Her wish' },
       { to: 'erased:7', reason: null, note: null },
     ],
-  ])('replaces the account in %s', (_, data, expected) => {
-    expect(eraseEvent(fact(0, data))?.data).toEqual(expected)
+  ])('replaces the account in %s', async (_, data, expected) => {
+    expect((await eraseEvent(fact(0, data)))?.data).toEqual(expected)
   })
 
-  it.each(['(a+b)', '张三', 'a.b', 'callback', '$&'])('replaces the account name %s only where it matches exactly', (account) => {
-    const changed = eraseEvent(fact(0, { to: account, roomId: `live ${account}!`, kind: 'callback' }), account)
+  it.each(['(a+b)', '张三', 'a.b', 'callback', '$&'])('replaces the account name %s only where it matches exactly', async (account) => {
+    const changed = await eraseEvent(fact(0, { to: account, roomId: `live ${account}!`, kind: 'callback' }), account)
     expect(changed?.data).toEqual({ to: 'erased:7', roomId: 'live erased:7!', kind: 'callback' })
     expect(changed?.metadata['source']).toBe('callback')
-    expect(eraseEvent(fact(0, { to: `${account}x`, roomId: 'aab' }), account)).toBeUndefined()
+    expect(await eraseEvent(fact(0, { to: `${account}x`, roomId: 'aab' }), account)).toBeUndefined()
   })
 
-  it("removes a callback's body, IP addresses, and hashes if only the body names the account", () => {
+  it("removes a callback's body, IP addresses, and hashes if only the body names the account", async () => {
     const body = JSON.stringify({ Operator_Account: 'ben', Guest_Account: ['ann'] })
     const callback = {
       command: 'Live.X',
@@ -95,7 +95,7 @@ describe('erasing an account from event data', () => {
       body,
       request: { query: 'x', headers: {} },
     }
-    const changed = eraseEvent(fact(0, { to: 'ben' }, { callback }))!
+    const changed = (await eraseEvent(fact(0, { to: 'ben' }, { callback })))!
     const hash = expect.stringMatching(/^[\da-f]{64}$/)
     expect(changed.metadata['callback']).toEqual({
       command: 'Live.X',
@@ -105,15 +105,15 @@ describe('erasing an account from event data', () => {
       body: '',
     })
     const other = JSON.stringify({ Operator_Account: 'ann-b', Text: 'anna' })
-    expect(eraseEvent(fact(0, { to: 'ben' }, { callback: { ...callback, body: other } }))).toBeUndefined()
+    expect(await eraseEvent(fact(0, { to: 'ben' }, { callback: { ...callback, body: other } }))).toBeUndefined()
   })
 })
 
 describe('erasing an account from an event that names it', () => {
-  it('clears the free-text fields and keeps the other attributes', () => {
+  it('clears the free-text fields and keeps the other attributes', async () => {
     const info = { roomName: 'Siti Live', coverUrl: 'https://x.test/siti.png', notice: 'Hi', customInfo: '{}', maxMemberCount: 5 }
     const data = { from: 'ann', to: 'ben', info, entries: { city: 'Bandung' } }
-    expect(eraseEvent(fact(0, data))?.data).toEqual({
+    expect((await eraseEvent(fact(0, data)))?.data).toEqual({
       from: 'erased:7',
       to: 'ben',
       info: { roomName: null, coverUrl: null, notice: null, customInfo: null, maxMemberCount: 5 },
@@ -132,23 +132,23 @@ describe('erasing an account from an event that names it', () => {
     ['a neighboring long number', '12345678901234567891', '{"Member_Account":12345678901234567892}', false],
     ['the first value of a repeated key', 'ann', '{"To_Account":"ann","To_Account":"ben"}', true],
     ['a number that is not an account', '10086', '{"To_Account":["ben"],"Coins":10086}', false],
-  ])('matches the account in a callback body only if an account field has the exact value (%s)', (_, account, body, isNamed) => {
+  ])('matches the account in a callback body only if an account field has the exact value (%s)', async (_, account, body, isNamed) => {
     const event = fact(0, { command: 'Live.X' }, { callback: { command: 'Live.X', receivedFrom: '::1', body } }, 'callbackKept-Live.X')
-    expect(createEraser({ ...erasure, account, mentions: 'keep' }).eraseIn([event])).toHaveLength(Number(isNamed))
+    expect(await createEraser({ ...erasure, account, mentions: 'keep' }).eraseIn([event])).toHaveLength(Number(isNamed))
   })
 
-  it("replaces the account as a callback's actor, but keeps a credential with the same name", () => {
+  it("replaces the account as a callback's actor, but keeps a credential with the same name", async () => {
     const actor = { kind: 'apiClient', id: 'ann' }
-    expect(eraseEvent(fact(0, { to: 'ben' }, { actor }))?.metadata['actor']).toEqual({ kind: 'apiClient', id: 'erased:7' })
-    expect(eraseEvent(fact(0, { to: 'ben' }, { actor, source: 'command' }))).toBeUndefined()
+    expect((await eraseEvent(fact(0, { to: 'ben' }, { actor })))?.metadata['actor']).toEqual({ kind: 'apiClient', id: 'erased:7' })
+    expect(await eraseEvent(fact(0, { to: 'ben' }, { actor, source: 'command' }))).toBeUndefined()
   })
 })
 
 describe('erasing an account that is mentioned in text', () => {
-  const eraseText = (account: string, customInfo: string, mentions?: MentionPolicy) => {
+  const eraseText = async (account: string, customInfo: string, mentions?: MentionPolicy) => {
     const found: Mention[] = []
     const eraser = createEraser({ ...erasure, account, mentions, onMention: (mention) => found.push(mention) })
-    const [change] = eraser.eraseIn([fact(0, { to: 'ben', info: { customInfo } })])
+    const [change] = await eraser.eraseIn([fact(0, { to: 'ben', info: { customInfo } })])
     return { found, text: (change?.after.data['info'] as JsonObject | undefined)?.['customInfo'] ?? customInfo }
   }
 
@@ -165,8 +165,8 @@ describe('erasing an account that is mentioned in text', () => {
     ['张三', 'https://x.test/%E5%BC%A0%E4%B8%89.png', 'https://x.test/erased%3A7.png'],
     ['ann lee', 'https://x.test/?q=ann+lee', 'https://x.test/?q=erased:7'],
     ['10086', '50%10086', '50%erased:7'],
-  ])('replaces the account %s in the text %s', (account, text, expected) => {
-    expect(eraseText(account, text, 'replace').text).toBe(expected)
+  ])('replaces the account %s in the text %s', async (account, text, expected) => {
+    expect((await eraseText(account, text, 'replace')).text).toBe(expected)
   })
 
   it.each([
@@ -174,8 +174,8 @@ describe('erasing an account that is mentioned in text', () => {
     ['20', 'https://x.test/a%20%20/%20'],
     ['1', 'erased:1, a%20erased%3A1, and https://erased-1.example.com'],
     ['erased', 'erased:1'],
-  ])('does not match the account %s in the text %s', (account, text) => {
-    expect(eraseText(account, text, 'replace')).toEqual({ found: [], text })
+  ])('does not match the account %s in the text %s', async (account, text) => {
+    expect(await eraseText(account, text, 'replace')).toEqual({ found: [], text })
   })
 
   it.each([
@@ -183,13 +183,16 @@ describe('erasing an account that is mentioned in text', () => {
     ['12345678', 'by erased:7'],
     ['张三', 'by 张三'],
     ['张三丰', 'by erased:7'],
-  ])('replaces the account by default only if it is at least 8 bytes long (%s)', (account, text) => {
-    expect(eraseText(account, `by ${account}`)).toEqual({ text, found: [{ roomId: 'r1', field: 'customInfo', excerpt: `by ${account}` }] })
+  ])('replaces the account by default only if it is at least 8 bytes long (%s)', async (account, text) => {
+    expect(await eraseText(account, `by ${account}`)).toEqual({
+      text,
+      found: [{ roomId: 'r1', field: 'customInfo', excerpt: `by ${account}` }],
+    })
   })
 
-  it('removes the callback body and the salt, but keeps unrelated text', () => {
+  it('removes the callback body and the salt, but keeps unrelated text', async () => {
     const callback = { command: 'Live.X', clientIp: '10.0.0.1', receivedFrom: '10.0.0.2', body: '{}' }
-    const changed = eraseEvent(fact(0, { to: 'ben', info: { roomName: 'With ann', notice: 'Hi' } }, { callback }))!
+    const changed = (await eraseEvent(fact(0, { to: 'ben', info: { roomName: 'With ann', notice: 'Hi' } }, { callback })))!
     expect(changed.data['info']).toEqual({ roomName: 'With erased:7', notice: 'Hi' })
     expect(changed.metadata['callback']).toMatchObject({ ...callback, body: '' })
     expect(changed.metadata).not.toHaveProperty('salt')
@@ -203,25 +206,25 @@ describe('erasing an account from a room', () => {
   })
   const eraseWithKeep = (events: readonly RecordedEvent[]) => createEraser({ ...erasure, mentions: 'keep' }).eraseIn(events)
 
-  it('keeps a room ID that contains the account if the account never owned the room', () => {
-    const changes = eraseWithKeep([event(0, 'RoomCreated', { owner: 'ben' }), event(1, 'RoomAdminsChanged', { admins: ['ann'] })])
+  it('keeps a room ID that contains the account if the account never owned the room', async () => {
+    const changes = await eraseWithKeep([event(0, 'RoomCreated', { owner: 'ben' }), event(1, 'RoomAdminsChanged', { admins: ['ann'] })])
     expect(changes.map(({ after }) => [after.stream, after.data])).toEqual([
       ['room-live_ann', { roomId: 'live_ann', admins: ['erased:7'] }],
     ])
   })
 
-  it('clears the room name when the alias of a previously erased owner is erased', () => {
+  it('clears the room name when the alias of a previously erased owner is erased', async () => {
     const events = [
       event(0, 'RoomCreated', { owner: 'erased:1' }),
       event(1, 'RoomUpdated', { info: { roomName: 'Siti', customInfo: 'erased:1' } }),
     ]
-    const changes = eraseIn(events, 'erased:1').map(({ after }) => after.data)
+    const changes = (await eraseIn(events, 'erased:1')).map(({ after }) => after.data)
     expect(changes).toMatchObject([{ owner: 'erased:7' }, { info: { roomName: null, customInfo: 'erased:1' } }])
   })
 
-  it('changes the ID of a room that the account owned, and clears the room name only for broadcasts with no other owner', () => {
+  it('changes the ID of a room that the account owned, and clears the room name only for broadcasts with no other owner', async () => {
     const info = { roomName: 'Show', customInfo: 'x' }
-    const changes = eraseWithKeep([
+    const changes = await eraseWithKeep([
       event(0, 'RoomCreated', { owner: 'ann' }),
       event(1, 'RoomUpdated', { info }),
       event(2, 'RoomDestroyed', {}),
@@ -240,32 +243,32 @@ describe('erasing an account from an access log entry', () => {
     type: 'AuditAccessed',
   })
 
-  it('replaces the account in room and account parameters, but not in other parameters or the route', () => {
+  it('replaces the account in room and account parameters, but not in other parameters or the route', async () => {
     const entry = access('/v1/rooms/{roomId}/reconcile', '/v1/rooms/live%201/reconcile', {
       onBehalfOf: '1',
       from: '1',
       limit: '1',
       by: '1',
     })
-    expect(eraseEvent(entry, '1')?.data).toMatchObject({
+    expect((await eraseEvent(entry, '1'))?.data).toMatchObject({
       path: '/v1/rooms/live%20erased%3A7/reconcile',
       query: { onBehalfOf: 'erased:7', from: '1', limit: '1', by: '1' },
     })
   })
 
-  it('updates references to an erased event with its new ID', () => {
+  it('updates references to an erased event with its new ID', async () => {
     const eraser = createEraser(erasure)
-    const { id } = eraser.eraseIn([fact(0, { to: 'ann' })])[0]!.after
+    const { id } = (await eraser.eraseIn([fact(0, { to: 'ann' })]))[0]!.after
     const entry = access('/v1/audit/events/{eventId}', `/v1/audit/events/${derivedId(0)}`, { eventId: derivedId(0) })
-    expect(eraser.eraseIn([entry])[0]?.after.data).toMatchObject({ path: `/v1/audit/events/${id}`, query: { eventId: id } })
+    expect((await eraser.eraseIn([entry]))[0]?.after.data).toMatchObject({ path: `/v1/audit/events/${id}`, query: { eventId: id } })
   })
 })
 
 describe('an erased event', () => {
-  it('gets a new ID and loses its salt, but its Merkle leaf stays the same even after a second erasure', () => {
+  it('gets a new ID and loses its salt, but its Merkle leaf stays the same even after a second erasure', async () => {
     const event = fact(3, { from: 'ann', to: 'ben' })
-    const once = eraseEvent(event)!
-    const twice = eraseEvent(once, 'ben')!
+    const once = (await eraseEvent(event))!
+    const twice = (await eraseEvent(once, 'ben'))!
     expect(toMerkleLeaf(once).leaf).toBe(toMerkleLeaf(event).leaf)
     expect(toMerkleLeaf(twice).leaf).toBe(toMerkleLeaf(event).leaf)
     expect(once.metadata).not.toHaveProperty('salt')
@@ -276,13 +279,13 @@ describe('an erased event', () => {
     expect([once.revision, once.position, once.type]).toEqual([event.revision, event.position, event.type])
   })
 
-  it('keeps its ID if it records an API request, so that retries of the request are still deduplicated', () => {
+  it('keeps its ID if it records an API request, so that retries of the request are still deduplicated', async () => {
     const request = fact(0, { operationId: 'o1', parameters: { newOwner: 'ann' }, requestedBy: { kind: 'apiKey', id: 'x' } })
-    expect(eraseEvent(request)).toMatchObject({ id: request.id, data: { parameters: { newOwner: 'erased:7' } } })
+    expect(await eraseEvent(request)).toMatchObject({ id: request.id, data: { parameters: { newOwner: 'erased:7' } } })
   })
 
-  it('is referenced by its new ID in other events', () => {
-    const [first, second] = eraseIn([
+  it('is referenced by its new ID in other events', async () => {
+    const [first, second] = await eraseIn([
       fact(0, { to: 'ann' }),
       fact(1, { to: 'ben' }, { $causationId: derivedId(0) }),
       fact(2, { to: 'ben' }),
@@ -291,10 +294,10 @@ describe('an erased event', () => {
     expect(second!.after.id).toBe(second!.before.id)
   })
 
-  it('causes its replay event to get a new ID too, because that ID is derived from the original ID', () => {
+  it('causes its replay event to get a new ID too, because that ID is derived from the original ID', async () => {
     const stream = 'callbackQuarantine-Live.Unknown'
     const callback = { command: 'Live.Unknown', receivedFrom: '::1', bodySha256: '', body: '{"Operator_Account":"ann"}' }
-    const [quarantined, replay] = eraseIn([
+    const [quarantined, replay] = await eraseIn([
       { ...fact(0, { command: 'Live.Unknown' }, { callback }, stream), type: 'CallbackQuarantined' },
       { ...fact(1, { eventId: derivedId(0) }, { occurredAt: '2026-03-27T00:00:00.000Z' }, stream), type: 'CallbackReplayed' },
     ])
@@ -302,18 +305,18 @@ describe('an erased event', () => {
     expect(replay!.after.id).not.toBe(replay!.before.id)
   })
 
-  it('is referenced by its new ID in the stored delivery progress', () => {
+  it('is referenced by its new ID in the stored delivery progress', async () => {
     const eraser = createEraser(erasure)
-    const [erased] = eraser.eraseIn([fact(0, { to: 'ann' })])
+    const [erased] = await eraser.eraseIn([fact(0, { to: 'ann' })])
     const attempt = fact(0, { attempts: [{ eventId: derivedId(0) }] }, {}, 'webhook-billing')
-    expect(eraser.eraseIn([attempt])[0]?.after.data).toEqual({ attempts: [{ eventId: erased!.after.id }] })
+    expect((await eraser.eraseIn([attempt]))[0]?.after.data).toEqual({ attempts: [{ eventId: erased!.after.id }] })
   })
 
-  it('keeps its sort order among events with the same timestamp', () => {
-    fc.assert(
-      fc.property(fc.array(fc.tuple(fc.boolean(), fc.uuid({ version: 5 })), { maxLength: 8 }), (facts) => {
+  it('keeps its sort order among events with the same timestamp', async () => {
+    await fc.assert(
+      fc.asyncProperty(fc.array(fc.tuple(fc.boolean(), fc.uuid({ version: 5 })), { maxLength: 8 }), async (facts) => {
         const events = facts.map(([isNamed, id], n) => ({ ...fact(n, { to: isNamed ? 'ann' : 'ben' }), id }))
-        const changed = new Map(eraseIn(events).map(({ before, after: now }) => [before, now.id]))
+        const changed = new Map((await eraseIn(events)).map(({ before, after: now }) => [before, now.id]))
         const order = (idOf: (event: RecordedEvent) => string) =>
           events.toSorted((a, b) => (idOf(a) < idOf(b) ? -1 : 1)).map(({ revision }) => revision)
         expect(order((event) => changed.get(event) ?? event.id)).toEqual(order(({ id }) => id))
@@ -329,11 +332,25 @@ describe('erasing an account from the `by` filter in the access log', () => {
     return { ...fact(0, data, { source: 'command' }, 'auditAccess'), type: 'AuditAccessed' }
   }
 
-  it('treats the value as a mention if no credential in the log has that ID', () => {
-    expect(eraseEvent(search('auditor'))?.data['query']).toEqual({ by: 'erased:7' })
+  it('treats the value as a mention if no credential in the log has that ID', async () => {
+    expect((await eraseEvent(search('auditor')))?.data['query']).toEqual({ by: 'erased:7' })
   })
 
-  it('keeps the ID of a credential', () => {
-    expect(eraseEvent(search('ann'))).toBeUndefined()
+  it('keeps the ID of a credential', async () => {
+    expect(await eraseEvent(search('ann'))).toBeUndefined()
+  })
+})
+
+describe('erasing an account from a long stream', () => {
+  it('lets other work run before it finishes', async () => {
+    const events = Array.from({ length: 2_000 }, (_, revision) => fact(revision, { to: 'ben' }))
+    let hasOtherWorkRun = false
+    setImmediate(() => {
+      hasOtherWorkRun = true
+    })
+
+    await eraseIn(events)
+
+    expect(hasOtherWorkRun).toBe(true)
   })
 })

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
+import { mapInSlices } from '#async'
 import { isAuditedStream } from '#audit'
 import { getRoomIdOfStream, isFact, roomStreamPrefix } from '#room'
 import type { EventReplacement, JsonObject, RecordedEvent } from '#store'
@@ -183,18 +184,20 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
     /** Returns the ID that a room has after the erasure. The room's stream must have been passed to `eraseIn`. */
     renameRoom,
     /**
-     * Computes the replacements for one stream.
+     * Computes the replacements for one stream, in short time slices.
      * @param events all events of the stream, in stream order
      */
-    eraseIn: (events: readonly RecordedEvent[]): readonly EventReplacement[] => {
+    eraseIn: async (events: readonly RecordedEvent[]): Promise<readonly EventReplacement[]> => {
       const stream = events[0]?.stream ?? ''
       const isAccount = (owner: string): boolean => owner === account || owner === alias
-      const ownership = stream.startsWith(roomStreamPrefix) ? analyzeOwnership(events, isAccount) : undefined
+      const ownership = stream.startsWith(roomStreamPrefix) ? await analyzeOwnership(events, isAccount) : undefined
       if (ownership?.hasOwnedRoom) {
         namesakeRooms.add(replaceInRoomId(getRoomIdOfStream(stream)!))
       }
       const credentialIds = new Set(events.map(getCredentialId))
-      const redactedEvents = events.map((event) => redact(event, ownership?.soleOwnerEventIds.has(event.id) ?? false, credentialIds))
+      const redactedEvents = await mapInSlices(events, (event) =>
+        redact(event, ownership?.soleOwnerEventIds.has(event.id) ?? false, credentialIds),
+      )
       const changedEvents = new Set(events.filter((event, index) => redactedEvents[index] !== event))
       // A replay event's ID is derived from the quarantined callback's ID. Replace both IDs, because either could be used to guess the
       // account.
@@ -208,7 +211,8 @@ export const createEraser = (options: EraserOptions, newIds = new Map<string, st
       for (const [oldId, newId] of assignNewIds(events, changedEvents)) {
         newIds.set(oldId, newIds.get(oldId) ?? newId)
       }
-      return events.flatMap((event, index) => finish(event, redactedEvents[index]!) ?? [])
+      const replacements = await mapInSlices(events, (event, index) => finish(event, redactedEvents[index]!))
+      return replacements.filter((replacement) => replacement !== undefined)
     },
   }
 }

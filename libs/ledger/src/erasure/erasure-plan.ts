@@ -102,7 +102,7 @@ export const planErasure = async (
     if (isDeliveryProgressStream(stream)) {
       continue
     }
-    const replacements = eraser.eraseIn(await readWholeStream(store, stream))
+    const replacements = await eraser.eraseIn(await readWholeStream(store, stream))
     // Count only the events that the Merkle tree covers. The other streams contain the service's internal bookkeeping.
     if (isAuditedStream(merkleTreeStreams, stream)) {
       events += replacements.length

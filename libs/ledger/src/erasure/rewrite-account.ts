@@ -84,7 +84,7 @@ export const replaceAccountInStreams = async (
   // anything, and rewrite the access log first.
   if (streams.has(accessLogStream)) {
     for (const stream of orderedStreams.filter(isCallbackStream)) {
-      eraser.eraseIn(await readErasable(stream))
+      await eraser.eraseIn(await readErasable(stream))
     }
     orderedStreams = [accessLogStream, ...orderedStreams.filter((stream) => stream !== accessLogStream)]
   }

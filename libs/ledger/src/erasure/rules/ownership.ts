@@ -1,3 +1,4 @@
+import { mapInSlices } from '#async'
 import { buildRoomTimeline, isFact, summarizeFact, toInMemoryFact, toRoomEvent } from '#room'
 import type { RecordedEvent } from '#store'
 
@@ -11,9 +12,9 @@ export interface RoomOwnership {
  * Determines whether an account has ever owned a room, and during which broadcasts it was the only owner.
  * @param events All events of the room's stream.
  */
-export const analyzeOwnership = (events: readonly RecordedEvent[], isAccount: (owner: string) => boolean): RoomOwnership => {
-  const roomEvents = events.map(toRoomEvent)
-  const timeline = buildRoomTimeline(roomEvents.filter(isFact).map(toInMemoryFact), summarizeFact)
+export const analyzeOwnership = async (events: readonly RecordedEvent[], isAccount: (owner: string) => boolean): Promise<RoomOwnership> => {
+  const roomEvents = await mapInSlices(events, toRoomEvent)
+  const timeline = buildRoomTimeline(await mapInSlices(roomEvents.filter(isFact), toInMemoryFact), summarizeFact)
   const listOwners = (entries: typeof timeline): readonly string[] =>
     entries.flatMap(({ summary }) => [summary.from, summary.to]).filter((owner) => owner !== undefined)
 
