@@ -1,0 +1,104 @@
+// A store with helpers for testing erasure and retention while writes fail.
+import { hash, randomBytes } from 'node:crypto'
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished } from 'vitest'
+import { toMerkleLeaf } from '#audit'
+import { createRoomLedger, projectionStreamPrefixes } from '#ledger'
+import { createNonRoomEvent, type EventStore, type JsonObject, type RecordedEvent, type RewriteSummary } from '#store'
+import { openEventStoreDb } from '#store/eventstoredb'
+import { openSqliteEventStore } from '#store/sqlite'
+import { deriveId } from '../../libs/ledger/src/envelope.js'
+import type { WriteFault } from './faulty-store.js'
+import { engineUnderTest, openTestStore } from './test-store.js'
+import { silentLogger } from './test-logger.js'
+
+export const now = (): string => new Date().toISOString()
+const stamp = { sdkAppId: 1, now }
+export const by = { kind: 'apiKey', id: 'dpo' } as const
+export const quickRetries = { initialMs: 5, maxMs: 20 }
+export const soon = { interval: 10, timeout: 30_000 }
+
+/** Opens a store. `events` returns only what is written from now on, because the runs on a real server share it. */
+export const openFixture = async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'room-ledger-faults-'))
+  const testStore = await openTestStore(folder)
+  const connect = async (): Promise<EventStore> => (await openEventStoreDb({ connectionString: testStore.url })).store
+  const store = await (engineUnderTest === 'sqlite' ? openSqliteEventStore(join(folder, 'room-ledger.db')) : connect())
+  const after = await store.head()
+  const stopping = new AbortController()
+  const ledger = createRoomLedger(store, stamp)
+  const unique = randomBytes(6).toString('hex')
+  let second = 0
+  let isClosed = false
+  const close = async (): Promise<void> => {
+    if (!isClosed) {
+      isClosed = true
+      stopping.abort()
+      await store.close()
+      await testStore.close()
+      await rm(folder, { recursive: true, force: true })
+    }
+  }
+  onTestFinished(close)
+
+  /** @returns the event ID, which is derived from the content, like that of a callback */
+  const recordFact = async (roomId: string, type: string, data: JsonObject): Promise<string> => {
+    second += 1
+    const id = deriveId(roomId, type, second)
+    const metadata = { occurredAt: new Date(Date.UTC(2020, 0, 1, 0, 0, second)).toISOString(), timeSource: 'eventTime', source: 'callback' }
+    await ledger.record(roomId, () => [{ id, event: { type, data: { roomId, ...data } }, metadata } as never])
+    return id
+  }
+  const recordLife = async (roomId: string, owner: string): Promise<string> => {
+    const id = await recordFact(roomId, 'RoomCreated', { owner, info: {} })
+    await recordFact(roomId, 'RoomDestroyed', { cause: 'DestroyByUser', lastInfo: { owner } })
+    return id
+  }
+  const append = (stream: string, type: string, data: JsonObject) => store.append(stream, [createNonRoomEvent(type, data, now())], 'any')
+  const events = async (): Promise<RecordedEvent[]> => {
+    await store.syncRewrites?.()
+    const all = await Array.fromAsync(store.readAll({ after }))
+    // A server keeps the output of its projections until it is migrated. The service does not read it for rewritten rooms.
+    return all.filter(({ stream }) => !projectionStreamPrefixes.some((prefix) => stream.startsWith(prefix)))
+  }
+
+  /** Replaces the derived files and the caches, and records what it was told to erase. */
+  const forgotten = { streams: new Set<string>(), isRebuilt: false, isCompacted: false }
+  const derivedFile = {
+    rewrite: async ({ streams }: RewriteSummary) => streams.forEach((stream) => forgotten.streams.add(stream)),
+    rebuild: async () => void (forgotten.isRebuilt = true),
+    compact: async () => void (forgotten.isCompacted = true),
+  }
+  const parts = { stamp, derivedFiles: [derivedFile], onRewritten: () => undefined, shutdownSignal: stopping.signal, logger: silentLogger }
+  return { folder, store, unique, account: `xyzzy${unique}`, parts, forgotten, recordFact, recordLife, append, events, close }
+}
+export type Fixture = Awaited<ReturnType<typeof openFixture>>
+
+export const textOf = (events: readonly RecordedEvent[]): string =>
+  JSON.stringify(events.map(({ stream, id, data, metadata }) => [stream, id, data, metadata]))
+
+/** Checks that the `SubjectErased` events cover each erased event exactly once. */
+export const expectRecorded = (events: readonly RecordedEvent[], count: number): void => {
+  const erased = events
+    .filter(({ metadata }) => 'erasure' in metadata)
+    .map((event) => hash('sha256', toMerkleLeaf(event).content, 'base64'))
+  const recorded = events.flatMap(({ metadata }) => (metadata['remains'] as string[] | undefined) ?? [])
+  expect(erased).toHaveLength(count)
+  expect(recorded.toSorted()).toEqual(erased.toSorted())
+}
+
+/** Runs the scenario once for each write, with a fault at that write. @returns the number of writes */
+export const forEachWrite = async (when: WriteFault['when'], scenario: (fixture: Fixture, fault: WriteFault) => Promise<boolean>) => {
+  for (let write = 1; ; write += 1) {
+    const fixture = await openFixture()
+    const hasFailed = await scenario(fixture, { write, when }).catch((cause: unknown) => {
+      throw new Error(`The run with a fault ${when} write ${write} failed`, { cause })
+    })
+    await fixture.close()
+    if (!hasFailed) {
+      return write - 1
+    }
+  }
+}
