@@ -103,6 +103,13 @@ describe('export and verify', () => {
     })
   })
 
+  it('accepts Unix milliseconds in --from and --to, as the API does', async () => {
+    expect(await runExport('range.ndjson', '--from', '1772323200000', '--to', '2126-03-01 08:00:00+08:00')).toMatchObject({ code: 0 })
+
+    const [header] = readFileSync(pathTo('range.ndjson'), 'utf8').split('\n')
+    expect(JSON.parse(header!).filter).toEqual({ from: '2026-03-01T00:00:00.000Z', to: '2126-03-01T00:00:00.000Z' })
+  })
+
   it('rejects an invalid --from before it downloads anything', async () => {
     expect(await runExport('none.ndjson', '--from', 'yesterday')).toMatchObject({
       code: 2,

@@ -66,11 +66,12 @@ const buildFilter = ({ room, account, subject, from, to, types }: ExportOptions)
 })
 
 const parseTimeOption = (option: string, text: string): string => {
-  const time = Date.parse(text)
-  if (Number.isNaN(time)) {
-    throw new UserError(`${option} must be a time such as 2026-03-01T00:00:00Z`)
+  const isUnixMs = /^\d{12,}$/.test(text)
+  const time = new Date(isUnixMs ? Number(text) : text)
+  if (Number.isNaN(time.getTime())) {
+    throw new UserError(`${option} must be a time such as 2026-03-01T00:00:00Z, or Unix milliseconds`)
   }
-  return new Date(time).toISOString()
+  return time.toISOString()
 }
 
 /** Parses `--consistent-with` and returns a checkpoint size. The value is either a number or the path of a checkpoint file. */
