@@ -44,6 +44,8 @@ it.each<[string, string | Buffer]>([
   ['a list with a title', 'Rooms to adopt\nshow-1\n0042\n'],
   ['the second column of a table', 'name,Room ID\nMorning,show-1\nEvening,0042\n'],
   ['a table with a repeated header', 'room id,name\nshow-1,Morning\nroom id,name\n0042,Evening\n'],
+  ['a Markdown table', '| Room ID | Name |\n|:---|---|\n| show-1 | Morning |\n| 0042 | Evening |\n'],
+  ['the output of psql', ' room_id | name\n---------+------\n show-1  | Morning\n 0042    | Evening\n(2 rows)\n'],
   ['a table with text formulas', 'id,name\n="show-1",Morning\n="0042",Evening\n'],
   ['a table with a multiline cell', 'id,text\nshow-1,"a\nb"\n0042,c\n'],
   [

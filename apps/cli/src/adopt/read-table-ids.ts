@@ -12,6 +12,8 @@ interface Row {
 /** Matches the `sep=` line that declares the delimiter at the top of an Excel CSV file. */
 const delimiterDeclaration = /^"?sep=(.)"?[,;\t ]*$/i
 const defaultDelimiters = [',', ';', '\t', '|']
+/** Matches the line under the header of a Markdown or psql table, and the row count that psql prints at the end. */
+const tableDecoration = /^(:?-[-+]{2,}:?|\(\d+ rows?\))$/
 /** How many rows to search for the header. */
 const maxTitleRows = 20
 
@@ -40,7 +42,7 @@ export const readTableIds = (text: string): readonly IdCandidate[] => {
   return rows
     .slice(firstDataRow)
     .map(({ line, cells }) => ({ location: `line ${line}`, id: cells[column] ?? '' }))
-    .filter(({ id }) => id !== '' && id !== repeatedHeader)
+    .filter(({ id }) => id !== '' && id !== repeatedHeader && !(header && tableDecoration.test(id)))
 }
 
 /** Splits the lines into cells if they form a table. Otherwise, each line is one cell. Blank rows and comments are dropped. */
