@@ -59,6 +59,11 @@ describe('backup and restore', () => {
     expect(readFiles('backup')).toEqual(before)
   })
 
+  it('warns that erasures do not reach a backup inside DATA_DIR', async () => {
+    expect(await run(['backup', 'data/copy'])).toMatchObject({ code: 0, stderr: expect.stringContaining('the backup is inside DATA_DIR') })
+    expect(await run(['backup', 'data-copy'])).toMatchObject({ code: 0, stderr: '' })
+  })
+
   it('leaves no backup behind if the signing key is missing', async () => {
     rmSync(pathTo('data', 'audit-key.pem'))
 
@@ -150,6 +155,7 @@ describe('backup and restore', () => {
   it.each<[string, RegExp, readonly string[], object, () => unknown]>([
     ['an altered backup', /is corrupt/, ['backup'], {}, alterBackup],
     ['a directory without a ledger', /not a backup/, ['empty'], {}, () => mkdirSync(pathTo('empty'))],
+    ['a file instead of a directory', /is not a directory/, ['backup/room-ledger.db'], {}, () => undefined],
     ["another application's backup", /LIVE_SDK_APP_ID/, ['backup'], { LIVE_SDK_APP_ID: '1400000001' }, () => undefined],
     ['a blank reason', /--reason/, ['backup', '--reason', ' '], {}, () => undefined],
     ['a destination inside DATA_DIR', /outside DATA_DIR/, ['backup', '--move-to', 'data/old'], {}, () => undefined],

@@ -56,6 +56,7 @@ describe('verifying a filtered export against an older checkpoint', () => {
       const { body } = await world.api('get', `/v1/audit/export?roomId=consistent&${query}`).expect(400)
 
       expect(body.errors).toHaveProperty('consistentWith')
+      expect(body.detail).toMatch(/^consistentWith /)
     },
   )
 })

@@ -65,7 +65,7 @@ describe('the service, after restoring a backup that is older than the last publ
     expect((await audit.acknowledge('too early').expect(409)).body.type).toBe('/problems/nothing-to-acknowledge')
     await restore()
     const lostNote = readFileSync(join(sink, 'latest.txt'), 'utf8')
-    await audit.acknowledge(' ').expect(400)
+    expect((await audit.acknowledge(' ').expect(400)).body.detail).toBe('reason must not be blank.')
 
     const responses = await Promise.all([audit.acknowledge('disk failure'), audit.acknowledge('disk failure')])
 

@@ -1,5 +1,5 @@
-import { existsSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { existsSync, readdirSync, realpathSync, renameSync, rmSync, statSync } from 'node:fs'
+import { join, resolve, sep } from 'node:path'
 import { inspectAuditLog, readRegisteredSigningKeys } from '#audit'
 import { merkleTreeStreams } from '#ledger'
 import { createVerifiedCopy, syncDirectory } from '#store/sqlite'
@@ -32,6 +32,11 @@ export const backUpLedger = async (directoryArgument: string): Promise<void> => 
       rmSync(path, { recursive: true, force: true })
     }
     throw new UserError(`No backup was written. ${(error as Error).message}`, { cause: error })
+  }
+  if (existsSync(settings.dataDir) && realpathSync(directory).startsWith(realpathSync(settings.dataDir) + sep)) {
+    printError(
+      'Warning: the backup is inside DATA_DIR. Move it out, because it would be lost with the ledger, and erasures do not reach it.',
+    )
   }
 }
 

@@ -28,6 +28,9 @@ export const restoreLedger = async (directoryArgument: string, { reason, moveTo 
   assertValidReason(reason)
   const directory = resolve(directoryArgument)
   const backup = getBackupFiles(directory)
+  if (!statSync(directory, { throwIfNoEntry: false })?.isDirectory()) {
+    throw new UserError(`${directory} is not a backup, because it is not a directory. Specify a directory created by room-ledger backup.`)
+  }
   if (!existsSync(backup.ledger)) {
     throw new UserError(`${directory} is not a backup: it has no ${basename(backup.ledger)}.`)
   }

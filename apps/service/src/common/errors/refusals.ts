@@ -191,7 +191,7 @@ const problems: {
     detail: `The log does not match the signed checkpoint of size ${size}.`,
   }),
   'not-under-tree': ({ eventId }) => ({ type: 'not-found', detail: `The event ${JSON.stringify(eventId)} is not in the Merkle tree.` }),
-  'out-of-range': ({ field, message }) => invalidField(field, message, 'The requested size is out of range.'),
+  'out-of-range': ({ field, message }) => invalidField(field, message),
   'bad-field': ({ field, message }) => invalidField(field, message),
 }
 
