@@ -66,6 +66,7 @@ const tables = `
   ) STRICT;
   CREATE INDEX anomalies_by_time ON anomalies (known_at, occurred_at, room_id, event_id, kind, is_reviewed, is_routine);
   CREATE INDEX anomalies_of_kind ON anomalies (kind, known_at, occurred_at, room_id, event_id, is_reviewed, is_routine);
+  CREATE INDEX anomalies_of_room ON anomalies (room_id, known_at, occurred_at, event_id, kind, is_reviewed, is_routine);
   CREATE INDEX reviewed_anomalies ON anomalies (known_at, occurred_at, room_id, event_id, kind, is_routine) WHERE is_reviewed = 1;
   CREATE TABLE anomaly_counts (
     kind TEXT NOT NULL, is_reviewed INTEGER NOT NULL, is_routine INTEGER NOT NULL, count INTEGER NOT NULL,
@@ -114,7 +115,7 @@ export const perRoomTables = [
 ]
 
 /** Increment `formatVersion` whenever the tables above or their contents change. */
-export const roomIndexSchema: ReadModelSchema = { formatVersion: 22, tables }
+export const roomIndexSchema: ReadModelSchema = { formatVersion: 23, tables }
 
 /** Selects the newest `recorded_at`. This value never decreases, because the indexer corrects for clock skew. */
 export const newestRecordedAtSql = 'SELECT max(recorded_at) AS recorded_at FROM room_views'

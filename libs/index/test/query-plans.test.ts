@@ -112,6 +112,12 @@ describe('query plans', () => {
     expect(plans[3]).toContain('reviewed_anomalies')
   })
 
+  it("reads one room's anomalies without sorting them", () => {
+    const query = { table: 'anomalies', view: 'view', where: anomalyConditions({ roomId: 'r1' }), ...anomalyOrder }
+
+    expect(planOf(buildPageSql(query))).toBe('SEARCH anomalies USING INDEX anomalies_of_room (room_id=?)')
+  })
+
   it('searches for a substring in index order, without sorting', () => {
     const plans = [searchRoomsSql('active'), searchRoomsSql('destroyed'), searchAccountsSql].map((sql) =>
       db.prepare(`EXPLAIN QUERY PLAN ${sql}`).all(...Array.from({ length: sql.split('?').length - 1 }, () => 'x')),
