@@ -7,7 +7,7 @@ import { startService, type Service } from './service.js'
 
 export interface BenchOptions {
   /** The directory for all files of this run. */
-  readonly folder: string
+  readonly directory: string
   /** The directory for generated ledgers. An existing ledger is reused. */
   readonly ledgers: string
   readonly isQuick: boolean
@@ -27,7 +27,7 @@ export interface Bench extends Pick<BenchOptions, 'isQuick' | 'rounds' | 'events
   ledger(size: Size): Promise<Ledger>
   /** Provides a ledger with a custom workload. */
   readonly keep: DirectoryCache
-  service(folder: string, env?: Readonly<Record<string, string>>): Promise<Service>
+  service(directory: string, env?: Readonly<Record<string, string>>): Promise<Service>
   /** Starts a bare Fastify server that acknowledges callbacks and, if a store is given, appends them first. */
   baseline(store?: string): Promise<BaselineServer>
   /** @param program a path relative to test/bench */
@@ -43,39 +43,39 @@ export interface BaselineServer {
 
 type Size = 'small' | 'middle' | 'large'
 
-export const createBench = ({ folder, ledgers, isQuick, rounds, events, profile }: BenchOptions) => {
+export const createBench = ({ directory, ledgers, isQuick, rounds, events, profile }: BenchOptions) => {
   const sizes: Readonly<Record<Size, number>> = {
     small: isQuick ? 1_000 : 10_000,
     middle: isQuick ? 5_000 : 200_000,
     large: events,
   }
-  const newFolder = (name: string): Promise<string> => mkdtemp(join(folder, `${name}-`))
-  const keep = createDirectoryCache(ledgers)
-  const ledgerOf = createLedgers(keep)
-  return (running: AsyncDisposableStack): Bench => {
+  const createDirectory = (name: string): Promise<string> => mkdtemp(join(directory, `${name}-`))
+  const directoryCache = createDirectoryCache(ledgers)
+  const getLedger = createLedgers(directoryCache)
+  return (cleanup: AsyncDisposableStack): Bench => {
     const child: Bench['child'] = (program, args) => {
-      const started = startChild(program, args)
-      running.defer(started.end)
-      return started
+      const childProcess = startChild(program, args)
+      cleanup.defer(childProcess.stop)
+      return childProcess
     }
     return {
       isQuick,
       rounds,
       events,
       seconds: isQuick ? 1 : 3,
-      folder: newFolder,
-      ledger: (size) => ledgerOf(sizes[size]),
-      keep,
+      folder: createDirectory,
+      ledger: (size) => getLedger(sizes[size]),
+      keep: directoryCache,
       child,
-      service: async (at, env) => {
-        const profiling = profile && { NODE_OPTIONS: `--cpu-prof --cpu-prof-dir=${resolve(profile)}` }
-        const service = await startService(at, { ...env, ...profiling })
-        running.defer(service.stop)
+      service: async (directory, env) => {
+        const profilingEnv = profile && { NODE_OPTIONS: `--cpu-prof --cpu-prof-dir=${resolve(profile)}` }
+        const service = await startService(directory, { ...env, ...profilingEnv })
+        cleanup.defer(service.stop)
         return service
       },
       baseline: async (store) => {
         const program = child('baselines/main.ts', store === undefined ? [] : [store])
-        return { pid: program.pid, ...(await program.ask<{ url: string }>({})) }
+        return { pid: program.pid, ...(await program.request<{ url: string }>({})) }
       },
       generator: () => startGenerator(child('generator/main.ts')),
     }

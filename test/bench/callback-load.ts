@@ -23,18 +23,18 @@ const headStartMs = 30_000
  */
 export const createCallbackSender = (bench: Bench, { url, pid }: Receiver, series: CallbackSeries, from = 0, notBefore = 0) => {
   const generator = bench.generator()
-  let sent = from
-  let happenedBy = notBefore
+  let nextIndex = from
+  let earliestEventTime = notBefore
   return async (options: { readonly connections: number; readonly seconds?: number; readonly count?: number }): Promise<CallbackLoad> => {
-    const cpu = readCpuTimeMs(pid)
-    const first = Math.max(Date.now() - headStartMs, happenedBy)
-    const now = { ...series, startedAt: first - sent }
-    const load = await generator.run({ url, series: now, from: sent, seconds: bench.seconds, ...options })
-    sent += load.count
-    happenedBy = first + load.count
+    const cpuMsBefore = readCpuTimeMs(pid)
+    const firstEventTime = Math.max(Date.now() - headStartMs, earliestEventTime)
+    const shiftedSeries = { ...series, startedAt: firstEventTime - nextIndex }
+    const load = await generator.run({ url, series: shiftedSeries, from: nextIndex, seconds: bench.seconds, ...options })
+    nextIndex += load.count
+    earliestEventTime = firstEventTime + load.count
     // Let the derived data catch up, so that it does not slow down the next measurement.
     await waitUntilIdle(pid)
-    return { ...load, cpuMs: (readCpuTimeMs(pid) - cpu) / load.count }
+    return { ...load, cpuMs: (readCpuTimeMs(pid) - cpuMsBefore) / load.count }
   }
 }
 
@@ -46,22 +46,27 @@ export interface Targets {
 
 /** Summarizes the callback rounds of the service and its baseline. */
 export const compareCallbacks = (
-  what: string,
+  label: string,
   service: readonly CallbackLoad[],
   baseline: { readonly name: string; readonly loads: readonly CallbackLoad[] },
   targets: Targets = {},
 ): readonly Measurement[] => {
-  const figure = (name: string, unit: Measurement['unit'], valueOf: (load: CallbackLoad) => number, target?: Target): Measurement => ({
-    what: `${what}: ${name}`,
+  const createMeasurement = (
+    name: string,
+    unit: Measurement['unit'],
+    getValue: (load: CallbackLoad) => number,
+    target?: Target,
+  ): Measurement => ({
+    what: `${label}: ${name}`,
     unit,
-    values: service.map(valueOf),
-    baseline: { name: baseline.name, values: baseline.loads.map(valueOf) },
+    values: service.map(getValue),
+    baseline: { name: baseline.name, values: baseline.loads.map(getValue) },
     ...(target && { target }),
   })
   return [
-    figure('callbacks per second', '/s', ({ rate }) => rate, targets.rate),
-    figure('p50', 'ms', ({ p50 }) => p50, targets.p50),
-    figure('p99', 'ms', ({ p99 }) => p99, targets.p99),
-    figure('CPU time per callback', 'ms', ({ cpuMs }) => cpuMs),
+    createMeasurement('callbacks per second', '/s', ({ rate }) => rate, targets.rate),
+    createMeasurement('p50', 'ms', ({ p50 }) => p50, targets.p50),
+    createMeasurement('p99', 'ms', ({ p99 }) => p99, targets.p99),
+    createMeasurement('CPU time per callback', 'ms', ({ cpuMs }) => cpuMs),
   ]
 }

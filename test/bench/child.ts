@@ -6,40 +6,40 @@ import { fileURLToPath } from 'node:url'
 export interface BenchProcess {
   readonly pid: number
   /** Sends one request at a time. @throws Error if the child fails or exits */
-  ask<Answer>(question: object): Promise<Answer>
-  end(): Promise<void>
+  request<Result>(job: object): Promise<Result>
+  stop(): Promise<void>
 }
 
 /** @param program a path relative to test/bench */
 export const startChild = (program: string, args: readonly string[] = []): BenchProcess => {
   const child = fork(fileURLToPath(new URL(program, import.meta.url)), args, { serialization: 'advanced' })
-  const ended = once(child, 'exit')
+  const exitPromise = once(child, 'exit')
   child.setMaxListeners(0)
   return {
     pid: child.pid!,
-    ask: async <Answer>(question: object) => {
-      child.send(question)
-      const answer: unknown = await Promise.race([
+    request: async <Result>(job: object) => {
+      child.send(job)
+      const response: unknown = await Promise.race([
         once(child, 'message').then(([message]) => message),
-        ended.then(() => ({ failed: 'it has ended' })),
+        exitPromise.then(() => ({ failed: 'The process exited before it responded.' })),
       ])
-      if (typeof answer === 'object' && answer && 'failed' in answer) {
-        throw new Error(`${program}: ${String(answer.failed)}`)
+      if (typeof response === 'object' && response && 'failed' in response) {
+        throw new Error(`${program}: ${String(response.failed)}`)
       }
-      return answer as Answer
+      return response as Result
     },
-    end: async () => {
+    stop: async () => {
       child.kill('SIGKILL')
-      await ended
+      await exitPromise
     },
   }
 }
 
 /** Runs in the child process and handles each request from the parent. */
-export const serveParentRequests = <Question, Answer>(answer: (question: Question) => Promise<Answer>): void => {
-  process.on('message', (question: Question) => {
-    answer(question).then(
-      (value) => process.send!(value),
+export const serveParentRequests = <Job, Result>(handleJob: (job: Job) => Promise<Result>): void => {
+  process.on('message', (job: Job) => {
+    handleJob(job).then(
+      (result) => process.send!(result),
       (error: unknown) => process.send!({ failed: error instanceof Error ? error.stack : String(error) }),
     )
   })

@@ -17,58 +17,58 @@ export interface Ledger {
 }
 
 /** Generates a data directory, or reuses the directory and its description from an earlier run. */
-export type DirectoryCache = <About extends object>(
+export type DirectoryCache = <Description extends object>(
   name: string,
-  make: (folder: string) => Promise<About>,
-) => Promise<About & { readonly folder: string }>
+  generate: (directory: string) => Promise<Description>,
+) => Promise<Description & { readonly folder: string }>
 
-/** @param at the parent directory of the ledgers, which may be left from an earlier run */
+/** @param parentDirectory the parent directory of the ledgers, which may be left from an earlier run */
 export const createDirectoryCache =
-  (at: string): DirectoryCache =>
-  async (name, make) => {
-    const folder = join(at, name)
-    const about = join(folder, 'about.json')
-    if (existsSync(about)) {
-      return { ...JSON.parse(await readFile(about, 'utf8')), folder }
+  (parentDirectory: string): DirectoryCache =>
+  async (name, generate) => {
+    const directory = join(parentDirectory, name)
+    const descriptionFile = join(directory, 'about.json')
+    if (existsSync(descriptionFile)) {
+      return { ...JSON.parse(await readFile(descriptionFile, 'utf8')), folder: directory }
     }
-    await rm(folder, { recursive: true, force: true })
-    await mkdir(folder, { recursive: true })
-    const made = await make(folder)
-    await writeFile(about, JSON.stringify(made))
-    return { ...made, folder }
+    await rm(directory, { recursive: true, force: true })
+    await mkdir(directory, { recursive: true })
+    const description = await generate(directory)
+    await writeFile(descriptionFile, JSON.stringify(description))
+    return { ...description, folder: directory }
   }
 
 /** Provides ledgers of a given size, with about five events per room. Benchmarks only read them, so each is generated once. */
 export const createLedgers =
-  (keep: DirectoryCache) =>
+  (directoryCache: DirectoryCache) =>
   (events: number): Promise<Ledger> =>
-    keep(`ledger-of-${events}`, async (folder) => {
+    directoryCache(`ledger-of-${events}`, async (directory) => {
       const series: CallbackSeries = { run: 'bench', shape: 'lives', rooms: events / 10, startedAt: Date.now() - 24 * 3_600_000 }
-      return { events, series, importRate: await importCallbacks(folder, series, events) }
+      return { events, series, importRate: await importCallbacks(directory, series, events) }
     })
 
 /** Fills a store with a callback series by running `room-ledger import`. @returns callbacks per second */
 export const importCallbacks = async (
-  folder: string,
+  directory: string,
   series: CallbackSeries,
   count: number,
   env: Readonly<Record<string, string>> = {},
 ): Promise<number> => {
-  const file = join(folder, 'callbacks.ndjson')
-  const lines = createWriteStream(file)
+  const file = join(directory, 'callbacks.ndjson')
+  const output = createWriteStream(file)
   for (let n = 0; n < count; n += 1) {
-    if (!lines.write(`${JSON.stringify({ body: callbackAt(series, n) })}\n`)) {
-      await once(lines, 'drain')
+    if (!output.write(`${JSON.stringify({ body: callbackAt(series, n) })}\n`)) {
+      await once(output, 'drain')
     }
   }
-  lines.end()
-  await once(lines, 'finish')
-  const begun = performance.now()
-  const program = runProgram(['import', file], { ...settingsFor(folder), ...env }, folder, checkout)
+  output.end()
+  await once(output, 'finish')
+  const startedAt = performance.now()
+  const program = runProgram(['import', file], { ...settingsFor(directory), ...env }, directory, checkout)
   const { code } = await program.ended
   if (code !== 0 || !program.stdout().startsWith(`${count} recorded`)) {
-    throw new Error(`the import failed: ${program.output().slice(0, 2000)}`)
+    throw new Error(`The import failed: ${program.output().slice(0, 2000)}`)
   }
   await rm(file)
-  return count / ((performance.now() - begun) / 1000)
+  return count / ((performance.now() - startedAt) / 1000)
 }

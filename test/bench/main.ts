@@ -1,4 +1,4 @@
-// npm run bench -- [PART…] [--quick] [--rounds N] [--events N] [--ledgers FOLDER] [--profile FOLDER] [--json FILE]
+// npm run bench -- [PART…] [--quick] [--rounds N] [--events N] [--ledgers DIRECTORY] [--profile DIRECTORY] [--json FILE]
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { cpus, release, tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -23,46 +23,46 @@ const { values: options, positionals } = parseArgs({
     json: { type: 'string' },
   },
 })
-const unknown = positionals.filter((name) => !(name in benchmarks))
-if (unknown.length > 0) {
-  console.error(`Unknown benchmark: ${unknown.join(', ')}. Choose from: ${Object.keys(benchmarks).join(', ')}.`)
+const unknownNames = positionals.filter((name) => !(name in benchmarks))
+if (unknownNames.length > 0) {
+  console.error(`Unknown benchmark: ${unknownNames.join(', ')}. Choose from: ${Object.keys(benchmarks).join(', ')}.`)
   process.exit(64)
 }
 const names = positionals.length > 0 ? positionals : Object.keys(benchmarks).filter((name) => !optInBenchmarks.includes(name))
 
-const folder = await mkdtemp(join(tmpdir(), 'room-ledger-bench-'))
-const figures: Measurement[] = []
-let running = new AsyncDisposableStack()
+const directory = await mkdtemp(join(tmpdir(), 'room-ledger-bench-'))
+const measurements: Measurement[] = []
+let cleanup = new AsyncDisposableStack()
 
 /** Stops the running benchmark and prints the results so far. */
-const end = async (exitCode: number): Promise<never> => {
+const shutDown = async (exitCode: number): Promise<never> => {
   // The current measurement fails because its processes are stopped.
   process.on('uncaughtException', () => undefined)
-  await running.disposeAsync()
-  await rm(folder, { recursive: true, force: true })
+  await cleanup.disposeAsync()
+  await rm(directory, { recursive: true, force: true })
   const machine = `${cpus().length} × ${cpus()[0]?.model.trim()}, Linux ${release()}, Node ${process.version}`
-  const at = new Date().toISOString()
+  const finishedAt = new Date().toISOString()
   if (options.json) {
-    await writeFile(options.json, JSON.stringify({ at, machine, figures }, undefined, 2))
+    await writeFile(options.json, JSON.stringify({ at: finishedAt, machine, figures: measurements }, undefined, 2))
   }
-  console.log(`${formatTable(figures)}\n\n${at.slice(0, 10)}, ${machine}`)
+  console.log(`${formatTable(measurements)}\n\n${finishedAt.slice(0, 10)}, ${machine}`)
   process.exit(exitCode)
 }
-let ending: Promise<never> | undefined
-const finish = (exitCode: number): Promise<never> => (ending ??= end(exitCode))
+let shutdownPromise: Promise<never> | undefined
+const finish = (exitCode: number): Promise<never> => (shutdownPromise ??= shutDown(exitCode))
 // Some shells send the signal twice. The second one must not interrupt the cleanup.
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   process.on(signal, () => void finish(130))
 }
 
-const { quick: isQuick, rounds = isQuick ? 3 : 5, ledgers = folder, profile, events = isQuick ? 20_000 : 1_000_000 } = options
-const benchFor = createBench({ folder, ledgers, isQuick, rounds: Number(rounds), events: Number(events), profile })
+const { quick: isQuick, rounds = isQuick ? 3 : 5, ledgers = directory, profile, events = isQuick ? 20_000 : 1_000_000 } = options
+const createContext = createBench({ directory, ledgers, isQuick, rounds: Number(rounds), events: Number(events), profile })
 try {
   for (const name of names) {
     console.error(`${new Date().toLocaleTimeString('en-GB')} ${name}`)
-    running = new AsyncDisposableStack()
-    figures.push(...(await benchmarks[name]!(benchFor(running))))
-    await running.disposeAsync()
+    cleanup = new AsyncDisposableStack()
+    measurements.push(...(await benchmarks[name]!(createContext(cleanup))))
+    await cleanup.disposeAsync()
   }
   await finish(0)
 } catch (error) {

@@ -12,9 +12,9 @@ export interface Measurement {
 /** A limit on the ratio to the baseline, or on the value itself if there is no baseline. */
 export type Target = { readonly atLeast: number } | { readonly atMost: number }
 
-export const percentile = (values: readonly number[], share: number): number => {
+export const percentile = (values: readonly number[], fraction: number): number => {
   const sorted = values.toSorted((a, b) => a - b)
-  return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? Number.NaN
+  return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * fraction))] ?? Number.NaN
 }
 
 export const median = (values: readonly number[]): number => percentile(values, 0.5)
@@ -23,11 +23,11 @@ export const median = (values: readonly number[]): number => percentile(values, 
 export const getBaselineRatio = ({ values, baseline }: Measurement): number | undefined =>
   baseline && median(values.map((value, round) => value / (baseline.values[round] ?? median(baseline.values))))
 
-export const meetsTarget = (figure: Measurement): boolean | undefined => {
-  const { target } = figure
+export const meetsTarget = (measurement: Measurement): boolean | undefined => {
+  const { target } = measurement
   if (!target) {
     return undefined
   }
-  const reached = getBaselineRatio(figure) ?? median(figure.values)
-  return 'atLeast' in target ? reached >= target.atLeast : reached <= target.atMost
+  const actual = getBaselineRatio(measurement) ?? median(measurement.values)
+  return 'atLeast' in target ? actual >= target.atLeast : actual <= target.atMost
 }

@@ -5,10 +5,10 @@ import { serveParentRequests } from './child.js'
 const store = await openSqliteEventStore(process.argv[2]!)
 
 serveParentRequests(async () => {
-  const begun = performance.now()
-  let events = 0
+  const startedAt = performance.now()
+  let eventCount = 0
   for await (const _ of store.readAll({ prefixes: ['room-'] })) {
-    events += 1
+    eventCount += 1
   }
-  return { rate: events / ((performance.now() - begun) / 1000) }
+  return { rate: eventCount / ((performance.now() - startedAt) / 1000) }
 })

@@ -18,24 +18,24 @@ export interface Service {
   caughtUp(): Promise<void>
   get(path: string): Promise<Response>
   /** Suspends the service while something else is measured, then waits until it has processed the resulting events. */
-  paused<Measured>(measure: () => Promise<Measured>): Promise<Measured>
+  whileSuspended<Result>(measure: () => Promise<Result>): Promise<Result>
   stop(): Promise<void>
 }
 
-/** @param folder the data directory; existing data is reopened */
-export const startService = async (folder: string, env: Readonly<Record<string, string>> = {}): Promise<Service> => {
-  const { secret } = await writeKey(folder)
-  const program = runProgram(['serve'], { ...settingsFor(folder), NODE_ENV: 'production', ...env }, folder, checkout)
-  const end = async (signal: NodeJS.Signals): Promise<void> => {
+/** @param directory the data directory; existing data is reopened */
+export const startService = async (directory: string, env: Readonly<Record<string, string>> = {}): Promise<Service> => {
+  const { secret } = await writeKey(directory)
+  const program = runProgram(['serve'], { ...settingsFor(directory), NODE_ENV: 'production', ...env }, directory, checkout)
+  const stopWithSignal = async (signal: NodeJS.Signals): Promise<void> => {
     program.kill(signal)
     await program.ended
   }
   const url = await urlOf(program).catch(async (error: unknown) => {
-    await end('SIGKILL')
+    await stopWithSignal('SIGKILL')
     throw error
   })
   const get = (path: string): Promise<Response> => fetch(url + path, { headers: { Authorization: `Bearer ${secret}` } })
-  const caughtUp = async (): Promise<void> => {
+  const waitUntilCaughtUp = async (): Promise<void> => {
     for (const path of ['/health/ready', '/v1/projections', '/metrics']) {
       while (!(await isCaughtUp(await get(path)))) {
         await delay(50)
@@ -48,19 +48,19 @@ export const startService = async (folder: string, env: Readonly<Record<string, 
     pid: program.pid,
     memoryMb: () => residentMb(program.pid),
     get,
-    caughtUp,
-    paused: async (measure) => {
+    caughtUp: waitUntilCaughtUp,
+    whileSuspended: async (measure) => {
       program.kill('SIGSTOP')
-      const measured = await measure().finally(() => program.kill('SIGCONT'))
+      const result = await measure().finally(() => program.kill('SIGCONT'))
       await waitUntilIdle(program.pid)
-      return measured
+      return result
     },
-    stop: () => end('SIGTERM'),
+    stop: () => stopWithSignal('SIGTERM'),
   }
 }
 
 /** Every component that follows the log reports either whether it has caught up or how far behind it is. */
-const isCaughtUp = async (answer: Response): Promise<boolean> => {
-  const text = await answer.text()
-  return answer.ok && !text.includes('"caughtUp":false') && !/^room_ledger_(directory|audit)_lag [^0]/m.test(text)
+const isCaughtUp = async (response: Response): Promise<boolean> => {
+  const body = await response.text()
+  return response.ok && !body.includes('"caughtUp":false') && !/^room_ledger_(directory|audit)_lag [^0]/m.test(body)
 }

@@ -15,17 +15,17 @@ export interface ClientJob {
 const append = await appendToServer(process.argv[2]!)
 
 serveParentRequests(async ({ series, from, callers, seconds }: ClientJob): Promise<LoadResult> => {
-  const took: number[] = []
-  const begun = performance.now()
-  let next = from
-  const caller = async (): Promise<void> => {
-    while (performance.now() - begun < seconds * 1000) {
-      const callback = callbackAt(series, next++)
-      const at = performance.now()
+  const latenciesMs: number[] = []
+  const startedAt = performance.now()
+  let nextIndex = from
+  const runCaller = async (): Promise<void> => {
+    while (performance.now() - startedAt < seconds * 1000) {
+      const callback = callbackAt(series, nextIndex++)
+      const sentAt = performance.now()
       await append(getStreamName(callback), callback)
-      took.push(performance.now() - at)
+      latenciesMs.push(performance.now() - sentAt)
     }
   }
-  await Promise.all(Array.from({ length: callers }, caller))
-  return summarizeLoad(took, begun)
+  await Promise.all(Array.from({ length: callers }, runCaller))
+  return summarizeLoad(latenciesMs, startedAt)
 })

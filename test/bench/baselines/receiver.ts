@@ -5,20 +5,20 @@ import type { AddressInfo } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
 import { serveParentRequests } from '../child.js'
 
-const mark = Buffer.from('"specversion"')
-let events = 0
-let first = Promise.withResolvers<number>()
-let lastAt = 0
+const eventMarker = Buffer.from('"specversion"')
+let eventCount = 0
+let firstRequest = Promise.withResolvers<number>()
+let lastRequestAt = 0
 const server = createServer((request, response) => {
-  const parts: Buffer[] = []
-  request.on('data', (part: Buffer) => parts.push(part))
+  const chunks: Buffer[] = []
+  request.on('data', (chunk: Buffer) => chunks.push(chunk))
   request.on('end', () => {
-    const body = Buffer.concat(parts)
-    for (let at = body.indexOf(mark); at >= 0; at = body.indexOf(mark, at + mark.length)) {
-      events += 1
+    const body = Buffer.concat(chunks)
+    for (let offset = body.indexOf(eventMarker); offset >= 0; offset = body.indexOf(eventMarker, offset + eventMarker.length)) {
+      eventCount += 1
     }
-    lastAt = performance.now()
-    first.resolve(lastAt)
+    lastRequestAt = performance.now()
+    firstRequest.resolve(lastRequestAt)
     response.writeHead(204).end()
   })
 })
@@ -34,9 +34,9 @@ serveParentRequests(async ({ seconds }: ReceiverJob) => {
   if (seconds === undefined) {
     return { url, rate: 0 }
   }
-  events = 0
-  first = Promise.withResolvers()
-  const firstAt = await first.promise
+  eventCount = 0
+  firstRequest = Promise.withResolvers()
+  const firstRequestAt = await firstRequest.promise
   await delay(seconds * 1000)
-  return { url, rate: events / ((lastAt - firstAt) / 1000) }
+  return { url, rate: eventCount / ((lastRequestAt - firstRequestAt) / 1000) }
 })

@@ -14,12 +14,12 @@ const dispatcher = new Agent({ connections })
 const headers = { 'content-type': 'application/cloudevents+json' }
 
 serveParentRequests(async ({ url, body, callers, seconds }: SenderJob) => {
-  const until = performance.now() + seconds * 1000
-  const caller = async (): Promise<void> => {
-    while (performance.now() < until) {
+  const deadline = performance.now() + seconds * 1000
+  const runCaller = async (): Promise<void> => {
+    while (performance.now() < deadline) {
       await (await request(url, { dispatcher, method: 'POST', headers, body })).body.dump()
     }
   }
-  await Promise.all(Array.from({ length: callers }, caller))
+  await Promise.all(Array.from({ length: callers }, runCaller))
   return {}
 })

@@ -16,9 +16,9 @@ export const appendToServer = async (connectionString: string): Promise<Append> 
     }
   }
   const revisions = new Map<string, bigint>()
-  let next = 0
+  let nextIndex = 0
   return async (stream) => {
-    const { type, data, metadata } = samples[next++ % samples.length]!
+    const { type, data, metadata } = samples[nextIndex++ % samples.length]!
     const event = jsonEvent<JSONEventType>({ type, data: { ...(data as object), roomId: stream.slice('room-'.length) }, metadata })
     const { nextExpectedRevision } = await client.appendToStream(stream, event, { expectedRevision: revisions.get(stream) ?? NO_STREAM })
     revisions.set(stream, nextExpectedRevision)

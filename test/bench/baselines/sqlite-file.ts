@@ -13,31 +13,31 @@ const schema = `
 export const appendToFile = (file: string): Append => {
   const db = new DatabaseSync(file)
   db.exec(schema)
-  const last = db.prepare('SELECT max(revision) AS revision FROM events WHERE stream = ?')
+  const selectLastRevision = db.prepare('SELECT max(revision) AS revision FROM events WHERE stream = ?')
   const insert = db.prepare('INSERT INTO events (stream, revision, id, type, data, metadata) VALUES (?, ?, ?, ?, ?, ?)')
-  let waiting: { readonly write: () => void; readonly written: () => void }[] = []
+  let pendingAppends: { readonly write: () => void; readonly onCommit: () => void }[] = []
   const commit = (): void => {
-    const together = waiting
-    waiting = []
+    const batch = pendingAppends
+    pendingAppends = []
     db.exec('BEGIN')
-    for (const { write } of together) {
+    for (const { write } of batch) {
       write()
     }
     db.exec('COMMIT')
-    for (const { written } of together) {
-      written()
+    for (const { onCommit } of batch) {
+      onCommit()
     }
   }
   return (stream, callback) =>
-    new Promise<void>((written) => {
+    new Promise<void>((onCommit) => {
       const write = (): void => {
-        const revision = Number(last.get(stream)!['revision'] ?? -1) + 1
+        const revision = Number(selectLastRevision.get(stream)!['revision'] ?? -1) + 1
         const metadata = JSON.stringify({ recordedAt: new Date().toISOString() })
         insert.run(stream, revision, randomUUID(), callback.CallbackCommand, JSON.stringify(callback), metadata)
       }
-      if (waiting.length === 0) {
+      if (pendingAppends.length === 0) {
         setImmediate(commit)
       }
-      waiting.push({ write, written })
+      pendingAppends.push({ write, onCommit })
     })
 }

@@ -7,7 +7,7 @@ export type { CallbackSeries } from './series.js'
 
 export interface Generator {
   /** Runs one job at a time. @throws Error describing the first rejected request */
-  run(order: LoadJob): Promise<LoadResult>
+  run(job: LoadJob): Promise<LoadResult>
 }
 
-export const startGenerator = (child: BenchProcess): Generator => ({ run: (order) => child.ask<LoadResult>(order) })
+export const startGenerator = (child: BenchProcess): Generator => ({ run: (job) => child.request<LoadResult>(job) })

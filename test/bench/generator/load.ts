@@ -11,8 +11,14 @@ export interface LoadResult {
   readonly p99: number
 }
 
-/** @param took the latency of each request in milliseconds @param begun the `performance.now()` value at the first request */
-export const summarizeLoad = (took: readonly number[], begun: number): LoadResult => {
-  const seconds = (performance.now() - begun) / 1000
-  return { count: took.length, seconds, rate: took.length / seconds, p50: percentile(took, 0.5), p99: percentile(took, 0.99) }
+/** @param latenciesMs the latency of each request in milliseconds @param startedAt the `performance.now()` value at the first request */
+export const summarizeLoad = (latenciesMs: readonly number[], startedAt: number): LoadResult => {
+  const seconds = (performance.now() - startedAt) / 1000
+  return {
+    count: latenciesMs.length,
+    seconds,
+    rate: latenciesMs.length / seconds,
+    p50: percentile(latenciesMs, 0.5),
+    p99: percentile(latenciesMs, 0.99),
+  }
 }

@@ -17,32 +17,32 @@ export type LoadJob = Workload & {
 }
 
 /** @throws Error describing the first rejected request */
-const load = async (order: LoadJob): Promise<LoadResult> => {
-  const { url, connections, seconds, count = Infinity, perSecond } = order
-  const nextRequest = createRequestSource(order)
-  const took: number[] = []
-  const refusals: string[] = []
-  const begun = performance.now()
-  let sent = 0
+const runLoad = async (job: LoadJob): Promise<LoadResult> => {
+  const { url, connections, seconds, count = Infinity, perSecond } = job
+  const nextRequest = createRequestSource(job)
+  const latenciesMs: number[] = []
+  const errorResponses: string[] = []
+  const startedAt = performance.now()
+  let sentCount = 0
   const next = () => {
-    if (sent >= count || performance.now() - begun >= seconds * 1000) {
+    if (sentCount >= count || performance.now() - startedAt >= seconds * 1000) {
       return undefined
     }
-    sent += 1
-    const early = perSecond === undefined ? 0 : begun + (sent / perSecond) * 1000 - performance.now()
-    return early > 1 ? delay(early).then(nextRequest) : nextRequest()
+    sentCount += 1
+    const waitMs = perSecond === undefined ? 0 : startedAt + (sentCount / perSecond) * 1000 - performance.now()
+    return waitMs > 1 ? delay(waitMs).then(nextRequest) : nextRequest()
   }
-  const answered = (answer: string, ms: number): void => {
-    took.push(ms)
-    if (!answer.startsWith('HTTP/1.1 2')) {
-      refusals.push(answer.slice(0, 1000))
+  const onResponse = (response: string, latencyMs: number): void => {
+    latenciesMs.push(latencyMs)
+    if (!response.startsWith('HTTP/1.1 2')) {
+      errorResponses.push(response.slice(0, 1000))
     }
   }
-  await Promise.all(Array.from({ length: connections }, () => sendRequests(url, { next, answered })))
-  if (refusals.length > 0) {
-    throw new Error(`${refusals.length} of ${took.length} requests were rejected. First response: ${refusals[0]}`)
+  await Promise.all(Array.from({ length: connections }, () => sendRequests(url, { next, onResponse })))
+  if (errorResponses.length > 0) {
+    throw new Error(`${errorResponses.length} of ${latenciesMs.length} requests were rejected. First response: ${errorResponses[0]}`)
   }
-  return summarizeLoad(took, begun)
+  return summarizeLoad(latenciesMs, startedAt)
 }
 
-serveParentRequests(load)
+serveParentRequests(runLoad)

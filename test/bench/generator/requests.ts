@@ -14,38 +14,45 @@ export type Workload =
   | { readonly creates: string; readonly secret: string }
 
 /** @returns a function that returns the next raw HTTP request on each call */
-export const createRequestSource = (asked: Workload): (() => string) => {
-  let next = 'from' in asked ? asked.from : 0
-  if ('series' in asked) {
-    return () => callbackRequest(callbackAt(asked.series, next++))
+export const createRequestSource = (workload: Workload): (() => string) => {
+  let nextIndex = 'from' in workload ? workload.from : 0
+  if ('series' in workload) {
+    return () => formatCallbackRequest(callbackAt(workload.series, nextIndex++))
   }
-  if ('viewers' in asked) {
-    return () => callbackRequest(memberBody(`watched-${next % 200}`, 'Enter', [`${asked.viewers}-${next++}`], Date.now()))
+  if ('viewers' in workload) {
+    return () =>
+      formatCallbackRequest(memberBody(`watched-${nextIndex % 200}`, 'Enter', [`${workload.viewers}-${nextIndex++}`], Date.now()))
   }
-  const credential = `Authorization: Bearer ${asked.secret}`
-  if ('creates' in asked) {
-    return () => post('/v1/rooms', credential, { roomId: `${asked.creates}-${next++}`, seatTemplate: 'Karaoke', owner: 'anna' })
+  const authorizationHeader = `Authorization: Bearer ${workload.secret}`
+  if ('creates' in workload) {
+    return () =>
+      formatPostRequest('/v1/rooms', authorizationHeader, {
+        roomId: `${workload.creates}-${nextIndex++}`,
+        seatTemplate: 'Karaoke',
+        owner: 'anna',
+      })
   }
-  const texts = asked.paths.map((path) => `GET ${path} HTTP/1.1\r\nHost: bench\r\n${credential}\r\n\r\n`)
-  return () => texts[next++ % texts.length]!
+  const requests = workload.paths.map((path) => `GET ${path} HTTP/1.1\r\nHost: bench\r\n${authorizationHeader}\r\n\r\n`)
+  return () => requests[nextIndex++ % requests.length]!
 }
 
-const post = (path: string, header: string, body: object): string => {
-  const text = JSON.stringify(body)
-  const headers = `Host: bench\r\nContent-Type: application/json\r\nContent-Length: ${Buffer.byteLength(text)}\r\n${header}`
-  return `POST ${path} HTTP/1.1\r\n${headers}\r\n\r\n${text}`
+const formatPostRequest = (path: string, header: string, body: object): string => {
+  const json = JSON.stringify(body)
+  const headers = `Host: bench\r\nContent-Type: application/json\r\nContent-Length: ${Buffer.byteLength(json)}\r\n${header}`
+  return `POST ${path} HTTP/1.1\r\n${headers}\r\n\r\n${json}`
 }
 
-let signed = { at: '', sign: '' }
+let cachedSignature = { at: '', sign: '' }
 
 /** Returns the signed path and query that the vendor posts a callback to. */
 export const getCallbackPath = (body: { readonly CallbackCommand: string }): string => {
-  const at = String(Math.floor(Date.now() / 1000))
-  if (signed.at !== at) {
-    signed = { at, sign: signCallback(token, at) }
+  const requestTime = String(Math.floor(Date.now() / 1000))
+  if (cachedSignature.at !== requestTime) {
+    cachedSignature = { at: requestTime, sign: signCallback(token, requestTime) }
   }
   const query = `SdkAppid=${sdkAppId}&CallbackCommand=${body.CallbackCommand}&contenttype=json&ClientIP=127.0.0.1&OptPlatform=Android`
-  return `/callbacks/live?${query}&RequestTime=${at}&Sign=${signed.sign}`
+  return `/callbacks/live?${query}&RequestTime=${requestTime}&Sign=${cachedSignature.sign}`
 }
 
-const callbackRequest = (body: { readonly CallbackCommand: string }): string => post(getCallbackPath(body), 'User-Agent: vendor', body)
+const formatCallbackRequest = (body: { readonly CallbackCommand: string }): string =>
+  formatPostRequest(getCallbackPath(body), 'User-Agent: vendor', body)

@@ -4,27 +4,27 @@ import type { LoadResult, CallbackSeries } from '../generator/index.js'
 import { waitUntilIdle } from '../idle.js'
 import { importCallbacks } from '../ledger.js'
 
-const day = 86_400_000
+const dayMs = 86_400_000
 
 /** Measures broadcast lists and summaries on a very large ledger while callbacks arrive. Each room has ten broadcasts. */
 export const measureBroadcasts = async (bench: Bench): Promise<readonly Measurement[]> => {
   const count = bench.events
   const rooms = count / 10
   const end = Date.now()
-  const ledger = await bench.keep(`broadcasts-${count}`, async (folder) => {
-    const series: CallbackSeries = { run: 'show', shape: 'broadcasts', rooms, startedAt: end - count * 3000 - day / 24 }
-    await importCallbacks(folder, series, 2 * count)
+  const ledger = await bench.keep(`broadcasts-${count}`, async (directory) => {
+    const series: CallbackSeries = { run: 'show', shape: 'broadcasts', rooms, startedAt: end - count * 3000 - dayMs / 24 }
+    await importCallbacks(directory, series, 2 * count)
     return { startedAt: series.startedAt, end }
   })
   const service = await bench.service(ledger.folder)
   await service.caughtUp()
   await waitUntilIdle(service.pid)
-  const begun = performance.now()
+  const requestedAt = performance.now()
   await (await service.get('/v1/broadcasts?limit=1')).text()
-  const first = (performance.now() - begun) / 1000
+  const firstListSeconds = (performance.now() - requestedAt) / 1000
 
-  const daysAgo = (days: number): string => new Date(ledger.end - days * day).toISOString()
-  const asked = {
+  const daysAgo = (days: number): string => new Date(ledger.end - days * dayMs).toISOString()
+  const queries = {
     'newest broadcasts': '?limit=50',
     'broadcasts of an owner': '?owner=host-77&limit=50',
     'most viewers of a week': `?from=${daysAgo(7)}&sort=-viewers&limit=50`,
@@ -39,8 +39,10 @@ export const measureBroadcasts = async (bench: Bench): Promise<readonly Measurem
   const [vendor, reader] = [bench.generator(), bench.generator()]
   const series: CallbackSeries = { run: 'live', shape: 'lives', rooms: 1000, startedAt: Date.now() - 60_000 }
   let from = 0
-  const figures: Measurement[] = [{ what: `first list after a start, of ${count.toLocaleString('en')}`, unit: 's', values: [first] }]
-  for (const [what, query] of Object.entries(asked)) {
+  const measurements: Measurement[] = [
+    { what: `first list after a start, of ${count.toLocaleString('en')}`, unit: 's', values: [firstListSeconds] },
+  ]
+  for (const [label, query] of Object.entries(queries)) {
     const loads: LoadResult[] = []
     for (let round = 0; round < bench.rounds; round += 1) {
       const { seconds } = bench
@@ -51,12 +53,12 @@ export const measureBroadcasts = async (bench: Bench): Promise<readonly Measurem
       from += callbacks.count
       loads.push(reads)
     }
-    figures.push({
-      what: `${what}, of ${count.toLocaleString('en')}: p99`,
+    measurements.push({
+      what: `${label}, of ${count.toLocaleString('en')}: p99`,
       unit: 'ms',
       values: loads.map(({ p99 }) => p99),
       target: { atMost: 200 },
     })
   }
-  return figures
+  return measurements
 }

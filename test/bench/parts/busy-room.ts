@@ -30,7 +30,7 @@ const createBusyRooms = (run: string, rooms: number, facts: number): BusyRooms =
   sent: rooms * facts,
 })
 
-/** The short rooms take turns, because the measurement's own facts would otherwise make them long. */
+/** Facts are spread across several short rooms, because the measurement's own facts would otherwise make them long. */
 const shortRoomCount = 20
 
 interface ReadTarget {
@@ -41,14 +41,14 @@ interface ReadTarget {
   readonly knownAt: string
 }
 
-const reads = {
+const readPaths = {
   'newest page of the history': ({ roomId }: ReadTarget) => `/v1/rooms/${roomId}/history?order=desc`,
   'owner trail': ({ roomId }: ReadTarget) => `/v1/rooms/${roomId}/owners`,
   'room with ?at=': ({ roomId, at }: ReadTarget) => `/v1/rooms/${roomId}?at=${at}`,
   'owner lookup': ({ roomId, at, knownAt }: ReadTarget) => `/v1/audit/owner?roomId=${roomId}&at=${at}&knownAt=${knownAt}`,
 }
-type ReadName = keyof typeof reads
-const allReads = Object.keys(reads) as readonly ReadName[]
+type ReadName = keyof typeof readPaths
+const allReads = Object.keys(readPaths) as readonly ReadName[]
 
 const expectOk = async (response: Response): Promise<void> => {
   const body = await response.text()
@@ -57,24 +57,24 @@ const expectOk = async (response: Response): Promise<void> => {
   }
 }
 
-/** Sends the next fact of the series. The rooms take turns. */
-const sendFact = async (service: Service, busy: BusyRooms): Promise<ReadTarget> => {
-  const { series, facts } = busy
-  const number = busy.sent
-  busy.sent += 1
+/** Sends the next fact of the series. Consecutive facts go to the rooms in round-robin order. */
+const sendFact = async (service: Service, busyRooms: BusyRooms): Promise<ReadTarget> => {
+  const { series, facts } = busyRooms
+  const callbackIndex = busyRooms.sent
+  busyRooms.sent += 1
   const knownAt = new Date().toISOString()
-  const body = { ...callbackAt(series, number), EventTime: Date.now() }
+  const body = { ...callbackAt(series, callbackIndex), EventTime: Date.now() }
   const headers = { 'Content-Type': 'application/json' }
   await expectOk(await fetch(service.url + getCallbackPath(body), { method: 'POST', headers, body: JSON.stringify(body) }))
   const at = new Date(series.startedAt + series.rooms * facts * (0.25 + Math.random() / 2)).toISOString()
-  return { roomId: `${series.run}-${number % series.rooms}`, at, knownAt }
+  return { roomId: `${series.run}-${callbackIndex % series.rooms}`, at, knownAt }
 }
 
 /** Returns the median time of a read that follows a new fact, in milliseconds. */
-const timeReads = async (service: Service, busy: BusyRooms, name: ReadName): Promise<number> => {
+const timeReads = async (service: Service, busyRooms: BusyRooms, name: ReadName): Promise<number> => {
   const times: number[] = []
   for (let count = 0; count < readsPerRound; count += 1) {
-    const path = reads[name](await sendFact(service, busy))
+    const path = readPaths[name](await sendFact(service, busyRooms))
     const startedAt = performance.now()
     await expectOk(await service.get(path))
     times.push(performance.now() - startedAt)
@@ -92,17 +92,17 @@ const measureReads = async (
 ): Promise<readonly Measurement[]> => {
   const describe = ({ facts }: BusyRooms): string => `${facts.toLocaleString('en')} facts`
   const measurements: Measurement[] = []
-  for (const busy of allRooms) {
+  for (const busyRooms of allRooms) {
     const firstReadTimes: number[] = []
-    for (let slot = 0; slot < busy.series.rooms; slot += 1) {
+    for (let slot = 0; slot < busyRooms.series.rooms; slot += 1) {
       const startedAt = performance.now()
-      await expectOk(await service.get(`/v1/rooms/${busy.series.run}-${slot}/history`))
+      await expectOk(await service.get(`/v1/rooms/${busyRooms.series.run}-${slot}/history`))
       firstReadTimes.push(performance.now() - startedAt)
     }
-    measurements.push({ what: `${prefix}${describe(busy)}: first read after startup`, unit: 'ms', values: firstReadTimes })
+    measurements.push({ what: `${prefix}${describe(busyRooms)}: first read after startup`, unit: 'ms', values: firstReadTimes })
   }
   for (const name of names) {
-    const measures = allRooms.map((busy) => [describe(busy), () => timeReads(service, busy, name)] as const)
+    const measures = allRooms.map((busyRooms) => [describe(busyRooms), () => timeReads(service, busyRooms, name)] as const)
     const [shortest, ...longer] = Object.entries(await measureInRounds(bench.rounds, Object.fromEntries(measures)))
     const baseline = { name: shortest![0], values: shortest![1] }
     for (const [length, values] of longer) {
@@ -113,12 +113,12 @@ const measureReads = async (
 }
 
 /** Once a second, sends a fact to a busy room and then requests the given reads, one after the other. */
-const runDashboard = async (service: Service, busy: BusyRooms, names: readonly ReadName[], startsAt: number, seconds: number) => {
+const runDashboard = async (service: Service, busyRooms: BusyRooms, names: readonly ReadName[], startsAt: number, seconds: number) => {
   for (let second = 0; second < seconds; second += 1) {
     await delay(Math.max(0, startsAt + second * 1000 - performance.now()))
-    const target = await sendFact(service, busy)
+    const target = await sendFact(service, busyRooms)
     for (const name of names) {
-      await expectOk(await service.get(reads[name](target)))
+      await expectOk(await service.get(readPaths[name](target)))
     }
   }
 }
@@ -149,12 +149,12 @@ const measureCallbacksWhilePolling = async (bench: Bench, service: Service, long
   }
 }
 
-const measureThroughput = async (bench: Bench, service: Service, busy: BusyRooms): Promise<readonly Measurement[]> => {
+const measureThroughput = async (bench: Bench, service: Service, busyRooms: BusyRooms): Promise<readonly Measurement[]> => {
   const createSender = (series: CallbackSeries, from: number) => {
     const send = createCallbackSender(bench, service, series, from, Date.now())
     return (): Promise<CallbackLoad> => send({ connections, seconds: 1 })
   }
-  const { series, sent, facts } = busy
+  const { series, sent, facts } = busyRooms
   const loads = await measureInRounds(bench.rounds, {
     busy: createSender(series, sent),
     fresh: createSender({ ...series, run: 'fresh', shape: 'lives' }, 0),
@@ -173,9 +173,9 @@ const measureThroughput = async (bench: Bench, service: Service, busy: BusyRooms
 
 type Environment = Readonly<Record<string, string>>
 
-const importRooms = async (folder: string, allRooms: readonly BusyRooms[], env: Environment = {}): Promise<object> => {
+const importRooms = async (directory: string, allRooms: readonly BusyRooms[], env: Environment = {}): Promise<object> => {
   for (const { series, sent } of allRooms) {
-    await importCallbacks(folder, series, sent, env)
+    await importCallbacks(directory, series, sent, env)
   }
   return {}
 }
@@ -183,14 +183,14 @@ const importRooms = async (folder: string, allRooms: readonly BusyRooms[], env: 
 /** Starts a service on a copy of a ledger with the given rooms, because the measurements add facts to them. */
 const startWithRooms = async (bench: Bench, allRooms: readonly BusyRooms[]): Promise<Service> => {
   const name = allRooms.map(({ series }) => `${series.rooms}-${series.run}`).join('-')
-  const original = await bench.keep(name, (folder) => importRooms(folder, allRooms))
-  const folder = await bench.folder('busy-room')
-  await cp(original.folder, folder, { recursive: true })
-  return startAndCatchUp(bench, folder)
+  const original = await bench.keep(name, (directory) => importRooms(directory, allRooms))
+  const directory = await bench.folder('busy-room')
+  await cp(original.folder, directory, { recursive: true })
+  return startAndCatchUp(bench, directory)
 }
 
-const startAndCatchUp = async (bench: Bench, folder: string, env: Environment = {}): Promise<Service> => {
-  const service = await bench.service(folder, env)
+const startAndCatchUp = async (bench: Bench, directory: string, env: Environment = {}): Promise<Service> => {
+  const service = await bench.service(directory, env)
   await service.caughtUp()
   await waitUntilIdle(service.pid)
   return service
@@ -257,9 +257,9 @@ export const measureBusyRoomsOnEventStore = async (bench: Bench): Promise<readon
   }
   const run = `busy${Date.now().toString(36)}`
   const allRooms = [createBusyRooms(run, shortRoomCount, 100), createBusyRooms(run, 1, bench.isQuick ? 1_000 : 10_000)]
-  const folder = await bench.folder('busy-room')
+  const directory = await bench.folder('busy-room')
   const env = { EVENT_STORE_URL: server }
-  await importRooms(folder, allRooms, env)
-  const service = await startAndCatchUp(bench, folder, env)
+  await importRooms(directory, allRooms, env)
+  const service = await startAndCatchUp(bench, directory, env)
   return measureReads(bench, service, allRooms, ['newest page of the history', 'owner trail'], 'EventStoreDB, ')
 }

@@ -24,31 +24,33 @@ export const measureCacheMisses = async (bench: Bench): Promise<readonly Measure
   const rooms = warmUpCallbacks + connectionCounts.length * (bench.rounds + 1) * count
   const run = `miss${Date.now().toString(36)}`
   const createSeries = (receiver: string): CallbackSeries => ({ run: run + receiver, shape: 'endless', rooms, startedAt: 0 })
-  const createRooms = { connections: 128, count: rooms, ...noTimeLimit }
+  const roomCreationLoad = { connections: 128, count: rooms, ...noTimeLimit }
 
   const directory = await bench.folder('cache-misses')
   const firstInstance = await bench.service(directory, { EVENT_STORE_URL: server })
-  await createCallbackSender(bench, firstInstance, createSeries('s'))(createRooms)
-  const toFastify = createCallbackSender(bench, await bench.baseline(server), createSeries('f'))
-  await toFastify(createRooms)
+  await createCallbackSender(bench, firstInstance, createSeries('s'))(roomCreationLoad)
+  const sendToFastify = createCallbackSender(bench, await bench.baseline(server), createSeries('f'))
+  await sendToFastify(roomCreationLoad)
   await firstInstance.caughtUp()
   await firstInstance.stop()
 
   const service = await bench.service(directory, { EVENT_STORE_URL: server })
   await service.caughtUp()
-  const toService = createCallbackSender(bench, service, createSeries('s'), rooms)
-  await toService({ connections: 32, count: warmUpCallbacks, ...noTimeLimit })
+  const sendToService = createCallbackSender(bench, service, createSeries('s'), rooms)
+  await sendToService({ connections: 32, count: warmUpCallbacks, ...noTimeLimit })
 
-  const figures: Measurement[] = []
+  const measurements: Measurement[] = []
   for (const connections of connectionCounts) {
     const load = { connections, count, ...noTimeLimit }
     // The server's projections fall behind in each round. Waiting for them keeps them from slowing down the next round.
     const loads = await measureInRounds<'service' | 'fastify', CallbackLoad>(bench.rounds, {
-      service: () => service.caughtUp().then(() => toService(load)),
-      fastify: () => service.caughtUp().then(() => service.paused(() => toFastify(load))),
+      service: () => service.caughtUp().then(() => sendToService(load)),
+      fastify: () => service.caughtUp().then(() => service.whileSuspended(() => sendToFastify(load))),
     })
     const baseline = { name: 'Fastify + bare client', loads: loads.fastify }
-    figures.push(...compareCallbacks(`Uncached rooms, ${connections} connections`, loads.service, baseline, { rate: { atLeast: 0.6 } }))
+    measurements.push(
+      ...compareCallbacks(`Uncached rooms, ${connections} connections`, loads.service, baseline, { rate: { atLeast: 0.6 } }),
+    )
   }
-  return figures
+  return measurements
 }

@@ -11,28 +11,31 @@ const mixes = { 'whole lives': 'lives', 'owner changes': 'handedOn' } as const
 
 /** Measures realistic callbacks to 20,000 rooms. The baseline is Fastify with one synced SQLite file. */
 export const measureCallbacks = async (bench: Bench): Promise<readonly Measurement[]> => {
-  const figures: Measurement[] = []
+  const measurements: Measurement[] = []
   for (const [mix, shape] of Object.entries(mixes)) {
-    const folder = await bench.folder('callbacks')
+    const directory = await bench.folder('callbacks')
     const rooms = bench.isQuick ? 2_000 : 20_000
     const series: CallbackSeries = { run: 'bench', shape, rooms, startedAt: Date.now() - 3_600_000 }
-    const service = await bench.service(folder)
-    const toService = createCallbackSender(bench, service, series)
-    const toFile = createCallbackSender(bench, await bench.baseline(join(folder, 'baseline.db')), series)
+    const service = await bench.service(directory)
+    const sendToService = createCallbackSender(bench, service, series)
+    const sendToBaseline = createCallbackSender(bench, await bench.baseline(join(directory, 'baseline.db')), series)
     // Send the first callback of each room before measuring.
-    for (const send of [toService, toFile]) {
+    for (const send of [sendToService, sendToBaseline]) {
       await send({ connections: 32, count: rooms, seconds: 60 })
     }
 
     for (const connections of shape === 'lives' ? [32, 1] : [32]) {
-      const loads = await measureInRounds(bench.rounds, { service: () => toService({ connections }), file: () => toFile({ connections }) })
-      const what = `${mix}, ${connections === 1 ? '1 connection' : `${connections} connections`}`
+      const loads = await measureInRounds(bench.rounds, {
+        service: () => sendToService({ connections }),
+        file: () => sendToBaseline({ connections }),
+      })
+      const label = `${mix}, ${connections === 1 ? '1 connection' : `${connections} connections`}`
       const targets = connections === 1 ? {} : { rate: { atLeast: 0.5 }, p99: { atMost: 3 } }
-      figures.push(...compareCallbacks(what, loads.service, { name: 'Fastify + SQLite file', loads: loads.file }, targets))
+      measurements.push(...compareCallbacks(label, loads.service, { name: 'Fastify + SQLite file', loads: loads.file }, targets))
     }
-    figures.push({ what: `${mix}: resident memory afterward`, unit: 'MB', values: [service.memoryMb()], target: { atMost: 400 } })
+    measurements.push({ what: `${mix}: resident memory afterward`, unit: 'MB', values: [service.memoryMb()], target: { atMost: 400 } })
     await service.caughtUp()
-    figures.push({
+    measurements.push({
       what: `${mix}: peak memory, against the Helm chart's limit`,
       unit: 'MB',
       values: [peakResidentMb(service.pid)],
@@ -40,5 +43,5 @@ export const measureCallbacks = async (bench: Bench): Promise<readonly Measureme
     })
     await service.stop()
   }
-  return figures
+  return measurements
 }

@@ -10,17 +10,17 @@ import type { Service } from '../service.js'
 
 /** Measures one consumer that reads a whole ledger. The baseline reads the same events directly from the store. */
 export const measureCatchUp = async (bench: Bench): Promise<readonly Measurement[]> => {
-  const { folder, events } = await bench.ledger('middle')
+  const { folder: directory, events } = await bench.ledger('middle')
   // The baseline needs a copy because the service locks its database file.
   const copy = join(await bench.folder('scan'), 'room-ledger.db')
-  await copyFile(join(folder, 'room-ledger.db'), copy)
-  const scan = bench.child('scan.ts', [copy])
-  const service = await bench.service(folder)
+  await copyFile(join(directory, 'room-ledger.db'), copy)
+  const scanner = bench.child('scan.ts', [copy])
+  const service = await bench.service(directory)
   await service.caughtUp()
-  await Promise.all([scan, service].map(({ pid }) => waitUntilIdle(pid)))
+  await Promise.all([scanner, service].map(({ pid }) => waitUntilIdle(pid)))
   const rates = await measureInRounds(bench.rounds, {
-    service: () => consume(service, events),
-    scan: async () => (await scan.ask<{ rate: number }>({})).rate,
+    service: () => measureFeedRate(service, events),
+    scan: async () => (await scanner.request<{ rate: number }>({})).rate,
   })
   const baseline = { name: 'direct store scan', values: rates.scan }
   return [
@@ -35,21 +35,23 @@ export const measureCatchUp = async (bench: Bench): Promise<readonly Measurement
 }
 
 /** @returns events per second */
-const consume = ({ url, secret }: Service, count: number): Promise<number> =>
+const measureFeedRate = ({ url, secret }: Service, count: number): Promise<number> =>
   new Promise((resolve, reject) => {
     const { hostname, port } = new URL(url)
-    const begun = performance.now()
+    const startedAt = performance.now()
     const socket = connect(Number(port), hostname)
-    const scan = countEvents({ onHead: (status) => status !== 200 && reject(new Error(`the stream responded with ${status}`)) })
+    const countEventsInChunk = countEvents({
+      onHead: (status) => status !== 200 && reject(new Error(`The event stream responded with status ${status}.`)),
+    })
     let events = 0
     socket.on('data', (chunk) => {
-      events += scan(chunk)
+      events += countEventsInChunk(chunk)
       if (events < count) {
         return
       }
-      resolve(events / ((performance.now() - begun) / 1000))
+      resolve(events / ((performance.now() - startedAt) / 1000))
       socket.destroy()
     })
-    socket.on('error', reject).on('close', () => reject(new Error(`the stream ended after ${events} events`)))
+    socket.on('error', reject).on('close', () => reject(new Error(`The event stream ended after ${events} of ${count} events.`)))
     socket.write(`GET /v1/events/stream?after=start HTTP/1.1\r\nHost: bench\r\nAuthorization: Bearer ${secret}\r\n\r\n`)
   })

@@ -6,53 +6,67 @@ import type { SenderJob } from '../baselines/sender.js'
 import { waitUntilIdle } from '../idle.js'
 import { measureInRounds } from '../rounds.js'
 
-const batch = 500
+const batchSize = 500
 
 /** Measures delivering a whole ledger to a webhook. The baseline sends the same requests with bare undici. */
 export const measureDeliveries = async (bench: Bench): Promise<readonly Measurement[]> => {
   // Use a copy, because webhook positions are written to the ledger.
-  const folder = await bench.folder('deliveries')
-  await cp((await bench.ledger('middle')).folder, folder, { recursive: true })
-  const service = await bench.service(folder, { DELIVERY_ALLOW: '127.0.0.1' })
+  const directory = await bench.folder('deliveries')
+  await cp((await bench.ledger('middle')).folder, directory, { recursive: true })
+  const service = await bench.service(directory, { DELIVERY_ALLOW: '127.0.0.1' })
   await service.caughtUp()
   await waitUntilIdle(service.pid)
   const receiver = bench.child('baselines/receiver.ts')
   const sender = bench.child('baselines/sender.ts')
-  const count = (order: ReceiverJob) => receiver.ask<{ url: string; rate: number }>(order)
-  const { url } = await count({})
+  const countDeliveries = (job: ReceiverJob) => receiver.request<{ url: string; rate: number }>(job)
+  const { url } = await countDeliveries({})
   const { seconds } = bench
-  const { events } = (await (await service.get(`/v1/events?limit=${batch}`)).json()) as { events: readonly object[] }
+  const { events } = (await (await service.get(`/v1/events?limit=${batchSize}`)).json()) as { events: readonly object[] }
 
-  const bySender = (body: string, callers: number) => async (): Promise<number> => {
-    const [{ rate }] = await Promise.all([count({ seconds }), sender.ask({ url, body, callers, seconds } satisfies SenderJob)])
+  const createBaselineRound = (body: string, callers: number) => async (): Promise<number> => {
+    const [{ rate }] = await Promise.all([
+      countDeliveries({ seconds }),
+      sender.request({ url, body, callers, seconds } satisfies SenderJob),
+    ])
     return rate
   }
-  const byWebhook = (more: object) => async (): Promise<number> => {
-    const call = async (method: string, body?: object): Promise<void> => {
+  const createWebhookRound = (webhookOptions: object) => async (): Promise<number> => {
+    const requestWebhook = async (method: string, body?: object): Promise<void> => {
       const headers = { Authorization: `Bearer ${service.secret}`, ...(body && { 'Content-Type': 'application/json' }) }
-      const answer = await fetch(`${service.url}/v1/webhooks/bench`, { method, headers, ...(body && { body: JSON.stringify(body) }) })
-      if (!answer.ok) {
-        throw new Error(await answer.text())
+      const response = await fetch(`${service.url}/v1/webhooks/bench`, { method, headers, ...(body && { body: JSON.stringify(body) }) })
+      if (!response.ok) {
+        throw new Error(await response.text())
       }
     }
-    const counting = count({ seconds })
-    await call('PUT', { url, from: 'start', ...more })
-    const { rate } = await counting
-    await call('DELETE')
+    const countPromise = countDeliveries({ seconds })
+    await requestWebhook('PUT', { url, from: 'start', ...webhookOptions })
+    const { rate } = await countPromise
+    await requestWebhook('DELETE')
     await waitUntilIdle(service.pid)
     return rate
   }
-  const one = await measureInRounds(bench.rounds, { webhook: byWebhook({}), undici: bySender(JSON.stringify(events[0]), 32) })
-  const many = await measureInRounds(bench.rounds, { webhook: byWebhook({ batch }), undici: bySender(JSON.stringify(events), 1) })
-  const baseline = (values: readonly number[]) => ({ name: 'bare undici', values })
+  const singleRates = await measureInRounds(bench.rounds, {
+    webhook: createWebhookRound({}),
+    undici: createBaselineRound(JSON.stringify(events[0]), 32),
+  })
+  const batchRates = await measureInRounds(bench.rounds, {
+    webhook: createWebhookRound({ batch: batchSize }),
+    undici: createBaselineRound(JSON.stringify(events), 1),
+  })
+  const createBaseline = (values: readonly number[]) => ({ name: 'bare undici', values })
   return [
     {
       what: 'webhook: events per second, one at a time',
       unit: '/s',
-      values: one.webhook,
-      baseline: baseline(one.undici),
+      values: singleRates.webhook,
+      baseline: createBaseline(singleRates.undici),
       target: { atLeast: 0.1 },
     },
-    { what: `webhook: events per second, in batches of ${batch}`, unit: '/s', values: many.webhook, baseline: baseline(many.undici) },
+    {
+      what: `webhook: events per second, in batches of ${batchSize}`,
+      unit: '/s',
+      values: batchRates.webhook,
+      baseline: createBaseline(batchRates.undici),
+    },
   ]
 }

@@ -16,44 +16,44 @@ export const measureEventStore = async (bench: Bench): Promise<readonly Measurem
     return []
   }
   const run = `bench${Date.now().toString(36)}`
-  const series = (who: string): CallbackSeries => ({
-    run: `${run}${who}`,
+  const createSeries = (suffix: string): CallbackSeries => ({
+    run: `${run}${suffix}`,
     shape: 'lives',
     rooms: 10_000_000,
     startedAt: Date.now() - 6 * 3_600_000,
   })
   const service = await bench.service(await bench.folder('eventstore'), { EVENT_STORE_URL: server })
-  const toService = createCallbackSender(bench, service, series('s'))
-  await toService({ connections: 32, count: 2_000, seconds: 30 })
-  const toFastify = createCallbackSender(bench, await bench.baseline(server), series('f'))
+  const sendToService = createCallbackSender(bench, service, createSeries('s'))
+  await sendToService({ connections: 32, count: 2_000, seconds: 30 })
+  const sendToFastify = createCallbackSender(bench, await bench.baseline(server), createSeries('f'))
   const client = bench.child('baselines/client.ts', [server])
   let from = 0
-  const byClient = async (callers: number): Promise<LoadResult> => {
-    const order: ClientJob = { series: series('c'), from, callers, seconds: bench.seconds }
-    const load = await client.ask<LoadResult>(order)
+  const appendWithClient = async (callers: number): Promise<LoadResult> => {
+    const job: ClientJob = { series: createSeries('c'), from, callers, seconds: bench.seconds }
+    const load = await client.request<LoadResult>(job)
     from += load.count + callers
     return load
   }
 
   /** The server's projections fall behind in each round. Waiting for them keeps them from slowing down the next round. */
-  const rested = (round: () => Promise<LoadResult>): Promise<LoadResult> => service.caughtUp().then(round)
+  const runAfterCatchUp = (round: () => Promise<LoadResult>): Promise<LoadResult> => service.caughtUp().then(round)
 
-  const figures: Measurement[] = []
+  const measurements: Measurement[] = []
   for (const connections of [1, 32, 128]) {
     const loads = await measureInRounds<'service' | 'fastify' | 'client', LoadResult>(bench.rounds, {
-      service: () => rested(() => toService({ connections })),
-      fastify: () => rested(() => service.paused(() => toFastify({ connections }))),
-      client: () => rested(() => service.paused(() => byClient(connections))),
+      service: () => runAfterCatchUp(() => sendToService({ connections })),
+      fastify: () => runAfterCatchUp(() => service.whileSuspended(() => sendToFastify({ connections }))),
+      client: () => runAfterCatchUp(() => service.whileSuspended(() => appendWithClient(connections))),
     })
-    const what = `EventStoreDB, ${connections} connection${connections === 1 ? '' : 's'}`
+    const label = `EventStoreDB, ${connections} connection${connections === 1 ? '' : 's'}`
     const targets = connections === 1 ? { p50: { atMost: 1.5 } } : { rate: { atLeast: 0.75 } }
     const baseline = { name: 'Fastify + bare client', loads: loads.fastify as readonly CallbackLoad[] }
-    figures.push(...compareCallbacks(what, loads.service as readonly CallbackLoad[], baseline, targets))
+    measurements.push(...compareCallbacks(label, loads.service as readonly CallbackLoad[], baseline, targets))
     const rates = {
       values: loads.service.map(({ rate }) => rate),
       baseline: { name: 'bare client', values: loads.client.map(({ rate }) => rate) },
     }
-    figures.push({ what: `${what}: callbacks per second`, unit: '/s', ...rates })
+    measurements.push({ what: `${label}: callbacks per second`, unit: '/s', ...rates })
   }
-  return figures
+  return measurements
 }

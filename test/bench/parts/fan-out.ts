@@ -9,8 +9,8 @@ export const measureFanOut = async ({ rounds, isQuick }: Bench): Promise<readonl
   if (violations.length > 0) {
     throw new Error(violations.join('\n'))
   }
-  const [alone, beside] = figures['callbacks p99 ms']
-  const baseline = { name: 'without subscribers', values: alone! }
+  const [withoutSubscribers, withSubscribers] = figures['callbacks p99 ms']
+  const baseline = { name: 'without subscribers', values: withoutSubscribers! }
   return [
     { what: 'feed: 1,000 subscribers, 200 events/s: delivery p50', unit: 'ms', values: figures['delivery p50 ms'] },
     {
@@ -19,6 +19,6 @@ export const measureFanOut = async ({ rounds, isQuick }: Bench): Promise<readonl
       values: figures['delivery p99 ms'],
       target: { atMost: 300 },
     },
-    { what: "feed: 1,000 subscribers, callbacks' p99", unit: 'ms', values: beside!, baseline, target: { atMost: 1.2 } },
+    { what: "feed: 1,000 subscribers, callbacks' p99", unit: 'ms', values: withSubscribers!, baseline, target: { atMost: 1.2 } },
   ]
 }

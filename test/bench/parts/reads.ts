@@ -17,7 +17,7 @@ const pages: Readonly<Record<string, (room: string, account: string) => string>>
 }
 
 /** The targets, as fractions of the throughput of bare Fastify. */
-const shareOfBare = { room: 0.5, 'page of the history': 0.3, 'owner trail': 0.3, 'list of rooms': 0.4 }
+const targetRatios = { room: 0.5, 'page of the history': 0.3, 'owner trail': 0.3, 'list of rooms': 0.4 }
 
 interface Creation {
   readonly RoomInfo: { readonly RoomId: string; readonly Owner_Account: string }
@@ -34,7 +34,7 @@ export const listEndpointPaths = ({ series }: Ledger, page: string): readonly st
 export const measureReads = async (bench: Bench): Promise<readonly Measurement[]> => {
   const generator = bench.generator()
   const seconds = bench.seconds / 2
-  const readerOf = async (ledger: Ledger) => {
+  const startReader = async (ledger: Ledger) => {
     const { url, secret, pid, caughtUp } = await bench.service(ledger.folder)
     await caughtUp()
     await waitUntilIdle(pid)
@@ -42,27 +42,33 @@ export const measureReads = async (bench: Bench): Promise<readonly Measurement[]
       generator.run({ url, secret, paths: listEndpointPaths(ledger, page), connections, seconds })
   }
   const [small, large] = [await bench.ledger('small'), await bench.ledger('large')]
-  const fromSmall = await readerOf(small)
-  const fromLarge = await readerOf(large)
+  const readSmallLedger = await startReader(small)
+  const readLargeLedger = await startReader(large)
   const { url } = await bench.baseline()
-  const bare = () => generator.run({ url, secret: '', paths: ['/v1/rooms/a-room'], connections: 32, seconds })
+  const readBaseline = () => generator.run({ url, secret: '', paths: ['/v1/rooms/a-room'], connections: 32, seconds })
 
-  const figures: Measurement[] = []
-  for (const [page, atLeast] of Object.entries(shareOfBare)) {
-    const contenders = { service: fromLarge(page, 32), bare }
+  const measurements: Measurement[] = []
+  for (const [page, atLeast] of Object.entries(targetRatios)) {
+    const measures = { service: readLargeLedger(page, 32), bare: readBaseline }
     // Warm-up round: the rooms are read for the first time, and the JIT is still compiling.
-    await measureInRounds(3, contenders)
-    const loads = await measureInRounds(bench.rounds, contenders)
-    const [values, baseline] = [loads.service, loads.bare].map((each) => each.map(({ rate }) => rate))
-    const what = `${page}, 32 connections`
-    figures.push({ what, unit: '/s', values: values!, baseline: { name: 'bare Fastify', values: baseline! }, target: { atLeast } })
+    await measureInRounds(3, measures)
+    const loads = await measureInRounds(bench.rounds, measures)
+    const [values, baseline] = [loads.service, loads.bare].map((results) => results.map(({ rate }) => rate))
+    const label = `${page}, 32 connections`
+    measurements.push({
+      what: label,
+      unit: '/s',
+      values: values!,
+      baseline: { name: 'bare Fastify', values: baseline! },
+      target: { atLeast },
+    })
   }
   for (const page of Object.keys(pages)) {
-    const loads = await measureInRounds(bench.rounds, { large: fromLarge(page, 4), small: fromSmall(page, 4) })
-    const [values, baseline] = [loads.large, loads.small].map((each) => each.map(({ p99 }) => p99))
+    const loads = await measureInRounds(bench.rounds, { large: readLargeLedger(page, 4), small: readSmallLedger(page, 4) })
+    const [values, baseline] = [loads.large, loads.small].map((results) => results.map(({ p99 }) => p99))
     const name = `${small.events.toLocaleString('en')} events`
-    const what = `${page} of ${large.events.toLocaleString('en')} events: p99`
-    figures.push({ what, unit: 'ms', values: values!, baseline: { name, values: baseline! }, target: { atMost: 1.5 } })
+    const label = `${page} of ${large.events.toLocaleString('en')} events: p99`
+    measurements.push({ what: label, unit: 'ms', values: values!, baseline: { name, values: baseline! }, target: { atMost: 1.5 } })
   }
-  return figures
+  return measurements
 }

@@ -12,14 +12,14 @@ export const measureRebuild = async (bench: Bench): Promise<readonly Measurement
   const large = await bench.ledger('large')
   return [
     { what: `import of ${large.events.toLocaleString('en')} callbacks`, unit: '/s', values: [large.importRate] },
-    ...(await rebuildOf(bench, middle, bench.rounds, 15)),
-    ...(await rebuildOf(bench, large, 1, 150)),
+    ...(await measureLedgerRebuild(bench, middle, bench.rounds, 15)),
+    ...(await measureLedgerRebuild(bench, large, 1, 150)),
   ]
 }
 
-const rebuildOf = async (
+const measureLedgerRebuild = async (
   bench: Bench,
-  { folder, events }: Ledger,
+  { folder: directory, events }: Ledger,
   rounds: number,
   targetSeconds: number,
 ): Promise<readonly Measurement[]> => {
@@ -27,43 +27,43 @@ const rebuildOf = async (
   const liveP99: number[] = []
   const memoryMb: number[] = []
   for (let round = 0; round < rounds; round += 1) {
-    await rm(join(folder, 'derived'), { recursive: true, force: true })
-    const begun = performance.now()
-    const service = await bench.service(folder)
+    await rm(join(directory, 'derived'), { recursive: true, force: true })
+    const startedAt = performance.now()
+    const service = await bench.service(directory)
     const probe = probeLiveness(service.url)
     await service.caughtUp()
-    seconds.push((performance.now() - begun) / 1000)
+    seconds.push((performance.now() - startedAt) / 1000)
     liveP99.push(percentile(await probe.end(), 0.99))
     memoryMb.push(service.memoryMb())
     await service.stop()
   }
-  const size = `rebuild of ${events.toLocaleString('en')} events`
+  const label = `rebuild of ${events.toLocaleString('en')} events`
   return [
-    { what: size, unit: 's', values: seconds, target: { atMost: targetSeconds } },
-    { what: `${size}: \`/health/live\` meanwhile, p99`, unit: 'ms', values: liveP99, target: { atMost: 50 } },
-    { what: `${size}: resident memory afterward`, unit: 'MB', values: memoryMb, target: { atMost: 400 } },
+    { what: label, unit: 's', values: seconds, target: { atMost: targetSeconds } },
+    { what: `${label}: \`/health/live\` meanwhile, p99`, unit: 'ms', values: liveP99, target: { atMost: 50 } },
+    { what: `${label}: resident memory afterward`, unit: 'MB', values: memoryMb, target: { atMost: 400 } },
   ]
 }
 
-const everyMs = 20
+const probeIntervalMs = 20
 
 /** A slow response also counts for the requests that would have been sent while it was pending. */
 const probeLiveness = (url: string) => {
-  const took: number[] = []
-  let isOver = false
-  const conversation = sendRequests(url, {
-    next: () => (isOver ? undefined : delay(everyMs, 'GET /health/live HTTP/1.1\r\nHost: bench\r\n\r\n')),
-    answered: (_, ms) => {
-      for (let left = ms; left > 0; left -= everyMs) {
-        took.push(left)
+  const latenciesMs: number[] = []
+  let isStopped = false
+  const polling = sendRequests(url, {
+    next: () => (isStopped ? undefined : delay(probeIntervalMs, 'GET /health/live HTTP/1.1\r\nHost: bench\r\n\r\n')),
+    onResponse: (_, latencyMs) => {
+      for (let remainingMs = latencyMs; remainingMs > 0; remainingMs -= probeIntervalMs) {
+        latenciesMs.push(remainingMs)
       }
     },
   })
   return {
     end: async (): Promise<readonly number[]> => {
-      isOver = true
-      await conversation
-      return took
+      isStopped = true
+      await polling
+      return latenciesMs
     },
   }
 }

@@ -11,11 +11,11 @@ import { listEndpointPaths } from './reads.js'
 /** Compares a large ledger with a medium one. Callbacks and reads should barely depend on the size. */
 export const measureScale = async (bench: Bench): Promise<readonly Measurement[]> => {
   const generator = bench.generator()
-  const loadsOn = async (ledger: Ledger): Promise<Readonly<Record<string, () => Promise<LoadResult>>>> => {
-    const folder = await bench.folder('scale')
+  const prepareLoads = async (ledger: Ledger): Promise<Readonly<Record<string, () => Promise<LoadResult>>>> => {
+    const directory = await bench.folder('scale')
     // Preserve timestamps, because the service treats a file with a different modification time as altered.
-    await cp(ledger.folder, folder, { recursive: true, preserveTimestamps: true })
-    const service = await bench.service(folder)
+    await cp(ledger.folder, directory, { recursive: true, preserveTimestamps: true })
+    const service = await bench.service(directory)
     await service.caughtUp()
     await waitUntilIdle(service.pid)
     const { url, secret } = service
@@ -28,20 +28,20 @@ export const measureScale = async (bench: Bench): Promise<readonly Measurement[]
     return { ...Object.fromEntries(reads), callbacks: () => send({ connections: 32 }) }
   }
   const [middle, large] = [await bench.ledger('middle'), await bench.ledger('large')]
-  const [onMiddle, onLarge] = [await loadsOn(middle), await loadsOn(large)]
-  const [fewer, many] = [middle, large].map(({ events }) => `${events.toLocaleString('en')} events`)
+  const [middleLoads, largeLoads] = [await prepareLoads(middle), await prepareLoads(large)]
+  const [middleLabel, largeLabel] = [middle, large].map(({ events }) => `${events.toLocaleString('en')} events`)
 
-  const figures: Measurement[] = []
-  for (const what of Object.keys(onLarge)) {
-    const loads = await measureInRounds(bench.rounds, { large: onLarge[what]!, middle: onMiddle[what]! })
-    const [values, baseline] = [loads.large, loads.middle].map((each) => each.map(({ rate }) => rate))
-    figures.push({
-      what: `${what}, ${many}`,
+  const measurements: Measurement[] = []
+  for (const loadName of Object.keys(largeLoads)) {
+    const loads = await measureInRounds(bench.rounds, { large: largeLoads[loadName]!, middle: middleLoads[loadName]! })
+    const [values, baseline] = [loads.large, loads.middle].map((results) => results.map(({ rate }) => rate))
+    measurements.push({
+      what: `${loadName}, ${largeLabel}`,
       unit: '/s',
       values: values!,
-      baseline: { name: fewer!, values: baseline! },
+      baseline: { name: middleLabel!, values: baseline! },
       target: { atLeast: 0.83 },
     })
   }
-  return figures
+  return measurements
 }

@@ -16,30 +16,30 @@ const shapes: Readonly<Record<string, CallbackSeries>> = {
   'bodies of 10 KB': { run: 'padded', shape: 'padded', rooms, startedAt },
 }
 
-/** Measures less common callback workloads, to catch optimizations that help only the usual one. */
+/** Measures less common callback workloads, to catch optimizations that help only the most common workload. */
 export const measureWorkloadShapes = async (bench: Bench): Promise<readonly Measurement[]> => {
-  const folder = await bench.folder('shapes')
+  const directory = await bench.folder('shapes')
   // These rooms are no longer cached when their next callback arrives.
   const facts = bench.isQuick ? 1_000 : 10_000
-  const deep: CallbackSeries = { run: 'deep', shape: 'endless', rooms: 10, startedAt }
-  await importCallbacks(folder, deep, deep.rooms * facts)
+  const longRooms: CallbackSeries = { run: 'deep', shape: 'endless', rooms: 10, startedAt }
+  await importCallbacks(directory, longRooms, longRooms.rooms * facts)
 
-  const service = await bench.service(folder)
+  const service = await bench.service(directory)
   await service.caughtUp()
-  const baseline = await bench.baseline(join(folder, 'baseline.db'))
-  const figures: Measurement[] = []
-  const measure = async (what: string, series: CallbackSeries, from = 0): Promise<void> => {
-    const sender = (receiver: Receiver, first: number) => {
-      const send = createCallbackSender(bench, receiver, series, first)
+  const baseline = await bench.baseline(join(directory, 'baseline.db'))
+  const measurements: Measurement[] = []
+  const measure = async (label: string, series: CallbackSeries, from = 0): Promise<void> => {
+    const createSender = (receiver: Receiver, firstIndex: number) => {
+      const send = createCallbackSender(bench, receiver, series, firstIndex)
       return (): Promise<CallbackLoad> => send({ connections, seconds: bench.seconds / 2 })
     }
-    const loads = await measureInRounds(bench.rounds, { service: sender(service, from), baseline: sender(baseline, from) })
-    const [rate, , p99] = compareCallbacks(what, loads.service, { name: 'Fastify + SQLite file', loads: loads.baseline })
-    figures.push(rate!, p99!)
+    const loads = await measureInRounds(bench.rounds, { service: createSender(service, from), baseline: createSender(baseline, from) })
+    const [rate, , p99] = compareCallbacks(label, loads.service, { name: 'Fastify + SQLite file', loads: loads.baseline })
+    measurements.push(rate!, p99!)
   }
-  await measure(`10 rooms with ${facts.toLocaleString('en')} facts`, deep, deep.rooms * facts)
-  for (const [what, series] of Object.entries(shapes)) {
-    await measure(what, series)
+  await measure(`10 rooms with ${facts.toLocaleString('en')} facts`, longRooms, longRooms.rooms * facts)
+  for (const [label, series] of Object.entries(shapes)) {
+    await measure(label, series)
   }
-  return figures
+  return measurements
 }

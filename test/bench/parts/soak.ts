@@ -11,113 +11,113 @@ const rooms = 300
 const subscribers = 200
 
 /** The duration (ten minutes) and the number of facts per room. */
-const sizeOf = ({ isQuick }: Bench) => (isQuick ? { minutes: 4, seconds: 5, facts: 20 } : { minutes: 10, seconds: 60, facts: 1_000 })
+const getSoakSize = ({ isQuick }: Bench) => (isQuick ? { minutes: 4, seconds: 5, facts: 20 } : { minutes: 10, seconds: 60, facts: 1_000 })
 
-const pagesOfRooms = Array.from({ length: rooms }, (_, slot) =>
+const roomPaths = Array.from({ length: rooms }, (_, slot) =>
   ['', '/history', '/owners?limit=50'].map((page) => `/v1/rooms/soak-${slot}${page}`),
 ).flat()
 
 /** @param memory one sample per minute */
-const flatness = (what: string, memory: readonly number[]): readonly Measurement[] => [
+const summarizeMemory = (label: string, memory: readonly number[]): readonly Measurement[] => [
   {
-    what: `${what}: resident memory, second half`,
+    what: `${label}: resident memory, second half`,
     unit: 'MB',
     values: memory.slice(memory.length / 2),
     baseline: { name: 'first half', values: memory.slice(0, memory.length / 2) },
     target: { atMost: 1.1 },
   },
-  { what: `${what}: resident memory, maximum`, unit: 'MB', values: [Math.max(...memory)], target: { atMost: 400 } },
+  { what: `${label}: resident memory, maximum`, unit: 'MB', values: [Math.max(...memory)], target: { atMost: 400 } },
 ]
 
 /** Runs ten minutes of callbacks and reads, and nothing else, against rooms with a long history. */
 export const runRoomSoak = async (bench: Bench): Promise<readonly Measurement[]> => {
-  const { minutes, seconds, facts } = sizeOf(bench)
-  const folder = await bench.folder('soak')
+  const { minutes, seconds, facts } = getSoakSize(bench)
+  const directory = await bench.folder('soak')
   const series: CallbackSeries = { run: 'soak', shape: 'reused', rooms, startedAt: Date.now() - 3_600_000 }
   let from = rooms * facts
-  await importCallbacks(folder, series, from)
-  const { url, secret, memoryMb } = await bench.service(folder)
+  await importCallbacks(directory, series, from)
+  const { url, secret, memoryMb } = await bench.service(directory)
   const [vendor, readers] = [bench.generator(), bench.generator()]
   const memory: number[] = []
   for (let minute = 0; minute < minutes; minute += 1) {
     const [callbacks] = await Promise.all([
       vendor.run({ url, series, from, connections: 32, seconds, perSecond: 100 }),
-      readers.run({ url, secret, paths: pagesOfRooms, connections: 4, seconds, perSecond: 50 }),
+      readers.run({ url, secret, paths: roomPaths, connections: 4, seconds, perSecond: 50 }),
     ])
     from += callbacks.count
     memory.push(memoryMb())
   }
-  return flatness('soak of 300 long rooms', memory)
+  return summarizeMemory('soak of 300 long rooms', memory)
 }
 
 /** Adds commands, 200 subscribers, and a full export every minute to the same load. This reveals memory that grows over time. */
 export const runFullSoak = async (bench: Bench): Promise<readonly Measurement[]> => {
-  const { minutes, seconds, facts } = sizeOf(bench)
+  const { minutes, seconds, facts } = getSoakSize(bench)
   const sandbox = createSandbox({ sdkAppId, secretKey, adminAccounts: [adminAccount], createIntervalMs: 0 })
-  await using afterwards = new AsyncDisposableStack()
-  afterwards.defer(sandbox.close)
+  await using cleanup = new AsyncDisposableStack()
+  cleanup.defer(sandbox.close)
   await sandbox.listen(0)
-  const folder = await bench.folder('soak')
+  const directory = await bench.folder('soak')
   const series: CallbackSeries = { run: 'soak', shape: 'reused', rooms, startedAt: Date.now() - 3_600_000 }
   let from = rooms * facts
-  await importCallbacks(folder, series, from)
-  const service = await bench.service(folder, { LIVE_BASE_URL: sandbox.url })
+  await importCallbacks(directory, series, from)
+  const service = await bench.service(directory, { LIVE_BASE_URL: sandbox.url })
   const { url, secret } = service
   sandbox.setCallback(`${url}/callbacks/live`, token)
-  const listeners = { url: `${url}/v1/events/stream?after=now`, secret, subscribers, sampleEvery: subscribers }
-  await bench.child('../support/chaos/feed-crowd.ts').ask({ connect: listeners })
+  const subscriberOptions = { url: `${url}/v1/events/stream?after=now`, secret, subscribers, sampleEvery: subscribers }
+  await bench.child('../support/chaos/feed-crowd.ts').request({ connect: subscriberOptions })
 
   const [vendor, dashboard, readers] = [bench.generator(), bench.generator(), bench.generator()]
-  const pages = ['/v1/rooms?limit=50', '/v1/operations?limit=50', ...pagesOfRooms]
+  const paths = ['/v1/rooms?limit=50', '/v1/operations?limit=50', ...roomPaths]
 
-  const minute = async (index: number) => {
+  const runMinute = async (index: number) => {
     const [callbacks, commands, reads, lag] = await Promise.all([
       vendor.run({ url, series, from, connections: 32, seconds, perSecond: 100 }),
       dashboard.run({ url, secret, creates: `soak-by-command-${index}`, connections: 4, seconds, perSecond: 5 }),
-      readers.run({ url, secret, paths: pages, connections: 4, seconds, perSecond: 50 }),
-      maxLag(service, seconds),
-      takeExport(service),
+      readers.run({ url, secret, paths, connections: 4, seconds, perSecond: 50 }),
+      measureMaxLag(service, seconds),
+      downloadExport(service),
     ])
     from += callbacks.count
     return { callbacks, commands, reads, lag, memoryMb: service.memoryMb() }
   }
-  const measured: Awaited<ReturnType<typeof minute>>[] = []
+  const samples: Awaited<ReturnType<typeof runMinute>>[] = []
   for (let index = 0; index < minutes; index += 1) {
-    measured.push(await minute(index))
+    samples.push(await runMinute(index))
   }
 
-  const loads = (what: string, loadOf: (one: (typeof measured)[number]) => LoadResult): readonly Measurement[] => [
-    { what: `soak: ${what}`, unit: '/s', values: measured.map((one) => loadOf(one).rate) },
-    { what: `soak: ${what}, p99`, unit: 'ms', values: measured.map((one) => loadOf(one).p99) },
+  const summarizeLoads = (label: string, getLoad: (sample: (typeof samples)[number]) => LoadResult): readonly Measurement[] => [
+    { what: `soak: ${label}`, unit: '/s', values: samples.map((sample) => getLoad(sample).rate) },
+    { what: `soak: ${label}, p99`, unit: 'ms', values: samples.map((sample) => getLoad(sample).p99) },
   ]
   return [
-    ...loads('callbacks', ({ callbacks }) => callbacks),
-    ...loads('commands', ({ commands }) => commands),
-    ...loads('reads', ({ reads }) => reads),
+    ...summarizeLoads('callbacks', ({ callbacks }) => callbacks),
+    ...summarizeLoads('commands', ({ commands }) => commands),
+    ...summarizeLoads('reads', ({ reads }) => reads),
     {
       what: 'soak: projection lag in events, maximum',
       unit: '',
-      values: measured.map(({ lag }) => lag),
+      values: samples.map(({ lag }) => lag),
       target: { atMost: 1000 },
     },
-    ...flatness(
+    ...summarizeMemory(
       'soak',
-      measured.map(({ memoryMb }) => memoryMb),
+      samples.map(({ memoryMb }) => memoryMb),
     ),
   ]
 }
 
-const maxLag = async ({ get }: Service, seconds: number): Promise<number> => {
-  let longest = 0
-  for (const end = performance.now() + seconds * 1000; performance.now() < end; await delay(1000)) {
+const measureMaxLag = async ({ get }: Service, seconds: number): Promise<number> => {
+  let maxLag = 0
+  for (const deadline = performance.now() + seconds * 1000; performance.now() < deadline; await delay(1000)) {
     const { items } = (await (await get('/v1/projections')).json()) as { readonly items: readonly { readonly lag: number }[] }
-    longest = Math.max(longest, ...items.map(({ lag }) => lag))
+    maxLag = Math.max(maxLag, ...items.map(({ lag }) => lag))
   }
-  return longest
+  return maxLag
 }
 
 /** @throws Error if the export is truncated */
-const takeExport = async ({ get }: Service): Promise<void> => {
+const downloadExport = async ({ get }: Service): Promise<void> => {
   const { body } = await get('/v1/audit/export?format=ndjson')
   for await (const _ of body!) {
   }

@@ -6,23 +6,23 @@ import { measureInRounds } from '../rounds.js'
 export const measureStartup = async (bench: Bench): Promise<readonly Measurement[]> => {
   const middle = await bench.ledger('middle')
   const large = await bench.ledger('large')
-  const startOf = async (folder: string): Promise<number> => {
-    const begun = performance.now()
-    const service = await bench.service(folder)
+  const timeStartup = async (directory: string): Promise<number> => {
+    const startedAt = performance.now()
+    const service = await bench.service(directory)
     await service.caughtUp()
-    const seconds = (performance.now() - begun) / 1000
+    const seconds = (performance.now() - startedAt) / 1000
     await service.stop()
     return seconds
   }
-  const seconds = await measureInRounds(bench.rounds, { middle: () => startOf(middle.folder), large: () => startOf(large.folder) })
-  const [fewer, many] = [middle, large].map(({ events }) => `${events.toLocaleString('en')} events`)
+  const seconds = await measureInRounds(bench.rounds, { middle: () => timeStartup(middle.folder), large: () => timeStartup(large.folder) })
+  const [middleLabel, largeLabel] = [middle, large].map(({ events }) => `${events.toLocaleString('en')} events`)
   return [
-    { what: `start with ${fewer}`, unit: 's', values: seconds.middle, target: { atMost: 3 } },
+    { what: `start with ${middleLabel}`, unit: 's', values: seconds.middle, target: { atMost: 3 } },
     {
-      what: `start with ${many}`,
+      what: `start with ${largeLabel}`,
       unit: 's',
       values: seconds.large,
-      baseline: { name: fewer!, values: seconds.middle },
+      baseline: { name: middleLabel!, values: seconds.middle },
       target: { atMost: 1.2 },
     },
   ]
