@@ -14,8 +14,8 @@ export const auditStepsIn = (world: World, env: Readonly<Record<string, string>>
     return { status: response.status, text: await response.text() }
   }
   /** Runs a `room-ledger` command with the service's settings. */
-  const run = (args: readonly string[], moreEnv: Readonly<Record<string, string>> = {}) =>
-    callProgram(args, { ...settingsFor(world.folder, world.sandbox.url), ...world.store.env, ...env, ...moreEnv }, world.folder)
+  const run = (args: readonly string[], extraEnv: Readonly<Record<string, string>> = {}) =>
+    callProgram(args, { ...settingsFor(world.folder, world.sandbox.url), ...world.store.env, ...env, ...extraEnv }, world.folder)
 
   return {
     download,

@@ -16,9 +16,9 @@ const sources = [
   'package-lock.json',
 ]
 /** The build cache is outside node_modules, because the compiler ignores files there. */
-const cache = join(tmpdir(), 'room-ledger-builds')
+const cacheDirectory = join(tmpdir(), 'room-ledger-builds')
 /** After this many milliseconds, an unfinished build is assumed to have been killed. */
-const maxBuild = 120_000
+const buildTimeoutMs = 120_000
 
 /**
  * Bundles the program from the current sources. `dist` is not used, because it may be stale or in use by another process.
@@ -26,41 +26,41 @@ const maxBuild = 120_000
  * @returns the directory that contains the bundle's `dist` directory
  */
 export const buildProgram = async (): Promise<string> => {
-  const built = join(cache, await stateOf(sources))
-  if (!existsSync(built)) {
-    await buildOnce(built)
+  const buildDirectory = join(cacheDirectory, await computeCacheKey(sources))
+  if (!existsSync(buildDirectory)) {
+    await buildOnce(buildDirectory)
   }
-  return built
+  return buildDirectory
 }
 
 /** Hashes the name, size, and modification time of each source file into a cache key. */
-const stateOf = async (names: readonly string[]): Promise<string> => {
-  const digest = createHash('sha256')
+const computeCacheKey = async (names: readonly string[]): Promise<string> => {
+  const hash = createHash('sha256')
   for (const name of names) {
-    const below = (await stat(join(root, name))).isDirectory() ? await readdir(join(root, name), { recursive: true }) : ['']
-    for (const path of below.toSorted()) {
-      const found = await stat(join(root, name, path))
-      if (found.isFile()) {
-        digest.update(JSON.stringify([name, path, found.size, found.mtimeMs]))
+    const relativePaths = (await stat(join(root, name))).isDirectory() ? await readdir(join(root, name), { recursive: true }) : ['']
+    for (const path of relativePaths.toSorted()) {
+      const stats = await stat(join(root, name, path))
+      if (stats.isFile()) {
+        hash.update(JSON.stringify([name, path, stats.size, stats.mtimeMs]))
       }
     }
   }
-  return digest.digest('hex').slice(0, 16)
+  return hash.digest('hex').slice(0, 16)
 }
 
 /** Builds under a lock, so that one process builds while the others wait. */
-const buildOnce = async (built: string): Promise<void> => {
-  await mkdir(cache, { recursive: true })
-  const lock = `${built}.lock`
-  for (const deadline = Date.now() + maxBuild; !existsSync(built);) {
-    const mine = await mkdir(lock).then(
+const buildOnce = async (buildDirectory: string): Promise<void> => {
+  await mkdir(cacheDirectory, { recursive: true })
+  const lock = `${buildDirectory}.lock`
+  for (const deadline = Date.now() + buildTimeoutMs; !existsSync(buildDirectory);) {
+    const hasLock = await mkdir(lock).then(
       () => true,
       () => false,
     )
-    if (mine) {
+    if (hasLock) {
       try {
         // Another process may have finished the build between our check and acquiring the lock.
-        return existsSync(built) ? undefined : await build(built)
+        return existsSync(buildDirectory) ? undefined : await build(buildDirectory)
       } finally {
         await rm(lock, { recursive: true, force: true })
       }
@@ -72,27 +72,27 @@ const buildOnce = async (built: string): Promise<void> => {
   }
 }
 
-const build = async (built: string): Promise<void> => {
-  const folder = await mkdtemp(join(cache, 'building-'))
+const build = async (buildDirectory: string): Promise<void> => {
+  const stagingDirectory = await mkdtemp(join(cacheDirectory, 'building-'))
   try {
     // Import lazily, so that only the process that builds loads the bundler.
     const { bundleProgram } = await import('./bundle-program.js')
-    await bundleProgram(root, folder, built)
-    for (const older of await readdir(cache)) {
-      await removeIfOld(join(cache, older))
+    await bundleProgram(root, stagingDirectory, buildDirectory)
+    for (const entry of await readdir(cacheDirectory)) {
+      await removeIfOld(join(cacheDirectory, entry))
     }
-    await rename(folder, built)
+    await rename(stagingDirectory, buildDirectory)
   } catch (error) {
-    await rm(folder, { recursive: true, force: true })
+    await rm(stagingDirectory, { recursive: true, force: true })
     throw error
   }
 }
 
 /** Removes a build only after 24 hours, because other test runs may still be using a recent one. */
-const removeIfOld = async (folder: string): Promise<void> => {
+const removeIfOld = async (directory: string): Promise<void> => {
   // The entry may be gone by now, if it was a lock or a temporary build directory that has been renamed.
-  const found = statSync(folder, { throwIfNoEntry: false })
-  if (found && Date.now() - found.mtimeMs > 24 * 3_600_000) {
-    await rm(folder, { recursive: true, force: true })
+  const stats = statSync(directory, { throwIfNoEntry: false })
+  if (stats && Date.now() - stats.mtimeMs > 24 * 3_600_000) {
+    await rm(directory, { recursive: true, force: true })
   }
 }

@@ -14,22 +14,22 @@ const entries = [
   'test/support/own-addresses',
 ]
 /** Files that are copied unchanged, because the programs read or run them as source. */
-const files = ['package.json', 'libs/store/src/projections', 'libs/audit/verify.mjs', 'libs/audit/verify.html']
+const copiedFiles = ['package.json', 'libs/store/src/projections', 'libs/audit/verify.mjs', 'libs/audit/verify.html']
 
 /**
  * Bundles the programs with the packages they import. A bundled process starts in less than half the CPU time that `dist`
  * needs, most of which is spent resolving thousands of files.
- * @param folder the directory to write the bundle to
- * @param place the directory the bundle will run from. URLs relative to a source file are compiled in with this path.
+ * @param outputDirectory the directory to write the bundle to
+ * @param runDirectory the directory the bundle will run from. URLs relative to a source file are compiled in with this path.
  */
-export const bundleProgram = async (root: string, folder: string, place: string): Promise<void> => {
-  const addresses: Plugin = {
-    name: 'addresses-as-in-dist',
+export const bundleProgram = async (root: string, outputDirectory: string, runDirectory: string): Promise<void> => {
+  const importMetaUrlPlugin: Plugin = {
+    name: 'rewrite-import-meta-url',
     transform: {
       filter: { id: /\/(apps|libs)\/.*\.ts$/, code: 'import.meta.url' },
       handler: (code, id) => {
-        const built = join(place, 'dist', relative(root, id)).replace(/ts$/, 'js')
-        return code.replace(/(?<=new URL\([^)]*)import\.meta\.url/g, JSON.stringify(`file://${built}`))
+        const builtFile = join(runDirectory, 'dist', relative(root, id)).replace(/ts$/, 'js')
+        return code.replace(/(?<=new URL\([^)]*)import\.meta\.url/g, JSON.stringify(`file://${builtFile}`))
       },
     },
   }
@@ -40,11 +40,11 @@ export const bundleProgram = async (root: string, folder: string, place: string)
     resolve: { conditions },
     // Nest also requires these packages by name, and decorator metadata must live in a single copy of each.
     ssr: { noExternal: true, external: ['class-transformer', 'class-validator'], resolve: { conditions } },
-    plugins: [addresses],
+    plugins: [importMetaUrlPlugin],
     build: {
       ssr: true,
       target: 'node24',
-      outDir: join(folder, 'dist'),
+      outDir: join(outputDirectory, 'dist'),
       emptyOutDir: false,
       rolldownOptions: {
         input: Object.fromEntries(entries.map((name) => [name, `${name}.ts`])),
@@ -52,11 +52,11 @@ export const bundleProgram = async (root: string, folder: string, place: string)
       },
     },
   })
-  for (const name of files) {
-    await cp(join(root, name), join(folder, name === 'package.json' ? '' : 'dist', name), { recursive: true })
+  for (const name of copiedFiles) {
+    await cp(join(root, name), join(outputDirectory, name === 'package.json' ? '' : 'dist', name), { recursive: true })
   }
   // Link the files that are looked up at run time: the documentation and the Swagger UI assets.
   for (const name of ['docs', 'node_modules']) {
-    await symlink(join(root, name), join(folder, name), 'junction')
+    await symlink(join(root, name), join(outputDirectory, name), 'junction')
   }
 }

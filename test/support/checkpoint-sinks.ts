@@ -15,12 +15,12 @@ export interface TestCheckpointSink {
 }
 
 export const createDirectoryTestSink = async (): Promise<TestCheckpointSink> => {
-  const above = await mkdtemp(join(tmpdir(), 'room-ledger-sink-'))
-  const folder = join(above, 'checkpoints')
+  const parentDirectory = await mkdtemp(join(tmpdir(), 'room-ledger-sink-'))
+  const directory = join(parentDirectory, 'checkpoints')
   return {
-    env: { AUDIT_CHECKPOINT_SINK: folder },
-    read: (name) => readFile(join(folder, name), 'utf8').catch(() => undefined),
-    close: () => rm(above, { recursive: true, force: true }),
+    env: { AUDIT_CHECKPOINT_SINK: directory },
+    read: (name) => readFile(join(directory, name), 'utf8').catch(() => undefined),
+    close: () => rm(parentDirectory, { recursive: true, force: true }),
   }
 }
 
@@ -29,28 +29,28 @@ const authorization = `Basic ${Buffer.from('ledger:p@ss').toString('base64')}`
 /** Starts an HTTPS sink that stores and serves files under `/of/this`. It requires a password and a token in the query string. */
 export const startHttpsTestSink = async (): Promise<TestCheckpointSink & { readonly held: Map<string, string> }> => {
   const { cert, key, caFile, remove } = await makeCertificate()
-  const held = new Map<string, string>()
+  const files = new Map<string, string>()
   const server = createServer({ cert, key }, async (request, response) => {
     const [, name, query] = /^\/of\/this\/([^/?]+)\?(.*)$/.exec(request.url ?? '') ?? []
     if (name === undefined || query !== 'token=t' || request.headers.authorization !== authorization) {
       return void response.writeHead(403).end()
     }
     if (request.method === 'PUT') {
-      const text = Buffer.concat(await Array.fromAsync<Buffer>(request)).toString()
-      held.set(name, text)
+      const body = Buffer.concat(await Array.fromAsync<Buffer>(request)).toString()
+      files.set(name, body)
       return void response.writeHead(201).end()
     }
-    response.writeHead(held.has(name) ? 200 : 404).end(held.get(name))
+    response.writeHead(files.has(name) ? 200 : 404).end(files.get(name))
   }).listen(0, '127.0.0.1')
   await once(server, 'listening')
   const { port } = server.address() as AddressInfo
   return {
     env: { AUDIT_CHECKPOINT_SINK: `https://ledger:p%40ss@127.0.0.1:${port}/of/this/?token=t`, NODE_EXTRA_CA_CERTS: caFile },
-    held,
-    read: async (name) => held.get(name),
+    held: files,
+    read: async (name) => files.get(name),
     close: async () => {
       server.closeAllConnections()
-      await new Promise((closed) => server.close(closed))
+      await new Promise((resolve) => server.close(resolve))
       remove()
     },
   }

@@ -7,17 +7,17 @@ if (!isAll) {
 }
 
 // This module runs before each test file. Test files share a process, so globals are patched only once.
-const shared = globalThis as { foreignAddresses?: string[]; clock?: typeof setTimeout }
-shared.foreignAddresses ??= (await import('./own-addresses.js')).foreignAddresses
+const processState = globalThis as { foreignAddresses?: string[]; originalSetTimeout?: typeof setTimeout }
+processState.foreignAddresses ??= (await import('./own-addresses.js')).foreignAddresses
 // A leaked fake clock would hang later tests. Vitest restores each spy at the end of a file, even a spy on an uninstalled fake clock.
-shared.clock ??= setTimeout
-if (setTimeout !== shared.clock) {
-  throw new Error('a file of tests that ran before this one has left its own setTimeout')
+processState.originalSetTimeout ??= setTimeout
+if (setTimeout !== processState.originalSetTimeout) {
+  throw new Error('An earlier test file replaced setTimeout and did not restore it.')
 }
 
 afterEach(() => {
-  const reached = shared.foreignAddresses!.splice(0)
-  if (reached.length > 0) {
-    throw new Error(`the test tried to connect to other machines: ${reached.join()}`)
+  const attemptedAddresses = processState.foreignAddresses!.splice(0)
+  if (attemptedAddresses.length > 0) {
+    throw new Error(`The test tried to connect to external IP addresses: ${attemptedAddresses.join()}`)
   }
 })

@@ -13,10 +13,10 @@ export interface FillableDisk {
 
 export interface FullDiskSimulation {
   readonly name: string
-  make(folder: string): FillableDisk
+  make(directory: string): FillableDisk
 }
 
-const quietly = (program: string, ...args: readonly string[]): boolean => {
+const tryCommand = (program: string, ...args: readonly string[]): boolean => {
   try {
     execFileSync(program, args, { stdio: 'ignore' })
     return true
@@ -28,13 +28,13 @@ const quietly = (program: string, ...args: readonly string[]): boolean => {
 /** Simulates a full disk by mounting a small file system and filling it completely. Requires permission to mount. */
 const smallFileSystem: FullDiskSimulation = {
   name: 'a file system without space (ENOSPC)',
-  make: (above) => {
-    const folder = join(above, 'small')
-    mkdirSync(folder)
-    execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=24m', 'tmpfs', folder])
-    const filler = join(folder, 'filler')
+  make: (parentDirectory) => {
+    const directory = join(parentDirectory, 'small')
+    mkdirSync(directory)
+    execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=24m', 'tmpfs', directory])
+    const filler = join(directory, 'filler')
     return {
-      folder,
+      folder: directory,
       fill: () => {
         const file = openSync(filler, 'w')
         try {
@@ -48,7 +48,7 @@ const smallFileSystem: FullDiskSimulation = {
       },
       free: () => rmSync(filler),
       // Unmount lazily, because a killed process may still have files open.
-      close: () => void execFileSync('umount', ['-l', folder]),
+      close: () => void execFileSync('umount', ['-l', directory]),
     }
   },
 }
@@ -66,19 +66,19 @@ const writeUntilFull = (file: number, bytes: Buffer): void => {
 /** Simulates a full disk by limiting a process to the first 4,096 bytes of any file. Needs no privileges for the user's own processes. */
 const fileSizeLimit: FullDiskSimulation = {
   name: 'a limit of the size of files (EFBIG)',
-  make: (folder) => ({
-    folder,
+  make: (directory) => ({
+    folder: directory,
     fill: (pid) => void execFileSync('prlimit', ['--pid', String(pid), '--fsize=4096:unlimited']),
     free: (pid) => void execFileSync('prlimit', ['--pid', String(pid), '--fsize=unlimited:unlimited']),
     close: () => undefined,
   }),
 }
 
-const mayMount = (): boolean => {
+const canMount = (): boolean => {
   const probe = join('/tmp', `room-ledger-mount-${process.pid}`)
   mkdirSync(probe, { recursive: true })
   try {
-    return quietly('mount', '-t', 'tmpfs', '-o', 'size=1m', 'tmpfs', probe) && quietly('umount', probe)
+    return tryCommand('mount', '-t', 'tmpfs', '-o', 'size=1m', 'tmpfs', probe) && tryCommand('umount', probe)
   } finally {
     rmSync(probe, { recursive: true, force: true })
   }
@@ -86,6 +86,6 @@ const mayMount = (): boolean => {
 
 /** Returns the ways of simulating a full disk that work on this machine. */
 export const listFullDiskSimulations = (): readonly FullDiskSimulation[] => [
-  ...(mayMount() ? [smallFileSystem] : []),
-  ...(quietly('prlimit', '--version') ? [fileSizeLimit] : []),
+  ...(canMount() ? [smallFileSystem] : []),
+  ...(tryCommand('prlimit', '--version') ? [fileSizeLimit] : []),
 ]

@@ -11,15 +11,15 @@ export const codeOf = async (page: string, text: string): Promise<string> => {
   const markdown = await readFile(page, 'utf8')
   const blocks = [...markdown.matchAll(/^```\w+\n(.*?)^```$/gms)].map(([, code]) => code!).filter((code) => code.includes(text))
   if (blocks.length !== 1) {
-    throw new Error(`${page} has ${blocks.length} blocks of code with ${text}`)
+    throw new Error(`Expected exactly one code block in ${page} to contain "${text}", but found ${blocks.length}.`)
   }
   return blocks[0]!
 }
 
 /** Writes a fake `npx` to a directory. With that directory on the PATH, `npx room-ledger …` runs the program under test. */
-export const writeNpx = async (folder: string, built: string): Promise<void> => {
-  const program = `"${process.execPath}" --disable-warning=ExperimentalWarning "${built}/dist/apps/cli/src/main.js"`
-  await writeFile(join(folder, 'npx'), `#!/bin/sh\nshift\nexec ${program} "$@"\n`, { mode: 0o755 })
+export const writeNpx = async (directory: string, buildDirectory: string): Promise<void> => {
+  const program = `"${process.execPath}" --disable-warning=ExperimentalWarning "${buildDirectory}/dist/apps/cli/src/main.js"`
+  await writeFile(join(directory, 'npx'), `#!/bin/sh\nshift\nexec ${program} "$@"\n`, { mode: 0o755 })
 }
 
 export interface ForeignProgram {
@@ -41,14 +41,14 @@ export const startForeign = (
   const { PATH, HOME } = process.env
   // Use a separate process group, so that killing a shell also kills its children.
   const child = spawn(command, args, { cwd, env: { PATH, HOME, ...env }, stdio: ['ignore', 'pipe', 'pipe'], detached: true })
-  let said = ''
-  for (const channel of [child.stdout, child.stderr]) {
-    channel.setEncoding('utf8').on('data', (text: string) => (said += text))
+  let output = ''
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.setEncoding('utf8').on('data', (text: string) => (output += text))
   }
   const ended = once(child, 'close')
   return {
     ended,
-    output: () => said,
+    output: () => output,
     stop: () => void child.kill('SIGTERM'),
     kill: async () => {
       if (child.exitCode === null && child.signalCode === null) {

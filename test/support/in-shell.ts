@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 
 /** A fallback for machines without curl. It supports only the options that our printed example commands use. */
-const curl = `#!${process.execPath}
+const curlScript = `#!${process.execPath}
 const headers = {}
 let method, body, url
 const args = process.argv.slice(2)
@@ -22,15 +22,15 @@ process.stdout.write(await (await fetch(url, { method, headers, body })).text())
 `
 
 /** Runs a command line in a shell, as a user would, and returns its standard output. */
-export const runInShell = async (line: string): Promise<string> => {
-  const folder = await mkdtemp(join(tmpdir(), 'room-ledger-curl-'))
+export const runInShell = async (commandLine: string): Promise<string> => {
+  const directory = await mkdtemp(join(tmpdir(), 'room-ledger-curl-'))
   try {
-    await writeFile(join(folder, 'package.json'), '{"type":"module"}')
-    await writeFile(join(folder, 'curl'), curl)
-    await chmod(join(folder, 'curl'), 0o755)
-    const { stdout } = await promisify(execFile)('sh', ['-c', line], { env: { PATH: `${process.env['PATH']}:${folder}` } })
+    await writeFile(join(directory, 'package.json'), '{"type":"module"}')
+    await writeFile(join(directory, 'curl'), curlScript)
+    await chmod(join(directory, 'curl'), 0o755)
+    const { stdout } = await promisify(execFile)('sh', ['-c', commandLine], { env: { PATH: `${process.env['PATH']}:${directory}` } })
     return stdout
   } finally {
-    await rm(folder, { recursive: true, force: true })
+    await rm(directory, { recursive: true, force: true })
   }
 }

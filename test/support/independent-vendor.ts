@@ -25,7 +25,7 @@ interface Room {
 }
 
 /** Serializes an account as the vendor's samples do: an all-digit ID becomes an unquoted number, however long (trtc 64423). */
-const account = (id: string): string => (/^\d+$/.test(id) ? id : JSON.stringify(id))
+const serializeAccount = (id: string): string => (/^\d+$/.test(id) ? id : JSON.stringify(id))
 
 /**
  * Starts a second fake vendor, written only from the vendor's documentation. It shares no code with the service or the sandbox,
@@ -37,57 +37,57 @@ export const startIndependentVendor = async ({ sdkAppId, adminAccount, secretKey
   const calls: string[] = []
   const acknowledgements: unknown[] = []
   let callbackUrl = ''
-  let gatewayBreaks = false
+  let isGatewayBroken = false
 
   /** Verifies the query and its version 2.0 UserSig (trtc 69883). Returns 0 if they are valid, or the vendor's error code. */
-  const check = (query: URLSearchParams): number => {
+  const verifyQuery = (query: URLSearchParams): number => {
     if (query.get('sdkappid') !== String(sdkAppId)) {
       return 60006
     }
     if (query.get('contenttype') !== 'json' || !/^\d{1,10}$/.test(query.get('random') ?? '')) {
       return 60025
     }
-    const packed = (query.get('usersig') ?? '').replaceAll('*', '+').replaceAll('-', '/').replaceAll('_', '=')
-    let sig: Record<string, unknown>
+    const base64UserSig = (query.get('usersig') ?? '').replaceAll('*', '+').replaceAll('-', '/').replaceAll('_', '=')
+    let userSig: Record<string, unknown>
     try {
-      sig = JSON.parse(inflateSync(Buffer.from(packed, 'base64')).toString('utf8'))
+      userSig = JSON.parse(inflateSync(Buffer.from(base64UserSig, 'base64')).toString('utf8'))
     } catch {
       return 70003
     }
-    if (sig['TLS.ver'] !== '2.0' || sig['TLS.identifier'] !== query.get('identifier')) {
+    if (userSig['TLS.ver'] !== '2.0' || userSig['TLS.identifier'] !== query.get('identifier')) {
       return 70013
     }
-    if (sig['TLS.sdkappid'] !== sdkAppId) {
+    if (userSig['TLS.sdkappid'] !== sdkAppId) {
       return 70014
     }
-    const [time, expire] = [Number(sig['TLS.time']), Number(sig['TLS.expire'])]
-    const signed = `TLS.identifier:${String(sig['TLS.identifier'])}\nTLS.sdkappid:${sdkAppId}\nTLS.time:${time}\nTLS.expire:${expire}\n`
-    if (createHmac('sha256', secretKey).update(signed).digest('base64') !== sig['TLS.sig']) {
+    const [time, expire] = [Number(userSig['TLS.time']), Number(userSig['TLS.expire'])]
+    const signedContent = `TLS.identifier:${String(userSig['TLS.identifier'])}\nTLS.sdkappid:${sdkAppId}\nTLS.time:${time}\nTLS.expire:${expire}\n`
+    if (createHmac('sha256', secretKey).update(signedContent).digest('base64') !== userSig['TLS.sig']) {
       return 70009
     }
     if (Date.now() / 1000 > time + expire) {
       return 70001
     }
-    return sig['TLS.identifier'] === adminAccount ? 0 : 60010
+    return userSig['TLS.identifier'] === adminAccount ? 0 : 60010
   }
 
-  const tell = async (command: string, fields: string): Promise<void> => {
+  const sendCallback = async (command: string, fields: string): Promise<void> => {
     const requestTime = String(Math.floor(Date.now() / 1000))
     const sign = createHash('sha256')
       .update(token + requestTime)
       .digest('hex')
-    const address = `${callbackUrl}?SdkAppid=${sdkAppId}&CallbackCommand=${command}&contenttype=json&Sign=${sign}&RequestTime=${requestTime}`
-    const body = `{"CallbackCommand":"${command}","Operator_Account":${account(adminAccount)},${fields}}`
-    const answer = await fetch(address, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body }).catch(() => undefined)
+    const url = `${callbackUrl}?SdkAppid=${sdkAppId}&CallbackCommand=${command}&contenttype=json&Sign=${sign}&RequestTime=${requestTime}`
+    const body = `{"CallbackCommand":"${command}","Operator_Account":${serializeAccount(adminAccount)},${fields}}`
+    const response = await fetch(url, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body }).catch(() => undefined)
     // An undeliverable callback is lost, because the vendor does not retry.
-    if (answer) {
-      acknowledgements.push(await answer.json())
+    if (response) {
+      acknowledgements.push(await response.json())
     }
   }
 
-  const done = { code: 0, response: '' }
-  const absent = { code: 100004, response: '' }
-  const commands: Record<string, (body: Body) => Promise<typeof done>> = {
+  const success = { code: 0, response: '' }
+  const roomNotFound = { code: 100004, response: '' }
+  const commands: Record<string, (body: Body) => Promise<typeof success>> = {
     create_room: async ({ RoomInfo = {} }: Body) => {
       const { RoomId = '', Owner_Account = adminAccount, RoomName = RoomId, RoomType, SeatTemplate } = RoomInfo
       if (RoomId === '' || RoomType !== 'Live' || !SeatTemplate) {
@@ -97,36 +97,36 @@ export const startIndependentVendor = async ({ sdkAppId, adminAccount, secretKey
         return { code: 100003, response: '' }
       }
       rooms.set(RoomId, { name: RoomName, owner: Owner_Account })
-      const info = `"RoomId":"${RoomId}","RoomName":${JSON.stringify(RoomName)},"RoomType":"Live","Owner_Account":${account(Owner_Account)}`
-      await tell(
+      const info = `"RoomId":"${RoomId}","RoomName":${JSON.stringify(RoomName)},"RoomType":"Live","Owner_Account":${serializeAccount(Owner_Account)}`
+      await sendCallback(
         'Live.CallbackAfterCreateRoom',
         `"RoomInfo":{${info},"CreateTime":${Math.floor(Date.now() / 1000)},"EventTime":${Date.now()}}`,
       )
-      return done
+      return success
     },
     change_room_owner: async ({ RoomId = '', NewOwner_Account = '' }: Body) => {
       const room = rooms.get(RoomId)
       if (!room) {
-        return absent
+        return roomNotFound
       }
-      const owners = `"CurrentOwner_Account":${account(NewOwner_Account)},"OriginalOwner_Account":${account(room.owner)}`
+      const owners = `"CurrentOwner_Account":${serializeAccount(NewOwner_Account)},"OriginalOwner_Account":${serializeAccount(room.owner)}`
       room.owner = NewOwner_Account
-      await tell('Live.CallbackAfterChangeOwner', `"RoomId":"${RoomId}","EventTime":${Date.now()},${owners}`)
-      return done
+      await sendCallback('Live.CallbackAfterChangeOwner', `"RoomId":"${RoomId}","EventTime":${Date.now()},${owners}`)
+      return success
     },
     destroy_room: async ({ RoomId = '' }: Body) => {
       if (!rooms.delete(RoomId)) {
-        return absent
+        return roomNotFound
       }
-      await tell('Live.CallbackAfterDestroyRoom', `"RoomId":"${RoomId}","EventType":"DestroyByUser","EventTime":${Date.now()}`)
-      return done
+      await sendCallback('Live.CallbackAfterDestroyRoom', `"RoomId":"${RoomId}","EventType":"DestroyByUser","EventTime":${Date.now()}`)
+      return success
     },
     get_room_info: async ({ RoomId = '' }: Body) => {
       const room = rooms.get(RoomId)
       if (!room) {
-        return absent
+        return roomNotFound
       }
-      const info = `"RoomId":"${RoomId}","RoomName":${JSON.stringify(room.name)},"RoomType":"Live","Owner_Account":${account(room.owner)}`
+      const info = `"RoomId":"${RoomId}","RoomName":${JSON.stringify(room.name)},"RoomType":"Live","Owner_Account":${serializeAccount(room.owner)}`
       return { code: 0, response: `,"Response":{"RoomInfo":{${info},"TakeSeatMode":1}}` }
     },
   }
@@ -136,14 +136,15 @@ export const startIndependentVendor = async ({ sdkAppId, adminAccount, secretKey
     calls.push(`${request.method} ${pathname}`)
     const command = commands[/^\/v4\/live_engine_http_srv\/(\w+)$/.exec(pathname)?.[1] ?? '']
     const body = await text(request)
-    const fault = command ? check(searchParams) : 60009
-    const { code, response: more } = fault === 0 ? await command!(JSON.parse(body) as Body) : { code: fault, response: '' }
-    if (gatewayBreaks && !pathname.endsWith('/get_room_info')) {
+    const errorCode = command ? verifyQuery(searchParams) : 60009
+    const { code, response: responseFields } =
+      errorCode === 0 ? await command!(JSON.parse(body) as Body) : { code: errorCode, response: '' }
+    if (isGatewayBroken && !pathname.endsWith('/get_room_info')) {
       response.statusCode = 502
       return void response.end('<html>Bad Gateway</html>')
     }
     response.setHeader('Content-Type', 'text/plain')
-    response.end(`{"ActionStatus":"${code === 0 ? 'OK' : 'FAIL'}","ErrorCode":${code},"ErrorInfo":""${more}}`)
+    response.end(`{"ActionStatus":"${code === 0 ? 'OK' : 'FAIL'}","ErrorCode":${code},"ErrorInfo":""${responseFields}}`)
   }
 
   const server = createServer((request, response) => void handle(request, response).catch(() => response.destroy())).listen(0, '127.0.0.1')
@@ -156,7 +157,7 @@ export const startIndependentVendor = async ({ sdkAppId, adminAccount, secretKey
     /** The response bodies that the service returned for callbacks. */
     acknowledgements,
     /** While enabled, writes take effect but get an immediate 502 response. */
-    breakGateway: (breaks: boolean): void => void (gatewayBreaks = breaks),
+    breakGateway: (isBroken: boolean): void => void (isGatewayBroken = isBroken),
     callBackAt: (url: string): void => void (callbackUrl = url),
     close: async (): Promise<void> => {
       server.close()

@@ -12,8 +12,8 @@ export const keyEntry = (secret: string, scopes: readonly string[], id = secret)
 })
 
 /** Writes an API keys file from a map of secrets to scopes, and returns its path. */
-export const writeKeysFile = async (folder: string, scopesBySecret: Readonly<Record<string, readonly string[]>>): Promise<string> => {
-  const file = join(folder, `keys-${randomBytes(4).toString('hex')}.json`)
+export const writeKeysFile = async (directory: string, scopesBySecret: Readonly<Record<string, readonly string[]>>): Promise<string> => {
+  const file = join(directory, `keys-${randomBytes(4).toString('hex')}.json`)
   await writeFile(file, JSON.stringify(Object.entries(scopesBySecret).map(([secret, scopes]) => keyEntry(secret, scopes))))
   return file
 }

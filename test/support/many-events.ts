@@ -9,12 +9,12 @@ import { settingsFor } from './settings-for.js'
 import { readLogOf } from './test-store.js'
 
 /** The number of concurrent appends. The store commits them in batches of 500. */
-const atATime = 2_000
+const concurrency = 2_000
 
 /**
  * Fills a SQLite store with the events that the service would have written for `count` callbacks. Each room is created and
  * then changes owner repeatedly.
- * @param folder a directory for the temporary files of the service that produces the sample events. They are removed afterward.
+ * @param options.folder a directory for the temporary files of the service that produces the sample events. They are removed afterward.
  */
 export const writeManyEvents = async (options: {
   readonly file: string
@@ -23,17 +23,17 @@ export const writeManyEvents = async (options: {
   readonly rooms: number
   readonly startedAt: number
 }): Promise<void> => {
-  const { file, folder, count, rooms, startedAt } = options
-  const make = makerOf(await samplesIn(folder))
+  const { file, folder: directory, count, rooms, startedAt } = options
+  const createEvent = createEventFactory(await recordSampleEvents(directory))
   const store = await openSqliteEventStore(file)
   try {
-    for (let from = 0; from < count; from += atATime) {
-      const numbers = Array.from({ length: Math.min(atATime, count - from) }, (_, index) => from + index)
+    for (let from = 0; from < count; from += concurrency) {
+      const indexes = Array.from({ length: Math.min(concurrency, count - from) }, (_, index) => from + index)
       await Promise.all(
-        numbers.map((n) => {
+        indexes.map((n) => {
           const { roomId, body } = buildLoadCallback(rooms, n, startedAt)
           const revision = Math.floor(n / rooms) - 1
-          return store.append(`room-${roomId}`, [make(roomId, body, startedAt + n)], revision < 0 ? 'noStream' : revision)
+          return store.append(`room-${roomId}`, [createEvent(roomId, body, startedAt + n)], revision < 0 ? 'noStream' : revision)
         }),
       )
     }
@@ -43,12 +43,12 @@ export const writeManyEvents = async (options: {
 }
 
 /** Runs the real service to capture the events it records when a room is created and changes owner. */
-const samplesIn = async (folder: string): Promise<readonly RecordedEvent[]> => {
-  const here = join(folder, 'samples')
-  await mkdir(here, { recursive: true })
-  await writeFile(join(here, 'keys.json'), '[]')
-  const url = `sqlite:${join(here, 'room-ledger.db')}`
-  const service = await startService({ ...settingsFor(here), EVENT_STORE_URL: url, LOG_LEVEL: 'silent' })
+const recordSampleEvents = async (directory: string): Promise<readonly RecordedEvent[]> => {
+  const sampleDirectory = join(directory, 'samples')
+  await mkdir(sampleDirectory, { recursive: true })
+  await writeFile(join(sampleDirectory, 'keys.json'), '[]')
+  const url = `sqlite:${join(sampleDirectory, 'room-ledger.db')}`
+  const service = await startService({ ...settingsFor(sampleDirectory), EVENT_STORE_URL: url, LOG_LEVEL: 'silent' })
   const vendor = createCallbackClient(service.url, 1)
   for (let n = 0; n < 2; n += 1) {
     await vendor.send(buildLoadCallback(1, n, Date.now()).body)
@@ -56,28 +56,28 @@ const samplesIn = async (folder: string): Promise<readonly RecordedEvent[]> => {
   await vendor.close()
   await service.stop()
   const samples = await readLogOf(url, 'room-')
-  await rm(here, { recursive: true, force: true })
+  await rm(sampleDirectory, { recursive: true, force: true })
   return samples
 }
 
 /** Returns a function that copies a sample event and substitutes the room, callback, and time. */
-const makerOf = (samples: readonly RecordedEvent[]) => {
-  const [created, given] = samples
-  if (created?.type !== 'RoomCreated' || given?.type !== 'OwnerChanged') {
-    throw new Error('the service made something else of the samples')
+const createEventFactory = (samples: readonly RecordedEvent[]) => {
+  const [creationSample, ownerChangeSample] = samples
+  if (creationSample?.type !== 'RoomCreated' || ownerChangeSample?.type !== 'OwnerChanged') {
+    throw new Error('Expected the sample callbacks to be recorded as RoomCreated and OwnerChanged.')
   }
-  const roomOf = String(created.data['roomId'])
-  const texts = [created, given].map(({ data }) => JSON.stringify(data))
-  return (roomId: string, body: ReturnType<typeof buildLoadCallback>['body'], at: number): EventToAppend => {
-    const sample = 'RoomInfo' in body ? created : given
-    const text = texts[sample === created ? 0 : 1]!.replaceAll(roomOf, roomId)
+  const sampleRoomId = String(creationSample.data['roomId'])
+  const serializedSamples = [creationSample, ownerChangeSample].map(({ data }) => JSON.stringify(data))
+  return (roomId: string, body: ReturnType<typeof buildLoadCallback>['body'], timeMs: number): EventToAppend => {
+    const sample = 'RoomInfo' in body ? creationSample : ownerChangeSample
+    const serializedData = serializedSamples[sample === creationSample ? 0 : 1]!.replaceAll(sampleRoomId, roomId)
     const owners = 'RoomInfo' in body ? {} : { from: body.OriginalOwner_Account, to: body.CurrentOwner_Account }
-    const time = new Date(at).toISOString()
+    const time = new Date(timeMs).toISOString()
     const callback = { ...(sample.metadata['callback'] as object), body: JSON.stringify(body) }
     return {
       id: randomUUID(),
       type: sample.type,
-      data: { ...JSON.parse(text), ...owners },
+      data: { ...JSON.parse(serializedData), ...owners },
       metadata: { ...sample.metadata, occurredAt: time, recordedAt: time, salt: randomBytes(32).toString('base64'), callback },
     }
   }

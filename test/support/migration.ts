@@ -9,37 +9,40 @@ import { runProgram } from './program.js'
  * Fills a SQLite file with a realistic log: interleaved rooms, occasional multi-event appends, and other kinds of streams
  * in between.
  *
- * @param kind the prefix of the room streams
+ * @param streamPrefix the prefix of the room streams
  * @returns the path of the file
  */
-export const fillLedger = async (folder: string, events: number, kind: string): Promise<string> => {
-  const file = join(folder, 'ledger.db')
+export const fillLedger = async (directory: string, eventCount: number, streamPrefix: string): Promise<string> => {
+  const file = join(directory, 'ledger.db')
   const store = await openSqliteEventStore(file)
-  let n = 0
-  let waiting: Promise<unknown>[] = []
-  while (n < events) {
-    const stream = n % 40 === 39 ? `${kind}Quarantine-unknown` : `${kind}-${Math.floor(Math.random() * Math.max(5, events / 50))}`
-    const together = Math.min(events - n, Math.random() < 0.1 ? 3 : 1)
-    waiting.push(
+  let appendedCount = 0
+  let pendingAppends: Promise<unknown>[] = []
+  while (appendedCount < eventCount) {
+    const stream =
+      appendedCount % 40 === 39
+        ? `${streamPrefix}Quarantine-unknown`
+        : `${streamPrefix}-${Math.floor(Math.random() * Math.max(5, eventCount / 50))}`
+    const batchSize = Math.min(eventCount - appendedCount, Math.random() < 0.1 ? 3 : 1)
+    pendingAppends.push(
       store.append(
         stream,
-        Array.from({ length: together }, (_, i) => anEvent(n + i)),
+        Array.from({ length: batchSize }, (_, i) => createEvent(appendedCount + i)),
         'any',
       ),
     )
-    n += together
-    if (waiting.length < 500) {
+    appendedCount += batchSize
+    if (pendingAppends.length < 500) {
       continue
     }
-    await Promise.all(waiting)
-    waiting = []
+    await Promise.all(pendingAppends)
+    pendingAppends = []
   }
-  await Promise.all(waiting)
+  await Promise.all(pendingAppends)
   await store.close()
   return file
 }
 
-const anEvent = (n: number) => {
+const createEvent = (n: number) => {
   const body = JSON.stringify({
     CallbackCommand: 'Live.CallbackAfterChangeOwner',
     RoomId: `名 "${n}"`,
@@ -81,9 +84,12 @@ export const runMigration = (from: string, to: string, env: Readonly<Record<stri
 }
 
 /** Reads the events of all streams with a prefix, in log order. Positions are omitted, because they differ between stores. */
-export const readLogWithoutPositions = async (store: EventStore, kind: string): Promise<readonly Omit<RecordedEvent, 'position'>[]> => {
+export const readLogWithoutPositions = async (
+  store: EventStore,
+  streamPrefix: string,
+): Promise<readonly Omit<RecordedEvent, 'position'>[]> => {
   const log: Omit<RecordedEvent, 'position'>[] = []
-  for await (const { position: _, ...event } of store.readAll({ prefixes: [kind] })) {
+  for await (const { position: _, ...event } of store.readAll({ prefixes: [streamPrefix] })) {
     log.push(event)
   }
   return log

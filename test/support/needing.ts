@@ -6,14 +6,15 @@ import { expect, it } from 'vitest'
 const notInDebian = ['duckdb', 'helm']
 
 /** Cheaper alternatives to prefer. The headless Chromium shell uses half the CPU time of the full browser. */
-const lighter: Readonly<Record<string, string>> = { chromium: 'chromium-headless-shell' }
+const lighterAlternatives: Readonly<Record<string, string>> = { chromium: 'chromium-headless-shell' }
 
 /** Returns the path of an installed program, or undefined if it is not installed. */
-export const pathOf = (program: string): string | undefined => find(lighter[program] ?? program) ?? find(program)
+export const pathOf = (program: string): string | undefined =>
+  findExecutable(lighterAlternatives[program] ?? program) ?? findExecutable(program)
 
-const find = (program: string): string | undefined =>
+const findExecutable = (program: string): string | undefined =>
   [...(process.env['PATH'] ?? '').split(delimiter), ...globSync('/usr/lib/postgresql/*/bin')] // Debian installs the PostgreSQL server here.
-    .map((folder) => join(folder, program))
+    .map((directory) => join(directory, program))
     .find((file) => {
       try {
         accessSync(file, constants.X_OK)
@@ -27,17 +28,17 @@ const find = (program: string): string | undefined =>
  * Defines tests that depend on installed programs. If a program is missing, the tests are omitted and a notice is printed.
  * In CI, a missing program is a failure if `.ci/run` should have been able to install it.
  */
-export const needing = (programs: readonly string[], what: string, define: () => void): void => {
-  const absent = programs.filter((program) => pathOf(program) === undefined)
-  const missing = absent.join(' and no ')
-  if (missing === '') {
-    return define()
+export const needing = (programs: readonly string[], title: string, defineTests: () => void): void => {
+  const missingPrograms = programs.filter((program) => pathOf(program) === undefined)
+  const missingNames = missingPrograms.join(' and no ')
+  if (missingNames === '') {
+    return defineTests()
   }
-  const isInstallable = pathOf('micromamba') !== undefined || absent.some((program) => !notInDebian.includes(program))
+  const isInstallable = pathOf('micromamba') !== undefined || missingPrograms.some((program) => !notInDebian.includes(program))
   if (!process.env['CI'] || !isInstallable) {
-    return console.log(`NOT RUN: ${what}: there is no ${missing} on this machine.`)
+    return console.log(`NOT RUN: ${title}: there is no ${missingNames} on this machine.`)
   }
-  it(`${what}: has the required programs installed`, () => {
-    expect.fail(`There is no ${missing} on this machine. .ci/run installs it when it runs as root. Otherwise, install it yourself.`)
+  it(`${title}: has the required programs installed`, () => {
+    expect.fail(`There is no ${missingNames} on this machine. .ci/run installs it when it runs as root. Otherwise, install it yourself.`)
   })
 }

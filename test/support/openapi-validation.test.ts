@@ -20,7 +20,7 @@ describe('the OpenAPI response validator', () => {
       'an undocumented problem type',
       { status: 404, headers: { 'content-type': 'application/problem+json' }, body: { type: '/problems/not-found' } },
     ],
-  ])('reports %s', (_, answer) => {
-    expect(findOpenApiViolations('get', '/v1/rooms', answer)).toBeTruthy()
+  ])('reports %s', (_, response) => {
+    expect(findOpenApiViolations('get', '/v1/rooms', response)).toBeTruthy()
   })
 })

@@ -6,11 +6,11 @@ import request, { type Response, type Test } from 'supertest'
 type Json = { readonly [name: string]: Json }
 
 /** Parses the description so that undocumented fields fail validation. The published one allows them, because clients must expect new fields. */
-const closed = (text: string): Json =>
+const parseWithClosedSchemas = (text: string): Json =>
   JSON.parse(text, (_, value) =>
     value?.type && value.properties && value.additionalProperties === undefined ? { ...value, additionalProperties: false } : value,
   )
-const api = closed(readFileSync('docs/openapi.json', 'utf8'))
+const api = parseWithClosedSchemas(readFileSync('docs/openapi.json', 'utf8'))
 const ajv = new Ajv2020({ strict: false, allErrors: true })
 formats.default(ajv)
 ajv.addSchema(api, 'api')
@@ -20,14 +20,14 @@ const paths = Object.entries(api['paths']!)
   // Match literal paths such as `/v1/audit/checkpoints/latest` before paths that have a parameter in the same place.
   .toSorted((a, b) => a.path.split('{').length - b.path.split('{').length)
 
-const resolve = (part: Json | undefined): Json | undefined =>
-  part?.['$ref']
-    ? String(part['$ref'])
+const resolveRef = (node: Json | undefined): Json | undefined =>
+  node?.['$ref']
+    ? String(node['$ref'])
         .split('/')
         .slice(1)
-        .reduce((at, name) => at[name]!, api)
-    : part
-const schemaAt = (...path: readonly string[]) =>
+        .reduce((parent, name) => parent[name]!, api)
+    : node
+const getValidator = (...path: readonly string[]) =>
   ajv.getSchema(`api#/${path.map((name) => encodeURIComponent(name.replaceAll('~', '~0').replaceAll('/', '~1'))).join('/')}`)!
 
 const headerNames = Object.keys(api['components']!['headers']!)
@@ -39,55 +39,59 @@ export const findOpenApiViolations = (
   path: string,
   { status, headers, body }: Pick<Response, 'status' | 'headers' | 'body'>,
 ): unknown => {
-  const found = paths.find(({ pattern, methods }) => pattern.test(path) && methods[method])
-  const responses = found?.methods[method]!['responses']
-  if (!found || !responses) {
+  const route = paths.find(({ pattern, methods }) => pattern.test(path) && methods[method])
+  const responses = route?.methods[method]!['responses']
+  if (!route || !responses) {
     return undefined
   }
   const type = String(headers['content-type'] ?? '').split(';')[0]!
-  const response = resolve(responses[status] ?? (type === problemJson ? responses['default'] : undefined))
+  const response = resolveRef(responses[status] ?? (type === problemJson ? responses['default'] : undefined))
   if (!response) {
-    return 'its status'
+    return 'The status is not documented.'
   }
-  const said = response['headers'] ?? {}
-  const odd = headerNames.filter((name) =>
-    headers[name.toLowerCase()] === undefined ? resolve(said[name])?.['required'] : !said[name] && type !== problemJson,
+  const documentedHeaders = response['headers'] ?? {}
+  const mismatchedHeaders = headerNames.filter((name) =>
+    headers[name.toLowerCase()] === undefined
+      ? resolveRef(documentedHeaders[name])?.['required']
+      : !documentedHeaders[name] && type !== problemJson,
   )
-  if (odd.length > 0) {
-    return `headers, missing or too many: ${odd.join(', ')}`
+  if (mismatchedHeaders.length > 0) {
+    return `Missing or undocumented headers: ${mismatchedHeaders.join(', ')}`
   }
   if (type === '') {
     return undefined
   }
   const content = response['content']?.[type]
   if (!content) {
-    return `its type ${type}`
+    return `The content type ${type} is not documented.`
   }
   const isProblem = type === problemJson
   if (isProblem && !content['examples']![body.type.replace('/problems/', '')]) {
-    return `a problem ${body.type}`
+    return `The problem type ${body.type} is not documented.`
   }
   if (!type.endsWith('json')) {
     return undefined
   }
   const validate = isProblem
-    ? schemaAt('components', 'schemas', 'Problem')
-    : schemaAt('paths', found.path, method, 'responses', String(status), 'content', type, 'schema')
+    ? getValidator('components', 'schemas', 'Problem')
+    : getValidator('paths', route.path, method, 'responses', String(status), 'content', type, 'schema')
   return validate(body) ? undefined : validate.errors
 }
 
-const check = (test: Test): Test =>
+const addResponseValidation = (test: Test): Test =>
   test.expect((response: Response) => {
     // Extract the path exactly as it was sent. `URL` would normalize `/./live` to `/live`.
     const path = /^\w+:\/\/[^/]+([^?#]*)/.exec(test.url)![1]!
-    const flaws = findOpenApiViolations(test.method.toLowerCase(), path, response)
-    if (flaws) {
-      throw new Error(`${test.method} ${path}: ${response.status} is not as docs/openapi.json says: ${JSON.stringify(flaws)}`)
+    const violations = findOpenApiViolations(test.method.toLowerCase(), path, response)
+    if (violations) {
+      throw new Error(
+        `${test.method} ${path}: The ${response.status} response does not match docs/openapi.json: ${JSON.stringify(violations)}`,
+      )
     }
   })
 
 /** Creates a supertest client that fails any request whose response does not match docs/openapi.json. */
 export const createValidatingClient = (url: string): ReturnType<typeof request> =>
   new Proxy(request(url), {
-    get: (client, method: 'get') => (path: string) => check(client[method](path)),
+    get: (client, method: 'get') => (path: string) => addResponseValidation(client[method](path)),
   })

@@ -5,18 +5,18 @@ import { syncBuiltinESMExports } from 'node:module'
 import net, { BlockList, isIP, isIPv6, Socket } from 'node:net'
 import { hostname, networkInterfaces } from 'node:os'
 
-const ofThisMachine = Object.values(networkInterfaces()).flatMap((all) => all ?? [])
-const own = new BlockList()
-own.addSubnet('127.0.0.0', 8)
-for (const address of ['::', '::1', '0.0.0.0', ...ofThisMachine.map(({ address }) => address)]) {
-  own.addAddress(address, isIPv6(address) ? 'ipv6' : 'ipv4')
+const localInterfaces = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? [])
+const localAddresses = new BlockList()
+localAddresses.addSubnet('127.0.0.0', 8)
+for (const address of ['::', '::1', '0.0.0.0', ...localInterfaces.map(({ address }) => address)]) {
+  localAddresses.addAddress(address, isIPv6(address) ? 'ipv6' : 'ipv4')
 }
 
 /** The external IP addresses that code tried to connect to. All test files in a process share this list. */
 export const foreignAddresses: string[] = []
 
-const refuseForeign = (socket: Socket, address = ''): void => {
-  if (isIP(address) === 0 || own.check(address, isIPv6(address) ? 'ipv6' : 'ipv4')) {
+const rejectExternalAddress = (socket: Socket, address = ''): void => {
+  if (isIP(address) === 0 || localAddresses.check(address, isIPv6(address) ? 'ipv6' : 'ipv4')) {
     return
   }
   foreignAddresses.push(address)
@@ -26,31 +26,31 @@ const refuseForeign = (socket: Socket, address = ''): void => {
 type Connect = (this: Socket, ...args: unknown[]) => Socket
 type Normalized = readonly [options: { readonly host?: string }, ...unknown[]]
 const { _normalizeArgs: normalize } = net as unknown as { readonly _normalizeArgs: (args: readonly unknown[]) => Normalized }
-const connect = Socket.prototype.connect as Connect
-const connectHere: Connect = function (...args) {
+const originalConnect = Socket.prototype.connect as Connect
+const guardedConnect: Connect = function (...args) {
   // Node may pass arguments that are already normalized. It aborts the connection if the socket is destroyed before the next step.
   const [{ host }] = Array.isArray(args[0]) ? (args[0] as unknown as Normalized) : normalize(args)
-  this.on('lookup', (_error, address) => refuseForeign(this, address))
-  connect.apply(this, args)
-  refuseForeign(this, host)
+  this.on('lookup', (_error, address) => rejectExternalAddress(this, address))
+  originalConnect.apply(this, args)
+  rejectExternalAddress(this, host)
   return this
 }
-Socket.prototype.connect = connectHere as typeof Socket.prototype.connect
+Socket.prototype.connect = guardedConnect as typeof Socket.prototype.connect
 
-const isKnown = (name: string): boolean => !name || isIP(name) > 0 || ['localhost', hostname()].includes(name)
-const unknown = (name: string): Error =>
+const canResolveLocally = (name: string): boolean => !name || isIP(name) > 0 || ['localhost', hostname()].includes(name)
+const createNotFoundError = (name: string): Error =>
   Object.assign(new Error(`getaddrinfo ENOTFOUND ${name}`), { code: 'ENOTFOUND', syscall: 'getaddrinfo', hostname: name })
 type Lookup = (name: string, ...rest: readonly unknown[]) => unknown
-const lookup = dns.lookup as Lookup
-const lookupLater = dns.promises.lookup as Lookup
-const lookupHere: Lookup = (name, ...rest) =>
-  isKnown(name) ? lookup(name, ...rest) : process.nextTick(rest.at(-1) as () => void, unknown(name))
-const lookupHereLater: Lookup = async (name, ...rest) => {
-  if (!isKnown(name)) {
-    throw unknown(name)
+const originalLookup = dns.lookup as Lookup
+const originalLookupAsync = dns.promises.lookup as Lookup
+const guardedLookup: Lookup = (name, ...rest) =>
+  canResolveLocally(name) ? originalLookup(name, ...rest) : process.nextTick(rest.at(-1) as () => void, createNotFoundError(name))
+const guardedLookupAsync: Lookup = async (name, ...rest) => {
+  if (!canResolveLocally(name)) {
+    throw createNotFoundError(name)
   }
-  return lookupLater(name, ...rest)
+  return originalLookupAsync(name, ...rest)
 }
-Object.assign(dns, { lookup: lookupHere })
-Object.assign(dns.promises, { lookup: lookupHereLater })
+Object.assign(dns, { lookup: guardedLookup })
+Object.assign(dns.promises, { lookup: guardedLookupAsync })
 syncBuiltinESMExports()

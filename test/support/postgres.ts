@@ -17,21 +17,21 @@ export interface Postgres {
 }
 
 export const startPostgres = async (): Promise<Postgres> => {
-  const folder = await mkdtemp(join(tmpdir(), 'room-ledger-postgres-'))
+  const directory = await mkdtemp(join(tmpdir(), 'room-ledger-postgres-'))
   // PostgreSQL refuses to run as root.
-  const user = process.getuid?.() === 0 ? { uid: idOf('-u'), gid: idOf('-g') } : {}
+  const user = process.getuid?.() === 0 ? { uid: getPostgresId('-u'), gid: getPostgresId('-g') } : {}
   if (user.uid !== undefined) {
-    chownSync(folder, user.uid, user.gid)
+    chownSync(directory, user.uid, user.gid)
   }
-  const data = join(folder, 'data')
-  execFileSync(pathOf('initdb')!, ['-D', data, '-U', 'loader', '-A', 'trust', '-E', 'UTF8', '--no-sync'], {
+  const dataDirectory = join(directory, 'data')
+  execFileSync(pathOf('initdb')!, ['-D', dataDirectory, '-U', 'loader', '-A', 'trust', '-E', 'UTF8', '--no-sync'], {
     ...user,
-    cwd: folder,
+    cwd: directory,
     stdio: 'pipe',
   })
-  const server = spawn(pathOf('postgres')!, ['-D', data, '-k', folder, '-h', ''], { ...user, cwd: folder, stdio: 'ignore' })
-  const ended = once(server, 'close')
-  const env = { PGHOST: folder, PGUSER: 'loader', PGDATABASE: 'postgres' }
+  const server = spawn(pathOf('postgres')!, ['-D', dataDirectory, '-k', directory, '-h', ''], { ...user, cwd: directory, stdio: 'ignore' })
+  const closePromise = once(server, 'close')
+  const env = { PGHOST: directory, PGUSER: 'loader', PGDATABASE: 'postgres' }
   const query = (sql: string): readonly string[] =>
     execFileSync('psql', ['-XqAt', '-c', sql], { env: { ...process.env, ...env }, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] })
       .split('\n')
@@ -52,10 +52,10 @@ export const startPostgres = async (): Promise<Postgres> => {
     close: async () => {
       // SIGINT requests a fast shutdown, which does not wait for clients to disconnect.
       server.kill('SIGINT')
-      await ended
-      await rm(folder, { recursive: true, force: true })
+      await closePromise
+      await rm(directory, { recursive: true, force: true })
     },
   }
 }
 
-const idOf = (which: string): number => Number(execFileSync('id', [which, 'postgres'], { encoding: 'utf8' }))
+const getPostgresId = (flag: string): number => Number(execFileSync('id', [flag, 'postgres'], { encoding: 'utf8' }))

@@ -28,7 +28,7 @@ export interface Program {
 /** Runs `room-ledger serve` without inheriting any environment variable except PATH. */
 export const serve = (cwd: string, env: Readonly<Record<string, string>>): Program => runProgram(['serve'], env, cwd)
 
-const loadedBefore = [
+const preloadFlags = [
   fileURLToPath(new URL('end-with-parent.mjs', import.meta.url)),
   // Use the bundled copy, because stripping its types would take Node as long as starting up.
   join(built, 'dist/test/support/own-addresses.js'),
@@ -36,15 +36,24 @@ const loadedBefore = [
 
 /**
  * Runs `room-ledger` as a child process without inheriting any environment variable except PATH.
- * @param from the directory that contains `dist`
+ * @param buildDirectory the directory that contains `dist`
  */
-export const runProgram = (args: readonly string[], env: Readonly<Record<string, string>>, cwd?: string, from = built): Program => {
-  const started = performance.now()
-  const child = spawn(process.execPath, [...serviceNodeFlags, ...loadedBefore, join(from, 'dist/apps/cli/src/main.js'), ...args], {
-    cwd,
-    env: { PATH: process.env['PATH'], ...env, ENDS_WITH_PARENT: 'true' },
-    stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
-  })
+export const runProgram = (
+  args: readonly string[],
+  env: Readonly<Record<string, string>>,
+  cwd?: string,
+  buildDirectory = built,
+): Program => {
+  const startedAt = performance.now()
+  const child = spawn(
+    process.execPath,
+    [...serviceNodeFlags, ...preloadFlags, join(buildDirectory, 'dist/apps/cli/src/main.js'), ...args],
+    {
+      cwd,
+      env: { PATH: process.env['PATH'], ...env, ENDS_WITH_PARENT: 'true' },
+      stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
+    },
+  )
   let stdout = ''
   let stderr = ''
   child.stdout!.setEncoding('utf8').on('data', (text: string) => (stdout += text))
@@ -52,7 +61,7 @@ export const runProgram = (args: readonly string[], env: Readonly<Record<string,
   const ended = once(child, 'close').then(([code, signal]) => ({
     code: code as number | null,
     signal: signal as NodeJS.Signals | null,
-    afterMs: performance.now() - started,
+    afterMs: performance.now() - startedAt,
   }))
   const output = (): string => `${stdout}\n${stderr}`
 
@@ -63,12 +72,12 @@ export const runProgram = (args: readonly string[], env: Readonly<Record<string,
     output,
     shows: async (pattern) => {
       for (const deadline = Date.now() + 120_000; ;) {
-        const found = pattern.exec(stdout)
-        if (found) {
-          return found
+        const match = pattern.exec(stdout)
+        if (match) {
+          return match
         }
         if (child.exitCode !== null || child.signalCode !== null || Date.now() > deadline) {
-          throw new Error(`${pattern} was not shown; the program said:\n${output()}`)
+          throw new Error(`The program exited or timed out before it printed ${pattern}. Output:\n${output()}`)
         }
         await new Promise((resolve) => setTimeout(resolve, 20))
       }

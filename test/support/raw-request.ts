@@ -13,7 +13,7 @@ export const openSocket = async (url: string): Promise<Socket> => {
 export const readUntilClosed = (socket: Socket): Promise<string> =>
   new Promise((resolve) => {
     let text = ''
-    socket.setEncoding('latin1').on('data', (part: string) => (text += part))
+    socket.setEncoding('latin1').on('data', (chunk: string) => (text += chunk))
     socket.on('error', () => undefined).on('close', () => resolve(text))
   })
 
@@ -27,9 +27,9 @@ export interface RawResponse {
 /** Sends a string unchanged, one byte per character, and reads the response. The request should include `Connection: close`. */
 export const sendRaw = async (url: string, text: string): Promise<RawResponse> => {
   const socket = await openSocket(url)
-  const answer = readUntilClosed(socket)
+  const responsePromise = readUntilClosed(socket)
   socket.write(Buffer.from(text, 'latin1'))
-  const [head = '', body = ''] = (await answer).split(/\r\n\r\n(.*)/s)
+  const [head = '', body = ''] = (await responsePromise).split(/\r\n\r\n(.*)/s)
   return { status: Number(/^HTTP\/1\.1 (\d{3}) /.exec(head)?.[1] ?? 0), head, body }
 }
 

@@ -10,27 +10,29 @@ export interface Delivery {
   readonly bytes: Buffer
 }
 /** A status code, a full response, or `reset` to destroy the connection. */
-type Answer =
+type ReceiverResponse =
   | number
   | 'reset'
   | { readonly status: number; readonly headers?: Readonly<Record<string, string>>; readonly body: string | Buffer }
 
 /**
  * Starts an HTTP server that records the webhooks it receives.
- * @param answer chooses the response to each delivery, and may be asynchronous
+ * @param respond chooses the response to each delivery, and may be asynchronous
  */
-export const startReceiver = async (answer: (delivery: Delivery, count: number) => Answer | Promise<Answer> = () => 204) => {
+export const startReceiver = async (
+  respond: (delivery: Delivery, count: number) => ReceiverResponse | Promise<ReceiverResponse> = () => 204,
+) => {
   const deliveries: Delivery[] = []
   const server = createServer(async (request, response) => {
-    const parts = await Array.fromAsync(request)
-    const bytes = Buffer.concat(parts as Buffer[])
+    const chunks = await Array.fromAsync(request)
+    const bytes = Buffer.concat(chunks as Buffer[])
     const delivery = { url: request.url!, headers: request.headers, body: bytes.toString(), bytes }
     deliveries.push(delivery)
-    const given = await answer(delivery, deliveries.length)
-    if (given === 'reset') {
+    const reply = await respond(delivery, deliveries.length)
+    if (reply === 'reset') {
       return void request.socket.destroy()
     }
-    const { status, headers = {}, body = '' } = typeof given === 'number' ? { status: given } : given
+    const { status, headers = {}, body = '' } = typeof reply === 'number' ? { status: reply } : reply
     response.writeHead(status, headers).end(body)
   })
   const listen = async (port: number): Promise<void> => void (await once(server.listen(port, '127.0.0.1'), 'listening'))

@@ -11,19 +11,22 @@ export interface Route {
  * Lists every route that the service registers during startup. A manually maintained list would miss some.
  * @param start starts the service, and may start other servers too
  */
-export const captureRoutes = async <Started>(start: () => Promise<Started>): Promise<{ started: Started; routes: readonly Route[] }> => {
+export const captureRoutes = async <Result>(start: () => Promise<Result>): Promise<{ started: Result; routes: readonly Route[] }> => {
   const instances: Route[][] = []
   const onStart = (message: unknown): void => {
     const routes: Route[] = []
     instances.push(routes)
     const { fastify } = message as { fastify: FastifyInstance }
-    fastify.addHook('onRoute', ({ method, url }) => void routes.push(...[method].flat().map((one) => ({ method: one, url }))))
+    fastify.addHook(
+      'onRoute',
+      ({ method, url }) => void routes.push(...[method].flat().map((routeMethod) => ({ method: routeMethod, url }))),
+    )
   }
   subscribe('fastify.initialization', onStart)
   try {
-    const started = await start()
-    const routes = instances.find((one) => one.some(({ url }) => url === '/health/live')) ?? []
-    return { started, routes }
+    const result = await start()
+    const routes = instances.find((instanceRoutes) => instanceRoutes.some(({ url }) => url === '/health/live')) ?? []
+    return { started: result, routes }
   } finally {
     unsubscribe('fastify.initialization', onStart)
   }

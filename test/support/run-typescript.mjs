@@ -4,7 +4,7 @@ import { registerHooks } from 'node:module'
 
 registerHooks({
   resolve: (specifier, context, next) => {
-    const ofSource = specifier.startsWith('.') && context.parentURL?.endsWith('.ts') && !context.parentURL.includes('/node_modules/')
-    return next(ofSource ? specifier.replace(/\.js$/, '.ts') : specifier, context)
+    const isSourceImport = specifier.startsWith('.') && context.parentURL?.endsWith('.ts') && !context.parentURL.includes('/node_modules/')
+    return next(isSourceImport ? specifier.replace(/\.js$/, '.ts') : specifier, context)
   },
 })

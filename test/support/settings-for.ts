@@ -12,15 +12,15 @@ export const token = 'a-callback-token'
 /**
  * Returns all required service settings except the store. API keys come from the file that `writeKey` creates. The drift scan is
  * disabled, because tests send callbacks for rooms that the vendor does not have, and the scan would record that as drift.
- * @param vendor the vendor's base URL. The default is unreachable.
+ * @param vendorUrl the vendor's base URL. The default is unreachable.
  */
-export const settingsFor = (folder: string, vendor = 'http://127.0.0.1:9') => ({
+export const settingsFor = (directory: string, vendorUrl = 'http://127.0.0.1:9') => ({
   PORT: '0',
-  DATA_DIR: folder,
+  DATA_DIR: directory,
   AUDIT_SIGNING_KEY_FILE: keyForTests(),
   LEDGER_ORIGIN: originForTests,
-  API_KEYS_FILE: join(folder, 'keys.json'),
-  LIVE_BASE_URL: vendor,
+  API_KEYS_FILE: join(directory, 'keys.json'),
+  LIVE_BASE_URL: vendorUrl,
   LIVE_SDK_APP_ID: String(sdkAppId),
   LIVE_ADMIN_ACCOUNT: adminAccount,
   LIVE_SECRET_KEY: secretKey,
@@ -29,9 +29,9 @@ export const settingsFor = (folder: string, vendor = 'http://127.0.0.1:9') => ({
 })
 
 /** Writes an API keys file with one key that has every scope. Returns the file's path and the key's secret. */
-export const writeKey = async (folder: string): Promise<{ file: string; secret: string }> => {
+export const writeKey = async (directory: string): Promise<{ file: string; secret: string }> => {
   const secret = 'a-key-for-trying'
-  const file = join(folder, 'keys.json')
+  const file = join(directory, 'keys.json')
   await writeFile(file, JSON.stringify([keyEntry(secret, allScopes, 'all')]))
   return { file, secret }
 }
@@ -40,11 +40,11 @@ export const writeKey = async (folder: string): Promise<{ file: string; secret: 
 export const callWith =
   (secret: string) =>
   async (url: string, method: string, body?: object, headers: Readonly<Record<string, string>> = {}) => {
-    const answer = await fetch(url, {
+    const response = await fetch(url, {
       method,
       headers: { Authorization: `Bearer ${secret}`, ...(body && { 'Content-Type': 'application/json' }), ...headers },
       ...(body && { body: JSON.stringify(body) }),
     })
-    return { status: answer.status, body: JSON.parse(await answer.text()) }
+    return { status: response.status, body: JSON.parse(await response.text()) }
   }
 export type Caller = ReturnType<typeof callWith>

@@ -69,9 +69,9 @@ export const startSharedServer = async (
     await world.callback(timedBody).expect(200)
     return timedBody
   }
-  const findListed = async (roomId: string) =>
+  const findListedRoom = async (roomId: string) =>
     (await get(`/v1/rooms?q=${roomId}&limit=500`)).items.find((room: { roomId: string }) => room.roomId === roomId)
-  const problemsOf = async (roomId: string): Promise<string[]> => {
+  const listProblemKinds = async (roomId: string): Promise<string[]> => {
     const problems: { stream: string; kind: string }[] = (await get('/v1/status')).streamProblems
     return problems.filter(({ stream }) => stream === `room-${roomId}`).map(({ kind }) => kind)
   }
@@ -87,8 +87,8 @@ export const startSharedServer = async (
     double,
     ledgerUrl,
     get,
-    findListed,
-    problemsOf,
+    findListed: findListedRoom,
+    problemsOf: listProblemKinds,
     waitForReadModels,
     create: (roomId: string) =>
       send({ CallbackCommand: 'Live.CallbackAfterCreateRoom', RoomInfo: { RoomId: roomId, Owner_Account: 'anna' } }),
@@ -100,10 +100,10 @@ export const startSharedServer = async (
       return event as { type: string; data: Record<string, unknown>; metadata: Record<string, unknown> }
     },
     expectOwner: async (roomId: string, owner: string | undefined): Promise<void> => {
-      await expect.poll(async () => (await findListed(roomId))?.owner, { timeout: 20_000 }).toBe(owner)
+      await expect.poll(async () => (await findListedRoom(roomId))?.owner, { timeout: 20_000 }).toBe(owner)
     },
     expectProblems: async (roomId: string, kinds: readonly string[]): Promise<void> => {
-      await expect.poll(() => problemsOf(roomId), { timeout: 20_000 }).toEqual(kinds)
+      await expect.poll(() => listProblemKinds(roomId), { timeout: 20_000 }).toEqual(kinds)
     },
     /** Restarts the service without its read models, like a new instance. */
     restartEmpty: async (): Promise<void> => {

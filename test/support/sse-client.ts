@@ -33,7 +33,7 @@ export class SseRejectedError extends Error {
     readonly status: number,
     readonly body: string,
   ) {
-    super(`the stream was refused: ${status} ${body}`)
+    super(`Expected an event stream, but received: ${status} ${body}`)
   }
 }
 
@@ -43,41 +43,41 @@ export class SseRejectedError extends Error {
  */
 export const openSse = async (url: string, options: SseOptions = {}): Promise<SseConnection> => {
   const { headers = {}, lastEventId, cutAfterBytes = Infinity, onMessage = () => undefined, onHeartbeat } = options
-  const answer = await new Promise<IncomingMessage>((resolve, reject) => {
-    const sent = request(url, {
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    const outgoingRequest = request(url, {
       headers: { Accept: 'text/event-stream', ...(lastEventId !== undefined && { 'Last-Event-ID': lastEventId }), ...headers },
       agent: false,
     })
-    sent.once('response', resolve).once('error', reject).end()
+    outgoingRequest.once('response', resolve).once('error', reject).end()
   })
-  if (answer.statusCode !== 200 || answer.headers['content-type']?.startsWith('text/event-stream') !== true) {
-    throw new SseRejectedError(answer.statusCode!, await text(answer))
+  if (response.statusCode !== 200 || response.headers['content-type']?.startsWith('text/event-stream') !== true) {
+    throw new SseRejectedError(response.statusCode!, await text(response))
   }
 
   const parser = createSseParser({ lastEventId, onMessage, ...(onHeartbeat && { onComment: onHeartbeat }) })
   const decoder = new TextDecoder()
-  let left = cutAfterBytes
+  let remainingBytes = cutAfterBytes
   // Ignore chunks that still arrive after the connection was cut.
-  answer.on('data', (chunk: Buffer) => {
-    if (left <= 0) {
+  response.on('data', (chunk: Buffer) => {
+    if (remainingBytes <= 0) {
       return
     }
-    parser.feed(decoder.decode(left < chunk.length ? chunk.subarray(0, left) : chunk, { stream: true }))
-    left -= chunk.length
-    if (left <= 0) {
-      answer.destroy()
+    parser.feed(decoder.decode(remainingBytes < chunk.length ? chunk.subarray(0, remainingBytes) : chunk, { stream: true }))
+    remainingBytes -= chunk.length
+    if (remainingBytes <= 0) {
+      response.destroy()
     }
   })
-  answer.on('error', () => undefined)
+  response.on('error', () => undefined)
   return {
     lastEventId: parser.lastEventId,
     brokeWithin: parser.isWithin,
-    stopReading: () => void answer.pause(),
-    readOn: () => void answer.resume(),
+    stopReading: () => void response.pause(),
+    readOn: () => void response.resume(),
     cut: () => {
-      left = 0
-      answer.destroy()
+      remainingBytes = 0
+      response.destroy()
     },
-    ended: new Promise((resolve) => answer.once('close', resolve)),
+    ended: new Promise((resolve) => response.once('close', resolve)),
   }
 }

@@ -17,35 +17,35 @@ export interface SseParserOptions {
  * TypeScript that Node refuses to run inside `node_modules`.
  */
 export const createSseParser = ({ lastEventId, onMessage, onComment = () => undefined }: SseParserOptions) => {
-  let known = lastEventId
+  let dispatchedId = lastEventId
   let id = lastEventId
   let event = ''
   let data: string[] = []
-  let rest = ''
-  let within = false
+  let partialLine = ''
+  let isMidEvent = false
 
   /** Completes an event when its blank line arrives. The ID takes effect even if the event has no data. */
   const dispatch = (): void => {
-    known = id
+    dispatchedId = id
     if (data.length > 0) {
-      onMessage({ id: known ?? '', event: event || 'message', data: data.join('\n') })
+      onMessage({ id: dispatchedId ?? '', event: event || 'message', data: data.join('\n') })
     }
     event = ''
     data = []
-    within = false
+    isMidEvent = false
   }
 
-  const line = (text: string): void => {
-    if (text === '') {
+  const parseLine = (line: string): void => {
+    if (line === '') {
       return dispatch()
     }
-    const colon = text.indexOf(':')
-    const value = colon < 0 ? '' : text.slice(text[colon + 1] === ' ' ? colon + 2 : colon + 1)
+    const colon = line.indexOf(':')
+    const value = colon < 0 ? '' : line.slice(line[colon + 1] === ' ' ? colon + 2 : colon + 1)
     if (colon === 0) {
       return onComment(value)
     }
-    within = true
-    switch (colon < 0 ? text : text.slice(0, colon)) {
+    isMidEvent = true
+    switch (colon < 0 ? line : line.slice(0, colon)) {
       case 'id':
         if (!value.includes('\0')) {
           id = value
@@ -60,16 +60,16 @@ export const createSseParser = ({ lastEventId, onMessage, onComment = () => unde
   }
 
   return {
-    lastEventId: (): string | undefined => known,
+    lastEventId: (): string | undefined => dispatchedId,
     /** Whether the parser is in the middle of an event. */
-    isWithin: (): boolean => within || rest !== '',
-    feed: (piece: string): void => {
-      const text = rest + piece
+    isWithin: (): boolean => isMidEvent || partialLine !== '',
+    feed: (chunk: string): void => {
+      const text = partialLine + chunk
       // A trailing CR may be the first half of a CRLF, so it waits for the next chunk.
       const lines = text.split(text.endsWith('\r') ? /\r\n|\n|\r(?!$)/ : /\r\n|\n|\r/)
-      rest = lines.pop()!
-      for (const each of lines) {
-        line(each)
+      partialLine = lines.pop()!
+      for (const line of lines) {
+        parseLine(line)
       }
     },
   }

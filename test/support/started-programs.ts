@@ -6,21 +6,21 @@ import { serve, type Program } from './program.js'
 
 /** Registers hooks that give each test a temporary directory and kill the services that the test started. */
 export const startedPrograms = () => {
-  let folder: string
+  let directory: string
   let programs: Program[] = []
-  beforeEach(async () => void (folder = await mkdtemp(join(tmpdir(), 'room-ledger-process-'))))
+  beforeEach(async () => void (directory = await mkdtemp(join(tmpdir(), 'room-ledger-process-'))))
   afterEach(async () => {
     for (const program of programs) {
       program.kill('SIGKILL')
     }
     await Promise.all(programs.map(({ ended }) => ended))
     programs = []
-    await rm(folder, { recursive: true, force: true, maxRetries: 10 })
+    await rm(directory, { recursive: true, force: true, maxRetries: 10 })
   })
   return {
-    folder: (): string => folder,
+    folder: (): string => directory,
     start: (env: Readonly<Record<string, string>>): Program => {
-      const program = serve(folder, env)
+      const program = serve(directory, env)
       programs.push(program)
       return program
     },

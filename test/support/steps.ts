@@ -12,34 +12,35 @@ export const vendorApi: Readonly<Record<CommandKind, string>> = {
 
 /** Creates the helpers for operation tests: actions at the vendor, commands to the service, and queries of both. */
 export const stepsIn = (world: World) => {
-  const sandbox = async (method: string, path: string, body?: object) => {
-    const answer = await fetch(`${world.sandbox.url}/_sandbox/${path}`, { method, ...(body && { body: JSON.stringify(body) }) })
-    const text = await answer.text()
-    if (!answer.ok) {
-      throw new Error(`the sandbox refused ${path}: ${text}`)
+  const callSandbox = async (method: string, path: string, body?: object) => {
+    const response = await fetch(`${world.sandbox.url}/_sandbox/${path}`, { method, ...(body && { body: JSON.stringify(body) }) })
+    const text = await response.text()
+    if (!response.ok) {
+      throw new Error(`The sandbox rejected the request to ${path}: ${text}`)
     }
     return text === '' ? {} : JSON.parse(text)
   }
   const get = async (path: string) => (await world.api('get', path)).body
-  const pathOf = (roomId: string): string => `/v1/rooms/${encodeURIComponent(roomId)}`
+  const getRoomPath = (roomId: string): string => `/v1/rooms/${encodeURIComponent(roomId)}`
 
   return {
     /** Replaces the sandbox's fault settings. Omitted faults are turned off. */
-    faults: (faults: object = {}) => sandbox('PUT', 'faults', faults),
+    faults: (faults: object = {}) => callSandbox('PUT', 'faults', faults),
     /** Performs a client action directly at the vendor, bypassing the service. */
-    act: (action: string, roomId: string, more: object = {}) => sandbox('POST', 'act', { account: 'anna', roomId, action, ...more }),
+    act: (action: string, roomId: string, overrides: object = {}) =>
+      callSandbox('POST', 'act', { account: 'anna', roomId, action, ...overrides }),
     /** Returns the room as the vendor sees it. */
-    truth: async (roomId: string) => (await sandbox('GET', 'rooms')).items.find((room: { roomId: string }) => room.roomId === roomId),
+    truth: async (roomId: string) => (await callSandbox('GET', 'rooms')).items.find((room: { roomId: string }) => room.roomId === roomId),
     /** Lists the callback commands that the vendor sent or intended to send for a room. */
     told: (roomId: string): string[] =>
       world.sandbox.deliveries().flatMap((delivery) => (delivery.roomId === roomId ? [delivery.command] : [])),
 
-    create: (roomId: string, more: object = {}) =>
-      world.api('post', '/v1/rooms').send({ roomId, seatTemplate: 'Karaoke', owner: 'anna', roomName: 'First', ...more }),
-    update: (roomId: string, info: object) => world.api('patch', pathOf(roomId)).send(info),
-    giveTo: (roomId: string, newOwner: string) => world.api('put', `${pathOf(roomId)}/owner`).send({ newOwner }),
-    destroy: (roomId: string) => world.api('delete', pathOf(roomId)),
-    reconcile: (roomId: string) => world.api('post', `${pathOf(roomId)}/reconcile`),
+    create: (roomId: string, overrides: object = {}) =>
+      world.api('post', '/v1/rooms').send({ roomId, seatTemplate: 'Karaoke', owner: 'anna', roomName: 'First', ...overrides }),
+    update: (roomId: string, info: object) => world.api('patch', getRoomPath(roomId)).send(info),
+    giveTo: (roomId: string, newOwner: string) => world.api('put', `${getRoomPath(roomId)}/owner`).send({ newOwner }),
+    destroy: (roomId: string) => world.api('delete', getRoomPath(roomId)),
+    reconcile: (roomId: string) => world.api('post', `${getRoomPath(roomId)}/reconcile`),
     /** Sends a command of the given kind, with parameters that change a room made by `create`. */
     command(kind: CommandKind, roomId: string) {
       switch (kind) {
@@ -60,9 +61,9 @@ export const stepsIn = (world: World) => {
       }
     },
 
-    room: (roomId: string) => get(pathOf(roomId)),
-    history: async (roomId: string) => (await get(`${pathOf(roomId)}/history?limit=500`)).items,
-    owners: (roomId: string) => get(`${pathOf(roomId)}/owners`),
+    room: (roomId: string) => get(getRoomPath(roomId)),
+    history: async (roomId: string) => (await get(`${getRoomPath(roomId)}/history?limit=500`)).items,
+    owners: (roomId: string) => get(`${getRoomPath(roomId)}/owners`),
     operation: (operationId: string) => get(`/v1/operations/${operationId}`),
     /** Waits until an operation is confirmed or rejected. */
     ended: (operationId: string) =>

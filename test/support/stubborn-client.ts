@@ -9,23 +9,23 @@ export interface StubbornClient {
   readonly cutOff: Promise<number>
 }
 
-/** @param drip the string to send every 100 ms while the connection is open */
-export const connectStubbornClient = async (url: string, begin: string, drip: string): Promise<StubbornClient> => {
+/** @param repeatedData the string to send every 100 ms while the connection is open */
+export const connectStubbornClient = async (url: string, initialData: string, repeatedData: string): Promise<StubbornClient> => {
   const { hostname, port } = new URL(url)
   const socket = connect({ port: Number(port), host: hostname, allowHalfOpen: true }).on('error', () => undefined)
   await once(socket, 'connect')
   let text = ''
-  let answeredAt = Infinity
-  socket.setEncoding('latin1').on('data', (part: string) => {
-    answeredAt = Math.min(answeredAt, performance.now())
-    text += part
+  let firstByteAt = Infinity
+  socket.setEncoding('latin1').on('data', (chunk: string) => {
+    firstByteAt = Math.min(firstByteAt, performance.now())
+    text += chunk
   })
-  socket.write(begin)
-  const dripping = setInterval(() => socket.write(drip), 100)
+  socket.write(initialData)
+  const writeTimer = setInterval(() => socket.write(repeatedData), 100)
   const cutOff = new Promise<number>((resolve) =>
     socket.once('close', () => {
-      clearInterval(dripping)
-      resolve(performance.now() - answeredAt)
+      clearInterval(writeTimer)
+      resolve(performance.now() - firstByteAt)
     }),
   )
   return { socket, text: () => text, cutOff }

@@ -7,7 +7,7 @@ export default class SummaryReporter implements Reporter {
     const count = (state: string): number => tests.filter((test) => test.result().state === state).length
     // A failing hook marks its tests as skipped instead of failed, so count suites with errors as failures.
     const suites = modules.flatMap((module) => [module, ...module.children.allSuites()])
-    const broken = suites.filter((suite) => suite.errors().length > 0).length
-    process.stdout.write(`\n${count('skipped')} skipped\n${count('passed')} passed, ${count('failed') + broken} failed\n`)
+    const failedSuiteCount = suites.filter((suite) => suite.errors().length > 0).length
+    process.stdout.write(`\n${count('skipped')} skipped\n${count('passed')} passed, ${count('failed') + failedSuiteCount} failed\n`)
   }
 }

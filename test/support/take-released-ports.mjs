@@ -3,12 +3,12 @@ import { Server } from 'node:net'
 
 const { close } = Server.prototype
 Server.prototype.close = function (...args) {
-  const bound = this.address()
+  const boundAddress = this.address()
   close.apply(this, args)
-  if (bound) {
+  if (boundAddress) {
     new Server()
       .on('error', () => undefined)
-      .listen(bound.port, bound.address)
+      .listen(boundAddress.port, boundAddress.address)
       .unref()
   }
   return this

@@ -13,22 +13,22 @@ export interface TcpProxy {
   close(): Promise<void>
 }
 
-/** @param target returns the URL to forward to. It is called for each new connection. */
-export const startTcpProxy = async (target: () => string): Promise<TcpProxy> => {
+/** @param getTargetUrl returns the URL to forward to. It is called for each new connection. */
+export const startTcpProxy = async (getTargetUrl: () => string): Promise<TcpProxy> => {
   const sockets = new Set<Socket>()
-  let opened = 0
-  const server = createServer((near) => {
-    opened += 1
-    const { hostname, port } = new URL(target())
-    const far = connect(Number(port), hostname)
-    for (const [one, other] of [
-      [near, far],
-      [far, near],
+  let connectionCount = 0
+  const server = createServer((client) => {
+    connectionCount += 1
+    const { hostname, port } = new URL(getTargetUrl())
+    const upstream = connect(Number(port), hostname)
+    for (const [source, destination] of [
+      [client, upstream],
+      [upstream, client],
     ] as const) {
-      sockets.add(one)
-      one.pipe(other)
-      one.on('error', () => other.destroy())
-      one.once('close', () => (sockets.delete(one), other.destroy()))
+      sockets.add(source)
+      source.pipe(destination)
+      source.on('error', () => destination.destroy())
+      source.once('close', () => (sockets.delete(source), destination.destroy()))
     }
   }).listen(0, '127.0.0.1')
   await once(server, 'listening')
@@ -37,11 +37,11 @@ export const startTcpProxy = async (target: () => string): Promise<TcpProxy> => 
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     cut,
     drop: () => sockets.forEach((socket) => void socket.unpipe().resume()),
-    opened: () => opened,
+    opened: () => connectionCount,
     close: async () => {
-      const closed = once(server.close(), 'close')
+      const closePromise = once(server.close(), 'close')
       cut()
-      await closed
+      await closePromise
     },
   }
 }

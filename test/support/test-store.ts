@@ -20,7 +20,7 @@ export interface StoredEvent {
 
 /** Reads the events of all streams with a prefix directly from the store, in log order. */
 export const readLogOf = async (url: string, prefix: string): Promise<RecordedEvent[]> =>
-  url.startsWith('sqlite:') ? readFile(url.slice('sqlite:'.length), prefix) : readServer(url, prefix)
+  url.startsWith('sqlite:') ? readSqliteFile(url.slice('sqlite:'.length), prefix) : readServer(url, prefix)
 
 export interface TestStore {
   readonly url: string
@@ -33,28 +33,39 @@ export interface TestStore {
   close(): Promise<void>
 }
 
-/** @param folder a directory for the store's files, which the caller must remove */
-export const openTestStore = async (folder: string, engine = engineUnderTest): Promise<TestStore> => {
-  const env = (url: string) => ({ EVENT_STORE_URL: url })
+/** @param directory a directory for the store's files, which the caller must remove */
+export const openTestStore = async (directory: string, engine = engineUnderTest): Promise<TestStore> => {
+  const createEnv = (url: string) => ({ EVENT_STORE_URL: url })
   if (engine === 'sqlite') {
-    const file = join(folder, 'room-ledger.db')
+    const file = join(directory, 'room-ledger.db')
     const url = `sqlite:${file}`
-    return { url, env: env(url), events: async (prefix) => readFile(file, prefix), close: async () => undefined }
+    return { url, env: createEnv(url), events: async (prefix) => readSqliteFile(file, prefix), close: async () => undefined }
   }
   if (realServer) {
-    return { url: realServer, env: env(realServer), events: (prefix) => readServer(realServer!, prefix), close: async () => undefined }
+    return {
+      url: realServer,
+      env: createEnv(realServer),
+      events: (prefix) => readServer(realServer!, prefix),
+      close: async () => undefined,
+    }
   }
   const double = await startDouble()
-  return { double, url: double.url, env: env(double.url), events: (prefix) => readServer(double.url, prefix), close: () => double.close() }
+  return {
+    double,
+    url: double.url,
+    env: createEnv(double.url),
+    events: (prefix) => readServer(double.url, prefix),
+    close: () => double.close(),
+  }
 }
 
-const readFile = (file: string, prefix: string): RecordedEvent[] => {
+const readSqliteFile = (file: string, prefix: string): RecordedEvent[] => {
   const db = new DatabaseSync(file, { readOnly: true })
   try {
-    const rows = db.prepare(
+    const statement = db.prepare(
       'SELECT id, stream, revision, position, type, data, metadata FROM events WHERE substr(stream, 1, ?) = ? ORDER BY position',
     )
-    return rows.all(prefix.length, prefix).map(
+    return statement.all(prefix.length, prefix).map(
       ({ data, metadata, position, ...event }) =>
         ({
           ...event,

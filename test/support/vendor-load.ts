@@ -23,53 +23,57 @@ export const buildLoadCallback = (rooms: number, n: number, startedAt: number) =
   return { roomId, body }
 }
 
-/** Calls `work` `rate` times per second without waiting for earlier calls. Returns the sorted durations in milliseconds. */
-export const runAtRate = async (rate: number, seconds: number, work: () => Promise<void>): Promise<number[]> => {
-  const took: number[] = []
+/** Calls `task` `rate` times per second without waiting for earlier calls. Returns the sorted durations in milliseconds. */
+export const runAtRate = async (rate: number, seconds: number, task: () => Promise<void>): Promise<number[]> => {
+  const durationsMs: number[] = []
   const pending: Promise<void>[] = []
-  const begun = performance.now()
-  const one = async (): Promise<void> => {
-    const at = performance.now()
-    await work()
-    took.push(performance.now() - at)
+  const startedAt = performance.now()
+  const runTimedTask = async (): Promise<void> => {
+    const taskStartedAt = performance.now()
+    await task()
+    durationsMs.push(performance.now() - taskStartedAt)
   }
-  for (let due = 0; due < rate * seconds;) {
-    for (const now = ((performance.now() - begun) / 1000) * rate; due < now && due < rate * seconds; due += 1) {
-      pending.push(one())
+  for (let startedCount = 0; startedCount < rate * seconds;) {
+    for (
+      const dueCount = ((performance.now() - startedAt) / 1000) * rate;
+      startedCount < dueCount && startedCount < rate * seconds;
+      startedCount += 1
+    ) {
+      pending.push(runTimedTask())
     }
     await delay(1)
   }
   await Promise.all(pending)
-  return took.toSorted((a, b) => a - b)
+  return durationsMs.toSorted((a, b) => a - b)
 }
 
-export const percentile = (sorted: readonly number[], share: number): number =>
-  sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? 0
+export const percentile = (sorted: readonly number[], fraction: number): number =>
+  sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * fraction))] ?? 0
 
 /** Creates a client that sends signed callbacks over a pool of keep-alive connections, as the vendor does. */
 export const createCallbackClient = (serviceUrl: string, connections: number, callbackPath = '/callbacks/live') => {
   const pool = new Pool(serviceUrl, { connections, pipelining: 1 })
   const requestTime = String(Math.floor(Date.now() / 1000))
-  let sign = { requestTime, text: signCallback(token, requestTime) }
+  let cachedSignature = { requestTime, value: signCallback(token, requestTime) }
   return {
     /** Sends a callback and returns the ledger position at which it was recorded. */
     send: async (body: { readonly CallbackCommand: string }): Promise<string> => {
       const now = String(Math.floor(Date.now() / 1000))
-      if (sign.requestTime !== now) {
-        sign = { requestTime: now, text: signCallback(token, now) }
+      if (cachedSignature.requestTime !== now) {
+        cachedSignature = { requestTime: now, value: signCallback(token, now) }
       }
-      const path = `${callbackPath}?SdkAppid=${sdkAppId}&CallbackCommand=${body.CallbackCommand}&contenttype=json&ClientIP=127.0.0.1&OptPlatform=Android&RequestTime=${now}&Sign=${sign.text}`
-      const answer = await pool.request({
+      const path = `${callbackPath}?SdkAppid=${sdkAppId}&CallbackCommand=${body.CallbackCommand}&contenttype=json&ClientIP=127.0.0.1&OptPlatform=Android&RequestTime=${now}&Sign=${cachedSignature.value}`
+      const response = await pool.request({
         method: 'POST',
         path,
         headers: { 'content-type': 'application/json' },
         body: JSON.stringify(body),
       })
-      const text = await answer.body.text()
-      if (answer.statusCode !== 200) {
-        throw new Error(`${answer.statusCode}: ${text}`)
+      const text = await response.body.text()
+      if (response.statusCode !== 200) {
+        throw new Error(`${response.statusCode}: ${text}`)
       }
-      return String(answer.headers['ledger-position'])
+      return String(response.headers['ledger-position'])
     },
     close: () => pool.close(),
   }

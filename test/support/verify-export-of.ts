@@ -4,15 +4,15 @@ import type { World } from './world.js'
 /**
  * Downloads an export from the service and verifies it with the service's public key.
  * @param query the export's filter, including the leading `?`
- * @param old an earlier checkpoint that the export must extend
+ * @param earlierCheckpoint a checkpoint that the export must extend
  */
-export const verifyExportOf = async ({ url, secret, api }: World, query = '', old?: string) => {
+export const verifyExportOf = async ({ url, secret, api }: World, query = '', earlierCheckpoint?: string) => {
   const trust = createTrustedKeyLookup((await api('get', '/v1/audit/public-key?format=vkey').expect(200)).text)
   if (!trust.ok) {
     throw new Error('The public key cannot be read.')
   }
   // A filtered export needs a consistency proof for the earlier checkpoint, whose second line is its size.
-  const proofParameter = old !== undefined && query !== '' ? `&consistentWith=${old.split('\n')[1]}` : ''
+  const proofParameter = earlierCheckpoint !== undefined && query !== '' ? `&consistentWith=${earlierCheckpoint.split('\n')[1]}` : ''
   const response = await fetch(`${url}/v1/audit/export${query}${proofParameter}`, { headers: { authorization: `Bearer ${secret}` } })
-  return verifyExport(readExportLines(response.body!), { ...trust, old })
+  return verifyExport(readExportLines(response.body!), { ...trust, old: earlierCheckpoint })
 }

@@ -14,13 +14,13 @@ export const waitUntilServiceIdle = async (program: Program, url: string, secret
     if (!items.every(({ caughtUp }) => caughtUp)) {
       return true
     }
-    const before = readCpuTimeMs(program.pid)
+    const cpuMsBefore = readCpuTimeMs(program.pid)
     await delay(1000)
-    return readCpuTimeMs(program.pid) - before > 50
+    return readCpuTimeMs(program.pid) - cpuMsBefore > 50
   }
   for (const deadline = Date.now() + timeoutMs; await isBusy(); await delay(200)) {
     if (Date.now() > deadline) {
-      throw new Error(`not at rest in time: ${program.output().slice(-2000)}`)
+      throw new Error(`The service did not become idle within ${timeoutMs} ms. Output: ${program.output().slice(-2000)}`)
     }
   }
 }

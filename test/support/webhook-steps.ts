@@ -31,19 +31,19 @@ export const webhookSteps = () => {
     await writeFile(file, JSON.stringify(keys))
     await world.restart({ API_KEYS_FILE: file })
   })
-  afterEach(async () => void (await Promise.all(receivers.splice(0).map((one) => one.close()))))
+  afterEach(async () => void (await Promise.all(receivers.splice(0).map((receiver) => receiver.close()))))
   afterAll(() => world.close())
 
-  const receiver = async (...how: Parameters<typeof startReceiver>) => {
-    const started = await startReceiver(...how)
-    receivers.push(started)
-    return started
+  const startTrackedReceiver = async (...args: Parameters<typeof startReceiver>) => {
+    const newReceiver = await startReceiver(...args)
+    receivers.push(newReceiver)
+    return newReceiver
   }
-  const as = (key: string, method: 'get' | 'put' | 'post' | 'delete', path = '') =>
+  const requestAs = (key: string, method: 'get' | 'put' | 'post' | 'delete', path = '') =>
     world.anonymous[method](`/v1/webhooks${path}`).set('Authorization', `Bearer ${key}`)
-  const put = (name: string, body: object) => as('analytics', 'put', `/${name}`).send(body)
-  const post = (path: string, body: object = {}) => as('analytics', 'post', `/${path}`).send(body)
-  const look = async (name: string) => (await as('analytics', 'get', `/${name}`).expect(200)).body
+  const put = (name: string, body: object) => requestAs('analytics', 'put', `/${name}`).send(body)
+  const post = (path: string, body: object = {}) => requestAs('analytics', 'post', `/${path}`).send(body)
+  const getWebhook = async (name: string) => (await requestAs('analytics', 'get', `/${name}`).expect(200)).body
   const rename = async (roomId: string, times = 1): Promise<void> => {
     for (let n = 0; n < times; n += 1) {
       await world
@@ -55,14 +55,25 @@ export const webhookSteps = () => {
         .expect(200)
     }
   }
-  const eventsOf = async (roomId: string): Promise<readonly DeliveredEvent[]> =>
+  const listEvents = async (roomId: string): Promise<readonly DeliveredEvent[]> =>
     (await world.anonymous.get(`/v1/events?limit=500&roomId=${roomId}`).set('Authorization', 'Bearer analytics').expect(200)).body.events
-  const revisions = (deliveries: readonly Delivery[]): number[] =>
+  const getRevisions = (deliveries: readonly Delivery[]): number[] =>
     deliveries.flatMap(({ body }) => [JSON.parse(body)].flat()).map(({ revision }: DeliveredEvent) => revision)
-  const arrived = (one: { readonly deliveries: readonly Delivery[] }, count: number) =>
+  const waitForEvents = (receiver: { readonly deliveries: readonly Delivery[] }, count: number) =>
     eventually(
-      () => revisions(one.deliveries),
+      () => getRevisions(receiver.deliveries),
       ({ length }) => length >= count,
     )
-  return { world: (): World => world, as, put, post, look, rename, eventsOf, revisions, arrived, receiver }
+  return {
+    world: (): World => world,
+    as: requestAs,
+    put,
+    post,
+    look: getWebhook,
+    rename,
+    eventsOf: listEvents,
+    revisions: getRevisions,
+    arrived: waitForEvents,
+    receiver: startTrackedReceiver,
+  }
 }

@@ -34,8 +34,8 @@ export interface World {
   anonymous: ReturnType<typeof request>
   /** Sends a signed callback, as the vendor would. */
   callback(body: object | string, options?: CallbackOptions): request.Test
-  /** Restarts the service on the same store and files. `change` runs while the service is stopped. */
-  restart(env?: Record<string, string>, change?: () => unknown): Promise<void>
+  /** Restarts the service on the same store and files. `whileStopped` runs while the service is stopped. */
+  restart(env?: Record<string, string>, whileStopped?: () => unknown): Promise<void>
   close(): Promise<void>
 }
 
@@ -47,32 +47,32 @@ export interface CallbackOptions {
 
 /** Starts the real service with a test store and the vendor sandbox. */
 export const createWorld = async (
-  more: Record<string, string> = {},
+  settings: Record<string, string> = {},
   sandboxOptions: SandboxOptions = {},
   engine = engineUnderTest,
 ): Promise<World> => {
   // Test files share a process, and therefore its metrics.
   metricsRegistry.resetMetrics()
-  const folder = await mkdtemp(join(tmpdir(), 'room-ledger-'))
+  const directory = await mkdtemp(join(tmpdir(), 'room-ledger-'))
   const secret = randomBytes(12).toString('hex')
-  const weak = randomBytes(12).toString('hex')
-  const keys = [{ ...keyEntry(secret, allScopes, 'all'), mayActFor: true }, keyEntry(weak, ['rooms:read'], 'reader')]
-  await writeFile(join(folder, 'keys.json'), JSON.stringify(keys))
+  const readerSecret = randomBytes(12).toString('hex')
+  const keys = [{ ...keyEntry(secret, allScopes, 'all'), mayActFor: true }, keyEntry(readerSecret, ['rooms:read'], 'reader')]
+  await writeFile(join(directory, 'keys.json'), JSON.stringify(keys))
   const startedAt = new Date().toISOString()
-  const store = await openTestStore(folder, engine)
+  const store = await openTestStore(directory, engine)
   const sandbox = createSandbox({ sdkAppId, secretKey, adminAccounts: [adminAccount], createIntervalMs: 0, ...sandboxOptions })
   await sandbox.listen(0)
   let service: RunningService
 
-  const start = async (again: Record<string, string> = {}): Promise<void> => {
-    service = await startService({ ...settingsFor(folder, sandbox.url), LOG_LEVEL: 'fatal', ...store.env, ...more, ...again })
-    const path = more['LIVE_CALLBACK_PATH_SECRET'] ? `/${more['LIVE_CALLBACK_PATH_SECRET']}` : ''
+  const start = async (overrides: Record<string, string> = {}): Promise<void> => {
+    service = await startService({ ...settingsFor(directory, sandbox.url), LOG_LEVEL: 'fatal', ...store.env, ...settings, ...overrides })
+    const path = settings['LIVE_CALLBACK_PATH_SECRET'] ? `/${settings['LIVE_CALLBACK_PATH_SECRET']}` : ''
     sandbox.setCallback(`${service.url}/callbacks/live${path}`, token)
   }
   await start()
 
   return {
-    folder,
+    folder: directory,
     sandbox,
     store,
     startedAt,
@@ -81,16 +81,16 @@ export const createWorld = async (
       return service.url
     },
     api: (method, path) => createValidatingClient(service.url)[method](path).set('Authorization', `Bearer ${secret}`),
-    reader: (method, path) => createValidatingClient(service.url)[method](path).set('Authorization', `Bearer ${weak}`),
+    reader: (method, path) => createValidatingClient(service.url)[method](path).set('Authorization', `Bearer ${readerSecret}`),
     get anonymous() {
       return createValidatingClient(service.url)
     },
     callback: (body, { command, query = {}, path = '/callbacks/live' } = {}) => {
       const requestTime = String(Math.floor(Date.now() / 1000))
-      const named = command ?? (typeof body === 'object' && 'CallbackCommand' in body ? String(body.CallbackCommand) : '')
+      const callbackCommand = command ?? (typeof body === 'object' && 'CallbackCommand' in body ? String(body.CallbackCommand) : '')
       const search = new URLSearchParams({
         SdkAppid: String(sdkAppId),
-        CallbackCommand: named,
+        CallbackCommand: callbackCommand,
         contenttype: 'json',
         ClientIP: '127.0.0.1',
         OptPlatform: 'Android',
@@ -101,16 +101,16 @@ export const createWorld = async (
       const text = typeof body === 'string' ? body : JSON.stringify(body)
       return createValidatingClient(service.url).post(`${path}?${search}`).set('Content-Type', 'application/json').send(text)
     },
-    restart: async (again, change) => {
+    restart: async (overrides, whileStopped) => {
       await service.stop()
-      await change?.()
-      await start(again)
+      await whileStopped?.()
+      await start(overrides)
     },
     close: async () => {
       await service.stop()
       await sandbox.close()
       await store.close()
-      await rm(folder, { recursive: true, force: true })
+      await rm(directory, { recursive: true, force: true })
     },
   }
 }
