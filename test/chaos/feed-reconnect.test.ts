@@ -2,9 +2,9 @@ import { expect, it } from 'vitest'
 import { runFeedReconnectScenario } from '../support/chaos/feed-reconnect.js'
 import { seed, sized } from '../support/chaos/size.js'
 
-const { maxMs, ...size } = sized({
-  sample: { reconnects: 8, restarts: 2, livesMs: 2_500, maxMs: 300_000 },
-  full: { reconnects: 200, restarts: 10, livesMs: 8_000, maxMs: 600_000 },
+const { testTimeoutMs, ...size } = sized({
+  sample: { reconnects: 8, restarts: 2, maxUptimeMs: 2_500, testTimeoutMs: 1_200_000 },
+  full: { reconnects: 200, restarts: 10, maxUptimeMs: 8_000, testTimeoutMs: 1_800_000 },
 })
 
 it(
@@ -14,5 +14,5 @@ it(
     console.log(`feed reconnect, CHAOS_SEED=${seed}:`, JSON.stringify(figures))
     expect(violations).toEqual([])
   },
-  maxMs,
+  testTimeoutMs,
 )

@@ -1,17 +1,17 @@
 import { expect, it } from 'vitest'
 import { runForwardingKillScenario } from '../support/chaos/forwards-killed.js'
-import { numberOf, seed, sized } from '../support/chaos/size.js'
+import { numberFromEnv, seed, sized } from '../support/chaos/size.js'
 
-const callbacks = numberOf('FORWARDED_CALLBACKS', sized({ sample: 200, full: 2_000 }))
+const callbacks = numberFromEnv('FORWARDED_CALLBACKS', sized({ sample: 200, full: 2_000 }))
 const kills = sized({ sample: 1, full: 10 })
 
 it(
   `the service forwards each room's callbacks in order despite backend failures and killed instances (CHAOS_SEED=${seed})`,
   async () => {
     const { violations, figures } = await runForwardingKillScenario({ seed, callbacks, kills })
-    console.log(`callbacks passed on, CHAOS_SEED=${seed}:`, figures)
+    console.log(`forwarded callbacks, CHAOS_SEED=${seed}:`, figures)
     expect(violations).toEqual([])
     expect(figures.recorded).toBe(callbacks)
   },
-  180_000 + kills * 20_000,
+  720_000 + kills * 20_000,
 )

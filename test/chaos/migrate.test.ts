@@ -19,9 +19,9 @@ const events = Number(process.env['MIGRATE_EVENTS'] ?? 3_000)
 const minutes = 60_000
 const timeout = 5 * minutes + (events / 100) * 1_000
 
-let folder: string
-beforeEach(async () => void (folder = await mkdtemp(join(tmpdir(), 'room-ledger-migrate-'))))
-afterEach(() => rm(folder, { recursive: true, force: true }))
+let directory: string
+beforeEach(async () => void (directory = await mkdtemp(join(tmpdir(), 'room-ledger-migrate-'))))
+afterEach(() => rm(directory, { recursive: true, force: true }))
 
 interface Target {
   readonly name: string
@@ -34,8 +34,8 @@ interface Target {
 }
 
 const sqliteTarget = (): Target => {
-  const file = join(folder, 'target', 'copy.db')
-  let look: DatabaseSync | undefined
+  const file = join(directory, 'target', 'copy.db')
+  let database: DatabaseSync | undefined
   return {
     name: 'SQLite',
     url: `sqlite:${file}`,
@@ -46,10 +46,10 @@ const sqliteTarget = (): Target => {
       if (!statSync(`${file}-wal`, { throwIfNoEntry: false })?.size) {
         return false
       }
-      look ??= new DatabaseSync(file, { readOnly: true })
-      return look.prepare('SELECT 1 FROM events WHERE stream = ? AND revision = ?').get(stream, revision) !== undefined
+      database ??= new DatabaseSync(file, { readOnly: true })
+      return database.prepare('SELECT 1 FROM events WHERE stream = ? AND revision = ?').get(stream, revision) !== undefined
     },
-    close: async () => look?.close(),
+    close: async () => database?.close(),
   }
 }
 
@@ -87,15 +87,15 @@ it(
   'a migration that was killed twice completes and passes verification on the third run',
   async () => {
     const target = await openTarget()
-    const file = await fillLedger(folder, events, target.kind)
+    const file = await fillLedger(directory, events, target.kind)
     const source = await openSqliteEventStore(file)
     const log = await readLogWithoutPositions(source, target.kind)
     await source.close()
     expect(log).toHaveLength(events)
 
-    const began = performance.now()
-    for (const part of [0.2, 0.5]) {
-      const { stream, revision } = log[Math.floor(events * part)]!
+    const startTime = performance.now()
+    for (const fraction of [0.2, 0.5]) {
+      const { stream, revision } = log[Math.floor(events * fraction)]!
       const run = runMigration(`sqlite:${file}`, target.url)
       // On a busy machine, a small migration could otherwise finish before the test checks its progress.
       if (events < 10_000) {
@@ -112,11 +112,11 @@ it(
       })
     }
     const { code, stdout, stderr } = await runMigration(`sqlite:${file}`, target.url).ended
-    const seconds = (performance.now() - began) / 1_000
+    const seconds = (performance.now() - startTime) / 1_000
 
-    const [found, copied] = [/(\d+) already present/, /(\d+) events? copied/].map((number) => Number(number.exec(stdout)?.[1]))
-    expect({ code, stderr, found: found! + copied! }).toMatchObject({ code: 0, found: events })
-    expect(found).toBeGreaterThan(events * 0.5)
+    const [alreadyPresent, copied] = [/(\d+) already present/, /(\d+) events? copied/].map((pattern) => Number(pattern.exec(stdout)?.[1]))
+    expect({ code, stderr, total: alreadyPresent! + copied! }).toMatchObject({ code: 0, total: events })
+    expect(alreadyPresent).toBeGreaterThan(events * 0.5)
     expect(copied).toBeGreaterThan(0)
     expect(stdout).toMatch(new RegExp(`${events} events  sha256 ([0-9a-f]{64})\\n.*${events} events  sha256 \\1\\nVerified`))
     const store = await target.open()
@@ -129,15 +129,17 @@ it(
 )
 
 it('the migration exits with an error that names the invalid option', async () => {
-  const refused = async (from: string, to: string, env?: Record<string, string>) => {
+  const runFailingMigration = async (from: string, to: string, env?: Record<string, string>) => {
     const { code, stdout, stderr } = await runMigration(from, to, env).ended
     expect({ code, stdout }).toEqual({ code: 1, stdout: '' })
     expect(stderr).not.toMatch(/^\s+at /m)
     expect(stderr).not.toContain('hidden')
     return stderr
   }
-  expect(await refused(`sqlite:${folder}/none.db`, `sqlite:${folder}/b.db`)).toMatch(/--from .*no such file/)
-  expect(await refused('postgres://u:hidden@host', `sqlite:${folder}/b.db`)).toMatch(/^--from must be sqlite:PATH/)
-  expect(await refused(`sqlite:${folder}/none.db`, '')).toMatch(/--to/)
-  expect(await refused(`sqlite:${folder}/none.db`, '', { EVENT_STORE_URL: `sqlite:${folder}/none.db` })).toMatch(/same store/)
+  expect(await runFailingMigration(`sqlite:${directory}/none.db`, `sqlite:${directory}/b.db`)).toMatch(/--from .*no such file/)
+  expect(await runFailingMigration('postgres://u:hidden@host', `sqlite:${directory}/b.db`)).toMatch(/^--from must be sqlite:PATH/)
+  expect(await runFailingMigration(`sqlite:${directory}/none.db`, '')).toMatch(/--to/)
+  expect(await runFailingMigration(`sqlite:${directory}/none.db`, '', { EVENT_STORE_URL: `sqlite:${directory}/none.db` })).toMatch(
+    /same store/,
+  )
 })

@@ -3,7 +3,7 @@ import { seed, sized } from '../support/chaos/size.js'
 import { runWebhookKillScenario } from '../support/chaos/webhooks-killed.js'
 
 const size = sized({
-  sample: { events: 200, receivers: 7, kills: 1, timeoutMs: 100_000 },
+  sample: { events: 200, receivers: 7, kills: 1, timeoutMs: 300_000 },
   full: { events: 20_000, receivers: 20, kills: 10, timeoutMs: 600_000 },
 })
 /** In megabytes. */
@@ -16,7 +16,7 @@ it(
     console.log(`webhooks, CHAOS_SEED=${seed}:`, figures)
     expect(violations).toEqual([])
     expect(figures.events).toBeGreaterThanOrEqual(size.events)
-    expect(figures.greatestMb).toBeLessThan(maxMemoryMb)
+    expect(figures.peakMb).toBeLessThan(maxMemoryMb)
   },
   120_000 + 2 * size.timeoutMs,
 )

@@ -19,7 +19,7 @@ describe(`a pair of service instances that share a store (CHAOS_SEED=${seed})`, 
     const { violations, figures } = await runInstanceKillScenario({ eventStoreUrl, seed, actions: 300 })
     console.log(`two instances, CHAOS_SEED=${seed}:`, figures)
     expect(violations).toEqual([])
-    expect(figures['lines cut']).toBeGreaterThan(0)
+    expect(figures['connection failures']).toBeGreaterThan(0)
   })
 
   it('creates one operation and calls the vendor once when both instances receive the same idempotency key concurrently', async () => {

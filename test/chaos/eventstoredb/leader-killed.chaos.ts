@@ -4,11 +4,11 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { runLeaderKillScenario } from '../../support/chaos/leader-killed.js'
 import { createKillableCluster } from '../../support/chaos/killable-cluster.js'
-import { numberOf, seed } from '../../support/chaos/size.js'
+import { numberFromEnv, seed } from '../../support/chaos/size.js'
 
 const { TEST_EVENTSTORE_CLUSTER_COMMAND: command, TEST_EVENTSTORE_CLUSTER_KILL_COMMAND: killCommand } = process.env
-const port = numberOf('TEST_EVENTSTORE_CLUSTER_PORT', 2143)
-const times = numberOf('LEADER_KILLS', 10)
+const port = numberFromEnv('TEST_EVENTSTORE_CLUSTER_PORT', 2143)
+const times = numberFromEnv('LEADER_KILLS', 10)
 
 if (command === undefined) {
   // oxlint-disable-next-line vitest/expect-expect -- only reports the missing setting; Vitest rejects a file without tests
@@ -22,7 +22,7 @@ if (command === undefined) {
     try {
       await cluster.start()
       const { violations, figures, failovers } = await runLeaderKillScenario({ cluster, seed, times })
-      console.log(`leader killed, CHAOS_SEED=${seed}: lost ${figures['lost']}, doubled ${figures['doubled']}`, figures)
+      console.log(`leader killed, CHAOS_SEED=${seed}: lost ${figures['lost']}, duplicated ${figures['duplicated']}`, figures)
       expect(violations).toEqual([])
       expect(failovers).toHaveLength(times)
       expect(Math.max(...failovers.flatMap(({ readyMs }) => readyMs))).toBeLessThan(10_000)

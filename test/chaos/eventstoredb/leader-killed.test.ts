@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { startCluster, type Cluster } from '../../double/index.js'
 import { createWorld, type World } from '../../support/world.js'
 
-const soon = { timeout: 60_000, interval: 50 }
+const pollOptions = { timeout: 60_000, interval: 50 }
 
 describe('the service on an EventStoreDB cluster that loses its leader', () => {
   let cluster: Cluster
@@ -18,7 +18,7 @@ describe('the service on an EventStoreDB cluster that loses its leader', () => {
   })
 
   it('records each callback once, becomes ready again, and resumes projections after a leader change', async () => {
-    const told = (n: number) => ({
+    const buildCallback = (n: number) => ({
       CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo',
       Operator_Account: 'erik',
       EventTime: Date.now(),
@@ -29,19 +29,22 @@ describe('the service on an EventStoreDB cluster that loses its leader', () => {
       if (n === 10) {
         await cluster.stop(0)
       }
-      const answer = world.callback(told(n)).then(({ status }) => void statuses.push(status))
+      const pendingResponse = world.callback(buildCallback(n)).then(({ status }) => void statuses.push(status))
       // The cluster has no leader between these two steps.
       if (n === 10) {
         setTimeout(() => cluster.lead(2), 300)
       }
-      await answer
+      await pendingResponse
     }
     expect(statuses).toEqual(Array.from({ length: 30 }, () => 200))
-    await expect.poll(async () => (await world.anonymous.get('/health/ready')).status, soon).toBe(200)
+    await expect.poll(async () => (await world.anonymous.get('/health/ready')).status, pollOptions).toBe(200)
     await expect
-      .poll(async () => (await world.api('get', '/v1/projections')).body.items?.map(({ status }: { status: string }) => status), soon)
+      .poll(
+        async () => (await world.api('get', '/v1/projections')).body.items?.map(({ status }: { status: string }) => status),
+        pollOptions,
+      )
       .toEqual(['Running', 'Running'])
     const history = () => world.api('get', '/v1/rooms/lasting/history?limit=100')
-    await expect.poll(async () => (await history()).body.items?.length, soon).toBe(30)
+    await expect.poll(async () => (await history()).body.items?.length, pollOptions).toBe(30)
   })
 })

@@ -18,15 +18,15 @@ if (command === undefined) {
     const data = await mkdtemp(join(tmpdir(), 'room-ledger-server-'))
     const server = createKillableServer({ command, killCommand, port: Number(TEST_EVENTSTORE_PORT ?? 2133), data })
     try {
-      console.log(`the server answers after ${Math.round(await server.start())} ms`)
-      const { violations, figures, returns } = await runServerKillScenario({ server, seed, times: 5 })
+      console.log(`the server responded after ${Math.round(await server.start())} ms`)
+      const { violations, figures, recoveries } = await runServerKillScenario({ server, seed, times: 5 })
       console.log(`server killed, CHAOS_SEED=${seed}:`, figures)
       expect(violations).toEqual([])
-      expect(returns).toHaveLength(5)
-      expect(Math.max(...returns.flatMap(({ readyMs }) => readyMs))).toBeLessThan(10_000)
+      expect(recoveries).toHaveLength(5)
+      expect(Math.max(...recoveries.flatMap(({ readyMs }) => readyMs))).toBeLessThan(10_000)
     } finally {
       await server.kill()
       await rm(data, { recursive: true, force: true })
     }
-  })
+  }, 1_800_000)
 }

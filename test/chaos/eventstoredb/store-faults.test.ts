@@ -2,18 +2,18 @@ import { expect, it } from 'vitest'
 import { seed, sized } from '../../support/chaos/size.js'
 import { runStoreFaultScenario } from '../../support/chaos/store-faults.js'
 
-const { maxMs, ...size } = sized({
-  sample: { actions: 200, faults: 20, maxMs: 300_000 },
-  full: { actions: 2_000, faults: 200, maxMs: 900_000 },
+const { testTimeoutMs, ...size } = sized({
+  sample: { actions: 200, faults: 20, testTimeoutMs: 300_000 },
+  full: { actions: 2_000, faults: 200, testTimeoutMs: 900_000 },
 })
 
 it(
   `the service stores each acknowledged event once and in order despite ${size.faults} random store failures (CHAOS_SEED=${seed})`,
   async () => {
-    const { violations, figures, met } = await runStoreFaultScenario({ seed, ...size })
+    const { violations, figures, injectedFaults } = await runStoreFaultScenario({ seed, ...size })
     console.log(`store faults, CHAOS_SEED=${seed}:`, figures)
     expect(violations).toEqual([])
-    expect(met).toBe(size.faults)
+    expect(injectedFaults).toBe(size.faults)
   },
-  maxMs,
+  testTimeoutMs,
 )

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
 import { runAlteredExportScenario } from '../../support/chaos/altered-export.js'
-import { isFull, numberOf, seed, sized } from '../../support/chaos/size.js'
+import { isFull, numberFromEnv, seed, sized } from '../../support/chaos/size.js'
 
 const size = sized({ sample: { events: 2_000, times: 24 }, full: { events: 200_000, times: 100 } })
-const events = numberOf('ALTERED_EXPORT_EVENTS', size.events)
-const times = numberOf('ALTERED_EXPORT_TIMES', size.times)
+const events = numberFromEnv('ALTERED_EXPORT_EVENTS', size.events)
+const times = numberFromEnv('ALTERED_EXPORT_TIMES', size.times)
 
 it(
   `the verifier detects and locates each of ${times} alterations to an export of ${events} events (CHAOS_SEED=${seed})`,

@@ -8,31 +8,31 @@ import { callWith, settingsFor, writeKey } from '../../support/settings-for.js'
 import { serve, urlOf, type Program } from '../../support/program.js'
 
 describe('a service that starts with damaged files', () => {
-  let folder: string
+  let directory: string
   let secret: string
   const programs: Program[] = []
   beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'room-ledger-damaged-'))
-    secret = (await writeKey(folder)).secret
+    directory = await mkdtemp(join(tmpdir(), 'room-ledger-damaged-'))
+    secret = (await writeKey(directory)).secret
   })
   afterEach(async () => {
     for (const program of programs.splice(0)) {
       program.kill('SIGKILL')
       await program.ended
     }
-    await rm(folder, { recursive: true, force: true })
+    await rm(directory, { recursive: true, force: true })
   })
 
   const start = (): Program => {
-    const program = serve(folder, {
-      ...settingsFor(folder),
-      EVENT_STORE_URL: `sqlite:${join(folder, 'room-ledger.db')}`,
+    const program = serve(directory, {
+      ...settingsFor(directory),
+      EVENT_STORE_URL: `sqlite:${join(directory, 'room-ledger.db')}`,
     })
     programs.push(program)
     return program
   }
   /** @returns the ID of one room in the generated ledger */
-  const fill = async (): Promise<string> => {
+  const createLedger = async (): Promise<string> => {
     const program = start()
     const vendor = createCallbackClient(await urlOf(program), 4)
     for (let n = 0; n < 20; n += 1) {
@@ -44,17 +44,17 @@ describe('a service that starts with damaged files', () => {
     return buildLoadCallback(4, 0, 1_700_000_000_000).roomId
   }
   /** Flips one bit in the middle of the most recently written data. */
-  const flipIn = async (name: string): Promise<void> => {
-    const file = join(folder, name)
+  const flipBit = async (name: string): Promise<void> => {
+    const file = join(directory, name)
     const bytes = await readFile(file)
-    const at = bytes.lastIndexOf('owner-')
-    bytes[at] = bytes[at]! ^ 1
+    const offset = bytes.lastIndexOf('owner-')
+    bytes[offset] = bytes[offset]! ^ 1
     await writeFile(file, bytes)
   }
 
   it('exits with an error naming the setting, the file, and the fix when the event store has a flipped bit', async () => {
-    await fill()
-    await flipIn('room-ledger.db')
+    await createLedger()
+    await flipBit('room-ledger.db')
     const program = start()
     expect(await program.ended).toMatchObject({ code: 1 })
     expect(program.stderr()).toMatch(/^EVENT_STORE_URL: .*room-ledger\.db is damaged: .* is corrupt\. .*backup.*\n$/)
@@ -62,9 +62,9 @@ describe('a service that starts with damaged files', () => {
   })
 
   it('reports a corrupted read-model database and returns the same API responses as before the corruption', async () => {
-    const roomId = await fill()
+    const roomId = await createLedger()
     for (const name of ['derived/directory.db', 'derived/audit.db']) {
-      await flipIn(name)
+      await flipBit(name)
     }
     const program = start()
     const url = await urlOf(program)
@@ -76,7 +76,7 @@ describe('a service that starts with damaged files', () => {
     )
     const { body } = await eventually(
       () => callWith(secret)(`${url}/v1/rooms?sort=roomId`, 'GET'),
-      (answer) => answer.body.items?.length === 4,
+      (response) => response.body.items?.length === 4,
     )
     expect(body.items).toMatchObject(Array.from({ length: 4 }, () => ({ owner: 'owner-4' })))
   })

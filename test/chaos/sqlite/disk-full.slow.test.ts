@@ -15,20 +15,20 @@ import { adminAccount, sdkAppId, secretKey, token } from '../../support/world.js
 const rooms = 5
 
 describe.each(listFullDiskSimulations())('the service on $name', ({ make }: FullDiskSimulation) => {
-  let above: string
+  let parentDirectory: string
   let disk: FillableDisk
   let sandbox: Sandbox
   let program: Program
   let url: string
   let secret: string
   beforeAll(async () => {
-    above = await mkdtemp(join(tmpdir(), 'room-ledger-full-'))
-    disk = make(above)
+    parentDirectory = await mkdtemp(join(tmpdir(), 'room-ledger-full-'))
+    disk = make(parentDirectory)
     sandbox = createSandbox({ sdkAppId, secretKey, adminAccounts: [adminAccount], createIntervalMs: 0 })
     await sandbox.listen(0)
-    secret = (await writeKey(above)).secret
-    program = serve(above, {
-      ...settingsFor(above, sandbox.url),
+    secret = (await writeKey(parentDirectory)).secret
+    program = serve(parentDirectory, {
+      ...settingsFor(parentDirectory, sandbox.url),
       DATA_DIR: disk.folder,
       EVENT_STORE_URL: `sqlite:${join(disk.folder, 'room-ledger.db')}`,
     })
@@ -40,12 +40,12 @@ describe.each(listFullDiskSimulations())('the service on $name', ({ make }: Full
     await program.ended
     await sandbox.close()
     disk.close()
-    await rm(above, { recursive: true, force: true })
+    await rm(parentDirectory, { recursive: true, force: true })
   })
 
   const startedAt = 1_700_000_000_000
   const call = (method: string, path: string, body?: object) => callWith(secret)(`${url}${path}`, method, body)
-  const ready = async (): Promise<number> => (await call('GET', '/health/ready')).status
+  const readinessStatus = async (): Promise<number> => (await call('GET', '/health/ready')).status
   const send = async (n: number) => {
     const { body } = buildLoadCallback(rooms, n, startedAt)
     const RequestTime = String(Math.floor(Date.now() / 1000))
@@ -55,30 +55,34 @@ describe.each(listFullDiskSimulations())('the service on $name', ({ make }: Full
       RequestTime,
       Sign: signCallback(token, RequestTime),
     })
-    const answer = await fetch(`${url}/callbacks/live?${query}`, { method: 'POST', body: JSON.stringify(body) })
-    return { status: answer.status, retryAfter: answer.headers.get('retry-after'), body: await answer.json() }
+    const response = await fetch(`${url}/callbacks/live?${query}`, { method: 'POST', body: JSON.stringify(body) })
+    return { status: response.status, retryAfter: response.headers.get('retry-after'), body: await response.json() }
   }
   const roomId = buildLoadCallback(rooms, 0, startedAt).roomId
 
   it('returns 503 with Retry-After for callbacks and commands while the disk is full, keeps serving reads, and recovers once space is freed', async () => {
     const acknowledged: number[] = []
-    const refused: number[] = []
+    const rejected: number[] = []
     let n = 0
     const sendNext = async () => {
-      const answer = await send(n)
-      ;(answer.status === 200 ? acknowledged : refused).push(n)
+      const response = await send(n)
+      ;(response.status === 200 ? acknowledged : rejected).push(n)
       n += 1
-      return answer
+      return response
     }
-    for (let each = 0; each < 40; each += 1) {
+    for (let index = 0; index < 40; index += 1) {
       expect(await sendNext()).toMatchObject({ status: 200 })
     }
 
-    expect(await ready()).toBe(200)
+    expect(await readinessStatus()).toBe(200)
     disk.fill(program.pid)
     // Writes that still fit in the write-ahead log are durable as usual.
-    const answer = await eventually(sendNext, ({ status }) => status !== 200)
-    expect(answer).toMatchObject({ status: 503, retryAfter: expect.stringMatching(/^\d+$/), body: { type: '/problems/store-unavailable' } })
+    const response = await eventually(sendNext, ({ status }) => status !== 200)
+    expect(response).toMatchObject({
+      status: 503,
+      retryAfter: expect.stringMatching(/^\d+$/),
+      body: { type: '/problems/store-unavailable' },
+    })
     const command = await call('POST', '/v1/rooms', { roomId: 'wanted', seatTemplate: 'Karaoke', owner: 'anna' })
     expect(command).toMatchObject({ status: 503, body: { type: '/problems/store-unavailable' } })
     expect((await call('GET', `/v1/rooms/${roomId}`)).body).toMatchObject({ roomId, status: 'active' })
@@ -86,10 +90,10 @@ describe.each(listFullDiskSimulations())('the service on $name', ({ make }: Full
       expect(await call('GET', path)).toMatchObject({ status: 200 })
     }
     expect(await call('GET', '/health/live')).toMatchObject({ status: 200 })
-    await eventually(ready, (status) => status === 503)
+    await eventually(readinessStatus, (status) => status === 503)
 
     disk.free(program.pid)
-    await eventually(ready, (status) => status === 200)
+    await eventually(readinessStatus, (status) => status === 200)
     await eventually(sendNext, ({ status }) => status === 200)
     expect(await call('POST', '/v1/rooms', { roomId: 'wanted', seatTemplate: 'Karaoke', owner: 'anna' })).toMatchObject({ status: 202 })
     // The search index and the projections were also on the full disk.
@@ -102,7 +106,7 @@ describe.each(listFullDiskSimulations())('the service on $name', ({ make }: Full
       ({ body }) => body.items.every(({ caughtUp, status }: { caughtUp: boolean; status: string }) => caughtUp && status === 'Running'),
     )
     const history = await call('GET', `/v1/rooms/${roomId}/history?limit=500`)
-    expect(history.body.items).toHaveLength(acknowledged.filter((each) => each % rooms === 0).length)
+    expect(history.body.items).toHaveLength(acknowledged.filter((index) => index % rooms === 0).length)
 
     program.kill('SIGTERM')
     expect(await program.ended).toMatchObject({ code: 0 })
@@ -115,7 +119,7 @@ describe.each(listFullDiskSimulations())('the service on $name', ({ make }: Full
     }
     await store.close()
     expect(times.toSorted((a, b) => a - b)).toEqual(acknowledged)
-    expect(refused.length).toBeGreaterThan(0)
+    expect(rejected.length).toBeGreaterThan(0)
   })
 })
 

@@ -1,16 +1,16 @@
 import { expect, it } from 'vitest'
 import { runFloodScenario } from '../../support/chaos/flood.js'
-import { isFull, numberOf } from '../../support/chaos/size.js'
+import { isFull, numberFromEnv } from '../../support/chaos/size.js'
 
 if (isFull) {
-  const minutes = numberOf('FLOOD_MINUTES', 5)
+  const minutes = numberFromEnv('FLOOD_MINUTES', 5)
   it(
     `the service keeps memory stable and stores exactly the accepted callbacks under twice the maximum load for ${minutes} minutes`,
     async () => {
-      const { violations, figures, p99, slope } = await runFloodScenario({ seconds: minutes * 60, measureSeconds: 10, times: 2 })
+      const { violations, figures, p99, slope } = await runFloodScenario({ seconds: minutes * 60, measureSeconds: 10, rateMultiplier: 2 })
       console.log(`flood, ${minutes} minutes:`, figures)
       expect(violations).toEqual([])
-      expect(figures.refused).toBeGreaterThan(0)
+      expect(figures.rejected).toBeGreaterThan(0)
       expect(p99).toBeLessThan(10_000)
       expect(slope).toBeLessThan(20)
     },
@@ -18,7 +18,7 @@ if (isFull) {
   )
 } else {
   it('an overloaded service accepts or rejects every callback, and stores exactly the accepted ones', async () => {
-    const { violations, figures, p99, memory } = await runFloodScenario({ seconds: 5, measureSeconds: 1, times: 3 })
+    const { violations, figures, p99, memory } = await runFloodScenario({ seconds: 5, measureSeconds: 1, rateMultiplier: 3 })
     console.log('flood:', figures)
     expect(violations).toEqual([])
     expect(p99).toBeLessThan(20_000)

@@ -10,52 +10,52 @@ import { serve, urlOf, type Program } from '../../support/program.js'
 import { callWith, settingsFor, writeKey } from '../../support/settings-for.js'
 
 /** Preloaded in every thread. It crashes the read-model worker thread with an uncaught error whenever a file named `crash` exists. */
-const planted = `
+const crashInjector = `
   import { existsSync, rmSync } from 'node:fs'
   import { workerData } from 'node:worker_threads'
   if (workerData?.readSide)
     setInterval(() => {
       if (!existsSync('crash')) return
       rmSync('crash')
-      throw new Error('planted')
+      throw new Error('injected')
     }, 10)
 `
 
 const rooms = 8
-const perRound = 40
+const callbacksPerRound = 40
 const startedAt = 1_700_000_000_000
 
-let folder: string
+let directory: string
 let program: Program
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'room-ledger-thread-'))
+  directory = await mkdtemp(join(tmpdir(), 'room-ledger-thread-'))
 })
 afterEach(async () => {
   program.kill('SIGKILL')
   await program.ended
-  await rm(folder, { recursive: true })
+  await rm(directory, { recursive: true })
 })
 
 it('the read-model worker thread restarts after repeated crashes without missing an event', async () => {
-  const call = callWith((await writeKey(folder)).secret)
-  await writeFile(join(folder, 'planted.mjs'), planted)
-  program = serve(folder, { ...settingsFor(folder), NODE_OPTIONS: `--import ${pathToFileURL(join(folder, 'planted.mjs')).href}` })
+  const call = callWith((await writeKey(directory)).secret)
+  await writeFile(join(directory, 'injected.mjs'), crashInjector)
+  program = serve(directory, { ...settingsFor(directory), NODE_OPTIONS: `--import ${pathToFileURL(join(directory, 'injected.mjs')).href}` })
   const url = await urlOf(program)
   const vendor = createCallbackClient(url, 4)
   let sent = 0
   const send = async (): Promise<void> => {
-    for (const end = sent + perRound; sent < end; sent += 1) {
+    for (const end = sent + callbacksPerRound; sent < end; sent += 1) {
       await vendor.send(buildLoadCallback(rooms, sent, startedAt).body)
     }
   }
   for (let round = 0; round < 3; round += 1) {
     await send()
-    const crash = join(folder, 'crash')
-    await writeFile(crash, '')
+    const crashFile = join(directory, 'crash')
+    await writeFile(crashFile, '')
     // The file disappears only when a running thread has picked it up.
-    await eventually(() => !existsSync(crash))
+    await eventually(() => !existsSync(crashFile))
     await eventually(
-      () => program.output().split(/"message":"planted".*The read-model worker thread stopped unexpectedly/).length > round + 1,
+      () => program.output().split(/"message":"injected".*The read-model worker thread stopped unexpectedly/).length > round + 1,
     )
     expect((await call(`${url}/health/ready`, 'GET')).status).toBe(200)
     await send()

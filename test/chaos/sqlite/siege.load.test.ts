@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
 import { runSiegeScenario } from '../../support/chaos/siege.js'
-import { isFull, numberOf, sized } from '../../support/chaos/size.js'
+import { isFull, numberFromEnv, sized } from '../../support/chaos/size.js'
 
-const seconds = isFull ? numberOf('SIEGE_MINUTES', 5) * 60 : 10
-const { maxMb, spareMs, ...size } = sized({
-  sample: { connections: 200, events: 5_000, maxMb: 900, spareMs: 170_000 },
-  full: { connections: 2_000, events: 20_000, maxMb: 1_200, spareMs: 900_000 },
+const seconds = isFull ? numberFromEnv('SIEGE_MINUTES', 5) * 60 : 10
+const { maxMb, extraTimeoutMs, ...size } = sized({
+  sample: { connections: 200, events: 5_000, maxMb: 900, extraTimeoutMs: 170_000 },
+  full: { connections: 2_000, events: 20_000, maxMb: 1_200, extraTimeoutMs: 900_000 },
 })
 
 it(
@@ -16,5 +16,5 @@ it(
     expect(violations).toEqual([])
     expect(peakMb).toBeLessThan(maxMb)
   },
-  seconds * 1_000 + spareMs,
+  seconds * 1_000 + extraTimeoutMs,
 )

@@ -30,75 +30,77 @@ export const runAlteredExportScenario = async ({
   events: number
   times: number
 }): Promise<AlteredExportResult> => {
-  const folder = await mkdtemp(join(tmpdir(), 'room-ledger-altered-'))
-  const dice = createSeededRandom(seed)
+  const directory = await mkdtemp(join(tmpdir(), 'room-ledger-altered-'))
+  const random = createSeededRandom(seed)
   let peakMb = 0
   const violations: string[] = []
-  const at = (name: string): string => join(folder, name)
+  const pathTo = (name: string): string => join(directory, name)
 
   const run = async (args: readonly string[]) => {
-    const began = performance.now()
-    const program = runProgram(args, { NODE_OPTIONS: `--import=${tellsItsPeak}` }, folder)
+    const startTime = performance.now()
+    const program = runProgram(args, { NODE_OPTIONS: `--import=${peakMemoryReporter}` }, directory)
     const { code } = await program.ended
     const mb = Number(/peak (\d+) kB/.exec(program.stderr())?.[1]) / 1024
-    return { code, stdout: program.stdout(), output: program.output(), seconds: (performance.now() - began) / 1000, mb }
+    return { code, stdout: program.stdout(), output: program.output(), seconds: (performance.now() - startTime) / 1000, mb }
   }
-  const verify = async (file: string, ...more: string[]) => {
-    const ran = await run(['verify', file, '--key', at('key.vkey'), ...more])
-    peakMb = Math.max(peakMb, ran.mb)
-    return ran
+  const verify = async (file: string, ...extraArgs: string[]) => {
+    const result = await run(['verify', file, '--key', pathTo('key.vkey'), ...extraArgs])
+    peakMb = Math.max(peakMb, result.mb)
+    return result
   }
-  const check = async ({ what, pieces, says }: Alteration): Promise<void> => {
-    writePieces(at('altered.ndjson'), pieces)
-    const { code, stdout, output } = await verify(at('altered.ndjson'))
+  const check = async ({ description, pieces, expectedOutput }: Alteration): Promise<void> => {
+    writePieces(pathTo('altered.ndjson'), pieces)
+    const { code, stdout, output } = await verify(pathTo('altered.ndjson'))
     if (code !== 1 || !stdout.startsWith('NOT VERIFIED')) {
-      violations.push(`${what}: not caught (exit code ${code}): ${output.slice(0, 500)}`)
-    } else if (!says.test(stdout)) {
-      violations.push(`${what}: caught, but the place is not named (${says}): ${stdout.slice(0, 500)}`)
+      violations.push(`${description}: the verifier did not detect the alteration (exit code ${code}): ${output.slice(0, 500)}`)
+    } else if (!expectedOutput.test(stdout)) {
+      violations.push(
+        `${description}: the verifier detected the alteration but did not report its location (expected ${expectedOutput}): ${stdout.slice(0, 500)}`,
+      )
     }
   }
 
   try {
     await writeManyEvents({
-      file: at('ledger.db'),
-      folder,
+      file: pathTo('ledger.db'),
+      folder: directory,
       count: events,
       rooms: Math.max(10, events / 40),
       startedAt: Date.now() - events,
     })
-    const { exporting, took, served } = await exportIt(folder, run)
-    const whole = await verify(at('whole.ndjson'))
-    if (whole.code !== 0) {
-      violations.push(`the untouched export is not verified: ${whole.output.slice(0, 1000)}`)
+    const { exportRun, treeLoadSeconds, serviceMemoryMb } = await exportLedger(directory, run)
+    const unalteredResult = await verify(pathTo('original.ndjson'))
+    if (unalteredResult.code !== 0) {
+      violations.push(`the unaltered export failed verification: ${unalteredResult.output.slice(0, 1000)}`)
     }
-    const older = await verify(at('whole.ndjson'), '--checkpoint', at('old.txt'))
-    if (older.code !== 0 || !older.stdout.includes('is consistent with the older checkpoint')) {
-      violations.push(`with an older checkpoint: ${older.output.slice(0, 1000)}`)
+    const olderCheckpointResult = await verify(pathTo('original.ndjson'), '--checkpoint', pathTo('old.txt'))
+    if (olderCheckpointResult.code !== 0 || !olderCheckpointResult.stdout.includes('is consistent with the older checkpoint')) {
+      violations.push(`verification against an older checkpoint failed: ${olderCheckpointResult.output.slice(0, 1000)}`)
     }
-    const file = openExportFile(at('whole.ndjson'))
+    const file = openExportFile(pathTo('original.ndjson'))
     if (file.count < events + 2) {
-      violations.push(`the export has ${file.count} lines only`)
+      violations.push(`the export has only ${file.count} lines`)
     }
-    const ways = Object.values(createAlterations(originForTests))
+    const alterations = Object.values(createAlterations(originForTests))
     for (let n = 0; n < times; n += 1) {
-      await check(ways[n % ways.length]!(file, dice))
+      await check(alterations[n % alterations.length]!(file, random))
     }
     const figures = {
       events: file.count - 2,
-      'MB of the export': Math.round(file.bytes / 1024 / 1024),
-      'seconds to export': Number(exporting.seconds.toFixed(1)),
-      'seconds until the tree was there': Number(took.toFixed(1)),
-      'seconds to verify': Number(whole.seconds.toFixed(1)),
-      'MB of memory to verify': Math.round(whole.mb),
-      'MB of memory at most': Math.round(peakMb),
-      'MB of memory to fetch': Math.round(exporting.mb),
-      'MB of the service before, and at most meanwhile': `${Math.round(served.before)}, ${Math.round(served.highest)}`,
-      altered: times,
-      'caught, and the place named': times - violations.length,
+      'export size MB': Math.round(file.bytes / 1024 / 1024),
+      'seconds to export': Number(exportRun.seconds.toFixed(1)),
+      'seconds to load the Merkle tree': Number(treeLoadSeconds.toFixed(1)),
+      'seconds to verify': Number(unalteredResult.seconds.toFixed(1)),
+      'verifier memory MB': Math.round(unalteredResult.mb),
+      'verifier peak memory MB': Math.round(peakMb),
+      'export command memory MB': Math.round(exportRun.mb),
+      'service memory MB (before export, peak)': `${Math.round(serviceMemoryMb.before)}, ${Math.round(serviceMemoryMb.peak)}`,
+      alterations: times,
+      'alterations detected and located': times - violations.length,
     }
     return { violations, figures, peakMb }
   } finally {
-    await rm(folder, { recursive: true, force: true })
+    await rm(directory, { recursive: true, force: true })
   }
 }
 
@@ -106,55 +108,55 @@ export const runAlteredExportScenario = async ({
  * A preloaded module that prints the process's peak memory on exit. `resourceUsage` is unsuitable, because it starts from the
  * parent's peak, and here the parent has the whole export in memory.
  */
-const tellsItsPeak = `data:text/javascript,${encodeURIComponent(
+const peakMemoryReporter = `data:text/javascript,${encodeURIComponent(
   "import{readFileSync}from'node:fs';process.on('exit',()=>process.stderr.write(`peak ${/VmHWM:\\s+(\\d+)/.exec(readFileSync('/proc/self/status','utf8'))[1]} kB\\n`))",
 )}`
 
-const exportIt = async (
-  folder: string,
+const exportLedger = async (
+  directory: string,
   run: (args: readonly string[]) => Promise<{ code: number | null; output: string; seconds: number; mb: number }>,
 ) => {
-  const { secret } = await writeKey(folder)
-  const service = serve(folder, {
-    ...settingsFor(folder),
-    EVENT_STORE_URL: `sqlite:${join(folder, 'ledger.db')}`,
+  const { secret } = await writeKey(directory)
+  const service = serve(directory, {
+    ...settingsFor(directory),
+    EVENT_STORE_URL: `sqlite:${join(directory, 'ledger.db')}`,
     AUDIT_CHECKPOINT_INTERVAL_MS: '3600000',
   })
   try {
     const url = await urlOf(service)
-    const ask = async (path: string): Promise<Response> => fetch(`${url}${path}`, { headers: { Authorization: `Bearer ${secret}` } })
-    const began = performance.now()
+    const get = async (path: string): Promise<Response> => fetch(`${url}${path}`, { headers: { Authorization: `Bearer ${secret}` } })
+    const startTime = performance.now()
     // The service signs no checkpoint until it has loaded the Merkle tree.
     for (const deadline = Date.now() + 600_000; ;) {
-      const answer = await ask('/v1/audit/checkpoints/latest')
-      if (answer.ok) {
-        await writeFile(join(folder, 'old.txt'), await answer.text())
+      const response = await get('/v1/audit/checkpoints/latest')
+      if (response.ok) {
+        await writeFile(join(directory, 'old.txt'), await response.text())
         break
       }
       if (Date.now() > deadline) {
-        throw new Error(`no checkpoint: ${await answer.text()}`)
+        throw new Error(`The service signed no checkpoint within ten minutes: ${await response.text()}`)
       }
       await new Promise((resolve) => setTimeout(resolve, 500))
     }
-    const took = (performance.now() - began) / 1000
-    await writeFile(join(folder, 'key.vkey'), await (await ask('/v1/audit/public-key?format=vkey')).text())
-    await writeFile(join(folder, 'secret'), secret)
+    const treeLoadSeconds = (performance.now() - startTime) / 1000
+    await writeFile(join(directory, 'key.vkey'), await (await get('/v1/audit/public-key?format=vkey')).text())
+    await writeFile(join(directory, 'secret'), secret)
     const before = residentMb(service.pid)
-    let highest = before
-    const looking = setInterval(() => void (highest = Math.max(highest, residentMb(service.pid))), 250)
-    const exporting = await run([
+    let peak = before
+    const memoryTimer = setInterval(() => void (peak = Math.max(peak, residentMb(service.pid))), 250)
+    const exportRun = await run([
       'export',
       '--url',
       url,
       '--key-file',
-      join(folder, 'secret'),
+      join(directory, 'secret'),
       '--out',
-      join(folder, 'whole.ndjson'),
-    ]).finally(() => clearInterval(looking))
-    if (exporting.code !== 0) {
-      throw new Error(`export failed: ${exporting.output}\n${service.output()}`)
+      join(directory, 'original.ndjson'),
+    ]).finally(() => clearInterval(memoryTimer))
+    if (exportRun.code !== 0) {
+      throw new Error(`export failed: ${exportRun.output}\n${service.output()}`)
     }
-    return { exporting, took, served: { before, highest } }
+    return { exportRun, treeLoadSeconds, serviceMemoryMb: { before, peak } }
   } finally {
     service.kill('SIGTERM')
     await service.ended

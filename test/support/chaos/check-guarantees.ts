@@ -6,34 +6,34 @@ import type { Exchange } from './relay.js'
 export interface ChaosRunRecord {
   /** The events of this run's rooms, in log order. */
   readonly log: readonly RecordedEvent[]
-  readonly asked: readonly SentCommand[]
-  readonly acts: readonly VendorAction[]
+  readonly commands: readonly SentCommand[]
+  readonly vendorActions: readonly VendorAction[]
   readonly callbacks: readonly Exchange[]
   readonly vendorCalls: readonly Exchange[]
 }
 
 /** An event that must be in a room's stream, with the times at which it was sent and acknowledged. */
 interface AcknowledgedEvent {
-  readonly what: string
+  readonly description: string
   readonly stream: string
   readonly position: bigint
   readonly sentAt: number
-  readonly answeredAt: number
+  readonly respondedAt: number
 }
 
 /**
  * Compares the log with the responses that clients and the vendor received, and describes each violation. Every acknowledged
  * callback and operation must be in the log exactly once and in order, and no operation may be sent to the vendor twice.
  */
-export const checkGuarantees = (evidence: ChaosRunRecord): string[] => {
-  const promised: AcknowledgedEvent[] = []
+export const checkGuarantees = (record: ChaosRunRecord): string[] => {
+  const acknowledgedEvents: AcknowledgedEvent[] = []
   return [
-    ...checkLogIntegrity(evidence.log),
-    ...callbackFaults(evidence, promised),
-    ...operationFaults(evidence, promised),
-    ...disorder(promised),
-    ...findDuplicateVendorCalls(evidence),
-    ...findMisleading503s(evidence),
+    ...checkLogIntegrity(record.log),
+    ...checkCallbacks(record, acknowledgedEvents),
+    ...checkOperations(record, acknowledgedEvents),
+    ...checkOrder(acknowledgedEvents),
+    ...findDuplicateVendorCalls(record),
+    ...findMisleading503s(record),
   ]
 }
 
@@ -55,44 +55,49 @@ const groupBy = <T>(items: readonly T[], key: (item: T) => string | undefined): 
 }
 
 const checkLogIntegrity = (log: readonly RecordedEvent[]): string[] => {
-  const doubled = [...groupBy(log, ({ id }) => id)].filter(([, same]) => same.length > 1)
-  const broken = [...groupBy(log, ({ stream }) => stream)].filter(([, events]) => events.some(({ revision }, index) => revision !== index))
+  const duplicates = [...groupBy(log, ({ id }) => id)].filter(([, group]) => group.length > 1)
+  const streamsWithGaps = [...groupBy(log, ({ stream }) => stream)].filter(([, events]) =>
+    events.some(({ revision }, index) => revision !== index),
+  )
   return [
-    ...doubled.map(([id, same]) => `event ${id} (${same[0]!.type}) stands ${same.length} times in the log`),
-    ...broken.map(([stream]) => `the revisions of ${stream} do not run from 0 without a hole`),
+    ...duplicates.map(([id, group]) => `event ${id} (${group[0]!.type}) appears ${group.length} times in the log`),
+    ...streamsWithGaps.map(([stream]) => `the revisions of ${stream} are not consecutive from 0`),
   ]
 }
 
-const callbackFaults = ({ log, callbacks }: ChaosRunRecord, promised: AcknowledgedEvent[]): string[] => {
+const checkCallbacks = ({ log, callbacks }: ChaosRunRecord, acknowledgedEvents: AcknowledgedEvent[]): string[] => {
   const facts = groupBy(log, ({ metadata }) => (metadata['callback'] as { body?: string } | undefined)?.body)
-  const faults: string[] = []
+  const violations: string[] = []
   for (const [body, exchanges] of groupBy(callbacks, ({ body }) => body)) {
     const stored = facts.get(body) ?? []
     const acknowledged = exchanges.filter(({ status }) => status === 200)
     if (stored.length > 1) {
-      faults.push(`a callback stands ${stored.length} times in the log: ${body}`)
+      violations.push(`a callback appears ${stored.length} times in the log: ${body}`)
     }
     if (acknowledged.length > 0 && stored.length === 0) {
-      faults.push(`an acknowledged callback is not in the log: ${body}`)
+      violations.push(`an acknowledged callback is not in the log: ${body}`)
     }
-    const strange = exchanges.find(({ status }) => status !== undefined && status !== 200 && status !== 503)
-    if (strange) {
-      faults.push(`a callback was answered with ${strange.status}: ${body}`)
+    const unexpected = exchanges.find(({ status }) => status !== undefined && status !== 200 && status !== 503)
+    if (unexpected) {
+      violations.push(`a callback received the unexpected status ${unexpected.status}: ${body}`)
     }
     if (stored.length !== 1 || acknowledged.length === 0) {
       continue
     }
     const { stream, position } = stored[0]!
-    const [sentAt, answeredAt] = [Math.min(...exchanges.map((one) => one.sentAt)), Math.min(...acknowledged.map((one) => one.answeredAt!))]
-    promised.push({ what: `callback ${body}`, stream, position, sentAt, answeredAt })
+    const [sentAt, respondedAt] = [
+      Math.min(...exchanges.map((exchange) => exchange.sentAt)),
+      Math.min(...acknowledged.map((exchange) => exchange.respondedAt!)),
+    ]
+    acknowledgedEvents.push({ description: `callback ${body}`, stream, position, sentAt, respondedAt })
   }
-  return faults
+  return violations
 }
 
 /** Whether the connection dropped on a command without an idempotency key, so that its client cannot know if it was accepted. */
 const isLost = ({ key, operationId, statuses }: SentCommand): boolean => key === null && operationId === undefined && statuses.at(-1) === 0
 
-const kindOf = (type: string): string | undefined =>
+const commandKindOf = (type: string): string | undefined =>
   ({
     RoomCreationRequested: 'create-room',
     RoomUpdateRequested: 'update-room',
@@ -100,117 +105,133 @@ const kindOf = (type: string): string | undefined =>
     RoomDestructionRequested: 'destroy-room',
   })[type]
 
-const outcomes = new Set(['RequestAccepted', 'RequestRejected', 'RequestUnresolved'])
+const outcomeTypes = new Set(['RequestAccepted', 'RequestRejected', 'RequestUnresolved'])
 
-const operationFaults = ({ log, asked, acts }: ChaosRunRecord, promised: AcknowledgedEvent[]): string[] => {
-  const faults: string[] = []
-  const ofOperation = groupBy(
-    log.filter(({ type }) => type.endsWith('Requested') || outcomes.has(type)),
+const checkOperations = ({ log, commands, vendorActions }: ChaosRunRecord, acknowledgedEvents: AcknowledgedEvent[]): string[] => {
+  const violations: string[] = []
+  const eventsByOperation = groupBy(
+    log.filter(({ type }) => type.endsWith('Requested') || outcomeTypes.has(type)),
     ({ data }) => String(data['operationId']),
   )
-  const known = groupBy(asked, ({ operationId }) => operationId)
+  const commandsByOperation = groupBy(commands, ({ operationId }) => operationId)
   const isNotDone = (operationId: string | undefined): boolean =>
-    operationId !== undefined && (ofOperation.get(operationId) ?? []).some(({ data }) => data['cause'] === 'accepted-but-not-done')
-  for (const one of asked) {
-    const told = `${one.kind} of ${one.roomId} (answers ${one.statuses.join(', ')})`
-    if (one.operationId === undefined && !isLost(one)) {
-      faults.push(`${told} has no operation`)
+    operationId !== undefined && (eventsByOperation.get(operationId) ?? []).some(({ data }) => data['cause'] === 'accepted-but-not-done')
+  for (const command of commands) {
+    const label = `${command.kind} of ${command.roomId} (statuses ${command.statuses.join(', ')})`
+    if (command.operationId === undefined && !isLost(command)) {
+      violations.push(`${label} has no operation`)
     }
-    const strange = one.statuses.find((status) => status >= 500 && status !== 503 && !(status === 502 && isNotDone(one.operationId)))
-    if (strange) {
-      faults.push(`${told}: ${strange} is no answer to expect`)
-    }
-  }
-  for (const [operationId, same] of known) {
-    if (same.length > 1) {
-      faults.push(`operation ${operationId} belongs to ${same.length} keys`)
+    const unexpected = command.statuses.find(
+      (status) => status >= 500 && status !== 503 && !(status === 502 && isNotDone(command.operationId)),
+    )
+    if (unexpected) {
+      violations.push(`${label} received the unexpected status ${unexpected}`)
     }
   }
-  const lost = groupBy(asked.filter(isLost), ({ kind, roomId }) => `${kind} ${roomId}`)
-  for (const [operationId, events] of ofOperation) {
-    if (known.has(operationId)) {
+  for (const [operationId, group] of commandsByOperation) {
+    if (group.length > 1) {
+      violations.push(`operation ${operationId} belongs to ${group.length} keys`)
+    }
+  }
+  const lostCommands = groupBy(commands.filter(isLost), ({ kind, roomId }) => `${kind} ${roomId}`)
+  for (const [operationId, events] of eventsByOperation) {
+    if (commandsByOperation.has(operationId)) {
       continue
     }
     const [request] = events
-    if (!lost.get(`${kindOf(request!.type)} ${String(request!.data['roomId'])}`)?.pop()) {
-      faults.push(`nobody was told of operation ${operationId}, which is in the log`)
+    if (!lostCommands.get(`${commandKindOf(request!.type)} ${String(request!.data['roomId'])}`)?.pop()) {
+      violations.push(`operation ${operationId} is in the log, but no client received its ID`)
     }
   }
-  for (const [operationId, [one]] of known) {
-    const events = ofOperation.get(operationId) ?? []
+  for (const [operationId, [command]] of commandsByOperation) {
+    const events = eventsByOperation.get(operationId) ?? []
     const types = events.map(({ type }) => type)
     const requests = events.filter(({ type }) => type.endsWith('Requested'))
-    const name = `operation ${operationId} (${one!.kind} of ${one!.roomId})`
+    const name = `operation ${operationId} (${command!.kind} of ${command!.roomId})`
     if (requests.length !== 1) {
-      faults.push(`${name} has ${requests.length} requests in the log`)
+      violations.push(`${name} has ${requests.length} requests in the log`)
     }
     if (new Set(types).size !== types.length) {
-      faults.push(`${name} has an outcome twice: ${types.join(', ')}`)
+      violations.push(`${name} has a duplicate outcome: ${types.join(', ')}`)
     }
-    if (types.includes('RequestAccepted') && types.includes('RequestRejected') && !(isNotDone(operationId) && wasUndone(one!, acts))) {
-      faults.push(`${name} was accepted and rejected`)
+    if (
+      types.includes('RequestAccepted') &&
+      types.includes('RequestRejected') &&
+      !(isNotDone(operationId) && wasOverwritten(command!, vendorActions))
+    ) {
+      violations.push(`${name} was accepted and rejected`)
     }
-    if (requests.length !== 1 || one!.answeredAt === undefined) {
+    if (requests.length !== 1 || command!.respondedAt === undefined) {
       continue
     }
     const { stream, position } = requests[0]!
-    promised.push({ what: name, stream, position, sentAt: one!.sentAt, answeredAt: one!.answeredAt })
+    acknowledgedEvents.push({ description: name, stream, position, sentAt: command!.sentAt, respondedAt: command!.respondedAt })
   }
-  return faults
+  return violations
 }
 
 /**
  * Whether a later client action may have overwritten the command. The sandbox applies every call that it accepts, but if both
  * callbacks are lost, reconciliation cannot tell an overwritten command from one that was never applied.
  */
-const wasUndone = ({ kind, roomId, sentAt }: SentCommand, acts: readonly VendorAction[]): boolean => {
-  const undoes = new Set([...(kind === 'change-owner' ? [] : ['rename']), ...(kind === 'update-room' ? [] : ['transferOwner'])])
-  return kind !== 'destroy-room' && acts.some((act) => act.roomId === roomId && undoes.has(act.action) && act.sentAt > sentAt)
+const wasOverwritten = ({ kind, roomId, sentAt }: SentCommand, vendorActions: readonly VendorAction[]): boolean => {
+  const overwritingActions = new Set([...(kind === 'change-owner' ? [] : ['rename']), ...(kind === 'update-room' ? [] : ['transferOwner'])])
+  return (
+    kind !== 'destroy-room' &&
+    vendorActions.some(
+      (vendorAction) => vendorAction.roomId === roomId && overwritingActions.has(vendorAction.action) && vendorAction.sentAt > sentAt,
+    )
+  )
 }
 
 /** Checks that an event that was acknowledged before another was sent also precedes it in the stream. */
-const disorder = (promised: readonly AcknowledgedEvent[]): string[] => {
-  const faults: string[] = []
-  for (const [stream, all] of groupBy(promised, ({ stream }) => stream)) {
-    let latest: AcknowledgedEvent | undefined
-    for (const one of all.toSorted((a, b) => (a.position < b.position ? 1 : -1))) {
+const checkOrder = (acknowledgedEvents: readonly AcknowledgedEvent[]): string[] => {
+  const violations: string[] = []
+  for (const [stream, events] of groupBy(acknowledgedEvents, ({ stream }) => stream)) {
+    let firstAcknowledged: AcknowledgedEvent | undefined
+    for (const event of events.toSorted((a, b) => (a.position < b.position ? 1 : -1))) {
       // Scanning backward: no later event in the stream may have been acknowledged before this one was sent.
-      if (latest && latest.answeredAt < one.sentAt) {
-        faults.push(`in ${stream}, ${one.what} stands before ${latest.what}`)
+      if (firstAcknowledged && firstAcknowledged.respondedAt < event.sentAt) {
+        violations.push(
+          `in ${stream}, ${event.description} appears before ${firstAcknowledged.description}, which was acknowledged before it was sent`,
+        )
       }
-      if (!latest || one.answeredAt < latest.answeredAt) {
-        latest = one
+      if (!firstAcknowledged || event.respondedAt < firstAcknowledged.respondedAt) {
+        firstAcknowledged = event
       }
     }
   }
-  return faults
+  return violations
 }
 
 /**
  * Finds writes that were sent to the vendor more than once. Clients never send the same command twice, except to destroy a
  * room that was recreated, so identical calls belong to the same operation. Reads may be repeated.
  */
-const findDuplicateVendorCalls = ({ vendorCalls, asked }: ChaosRunRecord): string[] => {
-  const destroys = groupBy(asked, ({ kind, roomId }) => (kind === 'destroy-room' ? roomId : undefined))
-  return [...groupBy(vendorCalls, ({ path, body }) => `${apiOf(path)} ${body}`)].flatMap(([call, same]) => {
-    const allowed = call.startsWith('destroy_room') ? (destroys.get(roomOf(same[0]!.body)!)?.length ?? 0) : 1
-    return same.length > allowed && !call.startsWith('get_') ? [`the vendor was called ${same.length} times: ${call}`] : []
+const findDuplicateVendorCalls = ({ vendorCalls, commands }: ChaosRunRecord): string[] => {
+  const destroys = groupBy(commands, ({ kind, roomId }) => (kind === 'destroy-room' ? roomId : undefined))
+  return [...groupBy(vendorCalls, ({ path, body }) => `${apiOf(path)} ${body}`)].flatMap(([call, group]) => {
+    const allowed = call.startsWith('destroy_room') ? (destroys.get(roomIdOf(group[0]!.body)!)?.length ?? 0) : 1
+    return group.length > allowed && !call.startsWith('get_') ? [`the vendor was called ${group.length} times: ${call}`] : []
   })
 }
 
-const roomOf = (body: string): string | undefined => /"RoomId":"([^"]+)"/.exec(body)?.[1]
+const roomIdOf = (body: string): string | undefined => /"RoomId":"([^"]+)"/.exec(body)?.[1]
 
 /** A 503 must mean that the vendor was not called, because a client without a key will repeat the command. */
-const findMisleading503s = ({ asked, vendorCalls }: ChaosRunRecord): string[] =>
-  asked.flatMap(({ kind, roomId, body, statuses, firstAnsweredAt = 0 }) => {
+const findMisleading503s = ({ commands, vendorCalls }: ChaosRunRecord): string[] =>
+  commands.flatMap(({ kind, roomId, body, statuses, firstAttemptEndedAt = 0 }) => {
     if (statuses[0] !== 503) {
       return []
     }
-    const marks = [roomId, ...Object.values(body)].map((mark) => JSON.stringify(mark))
-    const called = vendorCalls.some(
-      (call) => apiOf(call.path) === vendorApi[kind] && call.sentAt < firstAnsweredAt && marks.every((mark) => call.body.includes(mark)),
+    const expectedValues = [roomId, ...Object.values(body)].map((value) => JSON.stringify(value))
+    const wasCalled = vendorCalls.some(
+      (call) =>
+        apiOf(call.path) === vendorApi[kind] &&
+        call.sentAt < firstAttemptEndedAt &&
+        expectedValues.every((value) => call.body.includes(value)),
     )
-    return called ? [`${kind} of ${roomId} was answered with 503 after the vendor had been called`] : []
+    return wasCalled ? [`${kind} of ${roomId} received a 503 after the vendor had been called`] : []
   })
 
 const apiOf = (path: string): string => /\/(\w+)\?/.exec(path)?.[1] ?? path

@@ -12,8 +12,8 @@ export interface SentCommand {
   readonly body: object
   readonly sentAt: number
   /** When the first attempt ended, whatever its result. */
-  firstAnsweredAt?: number
-  answeredAt?: number
+  firstAttemptEndedAt?: number
+  respondedAt?: number
   operationId?: string
   /** The HTTP status of each attempt, in order. 0 means that the connection failed. */
   readonly statuses: number[]
@@ -27,9 +27,9 @@ export interface VendorAction {
 }
 
 /** How long a client keeps retrying, in milliseconds. */
-const patience = 240_000
+const retryTimeoutMs = 240_000
 
-const request = (kind: CommandKind, roomId: string): readonly [method: string, path: string] => {
+const routeFor = (kind: CommandKind, roomId: string): readonly [method: string, path: string] => {
   const path = `/v1/rooms/${roomId}`
   switch (kind) {
     case 'create-room':
@@ -44,62 +44,62 @@ const request = (kind: CommandKind, roomId: string): readonly [method: string, p
 }
 
 /** Creates clients for the service and the vendor. Commands and callbacks are retried until they are accepted. */
-export const createChaosClients = (field: ChaosEnvironment) => {
-  const acts: VendorAction[] = []
-  const send = async (url: string, { kind, roomId, key, body }: SentCommand, wait: number) => {
-    const [method, path] = request(kind, roomId)
-    const withBody = kind !== 'destroy-room'
-    const answer = await fetch(url + path, {
+export const createChaosClients = (environment: ChaosEnvironment) => {
+  const vendorActions: VendorAction[] = []
+  const send = async (url: string, { kind, roomId, key, body }: SentCommand, waitSeconds: number) => {
+    const [method, path] = routeFor(kind, roomId)
+    const hasBody = kind !== 'destroy-room'
+    const response = await fetch(url + path, {
       method,
       headers: {
-        Authorization: `Bearer ${field.secret}`,
+        Authorization: `Bearer ${environment.secret}`,
         ...(key !== null && { 'Idempotency-Key': key }),
-        ...(wait > 0 && { Prefer: `wait=${wait}` }),
-        ...(withBody && { 'Content-Type': 'application/json' }),
+        ...(waitSeconds > 0 && { Prefer: `wait=${waitSeconds}` }),
+        ...(hasBody && { 'Content-Type': 'application/json' }),
       },
-      ...(withBody && { body: JSON.stringify(body) }),
+      ...(hasBody && { body: JSON.stringify(body) }),
       signal: AbortSignal.timeout(40_000),
     })
-    const { operationId } = (await answer.json()) as { operationId?: string }
-    return { status: answer.status, ...(operationId !== undefined && { operationId }) }
+    const { operationId } = (await response.json()) as { operationId?: string }
+    return { status: response.status, ...(operationId !== undefined && { operationId }) }
   }
 
   return {
     /** Sends a command and retries after a 503. It also retries after a connection failure, but only with an idempotency key. */
-    command: async (asked: SentCommand, wait = 0, to: () => string = field.next): Promise<SentCommand> => {
-      for (const deadline = Date.now() + patience; Date.now() < deadline; await delay(100)) {
-        const { status, operationId } = await send(to(), asked, wait).catch(() => ({ status: 0, operationId: undefined }))
-        asked.statuses.push(status)
-        asked.firstAnsweredAt ??= performance.now()
-        if (status === 0 && asked.key === null) {
+    command: async (command: SentCommand, waitSeconds = 0, nextUrl: () => string = environment.next): Promise<SentCommand> => {
+      for (const deadline = Date.now() + retryTimeoutMs; Date.now() < deadline; await delay(100)) {
+        const { status, operationId } = await send(nextUrl(), command, waitSeconds).catch(() => ({ status: 0, operationId: undefined }))
+        command.statuses.push(status)
+        command.firstAttemptEndedAt ??= performance.now()
+        if (status === 0 && command.key === null) {
           break
         }
         if (status === 0 || status === 503) {
           continue
         }
-        asked.answeredAt = performance.now()
+        command.respondedAt = performance.now()
         if (operationId !== undefined) {
-          asked.operationId = operationId
+          command.operationId = operationId
         }
         break
       }
-      return asked
+      return command
     },
     /** Sends a callback and keeps retrying, unlike the real vendor. Returns whether it was acknowledged before the timeout. */
     callback: async (body: { readonly CallbackCommand: string }): Promise<boolean> => {
       const text = JSON.stringify(body)
-      for (const deadline = Date.now() + patience; Date.now() < deadline; await delay(100)) {
+      for (const deadline = Date.now() + retryTimeoutMs; Date.now() < deadline; await delay(100)) {
         const RequestTime = String(Math.floor(Date.now() / 1000))
         const { CallbackCommand } = body
         const Sign = signCallback(token, RequestTime)
         const query = new URLSearchParams({ SdkAppid: String(sdkAppId), CallbackCommand, RequestTime, Sign })
-        const status = await fetch(`${field.callbacks.url}/callbacks/live?${query}`, {
+        const status = await fetch(`${environment.callbacks.url}/callbacks/live?${query}`, {
           method: 'POST',
           headers: { 'Content-Type': 'application/json' },
           body: text,
           signal: AbortSignal.timeout(20_000),
         }).then(
-          async (answer) => (await answer.text(), answer.status),
+          async (response) => (await response.text(), response.status),
           () => 0,
         )
         if (status === 200) {
@@ -110,20 +110,20 @@ export const createChaosClients = (field: ChaosEnvironment) => {
     },
     /** Performs a client action directly at the vendor, bypassing the service. The vendor may reject it. */
     act: async (roomId: string, action: { readonly action: string; readonly [name: string]: string }): Promise<void> => {
-      acts.push({ roomId, action: action.action, sentAt: performance.now() })
+      vendorActions.push({ roomId, action: action.action, sentAt: performance.now() })
       const body = JSON.stringify({ account: 'administrator', roomId, ...action })
-      await (await fetch(`${field.sandbox.url}/_sandbox/act`, { method: 'POST', body })).text()
+      await (await fetch(`${environment.sandbox.url}/_sandbox/act`, { method: 'POST', body })).text()
     },
-    acts: acts as readonly VendorAction[],
+    vendorActions: vendorActions as readonly VendorAction[],
     get: async (path: string) => {
-      const answer = await fetch(field.next() + path, { headers: { Authorization: `Bearer ${field.secret}` } })
-      return { status: answer.status, body: JSON.parse(await answer.text()) }
+      const response = await fetch(environment.next() + path, { headers: { Authorization: `Bearer ${environment.secret}` } })
+      return { status: response.status, body: JSON.parse(await response.text()) }
     },
     reconcile: async (roomId: string): Promise<number> => {
-      const headers = { Authorization: `Bearer ${field.secret}` }
-      const answer = await fetch(`${field.next()}/v1/rooms/${roomId}/reconcile`, { method: 'POST', headers })
-      await answer.text()
-      return answer.status
+      const headers = { Authorization: `Bearer ${environment.secret}` }
+      const response = await fetch(`${environment.next()}/v1/rooms/${roomId}/reconcile`, { method: 'POST', headers })
+      await response.text()
+      return response.status
     },
   }
 }

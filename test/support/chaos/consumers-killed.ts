@@ -19,150 +19,150 @@ interface Page {
 
 /** Runs two readers of one named consumer, which alternate between service instances while the instances are killed. */
 export const runConsumerKillScenario = async ({ seed, kills }: ConsumerKillOptions) => {
-  const roll = createSeededRandom(seed)
-  const field = await createChaosEnvironment()
-  const store = await openTestStore(field.folder)
-  const instances = await startKillableInstances(field, store.url)
-  let over = false
-  const consumer = consumerOf(field)
+  const random = createSeededRandom(seed)
+  const environment = await createChaosEnvironment()
+  const store = await openTestStore(environment.directory)
+  const instances = await startKillableInstances(environment, store.url)
+  let isStopped = false
+  const consumer = createConsumer(environment)
   try {
-    const before = (await readLogOf(store.url, 'room-')).length
+    const initialEventCount = (await readLogOf(store.url, 'room-')).length
     await consumer.register()
-    const writing = [1, 2].map((lane) => tell(field, lane, () => over))
-    const readers = [1, 2].map((lane) => consumer.read(createSeededRandom(seed + lane), () => over))
+    const writers = [1, 2].map((worker) => sendCallbacks(environment, worker, () => isStopped))
+    const readers = [1, 2].map((worker) => consumer.read(createSeededRandom(seed + worker), () => isStopped))
     for (let kill = 0; kill < kills; kill += 1) {
       // Wait for progress instead of a fixed time, so that each kill interrupts work even on a slow machine.
       await eventually(() => consumer.figures.acknowledged > 2 * kill + 1)
-      await delay(800 * roll())
+      await delay(800 * random())
       await instances.killNext()
     }
-    over = true
-    await Promise.all([...writing, ...readers])
+    isStopped = true
+    await Promise.all([...writers, ...readers])
     await consumer.drain()
 
-    const ledger = (await readLogOf(store.url, 'room-')).slice(before).map(({ id }) => id)
-    const { lag } = await consumer.look()
+    const ledger = (await readLogOf(store.url, 'room-')).slice(initialEventCount).map(({ id }) => id)
+    const { lag } = await consumer.getStatus()
     return {
       violations: [
-        ...instances.complaints(),
-        ...consumer.strange,
-        ...consumer.disorder(ledger),
-        ...(lag === 0 ? [] : [`at the end ${lag} events are said to wait`]),
+        ...instances.listProblems(),
+        ...consumer.unexpected,
+        ...consumer.findDeliveryErrors(ledger),
+        ...(lag === 0 ? [] : [`the consumer still reports a lag of ${lag} events at the end`]),
       ],
       figures: { events: ledger.length, kills, ...consumer.figures },
     }
   } finally {
-    over = true
+    isStopped = true
     await instances.end()
-    await field.close()
+    await environment.close()
     await store.close()
   }
 }
 
-const consumerOf = (field: ChaosEnvironment) => {
+const createConsumer = (environment: ChaosEnvironment) => {
   const pages: (readonly string[])[] = []
-  const strange: string[] = []
-  const figures = { pages: 0, acknowledged: 0, 'acknowledged too late': 0, unanswered: 0 }
+  const unexpected: string[] = []
+  const figures = { pages: 0, acknowledged: 0, staleAcknowledgments: 0, failedRequests: 0 }
   /** Sends a request. Returns undefined if the connection failed or the response was a 5xx. */
-  const ask = async (method: string, path = '', body?: object): Promise<{ status: number; body: unknown } | undefined> => {
+  const tryRequest = async (method: string, path = '', body?: object): Promise<{ status: number; body: unknown } | undefined> => {
     try {
-      const answer = await fetch(`${field.next()}/v1/consumers/${field.run}${path}`, {
+      const response = await fetch(`${environment.next()}/v1/consumers/${environment.run}${path}`, {
         method,
-        headers: { Authorization: `Bearer ${field.secret}`, 'Content-Type': 'application/json' },
+        headers: { Authorization: `Bearer ${environment.secret}`, 'Content-Type': 'application/json' },
         ...(body && { body: JSON.stringify(body) }),
         signal: AbortSignal.timeout(20_000),
       })
-      const known = { status: answer.status, body: (await answer.json()) as unknown }
-      if (known.status < 500) {
-        return known
+      const result = { status: response.status, body: (await response.json()) as unknown }
+      if (result.status < 500) {
+        return result
       }
     } catch {
       // The instance was killed, so the request may or may not have taken effect.
     }
-    figures.unanswered += 1
+    figures.failedRequests += 1
     await delay(50)
     return undefined
   }
-  const answered = async (...what: Parameters<typeof ask>): Promise<{ status: number; body: unknown }> => {
+  const requestWithRetry = async (...args: Parameters<typeof tryRequest>): Promise<{ status: number; body: unknown }> => {
     for (;;) {
-      const answer = await ask(...what)
-      if (answer) {
-        return answer
+      const response = await tryRequest(...args)
+      if (response) {
+        return response
       }
     }
   }
-  const page = async (query: string): Promise<Page | undefined> => {
-    const answer = await ask('GET', `/events?${query}`)
-    if (!answer) {
+  const fetchPage = async (query: string): Promise<Page | undefined> => {
+    const response = await tryRequest('GET', `/events?${query}`)
+    if (!response) {
       return undefined
     }
-    if (answer.status !== 200) {
-      strange.push(`a page was answered ${JSON.stringify(answer)}`)
+    if (response.status !== 200) {
+      unexpected.push(`unexpected response to a page request: ${JSON.stringify(response)}`)
       return undefined
     }
-    const given = answer.body as Page
-    if (given.events.length > 0) {
-      pages.push(given.events.map(({ id }) => id))
+    const page = response.body as Page
+    if (page.events.length > 0) {
+      pages.push(page.events.map(({ id }) => id))
     }
     figures.pages += 1
-    return given
+    return page
   }
   const acknowledge = async (cursor: string): Promise<void> => {
-    const answer = await ask('POST', '/ack', { cursor })
-    if (answer?.status === 200) {
+    const response = await tryRequest('POST', '/ack', { cursor })
+    if (response?.status === 200) {
       figures.acknowledged += 1
-    } else if ((answer?.body as { type?: string } | undefined)?.type === '/problems/ack-backwards') {
-      figures['acknowledged too late'] += 1
-    } else if (answer) {
-      strange.push(`an acknowledgement was answered ${JSON.stringify(answer)}`)
+    } else if ((response?.body as { type?: string } | undefined)?.type === '/problems/ack-backwards') {
+      figures.staleAcknowledgments += 1
+    } else if (response) {
+      unexpected.push(`unexpected response to an acknowledgment: ${JSON.stringify(response)}`)
     }
   }
   return {
-    strange,
+    unexpected,
     figures,
-    register: () => answered('PUT', '', { from: 'now' }),
-    look: async () => (await answered('GET')).body as { lag: number },
+    register: () => requestWithRetry('PUT', '', { from: 'now' }),
+    getStatus: async () => (await requestWithRetry('GET')).body as { lag: number },
     /** Reads pages until `isOver` returns true, and randomly acknowledges all, part, or none of each page. */
-    read: async (roll: () => number, isOver: () => boolean): Promise<void> => {
-      while (!isOver()) {
-        const given = await page(`limit=${1 + Math.floor(roll() * 40)}&wait=1`)
-        await delay(30 * roll())
-        if (!given || roll() < 0.2) {
+    read: async (random: () => number, shouldStop: () => boolean): Promise<void> => {
+      while (!shouldStop()) {
+        const page = await fetchPage(`limit=${1 + Math.floor(random() * 40)}&wait=1`)
+        await delay(30 * random())
+        if (!page || random() < 0.2) {
           continue
         }
-        const some = given.events[Math.floor(roll() * given.events.length)]
-        await acknowledge(some && roll() < 0.3 ? some.cursor : given.cursor)
+        const randomEvent = page.events[Math.floor(random() * page.events.length)]
+        await acknowledge(randomEvent && random() < 0.3 ? randomEvent.cursor : page.cursor)
       }
     },
     drain: async (): Promise<void> => {
       for (;;) {
-        const given = await page('limit=500')
-        if (!given) {
+        const page = await fetchPage('limit=500')
+        if (!page) {
           continue
         }
-        await acknowledge(given.cursor)
-        if (given.events.length === 0) {
+        await acknowledge(page.cursor)
+        if (page.events.length === 0) {
           return
         }
       }
     },
     /** Reports events that were never delivered and pages that are not a contiguous range of the ledger. */
-    disorder: (ledger: readonly string[]): string[] => {
-      const place = new Map(ledger.map((id, index) => [id, index]))
-      const given = new Set(pages.flat())
-      const holes = pages.filter((ids) => ids.some((id, index) => place.get(id) !== place.get(ids[0]!)! + index))
+    findDeliveryErrors: (ledger: readonly string[]): string[] => {
+      const indexById = new Map(ledger.map((id, index) => [id, index]))
+      const deliveredIds = new Set(pages.flat())
+      const pagesWithGaps = pages.filter((ids) => ids.some((id, index) => indexById.get(id) !== indexById.get(ids[0]!)! + index))
       return [
-        ...ledger.flatMap((id, index) => (given.has(id) ? [] : [`event ${index} was never given out`])).slice(0, 5),
-        ...holes.slice(0, 5).map((ids) => `a page of ${ids.length} is no stretch of the ledger`),
+        ...ledger.flatMap((id, index) => (deliveredIds.has(id) ? [] : [`event ${index} was never delivered`])).slice(0, 5),
+        ...pagesWithGaps.slice(0, 5).map((ids) => `a page of ${ids.length} events is not a contiguous range of the ledger`),
       ]
     },
   }
 }
 
-const tell = async (field: ChaosEnvironment, lane: number, isOver: () => boolean): Promise<void> => {
-  const { callback } = createChaosClients(field)
-  for (let n = 0; !isOver(); n += 1) {
-    const RoomInfo = { RoomId: `${field.run}-${lane}-${n % 5}`, RoomName: `name ${n}` }
+const sendCallbacks = async (environment: ChaosEnvironment, worker: number, shouldStop: () => boolean): Promise<void> => {
+  const { callback } = createChaosClients(environment)
+  for (let n = 0; !shouldStop(); n += 1) {
+    const RoomInfo = { RoomId: `${environment.run}-${worker}-${n % 5}`, RoomName: `name ${n}` }
     await callback({ CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', EventTime: Date.now(), RoomInfo } as { CallbackCommand: string })
     await delay(5)
   }

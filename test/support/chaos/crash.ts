@@ -11,134 +11,149 @@ import { findLoggedErrors } from './logged-errors.js'
 import { createChaosEnvironment, type ChaosEnvironment } from './environment.js'
 import { runLoad } from './load.js'
 import { spawnInstance, type ServiceInstance } from './service-instance.js'
+import { waitTimeoutMs } from './wait.js'
 
 export interface CrashOptions {
   readonly seed: number
   readonly kills: number
   /** The maximum time that the service runs before it is killed, in milliseconds. */
-  readonly livesMs: number
+  readonly maxUptimeMs: number
 }
 
 /** Repeatedly kills the service at random times, under mixed load and with an unreliable vendor. Every fifth kill happens during startup. */
-export const runCrashScenario = async ({ seed, kills, livesMs }: CrashOptions): Promise<ChaosResult> => {
-  const roll = createSeededRandom(seed)
-  const field = await createChaosEnvironment()
-  const clients = createChaosClients(field)
-  const deliveries = watchDeliveries(field.sandbox)
-  const file = join(field.folder, 'room-ledger.db')
+export const runCrashScenario = async ({ seed, kills, maxUptimeMs }: CrashOptions): Promise<ChaosResult> => {
+  const random = createSeededRandom(seed)
+  const environment = await createChaosEnvironment()
+  const clients = createChaosClients(environment)
+  const deliveries = watchDeliveries(environment.sandbox)
+  const file = join(environment.directory, 'room-ledger.db')
   const eventStoreUrl = `sqlite:${file}`
-  const faults = (body: object): Promise<unknown> =>
-    fetch(`${field.sandbox.url}/_sandbox/faults`, { method: 'PUT', body: JSON.stringify(body) }).then((answer) => answer.text())
-  const said: string[] = []
-  const started: ServiceInstance[] = []
-  let startMs = 1000
-  let over = false
+  const setVendorFaults = (body: object): Promise<unknown> =>
+    fetch(`${environment.sandbox.url}/_sandbox/faults`, { method: 'PUT', body: JSON.stringify(body) }).then((response) => response.text())
+  const outputs: string[] = []
+  const instances: ServiceInstance[] = []
+  let startupMs = 1000
+  let isStopped = false
 
   const start = async () => {
-    const begun = performance.now()
-    const instance = await spawnInstance(field, 'one', eventStoreUrl)
-    startMs = performance.now() - begun
-    started.push(instance)
+    const startTime = performance.now()
+    const instance = await spawnInstance(environment, 'one', eventStoreUrl)
+    startupMs = performance.now() - startTime
+    instances.push(instance)
     return instance
   }
-  const killedAtStart = async (): Promise<void> => {
-    const program = serve(join(field.folder, 'one'), field.env('one', eventStoreUrl))
-    await delay(roll() * startMs)
+  const killDuringStartup = async (): Promise<void> => {
+    const program = serve(join(environment.directory, 'one'), environment.env('one', eventStoreUrl))
+    await delay(random() * startupMs)
     program.kill('SIGKILL')
     await program.ended
-    said.push(program.output())
+    outputs.push(program.output())
   }
 
   try {
-    await mkdir(join(field.folder, 'one'), { recursive: true })
-    await faults({ seed, callbacks: { drop: 0.1, duplicate: 0.1, shuffle: 0.2 }, rest: { timeout: 0.05, acceptThenTimeout: 0.05 } })
+    await mkdir(join(environment.directory, 'one'), { recursive: true })
+    await setVendorFaults({
+      seed,
+      callbacks: { drop: 0.1, duplicate: 0.1, shuffle: 0.2 },
+      rest: { timeout: 0.05, acceptThenTimeout: 0.05 },
+    })
     const before = async (): Promise<boolean> => {
       await delay(150)
-      return !over
+      return !isStopped
     }
-    const load = runLoad(field, clients, { seed, actions: Infinity, before, keyless: 0.3, reuse: 0.3 })
+    const load = runLoad(environment, clients, { seed, actions: Infinity, before, keylessFraction: 0.3, roomReuseFraction: 0.3 })
     try {
       for (let kill = 0; kill < kills; kill += 1) {
         if (kill % 5 === 4) {
-          await killedAtStart()
+          await killDuringStartup()
           continue
         }
         const instance = await start()
-        await delay(roll() * livesMs)
+        await delay(random() * maxUptimeMs)
         await instance.kill()
-        said.push(instance.program.output())
+        outputs.push(instance.program.output())
       }
     } finally {
-      over = true
+      isStopped = true
     }
-    const last = await start()
-    const asked = await load
-    await faults({})
-    const { violations, figures } = await verifyRun(field, clients, asked, { eventStoreUrl, reconcileAll: true })
+    const lastInstance = await start()
+    const commands = await load
+    await setVendorFaults({})
+    const { violations, figures } = await verifyRun(environment, clients, commands, { eventStoreUrl, reconcileAll: true })
     return {
       violations: [
         ...violations,
-        ...(await sentAgain(field, clients, asked, eventStoreUrl)),
-        ...(await unequalRooms(field, clients, deliveries.ofRooms())),
-        ...said.flatMap(findLoggedErrors),
-        ...findLoggedErrors(last.program.output()),
-        ...last.complaints(),
+        ...(await checkIdempotentRetries(environment, clients, commands, eventStoreUrl)),
+        ...(await compareRoomsWithVendor(environment, clients, deliveries.groupByRoom())),
+        ...outputs.flatMap(findLoggedErrors),
+        ...findLoggedErrors(lastInstance.program.output()),
+        ...lastInstance.listProblems(),
       ],
       figures: {
         kills,
         ...figures,
-        'without a key': asked.filter(({ key }) => key === null).length,
-        'callbacks of the sandbox': deliveries.all().length,
-        'of them dropped': deliveries.all().filter(({ status }) => status === 'dropped').length,
-        'of them lost to a kill': deliveries.all().filter(({ status }) => status === 'failed').length,
+        'commands without a key': commands.filter(({ key }) => key === null).length,
+        'sandbox callbacks': deliveries.all().length,
+        'sandbox callbacks dropped': deliveries.all().filter(({ status }) => status === 'dropped').length,
+        'sandbox callbacks lost to a kill': deliveries.all().filter(({ status }) => status === 'failed').length,
       },
     }
   } finally {
-    over = true
+    isStopped = true
     deliveries.stop()
-    for (const { program } of started) {
+    for (const { program } of instances) {
       program.kill('SIGKILL')
     }
-    await Promise.all(started.map(({ program }) => program.ended))
-    await field.close()
+    await Promise.all(instances.map(({ program }) => program.ended))
+    await environment.close()
   }
 }
 
 /** Resends every command that has an idempotency key. Each must return the same operation, with no vendor write and no new event. */
-const sentAgain = async (
-  field: ChaosEnvironment,
+const checkIdempotentRetries = async (
+  environment: ChaosEnvironment,
   clients: ChaosClients,
-  asked: readonly SentCommand[],
+  commands: readonly SentCommand[],
   eventStoreUrl: string,
 ): Promise<string[]> => {
-  const writes = (): number => field.vendorCalls.exchanges.filter(({ path }) => !path.includes('/get_')).length
-  const state = async (): Promise<string> => `${writes()} calls, ${(await readLogOf(eventStoreUrl, 'room-')).length} events`
-  const before = await state()
-  const wrong: string[] = []
-  const keyed = asked.filter(({ key }) => key !== null)
-  const lane = async (): Promise<void> => {
-    for (let one = keyed.pop(); one; one = keyed.pop()) {
-      const { key, kind, roomId, body, operationId: first } = one
-      const { operationId: again, statuses } = await clients.command({ key, kind, roomId, body, sentAt: performance.now(), statuses: [] })
-      if (again !== first) {
-        wrong.push(`key ${key} was operation ${first}, and is ${again} (${statuses.join()})`)
+  const countVendorWrites = (): number => environment.vendorCalls.exchanges.filter(({ path }) => !path.includes('/get_')).length
+  const describeState = async (): Promise<string> =>
+    `${countVendorWrites()} calls, ${(await readLogOf(eventStoreUrl, 'room-')).length} events`
+  const before = await describeState()
+  const violations: string[] = []
+  const keyedCommands = commands.filter(({ key }) => key !== null)
+  const resendCommands = async (): Promise<void> => {
+    for (let command = keyedCommands.pop(); command; command = keyedCommands.pop()) {
+      const { key, kind, roomId, body, operationId: originalId } = command
+      const { operationId: retriedId, statuses } = await clients.command({
+        key,
+        kind,
+        roomId,
+        body,
+        sentAt: performance.now(),
+        statuses: [],
+      })
+      if (retriedId !== originalId) {
+        violations.push(`key ${key} returned operation ${originalId} at first, but ${retriedId} on retry (statuses ${statuses.join()})`)
       }
     }
   }
-  await Promise.all(Array.from({ length: 8 }, lane))
-  const after = await state()
-  return before === after ? wrong : [...wrong, `keys sent again made ${before} into ${after}`]
+  await Promise.all(Array.from({ length: 8 }, resendCommands))
+  const after = await describeState()
+  return before === after ? violations : [...violations, `retrying with the same keys changed the totals from ${before} to ${after}`]
 }
 
-const unequalRooms = async (
-  field: ChaosEnvironment,
+const compareRoomsWithVendor = async (
+  environment: ChaosEnvironment,
   { get }: ChaosClients,
-  deliveries: ReturnType<ReturnType<typeof watchDeliveries>['ofRooms']>,
+  deliveries: ReturnType<ReturnType<typeof watchDeliveries>['groupByRoom']>,
 ): Promise<string[]> => {
-  const found: string[] = []
-  for (const [roomId, room] of await fetchVendorRooms(field)) {
+  const differences: string[] = []
+  // All rooms share one deadline, so that the differences are reported before the test times out.
+  const deadline = Date.now() + waitTimeoutMs
+  for (const [roomId, room] of await fetchVendorRooms(environment)) {
     const compare = async () => findRoomDifferences((await get(`/v1/rooms/${roomId}`)).body, room, deliveries.get(roomId) ?? [])
-    found.push(...(await waitForRemainingDifferences(compare, 5000)).map((what) => `${roomId}: ${what}`))
+    differences.push(...(await waitForRemainingDifferences(compare, deadline - Date.now())).map((difference) => `${roomId}: ${difference}`))
   }
-  return found
+  return differences
 }

@@ -4,40 +4,40 @@ import type { SeededRandom } from '../../double/seeded-random.js'
 
 export interface FileDamage {
   readonly file: string
-  readonly kind: 'cut' | 'flip' | 'blot' | 'loss'
-  readonly at: number
+  readonly kind: 'truncate' | 'flip-bit' | 'zero-sector' | 'delete'
+  readonly offset: number
 }
 
-const kinds = ['cut', 'flip', 'flip', 'flip', 'blot', 'loss'] as const
+const kinds = ['truncate', 'flip-bit', 'flip-bit', 'flip-bit', 'zero-sector', 'delete'] as const
 
 /** Damages a random database file at a random offset: truncates it, flips a bit, zeroes a sector, or deletes it. */
-export const damageRandomFile = (folder: string, dice: SeededRandom): FileDamage => {
-  const files = readdirSync(folder)
-    .filter((name) => /\.db(-wal|-head|-shm)?$/.test(name) && statSync(join(folder, name)).size > 0)
+export const damageRandomFile = (directory: string, random: SeededRandom): FileDamage => {
+  const files = readdirSync(directory)
+    .filter((name) => /\.db(-wal|-head|-shm)?$/.test(name) && statSync(join(directory, name)).size > 0)
     .toSorted()
-  const file = files[Math.floor(dice() * files.length)]!
-  const path = join(folder, file)
-  const at = Math.floor(dice() * statSync(path).size)
-  const kind = kinds[Math.floor(dice() * kinds.length)]!
-  if (kind === 'cut') {
-    truncateSync(path, at)
-  } else if (kind === 'loss') {
+  const file = files[Math.floor(random() * files.length)]!
+  const path = join(directory, file)
+  const offset = Math.floor(random() * statSync(path).size)
+  const kind = kinds[Math.floor(random() * kinds.length)]!
+  if (kind === 'truncate') {
+    truncateSync(path, offset)
+  } else if (kind === 'delete') {
     rmSync(path)
-  } else if (kind === 'blot') {
-    overwrite(path, at - (at % 512), () => Buffer.alloc(512))
+  } else if (kind === 'zero-sector') {
+    overwrite(path, offset - (offset % 512), () => Buffer.alloc(512))
   } else {
-    overwrite(path, at, (old) => Buffer.from([old[0]! ^ (1 << Math.floor(dice() * 8))]))
+    overwrite(path, offset, (original) => Buffer.from([original[0]! ^ (1 << Math.floor(random() * 8))]))
   }
-  return { file, kind, at }
+  return { file, kind, offset }
 }
 
-const overwrite = (path: string, at: number, by: (old: Buffer) => Buffer): void => {
+const overwrite = (path: string, offset: number, transform: (original: Buffer) => Buffer): void => {
   const file = openSync(path, 'r+')
   try {
-    const old = Buffer.alloc(512)
-    const length = readSync(file, old, 0, 512, at)
-    const next = by(old.subarray(0, length))
-    writeSync(file, next, 0, Math.min(next.length, length), at)
+    const original = Buffer.alloc(512)
+    const length = readSync(file, original, 0, 512, offset)
+    const replacement = transform(original.subarray(0, length))
+    writeSync(file, replacement, 0, Math.min(replacement.length, length), offset)
   } finally {
     closeSync(file)
   }

@@ -9,7 +9,7 @@ import { createRelay, type Relay } from './relay.js'
 
 /** The environment for the service instances in a chaos test: a vendor sandbox, recording proxies in both directions, and an API key. */
 export interface ChaosEnvironment {
-  readonly folder: string
+  readonly directory: string
   /** The prefix of this run's room IDs. The store may still contain rooms from earlier runs. */
   readonly run: string
   readonly secret: string
@@ -22,17 +22,17 @@ export interface ChaosEnvironment {
   readonly instances: string[]
   next(): string
   /** Returns the settings for one instance, which gets its own data directory. */
-  env(name: string, eventStoreUrl: string, more?: Readonly<Record<string, string>>): Record<string, string>
+  env(name: string, eventStoreUrl: string, overrides?: Readonly<Record<string, string>>): Record<string, string>
   close(): Promise<void>
 }
 
 /** @param options.retry the number of times that the sandbox retries an unacknowledged callback. The real vendor never retries. */
 export const createChaosEnvironment = async ({ retry = 0 }: { readonly retry?: number } = {}): Promise<ChaosEnvironment> => {
-  const folder = await mkdtemp(join(tmpdir(), 'room-ledger-chaos-'))
-  const { secret } = await writeKey(folder)
+  const directory = await mkdtemp(join(tmpdir(), 'room-ledger-chaos-'))
+  const { secret } = await writeKey(directory)
   const instances: string[] = []
-  let turn = 0
-  const next = (): string => instances[(turn += 1) % instances.length] ?? 'http://127.0.0.1:9'
+  let requestCount = 0
+  const next = (): string => instances[(requestCount += 1) % instances.length] ?? 'http://127.0.0.1:9'
   const sandbox = createSandbox({ sdkAppId, secretKey, adminAccounts: [adminAccount], createIntervalMs: 0, rateLimit: 10_000 })
   await sandbox.listen(0)
   const vendorCalls = await createRelay(() => sandbox.url)
@@ -40,7 +40,7 @@ export const createChaosEnvironment = async ({ retry = 0 }: { readonly retry?: n
   sandbox.setCallback(`${callbacks.url}/callbacks/live`, token)
   await fetch(`${sandbox.url}/_sandbox/faults`, { method: 'PUT', body: JSON.stringify({ callbacks: { retry } }) })
   return {
-    folder,
+    directory,
     run: `chaos-${randomBytes(4).toString('hex')}`,
     secret,
     sandbox,
@@ -48,19 +48,19 @@ export const createChaosEnvironment = async ({ retry = 0 }: { readonly retry?: n
     callbacks,
     instances,
     next,
-    env: (name, eventStoreUrl, more) => ({
-      ...settingsFor(folder, vendorCalls.url),
-      DATA_DIR: join(folder, name),
+    env: (name, eventStoreUrl, overrides) => ({
+      ...settingsFor(directory, vendorCalls.url),
+      DATA_DIR: join(directory, name),
       EVENT_STORE_URL: eventStoreUrl,
       // Use short timeouts, so that the operations of a killed instance are resolved quickly.
       LIVE_TIMEOUT_MS: '1000',
       CONFIRMATION_TIMEOUT_MS: '2000',
-      ...more,
+      ...overrides,
     }),
     close: async () => {
       await sandbox.close()
       await Promise.all([vendorCalls.close(), callbacks.close()])
-      await rm(folder, { recursive: true, force: true })
+      await rm(directory, { recursive: true, force: true })
     },
   }
 }

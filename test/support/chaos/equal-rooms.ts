@@ -6,7 +6,7 @@ import type { Sandbox } from '../../../apps/sandbox/src/index.js'
 type Row = Readonly<Record<string, unknown>>
 
 /** The fields that `get_room_info` returns for an active room. After reconciliation, the ledger must have all of them. */
-const shown = [
+const vendorInfoFields = [
   'roomName',
   'takeSeatMode',
   'isSeatEnabled',
@@ -28,54 +28,56 @@ const shown = [
  * @param deliveries the deliveries of this room's callbacks
  */
 export const findRoomDifferences = (ledger: Row, vendor: Row, deliveries: readonly CallbackDelivery[]): string[] => {
-  const arrived = (...events: string[]): boolean => {
+  const wasDelivered = (...events: string[]): boolean => {
     const last = deliveries.findLast(({ command }) => events.some((event) => command === `Live.CallbackAfter${event}`))
     return last?.status === 'delivered'
   }
-  const gone = vendor['status'] === 'destroyed'
-  const [here, there] = [(ledger['info'] ?? {}) as Row, vendor['info'] as Row]
-  const compared: (readonly [name: string, here: unknown, there: unknown])[] = [
+  const isDestroyed = vendor['status'] === 'destroyed'
+  const [ledgerInfo, vendorInfo] = [(ledger['info'] ?? {}) as Row, vendor['info'] as Row]
+  const compared: (readonly [name: string, ledgerValue: unknown, vendorValue: unknown])[] = [
     ['status', ledger['status'], vendor['status']],
     ['pendingOperations', ledger['pendingOperations'], []],
   ]
   const compare = (...names: string[]): void => names.forEach((name) => compared.push([name, ledger[name], vendor[name]]))
-  const compareInfo = (names: readonly string[]): void => names.forEach((name) => compared.push([name, here[name], there[name]]))
-  if (arrived('CreateRoom')) {
+  const compareInfo = (names: readonly string[]): void => names.forEach((name) => compared.push([name, ledgerInfo[name], vendorInfo[name]]))
+  if (wasDelivered('CreateRoom')) {
     compare('createdAt')
   }
   if (deliveries.every(({ command, status }) => command !== 'Live.CallbackAfterCreateRoom' || status === 'delivered')) {
     compare('life')
   }
-  if (!gone) {
+  if (!isDestroyed) {
     compare('owner')
-    compareInfo(shown)
+    compareInfo(vendorInfoFields)
   } else {
-    if (arrived('ChangeOwner', 'CreateRoom')) {
+    if (wasDelivered('ChangeOwner', 'CreateRoom')) {
       compare('owner')
     }
-    if (arrived('DestroyRoom')) {
+    if (wasDelivered('DestroyRoom')) {
       compare('destroyedAt', 'destroyCause')
-      compared.push(['statistics', ledger['statistics'], inOurSpelling(vendor['statistics'] as Row)])
-      compareInfo(Object.keys(here).filter((name) => name !== 'roomType' && name !== 'notice'))
+      compared.push(['statistics', ledger['statistics'], toCamelCaseKeys(vendor['statistics'] as Row)])
+      compareInfo(Object.keys(ledgerInfo).filter((name) => name !== 'roomType' && name !== 'notice'))
     }
   }
-  return compared.flatMap(([name, ours, theirs]) =>
-    isDeepStrictEqual(ours, theirs) ? [] : [`${name} is ${JSON.stringify(ours)} here and ${JSON.stringify(theirs)} at the vendor`],
+  return compared.flatMap(([name, ledgerValue, vendorValue]) =>
+    isDeepStrictEqual(ledgerValue, vendorValue)
+      ? []
+      : [`${name} is ${JSON.stringify(ledgerValue)} in the ledger and ${JSON.stringify(vendorValue)} at the vendor`],
   )
 }
 
-const inOurSpelling = (totals: Row): Row =>
+const toCamelCaseKeys = (totals: Row): Row =>
   Object.fromEntries(Object.entries(totals).map(([name, value]) => [name.charAt(0).toLowerCase() + name.slice(1), value]))
 
 /** Collects all of a sandbox's callback deliveries. The sandbox itself keeps only the most recent ones. */
 export const watchDeliveries = (sandbox: Sandbox) => {
   const seen = new Set<CallbackDelivery>()
-  const look = (): void => sandbox.deliveries().forEach((delivery) => seen.add(delivery))
-  const timer = setInterval(look, 100)
+  const collect = (): void => sandbox.deliveries().forEach((delivery) => seen.add(delivery))
+  const timer = setInterval(collect, 100)
   return {
     /** Returns the deliveries grouped by room, in chronological order. */
-    ofRooms: (): ReadonlyMap<string, CallbackDelivery[]> => {
-      look()
+    groupByRoom: (): ReadonlyMap<string, CallbackDelivery[]> => {
+      collect()
       return Map.groupBy([...seen], ({ roomId }) => roomId)
     },
     all: (): readonly CallbackDelivery[] => [...seen],
@@ -86,9 +88,9 @@ export const watchDeliveries = (sandbox: Sandbox) => {
 /** Polls until nothing differs or the timeout expires, and returns the remaining differences. The room index and histories lag behind the log. */
 export const waitForRemainingDifferences = async (compare: () => Promise<string[]>, timeoutMs: number): Promise<string[]> => {
   for (const deadline = Date.now() + timeoutMs; ; await delay(50)) {
-    const found = await compare()
-    if (found.length === 0 || Date.now() > deadline) {
-      return found
+    const differences = await compare()
+    if (differences.length === 0 || Date.now() > deadline) {
+      return differences
     }
   }
 }

@@ -13,14 +13,14 @@ export interface ExportFile {
 
 export const openExportFile = (file: string): ExportFile => {
   const bytes = readFileSync(file)
-  const starts = [0]
-  for (let at = bytes.indexOf(10); at >= 0 && at + 1 < bytes.length; at = bytes.indexOf(10, at + 1)) {
-    starts.push(at + 1)
+  const lineOffsets = [0]
+  for (let offset = bytes.indexOf(10); offset >= 0 && offset + 1 < bytes.length; offset = bytes.indexOf(10, offset + 1)) {
+    lineOffsets.push(offset + 1)
   }
-  const startOf = (number: number): number => starts[number - 1] ?? bytes.length
-  const between = (from: number, to: number): Buffer => bytes.subarray(startOf(from), startOf(to))
+  const offsetOfLine = (number: number): number => lineOffsets[number - 1] ?? bytes.length
+  const between = (from: number, to: number): Buffer => bytes.subarray(offsetOfLine(from), offsetOfLine(to))
   return {
-    count: starts.length,
+    count: lineOffsets.length,
     bytes: bytes.length,
     between,
     line: (number) => between(number, number + 1),
@@ -35,8 +35,8 @@ export const writePieces = (file: string, pieces: readonly Buffer[]): void => {
   const handle = openSync(file, 'w')
   try {
     for (const piece of pieces) {
-      for (let at = 0; at < piece.length;) {
-        at += writeSync(handle, piece, at)
+      for (let offset = 0; offset < piece.length;) {
+        offset += writeSync(handle, piece, offset)
       }
     }
   } finally {

@@ -1,5 +1,5 @@
 /** A byte sequence that appears exactly once in each event and nowhere else. */
-const mark = Buffer.from('\ndata:')
+const eventMarker = Buffer.from('\ndata:')
 
 export interface CountOptions {
   readonly onHead: (status: number) => void
@@ -15,62 +15,64 @@ export interface CountOptions {
 export const countEvents = ({ onHead, onText }: CountOptions): ((bytes: Buffer) => number) => {
   const decoder = new TextDecoder()
   let head = ''
-  let isBody = false
+  let isInBody = false
   /** The bytes remaining in the current chunk, including its trailing CRLF. */
-  let left = 0
+  let remainingBytes = 0
   let sizeLine = ''
   let tail = Buffer.alloc(0)
 
-  const inBody = (body: Buffer): number => {
+  const countInBody = (body: Buffer): number => {
     onText?.(decoder.decode(body, { stream: true }))
-    const seam = Buffer.concat([tail, body.subarray(0, mark.length - 1)])
-    let found = tail.length > 0 && seam.includes(mark) ? 1 : 0
-    for (let at = body.indexOf(mark); at >= 0; at = body.indexOf(mark, at + mark.length)) {
-      found += 1
+    const boundary = Buffer.concat([tail, body.subarray(0, eventMarker.length - 1)])
+    let count = tail.length > 0 && boundary.includes(eventMarker) ? 1 : 0
+    for (let offset = body.indexOf(eventMarker); offset >= 0; offset = body.indexOf(eventMarker, offset + eventMarker.length)) {
+      count += 1
     }
-    tail = Buffer.from(body.length >= mark.length ? body.subarray(1 - mark.length) : seam.subarray(1 - mark.length))
-    return found
+    tail = Buffer.from(
+      body.length >= eventMarker.length ? body.subarray(1 - eventMarker.length) : boundary.subarray(1 - eventMarker.length),
+    )
+    return count
   }
 
-  const inChunks = (bytes: Buffer): number => {
-    let found = 0
-    for (let at = 0; at < bytes.length;) {
-      if (left > 0) {
-        const body = bytes.subarray(at, at + Math.min(left, bytes.length - at))
+  const countInChunks = (bytes: Buffer): number => {
+    let count = 0
+    for (let offset = 0; offset < bytes.length;) {
+      if (remainingBytes > 0) {
+        const body = bytes.subarray(offset, offset + Math.min(remainingBytes, bytes.length - offset))
         // The chunk's trailing CRLF is not part of the body.
-        found += inBody(body.subarray(0, Math.max(0, Math.min(body.length, left - 2))))
-        left -= body.length
-        at += body.length
+        count += countInBody(body.subarray(0, Math.max(0, Math.min(body.length, remainingBytes - 2))))
+        remainingBytes -= body.length
+        offset += body.length
         continue
       }
-      const end = bytes.indexOf(10, at)
-      sizeLine += bytes.toString('latin1', at, end < 0 ? bytes.length : end)
+      const end = bytes.indexOf(10, offset)
+      sizeLine += bytes.toString('latin1', offset, end < 0 ? bytes.length : end)
       if (end < 0) {
-        return found
+        return count
       }
-      left = Number.parseInt(sizeLine, 16) + 2
+      remainingBytes = Number.parseInt(sizeLine, 16) + 2
       sizeLine = ''
-      at = end + 1
+      offset = end + 1
     }
-    return found
+    return count
   }
 
   return (bytes) => {
-    if (isBody) {
-      return inChunks(bytes)
+    if (isInBody) {
+      return countInChunks(bytes)
     }
     head += bytes.toString('latin1')
     const end = head.indexOf('\r\n\r\n')
     if (end < 0) {
       return 0
     }
-    isBody = true
+    isInBody = true
     onHead(Number(head.split(' ')[1]))
     const rest = Buffer.from(head.slice(end + 4), 'latin1')
     if (!/^transfer-encoding: *chunked/im.test(head.slice(0, end))) {
-      left = Infinity
+      remainingBytes = Infinity
     }
     head = ''
-    return inChunks(rest)
+    return countInChunks(rest)
   }
 }

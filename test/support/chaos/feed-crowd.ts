@@ -14,7 +14,7 @@ export interface DeliveryMeasurement {
   /** The callback numbers in delivery order. */
   readonly order: readonly number[]
   /** A description of each delivery error. */
-  readonly wrong: readonly string[]
+  readonly errors: readonly string[]
   readonly p50: number
   readonly p99: number
   readonly max: number
@@ -25,7 +25,7 @@ interface Subscriber {
   readonly socket: Socket
   received: number
   /** A flat list of pairs, one for each read that contained events: the running event count and the arrival time. */
-  readonly came: number[]
+  readonly arrivals: number[]
   /** The timestamps of the events received. Only sampled subscribers record them. */
   readonly times?: string[]
 }
@@ -38,11 +38,11 @@ const subscribe = ({ url, secret, sampleEvery }: ConnectMessage['connect'], inde
   const { hostname, port, host, pathname, search } = new URL(url)
   const socket = connect(Number(port), hostname)
   const times = index % sampleEvery === 0 ? ([] as string[]) : undefined
-  const subscriber: Subscriber = { socket, received: 0, came: [], ...(times && { times }) }
+  const subscriber: Subscriber = { socket, received: 0, arrivals: [], ...(times && { times }) }
   const parser = createSseParser({ lastEventId: undefined, onMessage: ({ data }) => void times?.push(JSON.parse(data).time) })
   return new Promise((resolve, reject) => {
     const scan = countEvents({
-      onHead: (status) => (status === 200 ? resolve(subscriber) : reject(new Error(`the stream answered ${status}`))),
+      onHead: (status) => (status === 200 ? resolve(subscriber) : reject(new Error(`The stream responded with status ${status}`))),
       ...(times && { onText: parser.feed }),
     })
     socket.on('data', (chunk) => {
@@ -51,7 +51,7 @@ const subscribe = ({ url, secret, sampleEvery }: ConnectMessage['connect'], inde
         return
       }
       subscriber.received += events
-      subscriber.came.push(subscriber.received, now())
+      subscriber.arrivals.push(subscriber.received, now())
     })
     socket.on('error', reject)
     socket.write(`GET ${pathname}${search} HTTP/1.1\r\nHost: ${host}\r\nAuthorization: Bearer ${secret}\r\n\r\n`)
@@ -60,64 +60,64 @@ const subscribe = ({ url, secret, sampleEvery }: ConnectMessage['connect'], inde
 
 const measure = async ({ sentAt, startedAt, timeoutMs }: MeasureMessage['measure']): Promise<DeliveryMeasurement> => {
   const expected = sentAt.size
-  const late = () => subscribers.filter(({ received }) => received < expected).length
-  for (const deadline = Date.now() + timeoutMs; late() > 0 && Date.now() < deadline;) {
-    await new Promise((go) => setTimeout(go, 50))
+  const countIncomplete = () => subscribers.filter(({ received }) => received < expected).length
+  for (const deadline = Date.now() + timeoutMs; countIncomplete() > 0 && Date.now() < deadline;) {
+    await new Promise((resolve) => setTimeout(resolve, 50))
   }
   const [sample, ...others] = subscribers.flatMap(({ times }) => (times ? [times] : []))
   const order = sample!.map((time) => Date.parse(time) - startedAt)
-  const wrong = [
+  const errors = [
     ...subscribers.flatMap(({ received }, index) =>
-      received === expected ? [] : [`subscriber ${index} was given ${received} events of ${expected}`],
+      received === expected ? [] : [`subscriber ${index} received ${received} of ${expected} events`],
     ),
     ...others.flatMap((times, index) =>
-      times.join() === sample!.join() ? [] : [`sample ${index + 1} was given other events than sample 0, or in another order`],
+      times.join() === sample!.join() ? [] : [`sample ${index + 1} differs from sample 0 in its events or their order`],
     ),
   ].slice(0, 10)
-  const took = new Float64Array(subscribers.reduce((sum, { received }) => sum + received, 0))
+  const latencies = new Float64Array(subscribers.reduce((sum, { received }) => sum + received, 0))
   let filled = 0
-  for (const { came } of subscribers) {
-    for (let at = 0, event = 0; at < came.length; at += 2) {
-      for (; event < came[at]!; event += 1) {
-        took[filled++] = came[at + 1]! - (sentAt.get(order[event]!) ?? Number.NaN)
+  for (const { arrivals } of subscribers) {
+    for (let pairIndex = 0, event = 0; pairIndex < arrivals.length; pairIndex += 2) {
+      for (; event < arrivals[pairIndex]!; event += 1) {
+        latencies[filled++] = arrivals[pairIndex + 1]! - (sentAt.get(order[event]!) ?? Number.NaN)
       }
     }
   }
-  took.sort()
-  const share = (of: number) => took[Math.floor((took.length - 1) * of)] ?? Infinity
+  latencies.sort()
+  const percentile = (fraction: number) => latencies[Math.floor((latencies.length - 1) * fraction)] ?? Infinity
   for (const subscriber of subscribers) {
     subscriber.received = 0
-    subscriber.came.length = 0
+    subscriber.arrivals.length = 0
     if (subscriber.times) {
       subscriber.times.length = 0
     }
   }
-  return { order, wrong, p50: share(0.5), p99: share(0.99), max: share(1) }
+  return { order, errors, p50: percentile(0.5), p99: percentile(0.99), max: percentile(1) }
 }
 
-const obey = async (order: SubscriberPoolMessage): Promise<DeliveryMeasurement | 'done'> => {
-  if ('measure' in order) {
-    return measure(order.measure)
+const handleMessage = async (message: SubscriberPoolMessage): Promise<DeliveryMeasurement | 'done'> => {
+  if ('measure' in message) {
+    return measure(message.measure)
   }
   for (const { socket } of subscribers) {
     socket.destroy()
   }
   subscribers = []
-  if (!('connect' in order)) {
+  if (!('connect' in message)) {
     return 'done'
   }
-  for (let from = 0; from < order.connect.subscribers; from += 50) {
-    const some = Array.from({ length: Math.min(50, order.connect.subscribers - from) }, (_, index) =>
-      subscribe(order.connect, from + index),
+  for (let from = 0; from < message.connect.subscribers; from += 50) {
+    const batch = Array.from({ length: Math.min(50, message.connect.subscribers - from) }, (_, index) =>
+      subscribe(message.connect, from + index),
     )
-    subscribers.push(...(await Promise.all(some)))
+    subscribers.push(...(await Promise.all(batch)))
   }
   return 'done'
 }
 
-process.on('message', (order: SubscriberPoolMessage) => {
-  obey(order).then(
-    (answer) => process.send!(answer),
+process.on('message', (message: SubscriberPoolMessage) => {
+  handleMessage(message).then(
+    (reply) => process.send!(reply),
     (error: unknown) => process.send!({ failed: String(error) }),
   )
 })

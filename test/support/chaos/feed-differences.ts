@@ -2,24 +2,26 @@ import type { RecordedEvent } from '#store'
 import type { ReceivedFeedEvent } from './feed-readers.js'
 
 /** Checks that a reader received exactly the ledger's events, once each and in order, with no repeated cursor. Returns the violations. */
-export const findFeedDifferences = (reader: string, taken: readonly ReceivedFeedEvent[], ledger: readonly RecordedEvent[]): string[] => {
-  const found: string[] = []
-  if (taken.length !== ledger.length) {
-    found.push(`${reader}: was given ${taken.length} events of ${ledger.length}`)
+export const findFeedDifferences = (reader: string, received: readonly ReceivedFeedEvent[], ledger: readonly RecordedEvent[]): string[] => {
+  const violations: string[] = []
+  if (received.length !== ledger.length) {
+    violations.push(`${reader}: received ${received.length} of ${ledger.length} events`)
   }
-  const wrong = ledger.findIndex((event, index) => textOf(taken[index]) !== textOfRecorded(event))
-  if (wrong >= 0) {
-    found.push(`${reader}: as number ${wrong} it was given ${textOf(taken[wrong])}, the ledger has ${textOfRecorded(ledger[wrong]!)}`)
+  const mismatchIndex = ledger.findIndex((event, index) => describeReceived(received[index]) !== describeRecorded(event))
+  if (mismatchIndex >= 0) {
+    violations.push(
+      `${reader}: event ${mismatchIndex} was ${describeReceived(received[mismatchIndex])}, but the ledger has ${describeRecorded(ledger[mismatchIndex]!)}`,
+    )
   }
-  const cursors = new Set(taken.map(({ cursor }) => cursor))
-  if (cursors.size !== taken.length) {
-    found.push(`${reader}: ${taken.length - cursors.size} cursors came twice`)
+  const cursors = new Set(received.map(({ cursor }) => cursor))
+  if (cursors.size !== received.length) {
+    violations.push(`${reader}: ${received.length - cursors.size} cursors were repeated`)
   }
-  return found
+  return violations
 }
 
-const textOf = (taken: ReceivedFeedEvent | undefined): string =>
-  taken ? `${taken.type} ${taken.eventId} of ${taken.roomId} at ${taken.revision}` : 'nothing'
+const describeReceived = (event: ReceivedFeedEvent | undefined): string =>
+  event ? `${event.type} ${event.eventId} of ${event.roomId} at ${event.revision}` : 'nothing'
 
-const textOfRecorded = ({ type, id, stream, revision }: RecordedEvent): string =>
+const describeRecorded = ({ type, id, stream, revision }: RecordedEvent): string =>
   `${type} ${id} of ${stream.slice('room-'.length)} at ${revision}`

@@ -12,6 +12,7 @@ import { settingsFor, writeKey } from '../settings-for.js'
 import { readLogOf } from '../test-store.js'
 import { findLoggedErrors } from './logged-errors.js'
 import type { DeliveryMeasurement, SubscriberPoolMessage } from './feed-crowd.js'
+import { waitTimeoutMs } from './wait.js'
 
 export interface FeedFanOutOptions {
   readonly subscribers: number
@@ -28,50 +29,54 @@ const rooms = 2_000
 
 /** Sends callbacks at a fixed rate, alternately with no subscribers and with many, and measures callback and delivery latency. */
 export const runFeedFanOutScenario = async ({ subscribers, rate, seconds, rounds, warmSeconds }: FeedFanOutOptions) => {
-  const folder = await mkdtemp(join(tmpdir(), 'room-ledger-fan-out-'))
-  const file = join(folder, 'room-ledger.db')
+  const directory = await mkdtemp(join(tmpdir(), 'room-ledger-fan-out-'))
+  const file = join(directory, 'room-ledger.db')
   const startedAt = Date.now() - 24 * 3_600_000
-  const crowd = startCrowd()
+  const subscriberPool = startSubscriberPool()
   let program: Program | undefined
   try {
-    const { secret } = await writeKey(folder)
-    program = serve(folder, { ...settingsFor(folder), EVENT_STORE_URL: `sqlite:${file}`, NODE_ENV: 'production' })
+    const { secret } = await writeKey(directory)
+    program = serve(directory, { ...settingsFor(directory), EVENT_STORE_URL: `sqlite:${file}`, NODE_ENV: 'production' })
     const { pid } = program
     const url = await urlOf(program)
     const vendor = createCallbackClient(url, 64)
     let sent = 0
-    const phase = async (length: number) => {
+    const runPhase = async (durationSeconds: number) => {
       const sentAt = new Map<number, number>()
-      const took = await runAtRate(rate, length, async () => {
+      const latencies = await runAtRate(rate, durationSeconds, async () => {
         const n = sent++
         sentAt.set(n, performance.timeOrigin + performance.now())
         await vendor.send(buildLoadCallback(rooms, n, startedAt).body)
       })
-      return { sentAt, p50: percentile(took, 0.5), p99: percentile(took, 0.99) }
+      return { sentAt, p50: percentile(latencies, 0.5), p99: percentile(latencies, 0.99) }
     }
-    const listen = () =>
-      crowd.tell({ connect: { url: `${url}/v1/events/stream?after=now`, secret, subscribers, sampleEvery: Math.ceil(subscribers / 20) } })
-    const withListeners = async (length: number) => {
-      await listen()
+    const connectSubscribers = () =>
+      subscriberPool.send({
+        connect: { url: `${url}/v1/events/stream?after=now`, secret, subscribers, sampleEvery: Math.ceil(subscribers / 20) },
+      })
+    const runPhaseWithSubscribers = async (durationSeconds: number) => {
+      await connectSubscribers()
       await delay(500)
-      const callbacks = await phase(length)
-      const delivered = (await crowd.tell({ measure: { sentAt: callbacks.sentAt, startedAt, timeoutMs: 10_000 } })) as DeliveryMeasurement
-      await crowd.tell({ disconnect: true })
+      const callbacks = await runPhase(durationSeconds)
+      const delivered = (await subscriberPool.send({
+        measure: { sentAt: callbacks.sentAt, startedAt, timeoutMs: waitTimeoutMs },
+      })) as DeliveryMeasurement
+      await subscriberPool.send({ disconnect: true })
       await delay(500)
       return { callbacks, delivered }
     }
 
-    await phase(1)
-    const warm = await withListeners(warmSeconds)
+    await runPhase(1)
+    const warmUp = await runPhaseWithSubscribers(warmSeconds)
     let memoryMb = 0
-    const watching = setInterval(() => (memoryMb = Math.max(memoryMb, residentMb(pid))), 100)
-    const alone: Awaited<ReturnType<typeof phase>>[] = []
-    const beside: Awaited<ReturnType<typeof withListeners>>[] = []
+    const memoryTimer = setInterval(() => (memoryMb = Math.max(memoryMb, residentMb(pid))), 100)
+    const baseline: Awaited<ReturnType<typeof runPhase>>[] = []
+    const withSubscribers: Awaited<ReturnType<typeof runPhaseWithSubscribers>>[] = []
     for (let round = 0; round < rounds; round += 1) {
-      alone.push(await phase(seconds))
-      beside.push(await withListeners(seconds))
+      baseline.push(await runPhase(seconds))
+      withSubscribers.push(await runPhaseWithSubscribers(seconds))
     }
-    clearInterval(watching)
+    clearInterval(memoryTimer)
     await vendor.close()
 
     const ledger = (await readLogOf(`sqlite:${file}`, 'room-')).map(
@@ -82,16 +87,19 @@ export const runFeedFanOutScenario = async ({ subscribers, rate, seconds, rounds
         values.toSorted((a, b) => a - b),
         0.5,
       )
-    const callbacksP99 = { alone: median(alone.map(({ p99 }) => p99)), beside: median(beside.map(({ callbacks }) => callbacks.p99)) }
-    const delivery = {
-      p50: median(beside.map(({ delivered }) => delivered.p50)),
-      p99: median(beside.map(({ delivered }) => delivered.p99)),
+    const callbacksP99 = {
+      baseline: median(baseline.map(({ p99 }) => p99)),
+      withSubscribers: median(withSubscribers.map(({ callbacks }) => callbacks.p99)),
     }
-    const ms = (value: number) => Math.round(value * 10) / 10
+    const delivery = {
+      p50: median(withSubscribers.map(({ delivered }) => delivered.p50)),
+      p99: median(withSubscribers.map(({ delivered }) => delivered.p99)),
+    }
+    const roundMs = (value: number) => Math.round(value * 10) / 10
     return {
       violations: [
-        ...[warm, ...beside].flatMap(({ delivered }) => [...delivered.wrong, ...misordered(delivered.order, ledger)]),
-        ...(ledger.length === sent ? [] : [`${sent} callbacks were sent, ${ledger.length} stand in the ledger`]),
+        ...[warmUp, ...withSubscribers].flatMap(({ delivered }) => [...delivered.errors, ...checkOrder(delivered.order, ledger)]),
+        ...(ledger.length === sent ? [] : [`${sent} callbacks were sent, but ${ledger.length} are in the ledger`]),
         ...findLoggedErrors(program.output()),
       ],
       callbacksP99,
@@ -99,46 +107,46 @@ export const runFeedFanOutScenario = async ({ subscribers, rate, seconds, rounds
       memoryMb,
       figures: {
         subscribers,
-        'callbacks a second': rate,
-        'delivery p50 ms': beside.map(({ delivered }) => ms(delivered.p50)),
-        'delivery p99 ms': beside.map(({ delivered }) => ms(delivered.p99)),
-        'delivery longest ms': ms(Math.max(...beside.map(({ delivered }) => delivered.max))),
+        'callbacks per second': rate,
+        'delivery p50 ms': withSubscribers.map(({ delivered }) => roundMs(delivered.p50)),
+        'delivery p99 ms': withSubscribers.map(({ delivered }) => roundMs(delivered.p99)),
+        'delivery max ms': roundMs(Math.max(...withSubscribers.map(({ delivered }) => delivered.max))),
         'memory MB': Math.round(memoryMb),
-        'callbacks p50 ms': [alone.map(({ p50 }) => ms(p50)), beside.map(({ callbacks }) => ms(callbacks.p50))],
-        'callbacks p99 ms': [alone.map(({ p99 }) => ms(p99)), beside.map(({ callbacks }) => ms(callbacks.p99))],
-        'ratio of p99': Math.round((callbacksP99.beside / callbacksP99.alone) * 100) / 100,
+        'callbacks p50 ms': [baseline.map(({ p50 }) => roundMs(p50)), withSubscribers.map(({ callbacks }) => roundMs(callbacks.p50))],
+        'callbacks p99 ms': [baseline.map(({ p99 }) => roundMs(p99)), withSubscribers.map(({ callbacks }) => roundMs(callbacks.p99))],
+        'callbacks p99 ratio': Math.round((callbacksP99.withSubscribers / callbacksP99.baseline) * 100) / 100,
       },
     }
   } finally {
-    crowd.end()
+    subscriberPool.end()
     program?.kill('SIGKILL')
     await program?.ended
-    await rm(folder, { recursive: true, force: true })
+    await rm(directory, { recursive: true, force: true })
   }
 }
 
-const misordered = (order: readonly number[], ledger: readonly number[]): string[] => {
+const checkOrder = (order: readonly number[], ledger: readonly number[]): string[] => {
   const from = ledger.indexOf(order[0] ?? -1)
-  return order.every((n, index) => n === ledger[from + index]) ? [] : ['what was delivered is not in the order of the ledger']
+  return order.every((n, index) => n === ledger[from + index]) ? [] : ['the events were not delivered in ledger order']
 }
 
-const startCrowd = () => {
-  const here = (name: string) => fileURLToPath(new URL(name, import.meta.url))
-  const child: ChildProcess = fork(here('./feed-crowd.ts'), {
-    execArgv: ['--conditions=source', '--import', here('../run-typescript.mjs')],
+const startSubscriberPool = () => {
+  const resolvePath = (name: string) => fileURLToPath(new URL(name, import.meta.url))
+  const child: ChildProcess = fork(resolvePath('./feed-crowd.ts'), {
+    execArgv: ['--conditions=source', '--import', resolvePath('../run-typescript.mjs')],
     serialization: 'advanced',
   })
   return {
-    tell: async (order: SubscriberPoolMessage): Promise<DeliveryMeasurement | 'done'> => {
-      child.send(order)
-      const answer = await Promise.race([
+    send: async (request: SubscriberPoolMessage): Promise<DeliveryMeasurement | 'done'> => {
+      child.send(request)
+      const reply = await Promise.race([
         once(child, 'message').then(([message]) => message as DeliveryMeasurement | 'done' | { failed: string }),
-        once(child, 'exit').then(() => ({ failed: 'it has ended' })),
+        once(child, 'exit').then(() => ({ failed: 'the process exited' })),
       ])
-      if (typeof answer === 'object' && 'failed' in answer) {
-        throw new Error(`the subscribers failed: ${answer.failed}`)
+      if (typeof reply === 'object' && 'failed' in reply) {
+        throw new Error(`The subscriber process failed: ${reply.failed}`)
       }
-      return answer
+      return reply
     },
     end: () => void child.kill(),
   }

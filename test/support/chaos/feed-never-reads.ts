@@ -13,16 +13,17 @@ import { readLogOf } from '../test-store.js'
 import { findLoggedErrors } from './logged-errors.js'
 import { findFeedDifferences } from './feed-differences.js'
 import { subscribe, type Subscriber } from './feed-readers.js'
+import { pollUntil, waitFor, waitTimeoutMs } from './wait.js'
 
 export interface StalledSubscriberOptions {
   /** The number of events in the ledger at the start. */
   readonly events: number
   /** The number of subscribers that never read. */
-  readonly still: number
+  readonly stalledSubscribers: number
   /** How long callbacks are sent without the stalled subscribers, and then with them, in milliseconds. */
   readonly phaseMs: number
   /** Whether to wait until the service drops the stalled subscribers. Otherwise, they disconnect once the service is idle. */
-  readonly untilDropped: boolean
+  readonly waitForDisconnect: boolean
 }
 
 const rooms = 500
@@ -33,140 +34,146 @@ const rate = 50
  * Runs subscribers that request the whole feed but never read, alongside normal subscribers. Measures memory use and when the
  * stalled subscribers are dropped, and checks what the others receive.
  */
-export const runStalledSubscriberScenario = async ({ events, still, phaseMs, untilDropped }: StalledSubscriberOptions) => {
-  const folder = await mkdtemp(join(tmpdir(), 'room-ledger-never-reads-'))
-  const file = join(folder, 'room-ledger.db')
+export const runStalledSubscriberScenario = async ({
+  events,
+  stalledSubscribers,
+  phaseMs,
+  waitForDisconnect,
+}: StalledSubscriberOptions) => {
+  const directory = await mkdtemp(join(tmpdir(), 'room-ledger-never-reads-'))
+  const file = join(directory, 'room-ledger.db')
   const startedAt = Date.now() - 24 * 3_600_000
   const sockets: Socket[] = []
   const readers: Subscriber[] = []
   let program: Program | undefined
-  let watch: NodeJS.Timeout | undefined
+  let memoryTimer: NodeJS.Timeout | undefined
   try {
-    await writeManyEvents({ file, folder, count: events, rooms, startedAt })
-    const { secret } = await writeKey(folder)
-    program = serve(folder, { ...settingsFor(folder), EVENT_STORE_URL: `sqlite:${file}`, NODE_ENV: 'production' })
+    await writeManyEvents({ file, folder: directory, count: events, rooms, startedAt })
+    const { secret } = await writeKey(directory)
+    program = serve(directory, { ...settingsFor(directory), EVENT_STORE_URL: `sqlite:${file}`, NODE_ENV: 'production' })
     const { pid } = program
     const url = await urlOf(program)
     await waitUntilServiceIdle(program, url, secret)
-    const reader = (after: string, stopsAfter = Infinity): Subscriber => {
-      const one = subscribe({ service: () => url, secret, query: { after }, stopsAfter })
-      readers.push(one)
-      return one
+    const startReader = (after: string, pauseAfter = Infinity): Subscriber => {
+      const subscriber = subscribe({ service: () => url, secret, query: { after }, pauseAfter })
+      readers.push(subscriber)
+      return subscriber
     }
     const vendor = createCallbackClient(url, 8)
     let sent = events
-    let peak = 0
-    watch = setInterval(() => (peak = Math.max(peak, residentMb(pid))), 50)
-    const callbacksFor = async (ms: number, isOver: () => boolean = () => false) => {
-      const took: number[] = []
-      for (const end = Date.now() + ms; Date.now() < end && !isOver(); await delay(1000 / rate)) {
-        const at = performance.now()
+    let peakMb = 0
+    memoryTimer = setInterval(() => (peakMb = Math.max(peakMb, residentMb(pid))), 50)
+    const sendCallbacksFor = async (ms: number, shouldStop: () => boolean = () => false) => {
+      const latencies: number[] = []
+      for (const end = Date.now() + ms; Date.now() < end && !shouldStop(); await delay(1000 / rate)) {
+        const sentAt = performance.now()
         await vendor.send(buildLoadCallback(rooms, sent++, startedAt).body)
-        took.push(performance.now() - at)
+        latencies.push(performance.now() - sentAt)
       }
       return percentile(
-        took.toSorted((a, b) => a - b),
+        latencies.toSorted((a, b) => a - b),
         0.99,
       )
     }
 
     // Read the same events with three consecutive normal subscribers first, so that the memory baseline includes their cost.
-    for (let time = 0; time < 3; time += 1) {
-      const early = reader('start')
-      await until(() => early.taken.length >= events)
-      await early.stop()
+    for (let round = 0; round < 3; round += 1) {
+      const warmUpReader = startReader('start')
+      await waitFor(`the warm-up reader to receive ${events} events`, () => warmUpReader.received.length >= events)
+      await warmUpReader.stop()
     }
-    const others = Array.from({ length: 3 }, () => reader('now'))
-    await until(() => others.every(({ figures }) => figures.came === 1))
-    const p99Before = await callbacksFor(phaseMs)
-    const before = peak
-    const quiet = others[0]!.taken.length
+    const liveReaders = Array.from({ length: 3 }, () => startReader('now'))
+    await waitFor('the live readers to connect', () => liveReaders.every(({ figures }) => figures.connections === 1))
+    const baselineP99 = await sendCallbacksFor(phaseMs)
+    const baselineMb = peakMb
+    const baselineEventCount = liveReaders[0]!.received.length
 
-    const slow = reader('start', 100)
-    await until(() => slow.taken.length >= 100)
-    const open = countOpenSockets(pid)
-    const begun = performance.now()
-    for (let n = 0; n < still; n += 1) {
-      sockets.push(askAndNeverRead(url, secret))
+    const slowReader = startReader('start', 100)
+    await waitFor('the slow reader to receive 100 events', () => slowReader.received.length >= 100)
+    const baselineSockets = countOpenSockets(pid)
+    const startTime = performance.now()
+    for (let n = 0; n < stalledSubscribers; n += 1) {
+      sockets.push(openStalledSubscription(url, secret))
     }
-    await until(() => countOpenSockets(pid) >= open + still)
-    const droppedAfter = { first: Infinity, last: Infinity }
-    const looking = setInterval(() => {
-      const left = countOpenSockets(pid) - open
-      if (left < still) {
-        droppedAfter.first = Math.min(droppedAfter.first, performance.now() - begun)
+    await waitFor(
+      `the service to accept ${stalledSubscribers} stalled subscribers`,
+      () => countOpenSockets(pid) >= baselineSockets + stalledSubscribers,
+    )
+    const disconnectedAfterMs = { first: Infinity, last: Infinity }
+    const socketTimer = setInterval(() => {
+      const remaining = countOpenSockets(pid) - baselineSockets
+      if (remaining < stalledSubscribers) {
+        disconnectedAfterMs.first = Math.min(disconnectedAfterMs.first, performance.now() - startTime)
       }
-      if (left <= 0) {
-        droppedAfter.last = Math.min(droppedAfter.last, performance.now() - begun)
+      if (remaining <= 0) {
+        disconnectedAfterMs.last = Math.min(disconnectedAfterMs.last, performance.now() - startTime)
       }
     }, 250)
-    const held = slow.taken.length
-    const p99With = await callbacksFor(untilDropped ? 90_000 : phaseMs, () => untilDropped && droppedAfter.last < Infinity)
-    if (!untilDropped) {
-      await waitUntilServiceIdle(program, url, secret, 60_000)
+    const receivedWhilePaused = slowReader.received.length
+    const stalledP99 = await sendCallbacksFor(
+      waitForDisconnect ? 90_000 : phaseMs,
+      () => waitForDisconnect && disconnectedAfterMs.last < Infinity,
+    )
+    if (!waitForDisconnect) {
+      await waitUntilServiceIdle(program, url, secret, waitTimeoutMs)
     }
-    clearInterval(looking)
+    clearInterval(socketTimer)
     for (const socket of sockets) {
       socket.destroy()
     }
-    if (untilDropped) {
-      slow.readOn()
+    if (waitForDisconnect) {
+      slowReader.resume()
     } else {
-      slow.hangUp()
+      slowReader.reconnect()
     }
-    await until(() => slow.taken.length >= sent && others.every(({ taken }) => taken.length >= sent - events))
+    // If events are still missing after the timeout, the comparison with the ledger reports them.
+    await pollUntil(() => slowReader.received.length >= sent && liveReaders.every(({ received }) => received.length >= sent - events))
     await delay(300)
-    await Promise.all(readers.map((one) => one.stop()))
+    await Promise.all(readers.map((subscriber) => subscriber.stop()))
     await vendor.close()
 
     const ledger = await readLogOf(`sqlite:${file}`, 'room-')
-    const [alone, beside] = [
-      others.flatMap(({ taken }) => timesOf(taken.slice(0, quiet))),
-      others.flatMap(({ taken }) => timesOf(taken.slice(quiet))),
-    ].map((times) => times.toSorted((a, b) => a - b))
+    const [baselineLatencies, stalledLatencies] = [
+      liveReaders.flatMap(({ received }) => latenciesOf(received.slice(0, baselineEventCount))),
+      liveReaders.flatMap(({ received }) => latenciesOf(received.slice(baselineEventCount))),
+    ].map((latencies) => latencies.toSorted((a, b) => a - b))
     return {
       violations: [
-        ...others.flatMap(({ taken }, index) => findFeedDifferences(`reader ${index}`, taken, ledger.slice(events))),
-        ...findFeedDifferences('the slow one', slow.taken, ledger),
-        ...readers.flatMap(({ strange }) => strange),
+        ...liveReaders.flatMap(({ received }, index) => findFeedDifferences(`reader ${index}`, received, ledger.slice(events))),
+        ...findFeedDifferences('slow reader', slowReader.received, ledger),
+        ...readers.flatMap(({ unexpected }) => unexpected),
         ...findLoggedErrors(program.output()),
-        ...(program.hasEnded() ? [`the service ended: ${program.output().slice(-2000)}`] : []),
+        ...(program.hasEnded() ? [`the service exited unexpectedly: ${program.output().slice(-2000)}`] : []),
       ],
       /** Megabytes of memory per stalled subscriber. */
-      eachMb: (peak - before) / still,
-      droppedAfter,
-      p99: percentile(beside!, 0.99),
+      mbPerSubscriber: (peakMb - baselineMb) / stalledSubscribers,
+      disconnectedAfterMs,
+      p99: percentile(stalledLatencies!, 0.99),
       figures: {
-        'never read': still,
-        'memory MB': `${before.toFixed(0)} before, ${peak.toFixed(0)} with them`,
-        'callbacks p99 ms': `${p99Before.toFixed(0)} before, ${p99With.toFixed(0)} with them`,
-        'dropped after s': `${(droppedAfter.first / 1000).toFixed(1)} to ${(droppedAfter.last / 1000).toFixed(1)}`,
-        'the slow one held': held,
-        'others p99 ms': `${percentile(alone!, 0.99)} before, ${percentile(beside!, 0.99)} with them`,
+        'stalled subscribers': stalledSubscribers,
+        'memory MB': `${baselineMb.toFixed(0)} before, ${peakMb.toFixed(0)} with stalled subscribers`,
+        'callbacks p99 ms': `${baselineP99.toFixed(0)} before, ${stalledP99.toFixed(0)} with stalled subscribers`,
+        'seconds until disconnected': `${(disconnectedAfterMs.first / 1000).toFixed(1)} to ${(disconnectedAfterMs.last / 1000).toFixed(1)}`,
+        'events the slow reader received before pausing': receivedWhilePaused,
+        'live readers p99 ms': `${percentile(baselineLatencies!, 0.99)} before, ${percentile(stalledLatencies!, 0.99)} with stalled subscribers`,
       },
     }
   } finally {
-    clearInterval(watch)
+    clearInterval(memoryTimer)
     for (const socket of sockets) {
       socket.destroy()
     }
-    await Promise.all(readers.map((one) => one.stop()))
+    await Promise.all(readers.map((subscriber) => subscriber.stop()))
     program?.kill('SIGKILL')
     await program?.ended
-    await rm(folder, { recursive: true, force: true })
+    await rm(directory, { recursive: true, force: true })
   }
 }
 
-const timesOf = (taken: Subscriber['taken']): number[] => taken.map(({ tookMs }) => tookMs)
-
-const until = async (isSo: () => boolean): Promise<void> => {
-  for (const deadline = Date.now() + 60_000; !isSo() && Date.now() < deadline;) {
-    await delay(20)
-  }
-}
+const latenciesOf = (received: Subscriber['received']): number[] => received.map(({ latencyMs }) => latencyMs)
 
 /** Subscribes without reading, so that data piles up in the network buffers and then in the service. */
-const askAndNeverRead = (url: string, secret: string): Socket => {
+const openStalledSubscription = (url: string, secret: string): Socket => {
   const { hostname, port, host } = new URL(url)
   const socket = connect(Number(port), hostname).on('error', () => undefined)
   socket.pause()

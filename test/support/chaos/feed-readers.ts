@@ -10,23 +10,23 @@ export interface ReceivedFeedEvent {
   readonly roomId: string
   readonly revision: number
   /** Milliseconds between recording the event and receiving it. */
-  readonly tookMs: number
+  readonly latencyMs: number
 }
 
 export interface FeedReader {
-  readonly taken: readonly ReceivedFeedEvent[]
+  readonly received: readonly ReceivedFeedEvent[]
   /** The number of connections, deliberate disconnects, and disconnects in the middle of an event. */
-  readonly figures: { readonly came: number; readonly cut: number; readonly within: number }
+  readonly figures: { readonly connections: number; readonly disconnects: number; readonly midEventDisconnects: number }
   /** A description of each unexpected response or event. */
-  readonly strange: readonly string[]
+  readonly unexpected: readonly string[]
   stop(): Promise<void>
 }
 
 export interface Subscriber extends FeedReader {
-  /** Resumes reading after the subscriber paused at `stopsAfter`. */
-  readOn(): void
+  /** Resumes reading after the subscriber paused at `pauseAfter`. */
+  resume(): void
   /** Drops the connection and reconnects. */
-  hangUp(): void
+  reconnect(): void
 }
 
 export interface ReaderOptions {
@@ -36,7 +36,7 @@ export interface ReaderOptions {
   /** The query parameters: `after` and any filters. */
   readonly query: Readonly<Record<string, string>>
   /** The subscriber stops reading after this many events. */
-  readonly stopsAfter?: number
+  readonly pauseAfter?: number
 }
 
 /** When to drop a connection: after `bytes` bytes or `ms` milliseconds, whichever comes first. */
@@ -54,175 +54,175 @@ interface CloudEvent {
   readonly recordedtime: string
 }
 
-const takenFrom = ({ id, type, subject, revision, cursor, recordedtime }: CloudEvent): ReceivedFeedEvent => ({
+const toReceivedEvent = ({ id, type, subject, revision, cursor, recordedtime }: CloudEvent): ReceivedFeedEvent => ({
   cursor,
   eventId: id,
   type: type.replace(/^room-ledger\./, ''),
   roomId: subject,
   revision: Number(revision),
-  tookMs: Date.now() - Date.parse(recordedtime),
+  latencyMs: Date.now() - Date.parse(recordedtime),
 })
 
 /** The retry delay while the service is down. It is short, because more reconnects exercise more cases. */
-const pauseMs = 50
+const retryDelayMs = 50
 
 /**
  * Subscribes to the feed at `query.after`, and reconnects with the last event ID whenever the connection ends.
- * @param cutNext decides when to drop each connection. If it returns undefined, the connection stays open.
+ * @param nextDisconnect decides when to drop each connection. If it returns undefined, the connection stays open.
  */
 export const subscribe = (
-  { service, secret, query, stopsAfter = Infinity }: ReaderOptions,
-  cutNext: () => DisconnectPlan | undefined = () => undefined,
+  { service, secret, query, pauseAfter = Infinity }: ReaderOptions,
+  nextDisconnect: () => DisconnectPlan | undefined = () => undefined,
 ): Subscriber => {
-  const taken: ReceivedFeedEvent[] = []
-  const strange: string[] = []
-  const figures = { came: 0, cut: 0, within: 0 }
+  const received: ReceivedFeedEvent[] = []
+  const unexpected: string[] = []
+  const figures = { connections: 0, disconnects: 0, midEventDisconnects: 0 }
   let lastEventId: string | undefined
-  let line: SseConnection | undefined
-  const over = new AbortController()
-  let stopsAt = stopsAfter
+  let connection: SseConnection | undefined
+  const abortController = new AbortController()
+  let pauseAt = pauseAfter
 
-  const open = (cut: DisconnectPlan | undefined) =>
+  const open = (plan: DisconnectPlan | undefined) =>
     openSse(`${service()}/v1/events/stream?${new URLSearchParams(query)}`, {
       headers: { Authorization: `Bearer ${secret}` },
       lastEventId,
-      cutAfterBytes: cut?.bytes,
+      cutAfterBytes: plan?.bytes,
       onMessage: ({ id, event, data }) => {
         const cloudEvent = JSON.parse(data) as CloudEvent
         if (id !== cloudEvent.cursor || event !== cloudEvent.type) {
-          strange.push(`${event} ${id} carries ${cloudEvent.type} ${cloudEvent.cursor}`)
+          unexpected.push(`the SSE message ${event} ${id} contains a different event: ${cloudEvent.type} ${cloudEvent.cursor}`)
         }
-        taken.push(takenFrom(cloudEvent))
-        if (taken.length >= stopsAt) {
-          line?.stopReading()
+        received.push(toReceivedEvent(cloudEvent))
+        if (received.length >= pauseAt) {
+          connection?.stopReading()
         }
       },
     })
-  let cut: DisconnectPlan | undefined
+  let plan: DisconnectPlan | undefined
   const readOnce = async (): Promise<void> => {
-    // Keep the same planned cut until a connection succeeds.
-    cut ??= cutNext()
-    line = await open(cut)
-    figures.came += 1
-    if (over.signal.aborted) {
-      line.cut()
+    // Keep the same disconnect plan until a connection succeeds.
+    plan ??= nextDisconnect()
+    connection = await open(plan)
+    figures.connections += 1
+    if (abortController.signal.aborted) {
+      connection.cut()
     }
-    const timer = cut && setTimeout(line.cut, cut.ms)
-    await line.ended
+    const timer = plan && setTimeout(connection.cut, plan.ms)
+    await connection.ended
     clearTimeout(timer)
-    if (cut) {
-      figures.cut += 1
+    if (plan) {
+      figures.disconnects += 1
     }
-    cut = undefined
-    if (line.brokeWithin()) {
-      figures.within += 1
+    plan = undefined
+    if (connection.brokeWithin()) {
+      figures.midEventDisconnects += 1
     }
-    lastEventId = line.lastEventId()
+    lastEventId = connection.lastEventId()
   }
-  const done = (async () => {
-    while (!over.signal.aborted) {
+  const readLoop = (async () => {
+    while (!abortController.signal.aborted) {
       try {
         await readOnce()
       } catch (error) {
         if (error instanceof SseRejectedError && error.status !== 503) {
-          return void strange.push(error.message)
+          return void unexpected.push(error.message)
         }
-        await delay(pauseMs)
+        await delay(retryDelayMs)
       }
     }
   })()
-  const readOn = (): void => {
-    stopsAt = Infinity
-    line?.readOn()
+  const resume = (): void => {
+    pauseAt = Infinity
+    connection?.readOn()
   }
   return {
-    taken,
-    strange,
+    received,
+    unexpected,
     figures,
-    readOn,
-    hangUp: () => {
-      readOn()
-      line?.cut()
+    resume,
+    reconnect: () => {
+      resume()
+      connection?.cut()
     },
     stop: async () => {
-      over.abort()
-      line?.cut()
-      await done
+      abortController.abort()
+      connection?.cut()
+      await readLoop
     },
   }
 }
 
 /**
  * Reads the feed page by page, with long polling.
- * @param cutNext works as in `subscribe`, except that `bytes` is used as the page limit
+ * @param nextDisconnect works as in `subscribe`, except that `bytes` is used as the page limit
  */
-export const pageThrough = ({ service, secret, query }: ReaderOptions, cutNext: () => DisconnectPlan | undefined): FeedReader => {
-  const taken: ReceivedFeedEvent[] = []
-  const strange: string[] = []
-  const figures = { came: 0, cut: 0, within: 0 }
-  const over = new AbortController()
+export const pollFeedPages = ({ service, secret, query }: ReaderOptions, nextDisconnect: () => DisconnectPlan | undefined): FeedReader => {
+  const received: ReceivedFeedEvent[] = []
+  const unexpected: string[] = []
+  const figures = { connections: 0, disconnects: 0, midEventDisconnects: 0 }
+  const abortController = new AbortController()
   let after = query['after'] ?? 'start'
 
   const readOnce = async (): Promise<boolean> => {
-    const cut = cutNext()
-    const search = new URLSearchParams({ ...query, after, wait: '5', limit: String(cut ? cut.bytes : 100) })
-    const signal = AbortSignal.any([over.signal, AbortSignal.timeout(Math.ceil(cut?.ms ?? 20_000))])
-    figures.came += 1
-    const answer = await fetch(`${service()}/v1/events?${search}`, { headers: { Authorization: `Bearer ${secret}` }, signal })
-    const text = await answer.text()
-    if (answer.status === 503) {
-      throw new Error('it is not ready')
+    const plan = nextDisconnect()
+    const search = new URLSearchParams({ ...query, after, wait: '5', limit: String(plan ? plan.bytes : 100) })
+    const signal = AbortSignal.any([abortController.signal, AbortSignal.timeout(Math.ceil(plan?.ms ?? 20_000))])
+    figures.connections += 1
+    const response = await fetch(`${service()}/v1/events?${search}`, { headers: { Authorization: `Bearer ${secret}` }, signal })
+    const text = await response.text()
+    if (response.status === 503) {
+      throw new Error('The service is not ready.')
     }
-    if (!answer.ok) {
-      strange.push(`page after ${after}: ${answer.status} ${text}`)
+    if (!response.ok) {
+      unexpected.push(`the request for the page after ${after} failed: ${response.status} ${text}`)
       return false
     }
     const { events, cursor } = JSON.parse(text) as { events: readonly CloudEvent[]; cursor: string }
-    taken.push(...events.map(takenFrom))
+    received.push(...events.map(toReceivedEvent))
     after = cursor
     return true
   }
-  const done = (async () => {
-    while (!over.signal.aborted) {
+  const readLoop = (async () => {
+    while (!abortController.signal.aborted) {
       try {
         if (!(await readOnce())) {
           return
         }
       } catch (error) {
         if ((error as Error).name === 'TimeoutError') {
-          figures.cut += 1
+          figures.disconnects += 1
         }
-        await delay(pauseMs)
+        await delay(retryDelayMs)
       }
     }
   })()
   return {
-    taken,
-    strange,
+    received,
+    unexpected,
     figures,
     stop: async () => {
-      over.abort()
-      await done
+      abortController.abort()
+      await readLoop
     },
   }
 }
 
 /** Reads every page from a cursor to the end of the feed. */
 export const readAllFeedPages = async ({ service, secret, query }: ReaderOptions): Promise<readonly ReceivedFeedEvent[]> => {
-  const taken: ReceivedFeedEvent[] = []
+  const received: ReceivedFeedEvent[] = []
   for (let after = query['after'] ?? 'start'; ;) {
-    const answer = await fetch(`${service()}/v1/events?${new URLSearchParams({ ...query, after, limit: '500' })}`, {
+    const response = await fetch(`${service()}/v1/events?${new URLSearchParams({ ...query, after, limit: '500' })}`, {
       headers: { Authorization: `Bearer ${secret}` },
     })
-    const text = await answer.text()
-    if (!answer.ok) {
-      throw new Error(`page after ${after}: ${answer.status} ${text}`)
+    const text = await response.text()
+    if (!response.ok) {
+      throw new Error(`the request for the page after ${after} failed: ${response.status} ${text}`)
     }
     const { events, cursor } = JSON.parse(text) as { events: readonly CloudEvent[]; cursor: string }
     if (events.length === 0) {
-      return taken
+      return received
     }
-    taken.push(...events.map(takenFrom))
+    received.push(...events.map(toReceivedEvent))
     after = cursor
   }
 }

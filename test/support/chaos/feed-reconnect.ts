@@ -5,10 +5,11 @@ import { openTestStore, readLogOf } from '../test-store.js'
 import { createChaosClients } from './clients.js'
 import { findLoggedErrors } from './logged-errors.js'
 import { findFeedDifferences } from './feed-differences.js'
-import { readAllFeedPages, pageThrough, subscribe, type DisconnectPlan, type FeedReader, type ReceivedFeedEvent } from './feed-readers.js'
+import { readAllFeedPages, pollFeedPages, subscribe, type DisconnectPlan, type FeedReader, type ReceivedFeedEvent } from './feed-readers.js'
 import { createChaosEnvironment, type ChaosEnvironment } from './environment.js'
 import { runLoad } from './load.js'
 import { spawnInstance, type ServiceInstance } from './service-instance.js'
+import { pollUntil, waitTimeoutMs } from './wait.js'
 
 export interface FeedReconnectOptions {
   readonly seed: number
@@ -17,128 +18,139 @@ export interface FeedReconnectOptions {
   /** The number of times that the service is stopped with SIGKILL or SIGTERM and restarted. */
   readonly restarts: number
   /** The maximum time that the service runs between restarts, in milliseconds. */
-  readonly livesMs: number
+  readonly maxUptimeMs: number
 }
 
-const wanted = ['OwnerChanged', 'RoomUpdateRequested', 'RequestAccepted']
+const filteredTypes = ['OwnerChanged', 'RoomUpdateRequested', 'RequestAccepted']
 
 /** Disconnects feed readers at random points and restarts the service while events are being written. */
-export const runFeedReconnectScenario = async ({ seed, reconnects, restarts, livesMs }: FeedReconnectOptions) => {
-  const roll = createSeededRandom(seed)
-  const field = await createChaosEnvironment()
-  const store = await openTestStore(field.folder)
-  const clients = createChaosClients(field)
-  const ends: string[] = []
-  const said: string[] = []
+export const runFeedReconnectScenario = async ({ seed, reconnects, restarts, maxUptimeMs }: FeedReconnectOptions) => {
+  const random = createSeededRandom(seed)
+  const environment = await createChaosEnvironment()
+  const store = await openTestStore(environment.directory)
+  const clients = createChaosClients(environment)
+  const shutdownViolations: string[] = []
+  const outputs: string[] = []
   let instance: ServiceInstance | undefined
   let readers: Readonly<Record<string, FeedReader>> = {}
-  let over = false
+  let isStopped = false
   try {
-    instance = await spawnInstance(field, 'one', store.url)
-    const before = (await readLogOf(store.url, 'room-')).length
+    instance = await spawnInstance(environment, 'one', store.url)
+    const initialEventCount = (await readLogOf(store.url, 'room-')).length
     const { cursor: after } = (await clients.get('/v1/events?after=now')).body as { cursor: string }
-    const watched = `${field.run}-watched`
-    const reader = (query: object) => ({ service: field.next, secret: field.secret, query: { after, ...query } })
+    const watchedRoomId = `${environment.run}-watched`
+    const readerOptions = (query: object) => ({ service: environment.next, secret: environment.secret, query: { after, ...query } })
     readers = {
-      'one who wants all': subscribe(reader({}), cuts(createSeededRandom(seed + 101), reconnects)),
-      'one who wants some types': subscribe(reader({ types: wanted.join() }), cuts(createSeededRandom(seed + 102), reconnects)),
-      'one who wants one room': subscribe(reader({ roomId: watched }), cuts(createSeededRandom(seed + 103), reconnects)),
-      'one who turns pages': pageThrough(reader({}), pageCuts(createSeededRandom(seed + 104))),
+      'unfiltered subscriber': subscribe(readerOptions({}), planDisconnects(createSeededRandom(seed + 101), reconnects)),
+      'type-filtered subscriber': subscribe(
+        readerOptions({ types: filteredTypes.join() }),
+        planDisconnects(createSeededRandom(seed + 102), reconnects),
+      ),
+      'room-filtered subscriber': subscribe(
+        readerOptions({ roomId: watchedRoomId }),
+        planDisconnects(createSeededRandom(seed + 103), reconnects),
+      ),
+      'page reader': pollFeedPages(readerOptions({}), planPageTimeouts(createSeededRandom(seed + 104))),
     }
-    const writing = [
-      runLoad(field, clients, { seed, actions: Infinity, before: async () => (await delay(150), !over) }),
-      tellOf(watched, clients, () => over),
+    const writers = [
+      runLoad(environment, clients, { seed, actions: Infinity, before: async () => (await delay(150), !isStopped) }),
+      sendCallbacks(watchedRoomId, clients, () => isStopped),
     ]
     for (let restart = 0; restart < restarts; restart += 1) {
-      await delay((0.3 + 0.7 * roll()) * livesMs)
-      ends.push(...(await endedBy(field, instance, roll() < 0.5 ? 'SIGKILL' : 'SIGTERM')))
-      said.push(instance.program.output())
-      instance = await spawnInstance(field, 'one', store.url)
+      await delay((0.3 + 0.7 * random()) * maxUptimeMs)
+      shutdownViolations.push(...(await stopInstance(environment, instance, random() < 0.5 ? 'SIGKILL' : 'SIGTERM')))
+      outputs.push(instance.program.output())
+      instance = await spawnInstance(environment, 'one', store.url)
     }
-    const cut = () => Object.values(readers).every(({ figures, strange }) => figures.cut >= reconnects || strange.length > 0)
-    for (const deadline = Date.now() + 60_000 + reconnects * 2000; !cut() && Date.now() < deadline;) {
-      await delay(50)
-    }
-    over = true
-    await Promise.all(writing)
+    const hasEnoughDisconnects = () =>
+      Object.values(readers).every(({ figures, unexpected }) => figures.disconnects >= reconnects || unexpected.length > 0)
+    // A reader that has too few disconnects after the timeout is reported as a violation below.
+    await pollUntil(hasEnoughDisconnects, { timeoutMs: waitTimeoutMs + reconnects * 2000, intervalMs: 50 })
+    isStopped = true
+    await Promise.all(writers)
 
-    const { ledger, pages } = await atRest(store.url, before, () => readAllFeedPages(reader({})))
-    const expectedOf = (log: readonly RecordedEvent[]): Readonly<Record<string, readonly RecordedEvent[]>> => ({
-      'one who wants all': log,
-      'one who wants some types': log.filter(({ type }) => wanted.includes(type)),
-      'one who wants one room': log.filter(({ stream }) => stream === `room-${watched}`),
-      'one who turns pages': log,
+    const { ledger, pages } = await readWhenStable(store.url, initialEventCount, () => readAllFeedPages(readerOptions({})))
+    const expectedByReader = (log: readonly RecordedEvent[]): Readonly<Record<string, readonly RecordedEvent[]>> => ({
+      'unfiltered subscriber': log,
+      'type-filtered subscriber': log.filter(({ type }) => filteredTypes.includes(type)),
+      'room-filtered subscriber': log.filter(({ stream }) => stream === `room-${watchedRoomId}`),
+      'page reader': log,
     })
-    const expected = expectedOf(ledger)
-    const complete = () => Object.entries(readers).every(([name, { taken }]) => taken.length >= expected[name]!.length)
-    for (const deadline = Date.now() + 60_000; !complete() && Date.now() < deadline;) {
-      await delay(50)
-    }
+    const expected = expectedByReader(ledger)
+    const hasAllEvents = () => Object.entries(readers).every(([name, { received }]) => received.length >= expected[name]!.length)
+    // If events are still missing after the timeout, the comparison with the ledger reports them.
+    await pollUntil(hasAllEvents, { intervalMs: 50 })
     // Allow time for late duplicates to arrive.
     await delay(300)
-    await Promise.all(Object.values(readers).map((each) => each.stop()))
+    await Promise.all(Object.values(readers).map((reader) => reader.stop()))
     // The service may have recorded more events on its own since then, and readers that were still connected received them too.
-    const later = expectedOf((await readLogOf(store.url, 'room-')).slice(before))
-    const givenTo = (name: string, taken: readonly ReceivedFeedEvent[]) =>
-      later[name]!.slice(0, Math.max(taken.length, expected[name]!.length))
-    const all = readers['one who wants all']!.taken.map(({ cursor }) => cursor)
+    const finalExpected = expectedByReader((await readLogOf(store.url, 'room-')).slice(initialEventCount))
+    const expectedFor = (name: string, received: readonly ReceivedFeedEvent[]) =>
+      finalExpected[name]!.slice(0, Math.max(received.length, expected[name]!.length))
+    const streamCursors = readers['unfiltered subscriber']!.received.map(({ cursor }) => cursor)
     return {
       violations: [
-        ...ends,
-        ...Object.entries(readers).flatMap(([name, { taken, strange, figures }]) => [
-          ...strange.map((each) => `${name}: ${each}`),
-          ...findFeedDifferences(name, taken, givenTo(name, taken)),
-          ...(figures.cut >= reconnects ? [] : [`${name} was cut ${figures.cut} times only`]),
+        ...shutdownViolations,
+        ...Object.entries(readers).flatMap(([name, { received, unexpected, figures }]) => [
+          ...unexpected.map((message) => `${name}: ${message}`),
+          ...findFeedDifferences(name, received, expectedFor(name, received)),
+          ...(figures.disconnects >= reconnects ? [] : [`${name} was disconnected only ${figures.disconnects} times`]),
         ]),
-        ...findFeedDifferences('pages at the end', pages, ledger),
-        ...(pages.some(({ cursor }, index) => cursor !== all[index]) ? ['a page and the stream have different cursors for one event'] : []),
-        ...[...said, instance.program.output()].flatMap(findLoggedErrors),
-        ...instance.complaints(),
+        ...findFeedDifferences('final page read', pages, ledger),
+        ...(pages.some(({ cursor }, index) => cursor !== streamCursors[index])
+          ? ['a page and the stream have different cursors for one event']
+          : []),
+        ...[...outputs, instance.program.output()].flatMap(findLoggedErrors),
+        ...instance.listProblems(),
       ],
       figures: {
         restarts,
         events: ledger.length,
-        'of some types': expected['one who wants some types']!.length,
-        'of one room': expected['one who wants one room']!.length,
+        'events matching the type filter': expected['type-filtered subscriber']!.length,
+        'events matching the room filter': expected['room-filtered subscriber']!.length,
         ...Object.fromEntries(
           Object.entries(readers).map(([name, { figures }]) => [
             name,
-            `came ${figures.came}, cut ${figures.cut}, within ${figures.within}`,
+            `${figures.connections} connections, ${figures.disconnects} planned disconnects, ${figures.midEventDisconnects} mid-event disconnects`,
           ]),
         ),
       },
     }
   } finally {
-    over = true
-    await Promise.all(Object.values(readers).map((each) => each.stop()))
+    isStopped = true
+    await Promise.all(Object.values(readers).map((reader) => reader.stop()))
     instance?.program.kill('SIGKILL')
     await instance?.program.ended
-    await field.close()
+    await environment.close()
     await store.close()
   }
 }
 
 /** Plans disconnects: half after a random number of bytes, and half after a random time. */
-const cuts = (roll: () => number, times: number): (() => DisconnectPlan | undefined) => {
-  let left = times
+const planDisconnects = (random: () => number, times: number): (() => DisconnectPlan | undefined) => {
+  let remaining = times
   return () => {
-    if (left <= 0) {
+    if (remaining <= 0) {
       return undefined
     }
-    left -= 1
-    return roll() < 0.5 ? { bytes: 1 + Math.floor(roll() * 8000), ms: 1500 } : { bytes: Infinity, ms: roll() * 600 }
+    remaining -= 1
+    return random() < 0.5 ? { bytes: 1 + Math.floor(random() * 8000), ms: 1500 } : { bytes: Infinity, ms: random() * 600 }
   }
 }
 
 /** Gives half of the page requests a short random timeout and a small random limit. */
-const pageCuts =
-  (roll: () => number): (() => DisconnectPlan | undefined) =>
+const planPageTimeouts =
+  (random: () => number): (() => DisconnectPlan | undefined) =>
   () =>
-    roll() < 0.5 ? { bytes: 1 + Math.floor(roll() * 40), ms: roll() * 20 } : undefined
+    random() < 0.5 ? { bytes: 1 + Math.floor(random() * 40), ms: random() * 20 } : undefined
 
 /** Sends a steady stream of callbacks for one room. */
-const tellOf = async (RoomId: string, { callback }: ReturnType<typeof createChaosClients>, isOver: () => boolean): Promise<void> => {
-  for (let n = 0; !isOver(); n += 1) {
+const sendCallbacks = async (
+  RoomId: string,
+  { callback }: ReturnType<typeof createChaosClients>,
+  shouldStop: () => boolean,
+): Promise<void> => {
+  for (let n = 0; !shouldStop(); n += 1) {
     const RoomInfo = { RoomId, RoomName: `Größe ${n} 🎤` }
     const body = { CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', Operator_Account: 'erik', EventTime: Date.now(), RoomInfo }
     await callback(body)
@@ -147,27 +159,38 @@ const tellOf = async (RoomId: string, { callback }: ReturnType<typeof createChao
 }
 
 /** Stops an instance with a signal. Reports a violation if SIGTERM does not cause a clean exit within 10 seconds. */
-const endedBy = async (field: ChaosEnvironment, { url, program }: ServiceInstance, signal: 'SIGKILL' | 'SIGTERM'): Promise<string[]> => {
-  const begun = performance.now()
+const stopInstance = async (
+  environment: ChaosEnvironment,
+  { url, program }: ServiceInstance,
+  signal: 'SIGKILL' | 'SIGTERM',
+): Promise<string[]> => {
+  const startTime = performance.now()
   program.kill(signal)
   const { code } = await program.ended
-  field.instances.splice(field.instances.indexOf(url), 1)
-  const seconds = (performance.now() - begun) / 1000
+  environment.instances.splice(environment.instances.indexOf(url), 1)
+  const seconds = (performance.now() - startTime) / 1000
   return signal === 'SIGKILL' || (code === 0 && seconds < 10)
     ? []
-    : [`with open streams SIGTERM ended it with ${code} after ${seconds.toFixed(1)} s: ${program.output().slice(-2000)}`]
+    : [`on SIGTERM with open streams, the service exited with code ${code} after ${seconds.toFixed(1)} s: ${program.output().slice(-2000)}`]
 }
 
 /** Waits until the ledger stops growing, and returns it together with the result of `read`. */
-const atRest = async <T>(url: string, before: number, read: () => Promise<T>): Promise<{ ledger: readonly RecordedEvent[]; pages: T }> => {
-  for (const deadline = Date.now() + 60_000; ;) {
+const readWhenStable = async <T>(
+  url: string,
+  initialEventCount: number,
+  read: () => Promise<T>,
+): Promise<{ ledger: readonly RecordedEvent[]; pages: T }> => {
+  for (const deadline = Date.now() + waitTimeoutMs; ;) {
     // Read the ledger first, so that anything written while the pages are being read shows up as growth.
-    const ledger = (await readLogOf(url, 'room-')).slice(before)
+    const ledger = (await readLogOf(url, 'room-')).slice(initialEventCount)
     const pages = await read()
     await delay(1500)
-    const still = (await readLogOf(url, 'room-')).length === before + ledger.length
-    if (still || Date.now() > deadline) {
+    const isStable = (await readLogOf(url, 'room-')).length === initialEventCount + ledger.length
+    if (isStable) {
       return { pages, ledger }
+    }
+    if (Date.now() > deadline) {
+      throw new Error('Timed out after five minutes while waiting for the ledger to stop growing.')
     }
   }
 }

@@ -6,6 +6,7 @@ import { openTestStore, readLogOf } from '../test-store.js'
 import { createChaosClients } from './clients.js'
 import { createChaosEnvironment } from './environment.js'
 import { startKillableInstances } from './killable-instances.js'
+import { pollUntil, waitFor } from './wait.js'
 
 export interface ForwardingKillOptions {
   readonly seed: number
@@ -15,112 +16,112 @@ export interface ForwardingKillOptions {
 }
 
 const rooms = 20
-const moods = ['well', 'well', 'slow', 'failing', 'resetting', 'refusing'] as const
+const backendModes = ['healthy', 'healthy', 'slow', 'failing', 'resetting', 'refusing'] as const
 
 /** Forwards callbacks to a backend that randomly refuses connections, slows down, fails, or resets, while service instances are killed. */
 export const runForwardingKillScenario = async ({ seed, callbacks, kills }: ForwardingKillOptions) => {
-  const roll = createSeededRandom(seed)
-  const field = await createChaosEnvironment()
-  const store = await openTestStore(field.folder)
-  const taken: Delivery[] = []
-  let mood: (typeof moods)[number] = 'well'
+  const random = createSeededRandom(seed)
+  const environment = await createChaosEnvironment()
+  const store = await openTestStore(environment.directory)
+  const received: Delivery[] = []
+  let mode: (typeof backendModes)[number] = 'healthy'
   const backend = await startReceiver(async (delivery) => {
-    if (mood === 'failing') {
+    if (mode === 'failing') {
       return 500
     }
-    if (mood === 'resetting') {
+    if (mode === 'resetting') {
       return 'reset'
     }
-    if (mood === 'slow') {
+    if (mode === 'slow') {
       await delay(300)
     }
-    taken.push(delivery)
+    received.push(delivery)
     return 204
   })
-  const change = async (to: typeof mood): Promise<void> => {
-    if (to === mood) {
+  const setMode = async (nextMode: typeof mode): Promise<void> => {
+    if (nextMode === mode) {
       return
     }
-    if (to === 'refusing') {
+    if (nextMode === 'refusing') {
       await backend.refuse()
-    } else if (mood === 'refusing') {
+    } else if (mode === 'refusing') {
       await backend.listenAgain()
     }
-    mood = to
+    mode = nextMode
   }
-  const instances = await startKillableInstances(field, store.url, { LIVE_CALLBACK_FORWARD_URL: backend.url })
-  const repaired = new AbortController()
-  const changing = (async () => {
-    for (; !repaired.signal.aborted; await delay(400)) {
-      await change(moods[Math.floor(roll() * moods.length)]!)
+  const instances = await startKillableInstances(environment, store.url, { LIVE_CALLBACK_FORWARD_URL: backend.url })
+  const stopFailures = new AbortController()
+  const modeLoop = (async () => {
+    for (; !stopFailures.signal.aborted; await delay(400)) {
+      await setMode(backendModes[Math.floor(random() * backendModes.length)]!)
     }
-    await change('well')
+    await setMode('healthy')
   })()
-  const recorded = async () =>
-    (await readLogOf(store.url, `room-${field.run}`)).flatMap(({ stream, metadata }: RecordedEvent) => {
+  const readRecordedCallbacks = async () =>
+    (await readLogOf(store.url, `room-${environment.run}`)).flatMap(({ stream, metadata }: RecordedEvent) => {
       const { body } = (metadata['callback'] ?? {}) as { readonly body?: string }
       return body === undefined ? [] : [{ stream, body }]
     })
   try {
-    const { callback } = createChaosClients(field)
+    const { callback } = createChaosClients(environment)
     let sent = 0
-    const tell = async (lane: number, upTo: number): Promise<void> => {
+    const sendCallbacks = async (worker: number, upTo: number): Promise<void> => {
       while (sent < upTo) {
         const n = (sent += 1)
-        const RoomInfo = { RoomId: `${field.run}-${lane}-${n % (rooms / 4)}`, RoomName: `名 ${n}` }
+        const RoomInfo = { RoomId: `${environment.run}-${worker}-${n % (rooms / 4)}`, RoomName: `名 ${n}` }
         await callback({ CallbackCommand: 'Live.CallbackAfterUpdateRoomInfo', EventTime: Date.now(), RoomInfo } as {
           CallbackCommand: string
         })
       }
     }
     for (let kill = 0; kill <= kills; kill += 1) {
-      const before = taken.length
-      const telling = [0, 1, 2, 3].map((lane) => tell(lane, Math.round(((kill + 1) * callbacks) / (kills + 1))))
+      const receivedBefore = received.length
+      const senders = [0, 1, 2, 3].map((worker) => sendCallbacks(worker, Math.round(((kill + 1) * callbacks) / (kills + 1))))
       if (kill < kills) {
         // Kill only while forwarding is in progress. It resumes when another instance takes over, after six seconds of silence.
-        for (const deadline = Date.now() + 60_000; taken.length <= before && Date.now() < deadline;) {
-          await delay(5)
-        }
-        await delay(100 * roll())
+        await waitFor('the backend to receive a forwarded callback', () => received.length > receivedBefore, { intervalMs: 5 })
+        await delay(100 * random())
         await instances.killNext()
       }
-      await Promise.all(telling)
+      await Promise.all(senders)
     }
-    repaired.abort()
-    await changing
-    const all = await recorded()
-    const left = () => {
-      const arrived = new Set(taken.map(({ body }) => body))
-      return all.filter(({ body }) => !arrived.has(body)).length
+    stopFailures.abort()
+    await modeLoop
+    const recordedCallbacks = await readRecordedCallbacks()
+    const countMissing = () => {
+      const arrived = new Set(received.map(({ body }) => body))
+      return recordedCallbacks.filter(({ body }) => !arrived.has(body)).length
     }
-    // The service retries a failed backend after at most one minute.
-    for (const deadline = Date.now() + 90_000; left() > 0 && Date.now() < deadline;) {
-      await delay(100)
-    }
+    // The service retries a failed backend after at most one minute. Callbacks that are still missing after the timeout are reported below.
+    await pollUntil(() => countMissing() === 0, { intervalMs: 100 })
     return {
       violations: [
-        ...instances.complaints(),
-        ...(left() > 0 ? [`${left()} of ${all.length} callbacks have not arrived as they were sent`] : []),
-        ...disorder(all, taken),
+        ...instances.listProblems(),
+        ...(countMissing() > 0
+          ? [`${countMissing()} of ${recordedCallbacks.length} callbacks did not reach the backend with their original body`]
+          : []),
+        ...checkOrder(recordedCallbacks, received),
       ],
-      figures: { recorded: all.length, kills, attempts: backend.deliveries.length, taken: taken.length },
+      figures: { recorded: recordedCallbacks.length, kills, attempts: backend.deliveries.length, received: received.length },
     }
   } finally {
-    repaired.abort()
-    await changing
+    stopFailures.abort()
+    await modeLoop
     await instances.end()
     await backend.close()
-    await field.close()
+    await environment.close()
     await store.close()
   }
 }
 
 /** Reports the rooms whose callbacks were first accepted in a different order than the ledger's. */
-const disorder = (recorded: readonly { readonly stream: string; readonly body: string }[], taken: readonly Delivery[]): string[] => {
-  const first = [...new Set(taken.map(({ body }) => body))]
-  const place = new Map(first.map((body, index) => [body, index]))
-  return [...Map.groupBy(recorded, ({ stream }) => stream)].flatMap(([stream, ofRoom]) => {
-    const places = ofRoom.flatMap(({ body }) => place.get(body) ?? [])
-    return places.every((at, index) => index === 0 || at > places[index - 1]!) ? [] : [`${stream} did not arrive in its order`]
+const checkOrder = (recorded: readonly { readonly stream: string; readonly body: string }[], received: readonly Delivery[]): string[] => {
+  const firstArrivals = [...new Set(received.map(({ body }) => body))]
+  const indexByBody = new Map(firstArrivals.map((body, index) => [body, index]))
+  return [...Map.groupBy(recorded, ({ stream }) => stream)].flatMap(([stream, roomCallbacks]) => {
+    const positions = roomCallbacks.flatMap(({ body }) => indexByBody.get(body) ?? [])
+    return positions.every((position, index) => index === 0 || position > positions[index - 1]!)
+      ? []
+      : [`the callbacks of ${stream} arrived out of order`]
   })
 }

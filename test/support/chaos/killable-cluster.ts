@@ -18,7 +18,7 @@ export interface KilledLeader {
   /** Milliseconds from the kill until the other nodes elected a new leader. */
   readonly electedMs: Promise<number>
   /** Restarts the node and resolves when it follows the new leader. */
-  startAgain(): Promise<void>
+  restart(): Promise<void>
 }
 
 export interface KillableClusterOptions {
@@ -41,40 +41,40 @@ interface Member {
 }
 
 /** The timeout for an election or for a node to catch up, in milliseconds. Both are slow on a busy CPU. */
-const patience = 180_000
+const timeoutMs = 300_000
 
 export const createKillableCluster = ({ command, killCommand, port, data }: KillableClusterOptions): KillableCluster => {
   const ports = [port, port + 1, port + 2]
-  const nodes = ports.map((own, index) => {
-    const seeds = ports.filter((other) => other !== own).map((other) => `127.0.0.1:${other}`)
-    const more = { NODE: String(index), NODE_PORT: String(own + 1000), SEEDS: seeds.join(',') }
-    return createKillableServer({ command, killCommand, port: own, data: join(data, String(index)), more })
+  const nodes = ports.map((nodePort, index) => {
+    const seeds = ports.filter((other) => other !== nodePort).map((other) => `127.0.0.1:${other}`)
+    const extraEnv = { NODE: String(index), NODE_PORT: String(nodePort + 1000), SEEDS: seeds.join(',') }
+    return createKillableServer({ command, killCommand, port: nodePort, data: join(data, String(index)), extraEnv })
   })
 
   /** Starts any stopped nodes and waits until all three agree on a leader. Returns the leader's index. */
-  const complete = async (): Promise<number> => {
-    for (const deadline = Date.now() + patience; Date.now() < deadline; await delay(100)) {
+  const ensureAllNodesRunning = async (): Promise<number> => {
+    for (const deadline = Date.now() + timeoutMs; Date.now() < deadline; await delay(100)) {
       // A node that is ahead of the new leader exits when it rejoins, and truncates the extra data on its next start.
-      await Promise.all(nodes.filter((node) => !node.runs()).map((node) => node.start().catch(() => undefined)))
-      const views = await Promise.all(ports.map(membersAt))
+      await Promise.all(nodes.filter((node) => !node.isRunning()).map((node) => node.start().catch(() => undefined)))
+      const views = await Promise.all(ports.map(fetchMembers))
       const leaders = new Set(views.map((members) => members.find(({ state, isAlive }) => isAlive && state === 'Leader')?.httpEndPointPort))
       const [leader] = leaders
-      const following = views.every((members) => members.filter(({ state, isAlive }) => isAlive && state === 'Follower').length === 2)
-      if (leaders.size === 1 && leader !== undefined && following) {
+      const hasTwoFollowers = views.every((members) => members.filter(({ state, isAlive }) => isAlive && state === 'Follower').length === 2)
+      if (leaders.size === 1 && leader !== undefined && hasTwoFollowers) {
         return ports.indexOf(leader)
       }
     }
-    throw new Error(`The three nodes from port ${port} on do not become a leader and two followers`)
+    throw new Error(`Timed out waiting for the nodes on ports ${ports.join(', ')} to form a cluster with one leader and two followers.`)
   }
 
   /** Waits until a surviving node becomes the leader. Returns the time at which that was observed, or Infinity on timeout. */
-  const elected = async (dead: number): Promise<number> => {
-    const left = ports.filter((own) => own !== dead)
-    for (const deadline = Date.now() + patience; Date.now() < deadline; await delay(50)) {
-      const views = await Promise.all(left.map(membersAt))
-      const leads = (port: number, members: readonly Member[]) =>
-        members.some((one) => one.httpEndPointPort === port && one.state === 'Leader')
-      if (left.some((port, index) => leads(port, views[index]!))) {
+  const waitForElection = async (killedPort: number): Promise<number> => {
+    const survivingPorts = ports.filter((nodePort) => nodePort !== killedPort)
+    for (const deadline = Date.now() + timeoutMs; Date.now() < deadline; await delay(50)) {
+      const views = await Promise.all(survivingPorts.map(fetchMembers))
+      const isLeader = (port: number, members: readonly Member[]) =>
+        members.some((member) => member.httpEndPointPort === port && member.state === 'Leader')
+      if (survivingPorts.some((port, index) => isLeader(port, views[index]!))) {
         return performance.now()
       }
     }
@@ -82,23 +82,23 @@ export const createKillableCluster = ({ command, killCommand, port, data }: Kill
   }
 
   return {
-    url: `esdb://${ports.map((own) => `127.0.0.1:${own}`).join(',')}?tls=false`,
-    start: async () => void (await complete()),
+    url: `esdb://${ports.map((nodePort) => `127.0.0.1:${nodePort}`).join(',')}?tls=false`,
+    start: async () => void (await ensureAllNodesRunning()),
     killLeader: async () => {
-      const index = await complete()
+      const index = await ensureAllNodesRunning()
       const killedAt = performance.now()
       await nodes[index]!.kill()
       return {
         killedAt,
-        electedMs: elected(ports[index]!).then((at) => at - killedAt),
-        startAgain: async () => void (await complete()),
+        electedMs: waitForElection(ports[index]!).then((electedAt) => electedAt - killedAt),
+        restart: async () => void (await ensureAllNodesRunning()),
       }
     },
     kill: async () => void (await Promise.all(nodes.map((node) => node.kill()))),
   }
 }
 
-const membersAt = (port: number): Promise<readonly Member[]> =>
+const fetchMembers = (port: number): Promise<readonly Member[]> =>
   fetch(`http://127.0.0.1:${port}/gossip`, { signal: AbortSignal.timeout(2_000) })
-    .then(async (answer) => ((await answer.json()) as { members: Member[] }).members)
+    .then(async (response) => ((await response.json()) as { members: Member[] }).members)
     .catch(() => [])

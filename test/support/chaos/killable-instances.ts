@@ -6,15 +6,15 @@ import { spawnInstance, type ServiceInstance } from './service-instance.js'
 
 /** Starts two service instances, or one on SQLite. `killNext` kills them in rotation and starts a replacement each time. */
 export const startKillableInstances = async (
-  field: ChaosEnvironment,
+  environment: ChaosEnvironment,
   storeUrl: string,
   settings: Readonly<Record<string, string>> = {},
 ) => {
   const names = engineUnderTest === 'sqlite' ? ['one'] : ['one', 'two']
   const running = new Map<string, ServiceInstance>()
-  const said: string[] = []
+  const problems: string[] = []
   let kills = 0
-  const start = async (name: string) => void running.set(name, await spawnInstance(field, name, storeUrl, settings))
+  const start = async (name: string) => void running.set(name, await spawnInstance(environment, name, storeUrl, settings))
   const end = async (): Promise<void> => {
     for (const { program } of running.values()) {
       program.kill('SIGKILL')
@@ -33,16 +33,16 @@ export const startKillableInstances = async (
     killNext: async (): Promise<void> => {
       const name = names[kills % names.length]!
       kills += 1
-      const killed = running.get(name)!
-      said.push(...killed.complaints())
-      await killed.kill()
-      said.push(...findLoggedErrors(killed.program.output()))
+      const instance = running.get(name)!
+      problems.push(...instance.listProblems())
+      await instance.kill()
+      problems.push(...findLoggedErrors(instance.program.output()))
       await start(name)
     },
     /** Returns the problems of all instances so far, other than being killed. */
-    complaints: (): string[] => [
-      ...said,
-      ...[...running.values()].flatMap((instance) => [...instance.complaints(), ...findLoggedErrors(instance.program.output())]),
+    listProblems: (): string[] => [
+      ...problems,
+      ...[...running.values()].flatMap((instance) => [...instance.listProblems(), ...findLoggedErrors(instance.program.output())]),
     ],
     /** Returns the resident memory of the largest instance, in megabytes. */
     residentMb: (): number =>

@@ -7,13 +7,13 @@ export interface KillableServer {
   readonly url: string
   /** Starts the server and waits until it responds. Returns the startup time in milliseconds. */
   start(): Promise<number>
-  runs(): boolean
+  isRunning(): boolean
   /** Sends SIGKILL to the server and all of its child processes. */
   kill(): Promise<void>
 }
 
 /** The startup timeout, in milliseconds. */
-const patience = 60_000
+const startupTimeoutMs = 60_000
 
 export interface KillableServerOptions {
   /** A shell command that runs EventStoreDB in the foreground without TLS, listening on `$PORT` and storing its files in `$DATA`. */
@@ -23,58 +23,58 @@ export interface KillableServerOptions {
   readonly port: number
   readonly data: string
   /** Additional environment variables for both commands. */
-  readonly more?: Readonly<Record<string, string>>
+  readonly extraEnv?: Readonly<Record<string, string>>
 }
 
-export const createKillableServer = ({ command, killCommand, port, data, more }: KillableServerOptions): KillableServer => {
-  const env = { ...process.env, PORT: String(port), DATA: data, ...more }
+export const createKillableServer = ({ command, killCommand, port, data, extraEnv }: KillableServerOptions): KillableServer => {
+  const env = { ...process.env, PORT: String(port), DATA: data, ...extraEnv }
   const url = `esdb://127.0.0.1:${port}?tls=false`
   let child: ReturnType<typeof spawn> | undefined
   let output = ''
   // The exit handler below ensures that an interrupted run leaves no server behind.
-  const runs = (): boolean => child !== undefined && child.exitCode === null && child.signalCode === null
-  process.once('exit', () => void (runs() && killCommand === undefined && process.kill(-child!.pid!, 'SIGKILL')))
-  const hear = (text: Buffer): void => void (output = (output + text.toString()).slice(-4000))
+  const isRunning = (): boolean => child !== undefined && child.exitCode === null && child.signalCode === null
+  process.once('exit', () => void (isRunning() && killCommand === undefined && process.kill(-child!.pid!, 'SIGKILL')))
+  const captureOutput = (text: Buffer): void => void (output = (output + text.toString()).slice(-4000))
   return {
     url,
-    runs,
+    isRunning,
     start: async () => {
-      const begun = performance.now()
+      const startTime = performance.now()
       // Use a separate process group, so that killing the shell also kills its children.
       child = spawn('sh', ['-c', command], {
         env,
         stdio: ['ignore', 'pipe', 'pipe'],
         detached: true,
       })
-      child.stdout!.on('data', hear)
-      child.stderr!.on('data', hear)
+      child.stdout!.on('data', captureOutput)
+      child.stderr!.on('data', captureOutput)
       for (;;) {
-        if (!runs() || performance.now() - begun > patience) {
-          throw new Error(`The command runs no server on ${port}:\n${output}`)
+        if (!isRunning() || performance.now() - startTime > startupTimeoutMs) {
+          throw new Error(`The command did not start a server on port ${port}:\n${output}`)
         }
-        if (await answers(port)) {
-          return performance.now() - begun
+        if (await isLive(port)) {
+          return performance.now() - startTime
         }
         await delay(50)
       }
     },
     kill: async () => {
-      if (child?.pid === undefined || !runs()) {
+      if (child?.pid === undefined || !isRunning()) {
         return
       }
-      const gone = once(child, 'exit')
+      const exit = once(child, 'exit')
       if (killCommand === undefined) {
         process.kill(-child.pid, 'SIGKILL')
       } else {
         spawn('sh', ['-c', killCommand], { env, stdio: 'ignore' })
       }
-      await gone
+      await exit
     },
   }
 }
 
 /** Returns whether the server's liveness check succeeds. */
-const answers = (port: number): Promise<boolean> =>
+const isLive = (port: number): Promise<boolean> =>
   fetch(`http://127.0.0.1:${port}/health/live`).then(
     ({ ok }) => ok,
     () => false,

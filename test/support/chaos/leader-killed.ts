@@ -29,53 +29,53 @@ export const runLeaderKillScenario = ({
   seed,
   times,
 }: LeaderKillOptions): Promise<ChaosResult & { readonly failovers: Failover[] }> =>
-  withTwoInstances({ eventStoreUrl: cluster.url }, async (field, clients, instances) => {
-    const roll = createSeededRandom(seed)
-    let over = false
-    const load = runLoad(field, clients, { seed, actions: Infinity, before: () => !over })
+  withTwoInstances({ eventStoreUrl: cluster.url }, async (environment, clients, instances) => {
+    const random = createSeededRandom(seed)
+    let isStopped = false
+    const load = runLoad(environment, clients, { seed, actions: Infinity, before: () => !isStopped })
     const readiness = instances.map(({ url }) => monitorReadiness(url))
-    const steady = (ms: number) => Promise.all(readiness.map((one) => one.steady(ms)))
+    const waitUntilStable = (ms: number) => Promise.all(readiness.map((monitor) => monitor.waitUntilStable(ms)))
     const failovers: Failover[] = []
     try {
-      for (let time = 1; time <= times; time += 1) {
-        await steady(1000 + roll() * 2000)
-        const { killedAt, electedMs, startAgain } = await cluster.killLeader()
+      for (let killNumber = 1; killNumber <= times; killNumber += 1) {
+        await waitUntilStable(1000 + random() * 2000)
+        const { killedAt, electedMs, restart } = await cluster.killLeader()
         await delay(5000)
-        await steady(2000)
-        const gapMs = maxGap(field.callbacks.exchanges, killedAt - 1000, performance.now())
-        const after = (spells: OutageTracker): number => Math.max(0, spells.lastEnd() - killedAt)
-        const readyMs = readiness.map(({ notReady }) => after(notReady))
-        const projectionsMs = readiness.map(({ projectionsNotRunning }) => after(projectionsNotRunning))
+        await waitUntilStable(2000)
+        const gapMs = maxGap(environment.callbacks.exchanges, killedAt - 1000, performance.now())
+        const recoveryMs = (outages: OutageTracker): number => Math.max(0, outages.lastEnd() - killedAt)
+        const readyMs = readiness.map(({ notReady }) => recoveryMs(notReady))
+        const projectionsMs = readiness.map(({ projectionsNotRunning }) => recoveryMs(projectionsNotRunning))
         const figures = [
           `new leader after ${Math.round(await electedMs)} ms`,
           `gap in service ${Math.round(gapMs)} ms`,
           `ready again after ${readyMs.map(Math.round).join(' and ')} ms`,
           `projections after ${projectionsMs.map(Math.round).join(' and ')} ms`,
         ]
-        console.log(`kill ${time}: ${figures.join(', ')}`)
+        console.log(`kill ${killNumber}: ${figures.join(', ')}`)
         failovers.push({ gapMs, readyMs, projectionsMs })
-        const backAt = performance.now()
-        await startAgain()
-        await steady(1000)
-        const disturbedMs = readiness.map(({ notReady }) => Math.round(Math.max(0, notReady.lastEnd() - backAt)))
-        if (Math.max(...disturbedMs) > 0) {
-          console.log(`  when the node came back, not ready until ${disturbedMs.join(' and ')} ms after its start`)
+        const restartedAt = performance.now()
+        await restart()
+        await waitUntilStable(1000)
+        const notReadyMs = readiness.map(({ notReady }) => Math.round(Math.max(0, notReady.lastEnd() - restartedAt)))
+        if (Math.max(...notReadyMs) > 0) {
+          console.log(`  the instances were not ready until ${notReadyMs.join(' and ')} ms after the node restarted`)
         }
       }
     } finally {
-      over = true
-      await Promise.all(readiness.map((one) => one.stop()))
+      isStopped = true
+      await Promise.all(readiness.map((monitor) => monitor.stop()))
     }
-    const asked = await load
-    const { violations, figures } = await verifyRun(field, clients, asked, { eventStoreUrl: cluster.url })
-    return { violations: [...violations, ...instances.flatMap((instance) => instance.complaints())], figures, failovers }
+    const commands = await load
+    const { violations, figures } = await verifyRun(environment, clients, commands, { eventStoreUrl: cluster.url })
+    return { violations: [...violations, ...instances.flatMap((instance) => instance.listProblems())], figures, failovers }
   })
 
 /** Returns the longest interval without an acknowledgment between `from` and `to`, in milliseconds. */
 const maxGap = (exchanges: readonly Exchange[], from: number, to: number): number => {
-  const times = exchanges.flatMap(({ status, answeredAt = 0 }) =>
-    status === 200 && answeredAt > from && answeredAt < to ? answeredAt : [],
+  const times = exchanges.flatMap(({ status, respondedAt = 0 }) =>
+    status === 200 && respondedAt > from && respondedAt < to ? respondedAt : [],
   )
-  const marks = [from, ...times.toSorted((a, b) => a - b), to]
-  return Math.max(...marks.slice(1).map((mark, index) => mark - marks[index]!))
+  const boundaries = [from, ...times.toSorted((a, b) => a - b), to]
+  return Math.max(...boundaries.slice(1).map((boundary, index) => boundary - boundaries[index]!))
 }

@@ -18,18 +18,18 @@ export interface ReadinessMonitor {
    * Resolves once the instance has been ready, with its projections running, for `ms` milliseconds.
    * @throws Error if that does not happen within two minutes
    */
-  steady(ms: number): Promise<void>
+  waitUntilStable(ms: number): Promise<void>
   stop(): Promise<void>
 }
 
-const patience = 120_000
+const timeoutMs = 120_000
 
 const createOutageTracker = () => {
   let end = 0
   return {
     lastEnd: () => end,
-    see: (well: boolean): void => {
-      if (!well) {
+    record: (isHealthy: boolean): void => {
+      if (!isHealthy) {
         end = Infinity
       } else if (end === Infinity) {
         end = performance.now()
@@ -41,42 +41,43 @@ const createOutageTracker = () => {
 export const monitorReadiness = (url: string): ReadinessMonitor => {
   const notReady = createOutageTracker()
   const projectionsNotRunning = createOutageTracker()
-  const over = new AbortController()
-  let last: string | undefined
-  const look = async (): Promise<void> => {
+  const abortController = new AbortController()
+  let lastMessage: string | undefined
+  const poll = async (): Promise<void> => {
     const [status, text] = await fetch(`${url}/health/ready`).then(
-      async (answer) => [answer.status, await answer.text()] as const,
+      async (response) => [response.status, await response.text()] as const,
       (error: unknown) => [0, String(error)] as const,
     )
-    notReady.see(status === 200)
-    const why = /"state":"unknown"|"stateReason":"[^"]*"/.exec(text)?.[0]
-    projectionsNotRunning.see(status === 200 && why === undefined)
-    const told = status === 200 ? why && `projections: ${why}` : `not ready: ${/"errors":.*/.exec(text)?.[0] ?? text}`
-    if (told !== undefined && told !== last) {
-      console.log(`  ${url} ${told.slice(0, 300)}`)
+    notReady.record(status === 200)
+    const projectionProblem = /"state":"unknown"|"stateReason":"[^"]*"/.exec(text)?.[0]
+    projectionsNotRunning.record(status === 200 && projectionProblem === undefined)
+    const message =
+      status === 200 ? projectionProblem && `projections: ${projectionProblem}` : `not ready: ${/"errors":.*/.exec(text)?.[0] ?? text}`
+    if (message !== undefined && message !== lastMessage) {
+      console.log(`  ${url} ${message.slice(0, 300)}`)
     }
-    last = told
+    lastMessage = message
   }
-  const following = (async () => {
-    for (; !over.signal.aborted; await delay(50)) {
-      await look()
+  const pollLoop = (async () => {
+    for (; !abortController.signal.aborted; await delay(50)) {
+      await poll()
     }
   })()
   return {
     notReady,
     projectionsNotRunning,
-    steady: async (ms) => {
+    waitUntilStable: async (ms) => {
       const since = performance.now()
-      const well = (): boolean => performance.now() - Math.max(since, notReady.lastEnd(), projectionsNotRunning.lastEnd()) > ms
-      for (; !well(); await delay(50)) {
-        if (performance.now() - since > patience) {
-          throw new Error(`${url} does not become ready`)
+      const isHealthy = (): boolean => performance.now() - Math.max(since, notReady.lastEnd(), projectionsNotRunning.lastEnd()) > ms
+      for (; !isHealthy(); await delay(50)) {
+        if (performance.now() - since > timeoutMs) {
+          throw new Error(`Timed out waiting for ${url} to become ready.`)
         }
       }
     },
     stop: async () => {
-      over.abort()
-      await following
+      abortController.abort()
+      await pollLoop
     },
   }
 }

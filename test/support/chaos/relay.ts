@@ -9,7 +9,7 @@ export interface Exchange {
   readonly path: string
   readonly body: string
   readonly sentAt: number
-  answeredAt?: number
+  respondedAt?: number
   /** Undefined if there was no response or the sender had already disconnected. */
   status?: number
 }
@@ -25,54 +25,54 @@ export interface Relay {
 
 /**
  * @param target returns the base URL for the next request
- * @param around called before each request is forwarded. If it returns a function, the response waits for that function.
+ * @param beforeForward called before each request is forwarded. If it returns a function, the response waits for that function.
  */
 export const createRelay = async (
   target: () => string,
-  around: (path: string, body: string) => Promise<(() => Promise<unknown>) | undefined> = async () => undefined,
+  beforeForward: (path: string, body: string) => Promise<(() => Promise<unknown>) | undefined> = async () => undefined,
 ): Promise<Relay> => {
   const agent = new Agent({ connections: 128, pipelining: 1 })
   const exchanges: Exchange[] = []
-  let underWay = 0
+  let inFlight = 0
 
   const forward = async (incoming: IncomingMessage, response: ServerResponse): Promise<void> => {
     const sentAt = performance.now()
-    const gone = new AbortController()
-    response.once('close', () => gone.abort())
+    const abortController = new AbortController()
+    response.once('close', () => abortController.abort())
     const path = incoming.url!
     const body = await text(incoming)
     const exchange: Exchange = { path, body, sentAt }
     exchanges.push(exchange)
-    const hold = await around(path, body)
-    const answer = await request(target() + path, {
+    const beforeRespond = await beforeForward(path, body)
+    const upstream = await request(target() + path, {
       method: 'POST',
       headers: { 'content-type': incoming.headers['content-type'] ?? 'application/json' },
       body,
       dispatcher: agent,
-      signal: gone.signal,
+      signal: abortController.signal,
     })
-    const answered = await answer.body.text()
-    await hold?.()
-    if (gone.signal.aborted) {
+    const upstreamBody = await upstream.body.text()
+    await beforeRespond?.()
+    if (abortController.signal.aborted) {
       return
     }
-    exchange.status = answer.statusCode
-    exchange.answeredAt = performance.now()
-    response.writeHead(answer.statusCode, { 'content-type': String(answer.headers['content-type'] ?? 'text/plain') }).end(answered)
+    exchange.status = upstream.statusCode
+    exchange.respondedAt = performance.now()
+    response.writeHead(upstream.statusCode, { 'content-type': String(upstream.headers['content-type'] ?? 'text/plain') }).end(upstreamBody)
   }
 
   const server = createServer((incoming, response) => {
-    underWay += 1
+    inFlight += 1
     void forward(incoming, response)
       // If the target does not respond, drop the sender's connection too.
       .catch(() => response.destroy())
-      .finally(() => (underWay -= 1))
+      .finally(() => (inFlight -= 1))
   }).listen(0, '127.0.0.1')
   await once(server, 'listening')
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     exchanges,
-    idle: () => underWay === 0,
+    idle: () => inFlight === 0,
     close: async () => {
       server.close()
       server.closeAllConnections()

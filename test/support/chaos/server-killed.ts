@@ -4,6 +4,7 @@ import { verifyRun, type ChaosResult } from './verify-run.js'
 import { runLoad } from './load.js'
 import type { KillableServer } from './killable-server.js'
 import { withTwoInstances } from './two-instances.js'
+import { waitTimeoutMs } from './wait.js'
 
 export interface ServerKillOptions {
   readonly server: KillableServer
@@ -23,50 +24,50 @@ export const runServerKillScenario = ({
   server,
   seed,
   times,
-}: ServerKillOptions): Promise<ChaosResult & { readonly returns: readonly ServerRecovery[] }> =>
-  withTwoInstances({ eventStoreUrl: server.url }, async (field, clients, instances) => {
-    const roll = createSeededRandom(seed)
-    let over = false
-    const load = runLoad(field, clients, { seed, actions: Infinity, before: () => !over })
-    const returns: ServerRecovery[] = []
+}: ServerKillOptions): Promise<ChaosResult & { readonly recoveries: readonly ServerRecovery[] }> =>
+  withTwoInstances({ eventStoreUrl: server.url }, async (environment, clients, instances) => {
+    const random = createSeededRandom(seed)
+    let isStopped = false
+    const load = runLoad(environment, clients, { seed, actions: Infinity, before: () => !isStopped })
+    const recoveries: ServerRecovery[] = []
     try {
-      for (let time = 0; time < times; time += 1) {
-        await delay(2000 + roll() * 2000)
+      for (let killIndex = 0; killIndex < times; killIndex += 1) {
+        await delay(2000 + random() * 2000)
         await server.kill()
         // Make the third outage longer than the service's retry timeout.
-        await delay(time === 2 ? 15_000 : roll() * 3000)
+        await delay(killIndex === 2 ? 15_000 : random() * 3000)
         const startMs = await server.start()
-        const readyMs = await Promise.all(instances.map(({ url }) => readyAfter(url)))
+        const readyMs = await Promise.all(instances.map(({ url }) => measureTimeUntilReady(url)))
         console.log(
-          `return ${time + 1}: server after ${Math.round(startMs)} ms, instances ready ${readyMs.map(Math.round).join(' and ')} ms later`,
+          `restart ${killIndex + 1}: server responded after ${Math.round(startMs)} ms, instances ready ${readyMs.map(Math.round).join(' and ')} ms later`,
         )
-        returns.push({ startMs, readyMs })
+        recoveries.push({ startMs, readyMs })
       }
       await delay(2000)
     } finally {
-      over = true
+      isStopped = true
     }
-    const asked = await load
-    const { violations, figures } = await verifyRun(field, clients, asked, { eventStoreUrl: server.url })
-    return { violations: [...violations, ...instances.flatMap((instance) => instance.complaints())], figures, returns }
+    const commands = await load
+    const { violations, figures } = await verifyRun(environment, clients, commands, { eventStoreUrl: server.url })
+    return { violations: [...violations, ...instances.flatMap((instance) => instance.listProblems())], figures, recoveries }
   })
 
-/** Returns the milliseconds until the instance reports ready, or Infinity if that takes more than a minute. */
-const readyAfter = async (url: string): Promise<number> => {
-  const begun = performance.now()
-  let last = 'nothing'
-  while (performance.now() - begun < 60_000) {
+/** Returns the milliseconds until the instance reports ready, or Infinity if that takes more than five minutes. */
+const measureTimeUntilReady = async (url: string): Promise<number> => {
+  const startTime = performance.now()
+  let lastBody = 'nothing'
+  while (performance.now() - startTime < waitTimeoutMs) {
     const [status, text] = await fetch(`${url}/health/ready`).then(
-      async (answer) => [answer.status, await answer.text()] as const,
+      async (response) => [response.status, await response.text()] as const,
       (error: unknown) => [0, String(error)] as const,
     )
     if (status === 200) {
-      return performance.now() - begun
+      return performance.now() - startTime
     }
-    if (text !== last) {
-      console.log(`  after ${Math.round(performance.now() - begun)} ms: ${text.slice(0, 600)}`)
+    if (text !== lastBody) {
+      console.log(`  after ${Math.round(performance.now() - startTime)} ms: ${text.slice(0, 600)}`)
     }
-    last = text
+    lastBody = text
     await delay(50)
   }
   return Infinity

@@ -11,25 +11,25 @@ export interface ServiceInstance {
   /** Sends SIGKILL. The instance leaves the load balancer's list only after it has exited. */
   kill(): Promise<void>
   /** Reports the problems of an instance that should be running: it has exited or written to standard error. */
-  complaints(): string[]
+  listProblems(): string[]
 }
 
 export const spawnInstance = async (
-  field: ChaosEnvironment,
+  environment: ChaosEnvironment,
   name: string,
   eventStoreUrl: string,
-  more: Readonly<Record<string, string>> = {},
+  overrides: Readonly<Record<string, string>> = {},
 ): Promise<ServiceInstance> => {
-  const folder = join(field.folder, name)
-  await mkdir(folder, { recursive: true })
-  const program = serve(folder, field.env(name, eventStoreUrl, more))
-  let ended = false
-  void program.ended.then(() => (ended = true))
+  const directory = join(environment.directory, name)
+  await mkdir(directory, { recursive: true })
+  const program = serve(directory, environment.env(name, eventStoreUrl, overrides))
+  let hasExited = false
+  void program.ended.then(() => (hasExited = true))
   const [, url] = await program.shows(/listening on (http[^\s",]+)/).catch((error: unknown) => {
     program.kill('SIGKILL')
     throw error
   })
-  field.instances.push(url!)
+  environment.instances.push(url!)
   return {
     name,
     url: url!,
@@ -37,11 +37,11 @@ export const spawnInstance = async (
     kill: async () => {
       program.kill('SIGKILL')
       await program.ended
-      field.instances.splice(field.instances.indexOf(url!), 1)
+      environment.instances.splice(environment.instances.indexOf(url!), 1)
     },
-    complaints: () => [
-      ...(ended ? [`instance ${name} ended by itself: ${program.output().slice(-2000)}`] : []),
-      ...(program.stderr() === '' ? [] : [`instance ${name} wrote on standard error: ${program.stderr().slice(0, 2000)}`]),
+    listProblems: () => [
+      ...(hasExited ? [`instance ${name} exited unexpectedly: ${program.output().slice(-2000)}`] : []),
+      ...(program.stderr() === '' ? [] : [`instance ${name} wrote to standard error: ${program.stderr().slice(0, 2000)}`]),
     ],
   }
 }

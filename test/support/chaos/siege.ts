@@ -25,15 +25,15 @@ const rate = 50
 
 /** Runs every kind of misbehaving client at once while the vendor keeps sending callbacks. */
 export const runSiegeScenario = async ({ connections, seconds, events }: SiegeOptions) => {
-  const folder = await mkdtemp(join(tmpdir(), 'room-ledger-siege-'))
-  const file = join(folder, 'room-ledger.db')
+  const directory = await mkdtemp(join(tmpdir(), 'room-ledger-siege-'))
+  const file = join(directory, 'room-ledger.db')
   const startedAt = Date.now() - 24 * 3_600_000
   let program: Program | undefined
-  let crowd: ChildProcess | undefined
+  let clientProcess: ChildProcess | undefined
   try {
-    await writeManyEvents({ file, folder, count: events, rooms, startedAt })
-    const { secret } = await writeKey(folder)
-    program = serve(folder, { ...settingsFor(folder), EVENT_STORE_URL: `sqlite:${file}`, NODE_ENV: 'production' })
+    await writeManyEvents({ file, folder: directory, count: events, rooms, startedAt })
+    const { secret } = await writeKey(directory)
+    program = serve(directory, { ...settingsFor(directory), EVENT_STORE_URL: `sqlite:${file}`, NODE_ENV: 'production' })
     const { pid } = program
     const url = await urlOf(program)
     await waitUntilServiceIdle(program, url, secret)
@@ -42,87 +42,87 @@ export const runSiegeScenario = async ({ connections, seconds, events }: SiegeOp
     const acknowledged: number[] = []
     const failures: string[] = []
     let sent = events
-    const phase = async (ms: number) => {
-      const until = performance.now() + ms
+    const runPhase = async (ms: number) => {
+      const deadline = performance.now() + ms
       const callbacks: number[] = []
       const health: number[] = []
-      const timed = async (took: number[], work: () => Promise<unknown>): Promise<void> => {
-        const at = performance.now()
-        await work().then(
-          () => took.push(performance.now() - at),
+      const measure = async (latencies: number[], task: () => Promise<unknown>): Promise<void> => {
+        const sentAt = performance.now()
+        await task().then(
+          () => latencies.push(performance.now() - sentAt),
           (error: unknown) => failures.push(String(error)),
         )
       }
       const pending = new Set<Promise<void>>()
-      const tell = (work: Promise<void>): void => void pending.add(work.finally(() => pending.delete(work)))
-      for (let tick = 0; performance.now() < until && !program?.hasEnded(); tick += 1) {
+      const track = (task: Promise<void>): void => void pending.add(task.finally(() => pending.delete(task)))
+      for (let tick = 0; performance.now() < deadline && !program?.hasEnded(); tick += 1) {
         const n = sent++
-        tell(timed(callbacks, () => vendor.send(buildLoadCallback(rooms, n, startedAt).body).then(() => acknowledged.push(n))))
+        track(measure(callbacks, () => vendor.send(buildLoadCallback(rooms, n, startedAt).body).then(() => acknowledged.push(n))))
         if (tick % 5 === 0) {
-          tell(timed(health, () => fetch(`${url}/health/live`).then(isOk)))
+          track(measure(health, () => fetch(`${url}/health/live`).then(assertOk)))
           memory.push(residentMb(pid))
         }
         await delay(1000 / rate)
       }
       await Promise.all(pending)
-      return { callbacks: figuresOf(callbacks), health: figuresOf(health) }
+      return { callbacks: formatPercentiles(callbacks), health: formatPercentiles(health) }
     }
 
-    const before = await phase(3_000)
-    const mbBefore = Math.max(...memory)
-    crowd = startCrowd()
-    crowd.send({ url, secret, connections })
-    const meanwhile = await phase(seconds * 1000)
-    const ended = program.hasEnded()
+    const before = await runPhase(3_000)
+    const baselineMb = Math.max(...memory)
+    clientProcess = startClientProcess()
+    clientProcess.send({ url, secret, connections })
+    const during = await runPhase(seconds * 1000)
+    const exitedEarly = program.hasEnded()
     // Shut down while all of the clients are still connected.
     program.kill('SIGTERM')
     const { code } = await program.ended
     await vendor.close()
 
-    const written = new Map<number, number>()
+    const storedCounts = new Map<number, number>()
     for (const { metadata } of await readLogOf(`sqlite:${file}`, 'room-')) {
       const n = Date.parse(String(metadata['occurredAt'])) - startedAt
-      written.set(n, (written.get(n) ?? 0) + 1)
+      storedCounts.set(n, (storedCounts.get(n) ?? 0) + 1)
     }
-    const lost = acknowledged.filter((n) => written.get(n) !== 1)
+    const lost = acknowledged.filter((n) => storedCounts.get(n) !== 1)
     return {
       violations: [
-        ...(ended ? [`the service ended: ${program.output().slice(-2000)}`] : []),
-        ...(code === 0 ? [] : [`it ended with ${code}`]),
-        ...failures.slice(0, 10).map((failure) => `not served: ${failure}`),
-        ...lost.slice(0, 10).map((n) => `${n} was acknowledged and stands there ${written.get(n) ?? 0} times`),
+        ...(exitedEarly ? [`the service exited unexpectedly: ${program.output().slice(-2000)}`] : []),
+        ...(code === 0 ? [] : [`the service exited with code ${code}`]),
+        ...failures.slice(0, 10).map((failure) => `a request failed: ${failure}`),
+        ...lost.slice(0, 10).map((n) => `callback ${n} was acknowledged but appears in the ledger ${storedCounts.get(n) ?? 0} times`),
       ],
       peakMb: Math.max(...memory),
       figures: {
         connections,
         seconds,
-        'memory MB': `${mbBefore.toFixed(0)} before, ${Math.max(...memory).toFixed(0)} at most`,
+        'memory MB': `${baselineMb.toFixed(0)} before, ${Math.max(...memory).toFixed(0)} peak`,
         'callbacks acknowledged': acknowledged.length,
-        'callbacks ms': { before: before.callbacks, meanwhile: meanwhile.callbacks },
-        '/health/live ms': { before: before.health, meanwhile: meanwhile.health },
+        'callbacks ms': { before: before.callbacks, during: during.callbacks },
+        '/health/live ms': { before: before.health, during: during.health },
       },
     }
   } finally {
-    crowd?.kill()
+    clientProcess?.kill()
     program?.kill('SIGKILL')
     await program?.ended
-    await rm(folder, { recursive: true, force: true })
+    await rm(directory, { recursive: true, force: true })
   }
 }
 
-const isOk = async (answer: Response): Promise<void> => {
-  await answer.text()
-  if (!answer.ok) {
-    throw new Error(`/health/live: ${answer.status}`)
+const assertOk = async (response: Response): Promise<void> => {
+  await response.text()
+  if (!response.ok) {
+    throw new Error(`/health/live: ${response.status}`)
   }
 }
 
-const figuresOf = (took: readonly number[]): string => {
-  const sorted = took.toSorted((a, b) => a - b)
-  return [0.5, 0.99, 1].map((share) => `p${share * 100} ${percentile(sorted, share).toFixed(0)}`).join(', ')
+const formatPercentiles = (latencies: readonly number[]): string => {
+  const sorted = latencies.toSorted((a, b) => a - b)
+  return [0.5, 0.99, 1].map((fraction) => `p${fraction * 100} ${percentile(sorted, fraction).toFixed(0)}`).join(', ')
 }
 
-const startCrowd = (): ChildProcess => {
-  const here = (name: string) => fileURLToPath(new URL(name, import.meta.url))
-  return fork(here('./siege-crowd.ts'), { execArgv: ['--conditions=source', '--import', here('../run-typescript.mjs')] })
+const startClientProcess = (): ChildProcess => {
+  const resolvePath = (name: string) => fileURLToPath(new URL(name, import.meta.url))
+  return fork(resolvePath('./siege-crowd.ts'), { execArgv: ['--conditions=source', '--import', resolvePath('../run-typescript.mjs')] })
 }

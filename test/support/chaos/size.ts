@@ -7,7 +7,7 @@ export const isFull = process.env['CHAOS_SIZE'] === 'full'
 export const sized = <Size>({ sample, full }: { readonly sample: Size; readonly full: Size }): Size => (isFull ? full : sample)
 
 /** Reads a number from an environment variable, with a default. */
-export const numberOf = (variable: string, usual: number): number => Number(process.env[variable] ?? usual)
+export const numberFromEnv = (variable: string, defaultValue: number): number => Number(process.env[variable] ?? defaultValue)
 
 /** The random seed. Set CHAOS_SEED to repeat the random choices of an earlier run. */
-export const seed = numberOf('CHAOS_SEED', isFull || isAll ? Date.now() % 1_000_000 : 1)
+export const seed = numberFromEnv('CHAOS_SEED', isFull || isAll ? Date.now() % 1_000_000 : 1)

@@ -15,7 +15,7 @@ export interface StoreFaultOptions {
 }
 
 /** Every way in which the server or the network can fail a single call. */
-const kinds: readonly Fault[] = [
+const callFaults: readonly Fault[] = [
   { kind: 'drop-before' },
   { kind: 'drop-after' },
   { kind: 'drop-after', on: 'append' },
@@ -36,12 +36,12 @@ const kinds: readonly Fault[] = [
 ]
 
 /** Faults that affect the whole server. They make up a tenth of all faults. */
-const wholeServer: readonly ((double: Double, roll: number) => void | Promise<void>)[] = [
+const serverFaults: readonly ((double: Double, randomValue: number) => void | Promise<void>)[] = [
   (double) => double.cutConnections(),
   (double) => double.dropSubscriptions(),
-  async (double, roll) => {
-    await double.stop({ graceful: roll < 0.5 })
-    await delay(100 + roll * 1400)
+  async (double, randomValue) => {
+    await double.stop({ graceful: randomValue < 0.5 })
+    await delay(100 + randomValue * 1400)
     await double.start()
   },
 ]
@@ -51,54 +51,59 @@ export const runStoreFaultScenario = async ({
   seed,
   actions,
   faults,
-}: StoreFaultOptions): Promise<ChaosResult & { readonly met: number }> => {
-  const roll = createSeededRandom(seed)
-  const escaped: string[] = []
-  const escape = (error: unknown): void =>
-    void escaped.push(`nobody caught ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`)
-  process.on('unhandledRejection', escape).on('uncaughtException', escape)
+}: StoreFaultOptions): Promise<ChaosResult & { readonly injectedFaults: number }> => {
+  const random = createSeededRandom(seed)
+  const uncaughtErrors: string[] = []
+  const recordUncaughtError = (error: unknown): void =>
+    void uncaughtErrors.push(`uncaught error: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`)
+  process.on('unhandledRejection', recordUncaughtError).on('uncaughtException', recordUncaughtError)
   const double = await startDouble()
-  const field = await createChaosEnvironment({ retry: 10 })
-  const clients = createChaosClients(field)
+  const environment = await createChaosEnvironment({ retry: 10 })
+  const clients = createChaosClients(environment)
   let service: Awaited<ReturnType<typeof startService>> | undefined
   try {
-    service = await startService({ ...field.env('one', double.url), LOG_LEVEL: 'fatal' })
-    field.instances.push(service.url)
-    const ofServer = Math.floor(faults / 10)
+    service = await startService({ ...environment.env('one', double.url), LOG_LEVEL: 'fatal' })
+    environment.instances.push(service.url)
+    const serverFaultCount = Math.floor(faults / 10)
     // Choose a rate that injects all faults well before the load ends. Each action makes about five store calls.
-    double.faults.random({ seed, share: Math.min(0.5, (2.5 * faults) / (5 * actions)), faults: kinds, atMost: faults - ofServer })
-    const moments = new Map<number, number>()
-    while (moments.size < ofServer) {
-      moments.set(1 + Math.floor(roll() * 0.9 * actions), roll())
+    double.faults.random({
+      seed,
+      share: Math.min(0.5, (2.5 * faults) / (5 * actions)),
+      faults: callFaults,
+      atMost: faults - serverFaultCount,
+    })
+    const faultSchedule = new Map<number, number>()
+    while (faultSchedule.size < serverFaultCount) {
+      faultSchedule.set(1 + Math.floor(random() * 0.9 * actions), random())
     }
-    let struck = 0
-    let strikes = Promise.resolve()
-    const asked = await runLoad(field, clients, {
+    let injectedServerFaults = 0
+    let faultQueue = Promise.resolve()
+    const commands = await runLoad(environment, clients, {
       seed,
       actions,
       before: (index) => {
-        const moment = moments.get(index)
-        if (moment === undefined) {
+        const faultChoice = faultSchedule.get(index)
+        if (faultChoice === undefined) {
           return
         }
-        struck += 1
-        const strike = wholeServer[Math.floor(moment * wholeServer.length)]!
-        strikes = strikes.then(() => strike(double, roll()))
+        injectedServerFaults += 1
+        const injectFault = serverFaults[Math.floor(faultChoice * serverFaults.length)]!
+        faultQueue = faultQueue.then(() => injectFault(double, random()))
       },
     })
-    await strikes
-    const met = double.faults.met.length + struck
+    await faultQueue
+    const injectedFaults = double.faults.met.length + injectedServerFaults
     double.faults.clear()
-    const aftermath = await verifyRun(field, clients, asked, { eventStoreUrl: double.url })
+    const result = await verifyRun(environment, clients, commands, { eventStoreUrl: double.url })
     return {
-      violations: [...aftermath.violations, ...escaped],
-      figures: { ...aftermath.figures, 'faults met': met, 'escaped errors': escaped.length },
-      met,
+      violations: [...result.violations, ...uncaughtErrors],
+      figures: { ...result.figures, 'faults injected': injectedFaults, 'uncaught errors': uncaughtErrors.length },
+      injectedFaults,
     }
   } finally {
     await service?.stop()
-    await field.close()
+    await environment.close()
     await double.close()
-    process.off('unhandledRejection', escape).off('uncaughtException', escape)
+    process.off('unhandledRejection', recordUncaughtError).off('uncaughtException', recordUncaughtError)
   }
 }

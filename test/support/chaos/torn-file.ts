@@ -14,24 +14,24 @@ import { copyStore, damageRandomFile } from './damage.js'
 export interface TornFileOptions {
   readonly seed: number
   /** The number of damaged copies to test. */
-  readonly places: number
+  readonly copies: number
   /** Every nth copy is opened by the whole service. The others are opened by the store alone. */
   readonly wholeServiceEvery: number
 }
 
 interface Ledger {
   readonly name: string
-  readonly folder: string
+  readonly directory: string
   readonly events: readonly RecordedEvent[]
 }
 
 const file = 'room-ledger.db'
 const rooms = 12
 
-const env = (folder: string) => ({
-  ...settingsFor(folder),
-  DATA_DIR: join(folder, 'derived'),
-  EVENT_STORE_URL: `sqlite:${join(folder, file)}`,
+const env = (directory: string) => ({
+  ...settingsFor(directory),
+  DATA_DIR: join(directory, 'derived'),
+  EVENT_STORE_URL: `sqlite:${join(directory, file)}`,
   LOG_LEVEL: 'silent',
 })
 
@@ -39,77 +39,77 @@ const env = (folder: string) => ({
  * Damages a ledger of acknowledged callbacks at random offsets, both after a kill and after a clean shutdown. Each damaged copy
  * must either be rejected with an error that names the file or still be intact.
  */
-export const runTornFileScenario = async ({ seed, places, wholeServiceEvery }: TornFileOptions) => {
-  const folder = await mkdtemp(join(tmpdir(), 'room-ledger-torn-'))
-  const dice = createSeededRandom(seed)
-  const figures = { refused: 0, whole: 0, 'by the whole service': 0 }
+export const runTornFileScenario = async ({ seed, copies, wholeServiceEvery }: TornFileOptions) => {
+  const directory = await mkdtemp(join(tmpdir(), 'room-ledger-torn-'))
+  const random = createSeededRandom(seed)
+  const figures = { rejected: 0, intact: 0, openedByService: 0 }
   const violations: string[] = []
-  const tellings = new Set<string>()
+  const rejectionMessages = new Set<string>()
   try {
-    const ledgers = await makeLedgers(folder)
-    for (let place = 0; place < places; place += 1) {
-      const ledger = ledgers[place % ledgers.length]!
-      const byService = place % wholeServiceEvery === 0
-      const { told, wrong, what } = await tryOne(folder, place, ledger, dice, byService)
-      if (byService) {
-        figures['by the whole service'] += 1
+    const ledgers = await makeLedgers(directory)
+    for (let copyIndex = 0; copyIndex < copies; copyIndex += 1) {
+      const ledger = ledgers[copyIndex % ledgers.length]!
+      const useService = copyIndex % wholeServiceEvery === 0
+      const { rejectionMessage, problems, description } = await testDamagedCopy(directory, copyIndex, ledger, random, useService)
+      if (useService) {
+        figures.openedByService += 1
       }
-      figures[told === undefined ? 'whole' : 'refused'] += 1
-      if (told !== undefined) {
-        tellings.add(told)
+      figures[rejectionMessage === undefined ? 'intact' : 'rejected'] += 1
+      if (rejectionMessage !== undefined) {
+        rejectionMessages.add(rejectionMessage)
       }
-      violations.push(...wrong.map((each) => `${ledger.name}, ${what}: ${each}`))
+      violations.push(...problems.map((problem) => `${ledger.name}, ${description}: ${problem}`))
     }
-    return { figures, violations, tellings: [...tellings] }
+    return { figures, violations, rejectionMessages: [...rejectionMessages] }
   } finally {
-    await rm(folder, { recursive: true, force: true })
+    await rm(directory, { recursive: true, force: true })
   }
 }
 
 /** Builds one ledger and copies its files at three different stages. */
-const makeLedgers = async (folder: string): Promise<readonly Ledger[]> => {
-  const live = join(folder, 'live')
-  await mkdir(live)
-  await writeFile(join(live, 'keys.json'), '[]')
-  const service = await startService(env(live))
+const makeLedgers = async (directory: string): Promise<readonly Ledger[]> => {
+  const liveDirectory = join(directory, 'live')
+  await mkdir(liveDirectory)
+  await writeFile(join(liveDirectory, 'keys.json'), '[]')
+  const service = await startService(env(liveDirectory))
   const vendor = createCallbackClient(service.url, 8)
   const acknowledged: string[] = []
   let n = 0
-  const receive = async (count: number) => {
-    for (const to = n + count; n < to; n += 1) {
+  const sendCallbacks = async (count: number) => {
+    for (const end = n + count; n < end; n += 1) {
       const { body } = buildLoadCallback(rooms, n, 1_700_000_000_000)
       await vendor.send(body)
       acknowledged.push(JSON.stringify(body))
     }
   }
-  const keep = async (name: string): Promise<Ledger> => {
-    const kept = join(folder, name)
-    await mkdir(kept)
-    copyStore(join(live, file), join(kept, file))
-    const events = readEvents(join(live, file))
-    const facts = events.filter(isOfRoom)
+  const takeSnapshot = async (name: string): Promise<Ledger> => {
+    const snapshotDirectory = join(directory, name)
+    await mkdir(snapshotDirectory)
+    copyStore(join(liveDirectory, file), join(snapshotDirectory, file))
+    const events = readEvents(join(liveDirectory, file))
+    const facts = events.filter(isRoomEvent)
     const bodies = new Set(facts.map(({ metadata }) => (metadata['callback'] as { body: string }).body))
     const lost = acknowledged.filter((body) => !bodies.has(body))
     if (lost.length > 0 || facts.length !== acknowledged.length) {
-      throw new Error(`${lost.length} acknowledged callbacks are missing unharmed`)
+      throw new Error(`${lost.length} acknowledged callbacks are missing from the undamaged ledger`)
     }
-    return { name, folder: kept, events }
+    return { name, directory: snapshotDirectory, events }
   }
-  await receive(60)
-  const inLog = await keep('killed, all in the write-ahead log')
-  using other = new DatabaseSync(join(live, file))
-  other.exec('PRAGMA wal_checkpoint(PASSIVE)')
-  await receive(30)
-  const halfWay = await keep('killed, half taken up')
-  other.close()
-  await receive(30)
+  await sendCallbacks(60)
+  const beforeCheckpoint = await takeSnapshot('killed, all in the write-ahead log')
+  using connection = new DatabaseSync(join(liveDirectory, file))
+  connection.exec('PRAGMA wal_checkpoint(PASSIVE)')
+  await sendCallbacks(30)
+  const afterCheckpoint = await takeSnapshot('killed, partly checkpointed')
+  connection.close()
+  await sendCallbacks(30)
   await vendor.close()
   await service.stop()
-  return [inLog, halfWay, await keep('closed')]
+  return [beforeCheckpoint, afterCheckpoint, await takeSnapshot('closed')]
 }
 
 /** Distinguishes room events from the audit keys and checkpoints in the same log. */
-const isOfRoom = ({ stream }: RecordedEvent): boolean => stream.startsWith('room-')
+const isRoomEvent = ({ stream }: RecordedEvent): boolean => stream.startsWith('room-')
 
 const readEvents = (path: string): readonly RecordedEvent[] => {
   using db = new DatabaseSync(path, { readOnly: true })
@@ -125,30 +125,32 @@ const readEvents = (path: string): readonly RecordedEvent[] => {
   )
 }
 
-const tryOne = async (folder: string, place: number, ledger: Ledger, dice: SeededRandom, byService: boolean) => {
-  const here = join(folder, `place-${place}`)
-  await mkdir(here)
-  await writeFile(join(here, 'keys.json'), '[]')
-  copyStore(join(ledger.folder, file), join(here, file))
-  const done = damageRandomFile(here, dice)
-  const what = `${done.kind} at ${done.at} of ${done.file}`
+const testDamagedCopy = async (directory: string, copyIndex: number, ledger: Ledger, random: SeededRandom, useService: boolean) => {
+  const copyDirectory = join(directory, `copy-${copyIndex}`)
+  await mkdir(copyDirectory)
+  await writeFile(join(copyDirectory, 'keys.json'), '[]')
+  copyStore(join(ledger.directory, file), join(copyDirectory, file))
+  const damage = damageRandomFile(copyDirectory, random)
+  const description = `${damage.kind} at offset ${damage.offset} of ${damage.file}`
   try {
-    const refusal = await (byService ? serviceRefuses(here) : storeRefuses(here))
-    if (refusal === undefined) {
-      return { told: undefined, what, wrong: await wrongIn(join(here, file), ledger.events) }
+    const rejection = await (useService ? tryStartService(copyDirectory) : tryOpenStore(copyDirectory))
+    if (rejection === undefined) {
+      return { rejectionMessage: undefined, description, problems: await findStoreProblems(join(copyDirectory, file), ledger.events) }
     }
-    const wrong = refusal.message.includes(join(here, file)) ? [] : [`the refusal does not name the file: ${refusal.message}`]
-    return { told: refusal.message.replaceAll(here, '').replace(/\d+/g, 'N'), what, wrong }
+    const problems = rejection.message.includes(join(copyDirectory, file))
+      ? []
+      : [`the error message does not name the file: ${rejection.message}`]
+    return { rejectionMessage: rejection.message.replaceAll(copyDirectory, '').replace(/\d+/g, 'N'), description, problems }
   } catch (error) {
-    return { told: undefined, what, wrong: [`no refusal, but ${String(error)}`] }
+    return { rejectionMessage: undefined, description, problems: [`the file was not rejected, but using it failed: ${String(error)}`] }
   } finally {
-    await rm(here, { recursive: true, force: true })
+    await rm(copyDirectory, { recursive: true, force: true })
   }
 }
 
-const storeRefuses = async (folder: string): Promise<Error | undefined> => {
+const tryOpenStore = async (directory: string): Promise<Error | undefined> => {
   try {
-    await (await openSqliteEventStore(join(folder, file))).close()
+    await (await openSqliteEventStore(join(directory, file))).close()
     return undefined
   } catch (error) {
     if (error instanceof UnusableStoreFileError) {
@@ -158,15 +160,15 @@ const storeRefuses = async (folder: string): Promise<Error | undefined> => {
   }
 }
 
-const serviceRefuses = async (folder: string): Promise<Error | undefined> => {
-  const service = await startService(env(folder)).catch((error: Error) => error)
+const tryStartService = async (directory: string): Promise<Error | undefined> => {
+  const service = await startService(env(directory)).catch((error: Error) => error)
   if (service instanceof Error) {
     return service
   }
   try {
     const { status } = await fetch(`${service.url}/health/ready`)
     if (status !== 200 && status !== 503) {
-      throw new Error(`ready answered ${status}`)
+      throw new Error(`The readiness check responded with status ${status}`)
     }
     return undefined
   } finally {
@@ -175,30 +177,30 @@ const serviceRefuses = async (folder: string): Promise<Error | undefined> => {
 }
 
 /** Reads the store in every supported way, appends to each room stream, and reports any problems. */
-const wrongIn = async (path: string, expected: readonly RecordedEvent[]): Promise<readonly string[]> => {
+const findStoreProblems = async (path: string, expected: readonly RecordedEvent[]): Promise<readonly string[]> => {
   const store = await openSqliteEventStore(path)
   try {
-    const wrong: string[] = []
+    const problems: string[] = []
     // A service that opened the file may have appended a checkpoint, so ignore extra events at the end.
-    const found = (await Array.fromAsync(store.readAll())).slice(0, expected.length)
-    if (!isDeepStrictEqual(found, expected)) {
-      wrong.push('the log is not what was acknowledged')
+    const events = (await Array.fromAsync(store.readAll())).slice(0, expected.length)
+    if (!isDeepStrictEqual(events, expected)) {
+      problems.push('the log differs from the acknowledged events')
     }
     const rooms = await Array.fromAsync(store.readAll({ prefixes: ['room-'] }))
-    if (!isDeepStrictEqual(rooms, expected.filter(isOfRoom))) {
-      wrong.push('the rooms are not')
+    if (!isDeepStrictEqual(rooms, expected.filter(isRoomEvent))) {
+      problems.push('the log filtered by room prefix differs from the acknowledged events')
     }
-    for (const [stream, events] of Map.groupBy(expected.filter(isOfRoom), ({ stream }) => stream)) {
+    for (const [stream, events] of Map.groupBy(expected.filter(isRoomEvent), ({ stream }) => stream)) {
       if (!isDeepStrictEqual(await Array.fromAsync(store.readStream(stream)), events)) {
-        wrong.push(`${stream} is not`)
+        problems.push(`${stream} differs from the acknowledged events`)
       }
-      const next = [{ id: crypto.randomUUID(), type: 'Noted', data: {}, metadata: {} }]
-      const written = await store.append(stream, next, events.at(-1)!.revision)
-      if (!written.ok) {
-        wrong.push(`${stream} cannot be written on`)
+      const newEvents = [{ id: crypto.randomUUID(), type: 'Noted', data: {}, metadata: {} }]
+      const result = await store.append(stream, newEvents, events.at(-1)!.revision)
+      if (!result.ok) {
+        problems.push(`appending to ${stream} failed`)
       }
     }
-    return wrong
+    return problems
   } finally {
     await store.close()
   }

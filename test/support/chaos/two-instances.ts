@@ -12,23 +12,23 @@ export interface TwoInstanceOptions {
 /** Runs `use` with two service processes on one store, and with clients that alternate between them. */
 export const withTwoInstances = async <T>(
   { eventStoreUrl }: TwoInstanceOptions,
-  use: (field: ChaosEnvironment, clients: ChaosClients, instances: readonly [ServiceInstance, ServiceInstance]) => Promise<T>,
+  use: (environment: ChaosEnvironment, clients: ChaosClients, instances: readonly [ServiceInstance, ServiceInstance]) => Promise<T>,
 ): Promise<T> => {
-  const field = await createChaosEnvironment()
+  const environment = await createChaosEnvironment()
   const started: ServiceInstance[] = []
   const start = async (name: string): Promise<ServiceInstance> => {
-    const instance = await spawnInstance(field, name, eventStoreUrl)
+    const instance = await spawnInstance(environment, name, eventStoreUrl)
     started.push(instance)
     return instance
   }
   try {
-    return await use(field, createChaosClients(field), [await start('one'), await start('two')])
+    return await use(environment, createChaosClients(environment), [await start('one'), await start('two')])
   } finally {
     for (const { program } of started) {
       program.kill('SIGKILL')
     }
     await Promise.all(started.map(({ program }) => program.ended))
-    await field.close()
+    await environment.close()
   }
 }
 
@@ -37,48 +37,48 @@ export const runInstanceKillScenario = ({
   eventStoreUrl,
   seed,
   actions,
-  ...where
+  ...otherOptions
 }: TwoInstanceOptions & { seed: number; actions: number }): Promise<ChaosResult> =>
-  withTwoInstances({ eventStoreUrl, ...where }, async (field, clients, [left, killed]) => {
+  withTwoInstances({ eventStoreUrl, ...otherOptions }, async (environment, clients, [survivor, victim]) => {
     let kill = Promise.resolve()
-    const asked = await runLoad(field, clients, {
+    const commands = await runLoad(environment, clients, {
       seed,
       actions,
-      before: (index) => void (index === Math.floor(actions / 2) && (kill = killed.kill())),
+      before: (index) => void (index === Math.floor(actions / 2) && (kill = victim.kill())),
     })
     await kill
-    const { violations, figures } = await verifyRun(field, clients, asked, { eventStoreUrl })
-    return { violations: [...violations, ...left.complaints()], figures }
+    const { violations, figures } = await verifyRun(environment, clients, commands, { eventStoreUrl })
+    return { violations: [...violations, ...survivor.listProblems()], figures }
   })
 
 /** Sends each command, including destroy commands, to both instances at once with the same idempotency key. Returns the violations. */
 export const runSharedKeyScenario = ({
   eventStoreUrl,
   keys,
-  ...where
+  ...otherOptions
 }: TwoInstanceOptions & { keys: number }): Promise<readonly string[]> =>
-  withTwoInstances({ eventStoreUrl, ...where }, async (field, clients, instances) => {
-    const both = async (key: string, kind: SentCommand['kind'], roomId: string, body: object): Promise<SentCommand[]> => {
-      const one = (): SentCommand => ({ key, kind, roomId, body, sentAt: performance.now(), statuses: [] })
-      return Promise.all(instances.map(({ url }) => clients.command(one(), 0, () => url)))
+  withTwoInstances({ eventStoreUrl, ...otherOptions }, async (environment, clients, instances) => {
+    const sendToBoth = async (key: string, kind: SentCommand['kind'], roomId: string, body: object): Promise<SentCommand[]> => {
+      const buildCommand = (): SentCommand => ({ key, kind, roomId, body, sentAt: performance.now(), statuses: [] })
+      return Promise.all(instances.map(({ url }) => clients.command(buildCommand(), 0, () => url)))
     }
-    const asked: SentCommand[] = []
-    const differing: string[] = []
-    const twice = async (...command: Parameters<typeof both>): Promise<void> => {
-      const [first, second] = await both(...command)
-      asked.push(first!)
+    const commands: SentCommand[] = []
+    const mismatches: string[] = []
+    const sendAndCompare = async (...command: Parameters<typeof sendToBoth>): Promise<void> => {
+      const [first, second] = await sendToBoth(...command)
+      commands.push(first!)
       if (first!.operationId !== second!.operationId) {
-        differing.push(`key ${command[0]} became two operations`)
+        mismatches.push(`key ${command[0]} created two operations`)
       }
     }
     await Promise.all(
       Array.from({ length: keys }, async (_, index) => {
-        const roomId = `${field.run}-k${index}`
-        await twice(`${roomId}-create`, 'create-room', roomId, { roomId, seatTemplate: 'Karaoke', owner: 'anna' })
-        await twice(`${roomId}-owner`, 'change-owner', roomId, { newOwner: 'ben' })
-        await twice(`${roomId}-destroy`, 'destroy-room', roomId, {})
+        const roomId = `${environment.run}-k${index}`
+        await sendAndCompare(`${roomId}-create`, 'create-room', roomId, { roomId, seatTemplate: 'Karaoke', owner: 'anna' })
+        await sendAndCompare(`${roomId}-owner`, 'change-owner', roomId, { newOwner: 'ben' })
+        await sendAndCompare(`${roomId}-destroy`, 'destroy-room', roomId, {})
       }),
     )
-    const { violations } = await verifyRun(field, clients, asked, { eventStoreUrl })
-    return [...differing, ...violations, ...instances.flatMap((instance) => instance.complaints())]
+    const { violations } = await verifyRun(environment, clients, commands, { eventStoreUrl })
+    return [...mismatches, ...violations, ...instances.flatMap((instance) => instance.listProblems())]
   })

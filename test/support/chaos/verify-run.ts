@@ -24,94 +24,100 @@ type Row = Readonly<Record<string, unknown>>
 
 /** Waits for all work to finish, and then reports every guarantee that was violated. */
 export const verifyRun = async (
-  field: ChaosEnvironment,
+  environment: ChaosEnvironment,
   clients: ChaosClients,
-  asked: readonly SentCommand[],
+  commands: readonly SentCommand[],
   { eventStoreUrl, timeoutMs = 120_000, reconcileAll = false }: VerifyRunOptions,
 ): Promise<ChaosResult> => {
   const violations: string[] = []
   const deadline = Date.now() + timeoutMs
-  const until = async <T>(what: string, ask: () => Promise<T>, pleases: (answer: T) => boolean): Promise<void> => {
+  const expectEventually = async <T>(expectation: string, probe: () => Promise<T>, predicate: (result: T) => boolean): Promise<void> => {
     for (; ; await delay(100)) {
-      const answer = await ask().catch((error: unknown) => String(error) as T)
-      if (typeof answer !== 'string' && pleases(answer)) {
+      const result = await probe().catch((error: unknown) => String(error) as T)
+      if (typeof result !== 'string' && predicate(result)) {
         return
       }
       if (Date.now() < deadline) {
         continue
       }
-      return void violations.push(`${what} is not so in time: ${JSON.stringify(answer)?.slice(0, 500)}`)
+      return void violations.push(`timed out waiting until ${expectation}; last result: ${JSON.stringify(result)?.slice(0, 500)}`)
     }
   }
 
-  await field.sandbox.idle()
-  await until('no callback is under way', async () => field.callbacks.idle(), Boolean)
-  const ended: Record<string, number> = { confirmed: 0, rejected: 0 }
-  const operations = new Set(asked.flatMap(({ operationId }) => operationId ?? []))
+  await environment.sandbox.idle()
+  await expectEventually('no callback is in flight', async () => environment.callbacks.idle(), Boolean)
+  const outcomeCounts: Record<string, number> = { confirmed: 0, rejected: 0 }
+  const operations = new Set(commands.flatMap(({ operationId }) => operationId ?? []))
   // Clients never learned the IDs of some operations, because the connection dropped and they had no idempotency key to retry with.
-  for (const { type, data } of await readLogOf(eventStoreUrl, `room-${field.run}`)) {
+  for (const { type, data } of await readLogOf(eventStoreUrl, `room-${environment.run}`)) {
     if (type.endsWith('Requested')) {
       operations.add(String(data['operationId']))
     }
   }
   for (const operationId of operations) {
     let status = ''
-    const ask = async () => (status = String((await clients.get(`/v1/operations/${operationId}`)).body.status))
-    await until(
+    const fetchStatus = async () => (status = String((await clients.get(`/v1/operations/${operationId}`)).body.status))
+    await expectEventually(
       `operation ${operationId} has ended`,
-      async () => ({ status: await ask() }),
-      (one) => one.status in ended,
+      async () => ({ status: await fetchStatus() }),
+      (operation) => operation.status in outcomeCounts,
     )
-    if (status in ended) {
-      ended[status]! += 1
+    if (status in outcomeCounts) {
+      outcomeCounts[status]! += 1
     }
   }
 
-  const truth = await fetchVendorRooms(field)
+  const vendorRooms = await fetchVendorRooms(environment)
   // The ledger cannot detect a callback that never arrived, so reconcile the affected rooms as an operator would.
-  const lost = new Set([...unheard(field), ...(reconcileAll ? truth.keys() : [])])
-  for (const roomId of lost) {
-    await until(
+  const roomsToReconcile = new Set([...findRoomsWithLostCallbacks(environment), ...(reconcileAll ? vendorRooms.keys() : [])])
+  for (const roomId of roomsToReconcile) {
+    await expectEventually(
       `${roomId} is reconciled`,
       () => clients.reconcile(roomId),
       (status) => status < 300 || status === 404,
     )
   }
-  for (const [roomId, room] of truth) {
-    await until(
-      `${roomId} is what the vendor has`,
-      async () => differences((await clients.get(`/v1/rooms/${roomId}`)).body, room, lost.has(roomId)),
-      (found) => found.length === 0,
+  for (const [roomId, room] of vendorRooms) {
+    await expectEventually(
+      `${roomId} matches the vendor's state`,
+      async () => findDifferences((await clients.get(`/v1/rooms/${roomId}`)).body, room, roomsToReconcile.has(roomId)),
+      (differences) => differences.length === 0,
     )
   }
 
-  const log = await readLogOf(eventStoreUrl, `room-${field.run}`)
-  for (const [roomId, ids] of factsOf(log)) {
-    await until(
+  const log = await readLogOf(eventStoreUrl, `room-${environment.run}`)
+  for (const [roomId, ids] of groupFactIdsByRoom(log)) {
+    await expectEventually(
       `the history of ${roomId} has each fact once`,
-      () => historyOf(clients, roomId),
+      () => fetchHistoryIds(clients, roomId),
       (entries) => isDeepStrictEqual(entries, ids),
     )
   }
   violations.push(
-    ...checkGuarantees({ log, asked, acts: clients.acts, callbacks: field.callbacks.exchanges, vendorCalls: field.vendorCalls.exchanges }),
+    ...checkGuarantees({
+      log,
+      commands,
+      vendorActions: clients.vendorActions,
+      callbacks: environment.callbacks.exchanges,
+      vendorCalls: environment.vendorCalls.exchanges,
+    }),
   )
-  const statuses = asked.flatMap((one) => one.statuses)
+  const statuses = commands.flatMap((command) => command.statuses)
   return {
     violations,
     figures: {
-      commands: asked.length,
-      'of them sent again': asked.filter((one) => one.statuses.length > 1).length,
-      'answers 503': statuses.filter((status) => status === 503).length,
-      'lines cut': statuses.filter((status) => status === 0).length,
-      ...ended,
-      'callbacks sent': field.callbacks.exchanges.length,
-      'callbacks acknowledged': field.callbacks.exchanges.filter(({ status }) => status === 200).length,
-      'callbacks answered 503': field.callbacks.exchanges.filter(({ status }) => status === 503).length,
-      'rooms with a callback that reached nobody': lost.size,
-      'vendor calls': field.vendorCalls.exchanges.length,
-      rooms: factsOf(log).size,
-      ...countLostAndDuplicated({ log, asked, callbacks: field.callbacks.exchanges }),
+      commands: commands.length,
+      'commands retried': commands.filter((command) => command.statuses.length > 1).length,
+      'command responses with 503': statuses.filter((status) => status === 503).length,
+      'connection failures': statuses.filter((status) => status === 0).length,
+      ...outcomeCounts,
+      'callbacks sent': environment.callbacks.exchanges.length,
+      'callbacks acknowledged': environment.callbacks.exchanges.filter(({ status }) => status === 200).length,
+      'callback responses with 503': environment.callbacks.exchanges.filter(({ status }) => status === 503).length,
+      'rooms reconciled': roomsToReconcile.size,
+      'vendor calls': environment.vendorCalls.exchanges.length,
+      rooms: groupFactIdsByRoom(log).size,
+      ...countLostAndDuplicated({ log, commands, callbacks: environment.callbacks.exchanges }),
       events: log.length,
     },
   }
@@ -120,37 +126,37 @@ export const verifyRun = async (
 /** Returns the vendor's view of the latest life of each room in this run. */
 export const fetchVendorRooms = async ({ sandbox, run }: ChaosEnvironment): Promise<Map<string, Row>> => {
   const { items } = (await (await fetch(`${sandbox.url}/_sandbox/rooms`)).json()) as { items: Row[] }
-  const ofRun = items.filter(({ roomId }) => String(roomId).startsWith(run)).toSorted((a, b) => Number(a['life']) - Number(b['life']))
-  return new Map(ofRun.map((room) => [String(room['roomId']), room]))
+  const runRooms = items.filter(({ roomId }) => String(roomId).startsWith(run)).toSorted((a, b) => Number(a['life']) - Number(b['life']))
+  return new Map(runRooms.map((room) => [String(room['roomId']), room]))
 }
 
 /**
  * Lists the fields in which the ledger contradicts the vendor. Room info that the ledger does not know is ignored.
- * @param unheard whether one of the room's callbacks was lost. If so, its final state cannot be recovered after it is destroyed.
+ * @param hasLostCallback whether one of the room's callbacks was lost. If so, its final state cannot be recovered after it is destroyed.
  */
-const differences = (ledger: Row, vendor: Row, unheard: boolean): unknown[] => {
+const findDifferences = (ledger: Row, vendor: Row, hasLostCallback: boolean): unknown[] => {
   const info = vendor['info'] as Row
-  const known = Object.entries((ledger['info'] ?? {}) as Row).filter(([name]) => name !== 'roomType')
-  const askable = !(unheard && vendor['status'] === 'destroyed')
+  const knownInfo = Object.entries((ledger['info'] ?? {}) as Row).filter(([name]) => name !== 'roomType')
+  const isRecoverable = !(hasLostCallback && vendor['status'] === 'destroyed')
   const compared: readonly (readonly [string, unknown, unknown])[] = [
     ['status', ledger['status'], vendor['status']],
     ['pendingOperations', ledger['pendingOperations'], []],
-    ...(askable ? [['owner', ledger['owner'], vendor['owner']] as const] : []),
-    ...(askable ? known.map(([name, value]) => [name, value, info[name]] as const) : []),
+    ...(isRecoverable ? [['owner', ledger['owner'], vendor['owner']] as const] : []),
+    ...(isRecoverable ? knownInfo.map(([name, value]) => [name, value, info[name]] as const) : []),
   ]
-  return compared.filter(([, here, there]) => !isDeepStrictEqual(here, there))
+  return compared.filter(([, ledgerValue, vendorValue]) => !isDeepStrictEqual(ledgerValue, vendorValue))
 }
 
 const roomIdOf = (body: string): string | undefined => /"RoomId":"([^"]+)"/.exec(body)?.[1]
 
 /** Returns the IDs of the rooms with a callback that was never acknowledged. */
-const unheard = ({ callbacks }: ChaosEnvironment): Set<string> => {
-  const heard = new Set(callbacks.exchanges.filter(({ status }) => status === 200).map(({ body }) => body))
-  return new Set(callbacks.exchanges.flatMap(({ body }) => (heard.has(body) ? [] : (roomIdOf(body) ?? []))))
+const findRoomsWithLostCallbacks = ({ callbacks }: ChaosEnvironment): Set<string> => {
+  const acknowledgedBodies = new Set(callbacks.exchanges.filter(({ status }) => status === 200).map(({ body }) => body))
+  return new Set(callbacks.exchanges.flatMap(({ body }) => (acknowledgedBodies.has(body) ? [] : (roomIdOf(body) ?? []))))
 }
 
 /** Returns the IDs of each room's facts, in recorded order. */
-const factsOf = (log: readonly RecordedEvent[]): Map<string, string[]> => {
+const groupFactIdsByRoom = (log: readonly RecordedEvent[]): Map<string, string[]> => {
   const rooms = new Map<string, string[]>()
   for (const { id, type, data } of log) {
     if (type.startsWith('Request') || type.endsWith('Requested')) {
@@ -162,12 +168,12 @@ const factsOf = (log: readonly RecordedEvent[]): Map<string, string[]> => {
   return rooms
 }
 
-const historyOf = async ({ get }: ChaosClients, roomId: string): Promise<string[]> => {
+const fetchHistoryIds = async ({ get }: ChaosClients, roomId: string): Promise<string[]> => {
   const ids: string[] = []
   for (let cursor = ''; ;) {
     const { status, body } = await get(`/v1/rooms/${roomId}/history?limit=500${cursor}`)
     if (status !== 200) {
-      throw new Error(`answered ${status} ${JSON.stringify(body)}`)
+      throw new Error(`The history request failed: ${status} ${JSON.stringify(body)}`)
     }
     ids.push(...body.items.map(({ eventId }: { eventId: string }) => eventId))
     if (body.nextCursor === null) {

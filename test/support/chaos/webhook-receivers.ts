@@ -8,37 +8,37 @@ import { Webhook } from 'standardwebhooks'
 export const receiverFailureModes = ['500s', 'hanging', 'resetting', 'slow', 'gone'] as const
 export type ReceiverFailureMode = (typeof receiverFailureModes)[number] | 'none'
 
-interface Sent {
+interface WebhookEvent {
   readonly subject: string
   readonly revision: number
 }
 
 /** Only every 20th signature is verified, because the official package takes longer to verify one than all other work here. */
-const checked = 20
+const verifyEvery = 20
 
 /**
  * Starts a webhook receiver that stores only the latest revision of each room. Every event that it accepts must be either the
  * room's next event or a redelivery.
  */
-export const startWebhookReceiver = async (ailment: ReceiverFailureMode, roll: () => number) => {
+export const startWebhookReceiver = async (failureMode: ReceiverFailureMode, random: () => number) => {
   const rooms = new Map<string, number>()
   const violations: string[] = []
-  const hanging = new Set<ServerResponse>()
-  const figures = { requests: 0, taken: 0, again: 0 }
-  let isIll = ailment !== 'none'
+  const hangingResponses = new Set<ServerResponse>()
+  const figures = { requests: 0, accepted: 0, redelivered: 0 }
+  let isFailing = failureMode !== 'none'
   let verifier: Webhook | undefined
 
-  const take = ({ subject, revision }: Sent): void => {
-    const last = rooms.get(subject) ?? -1
-    if (revision > last + 1 && violations.length < 5) {
-      violations.push(`${ailment}: ${subject} went from ${last} to ${revision}`)
+  const accept = ({ subject, revision }: WebhookEvent): void => {
+    const lastRevision = rooms.get(subject) ?? -1
+    if (revision > lastRevision + 1 && violations.length < 5) {
+      violations.push(`${failureMode}: ${subject} skipped from revision ${lastRevision} to ${revision}`)
     }
-    if (revision <= last) {
-      figures.again += 1
+    if (revision <= lastRevision) {
+      figures.redelivered += 1
     } else {
       rooms.set(subject, revision)
     }
-    figures.taken += 1
+    figures.accepted += 1
   }
   const server = createServer(async (request, response) => {
     const parts = await Array.fromAsync(request).catch(() => undefined)
@@ -47,29 +47,29 @@ export const startWebhookReceiver = async (ailment: ReceiverFailureMode, roll: (
     }
     const body = Buffer.concat(parts as Buffer[]).toString()
     figures.requests += 1
-    if (figures.requests % checked === 1) {
+    if (figures.requests % verifyEvery === 1) {
       try {
         verifier!.verify(body, request.headers as Record<string, string>)
       } catch (error) {
-        violations.push(`${ailment}: ${(error as Error).message}`)
+        violations.push(`${failureMode}: ${(error as Error).message}`)
       }
     }
-    if (isIll && ailment === 'gone') {
+    if (isFailing && failureMode === 'gone') {
       return void response.writeHead(410).end()
     }
-    if (isIll && ailment === 'hanging') {
-      return void hanging.add(response)
+    if (isFailing && failureMode === 'hanging') {
+      return void hangingResponses.add(response)
     }
-    if (isIll && ailment === '500s' && roll() < 0.3) {
+    if (isFailing && failureMode === '500s' && random() < 0.3) {
       return void response.writeHead(500).end()
     }
-    if (isIll && ailment === 'slow') {
+    if (isFailing && failureMode === 'slow') {
       await delay(300)
     }
-    const isReset = isIll && ailment === 'resetting' && roll() < 0.3
+    const isReset = isFailing && failureMode === 'resetting' && random() < 0.3
     // Half of the reset requests are processed even though their response is lost.
-    if (!isReset || roll() < 0.5) {
-      ;[JSON.parse(body) as Sent | Sent[]].flat().forEach(take)
+    if (!isReset || random() < 0.5) {
+      ;[JSON.parse(body) as WebhookEvent | WebhookEvent[]].flat().forEach(accept)
     }
     if (isReset) {
       request.socket.destroy()
@@ -80,14 +80,14 @@ export const startWebhookReceiver = async (ailment: ReceiverFailureMode, roll: (
   await once(server.listen(0, '127.0.0.1'), 'listening')
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`,
-    ailment,
+    failureMode,
     rooms,
     violations,
     figures,
-    expect: (secret: string): void => void (verifier = new Webhook(secret)),
+    setSecret: (secret: string): void => void (verifier = new Webhook(secret)),
     repair: (): void => {
-      isIll = false
-      for (const response of hanging) {
+      isFailing = false
+      for (const response of hangingResponses) {
         response.destroy()
       }
     },

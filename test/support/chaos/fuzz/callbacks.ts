@@ -76,16 +76,16 @@ export const generateFuzzedCallback = (choose: RandomChooser, junk: readonly str
   const body = pick(bodies)(pick(roomIds), Date.now() - below(1_000_000), choose)
   const text = chance(0.2) ? JSON.stringify(body) : mutate(choose, junk, body)
   const bytes = chance(0.3) ? corruptJson(choose, text) : Buffer.from(text)
-  const large = chance(0.002)
+  const isLarge = chance(0.002)
   return {
     method: chance(0.97) ? 'POST' : pick(['GET', 'PUT', 'DELETE', 'PATCH', 'HEAD', 'OPTIONS', 'TRACE', 'QUERY']),
-    path: `${chance(0.97) ? '/callbacks/live' : pick(paths)}?${queryOf(choose, junk, body.CallbackCommand)}`,
+    path: `${chance(0.97) ? '/callbacks/live' : pick(paths)}?${generateQuery(choose, junk, body.CallbackCommand)}`,
     headers: [
       ['Content-Type', pick(contentTypes)],
       ...(chance(0.03) ? [['Content-Encoding', pick(['gzip', 'identity', 'br'])] as const] : []),
     ],
-    body: large ? Buffer.alloc(256 * 1024 + pick([-1, 0, 1, 1000]), ' ') : bytes,
-    ...(large && { ends: true }),
+    body: isLarge ? Buffer.alloc(256 * 1024 + pick([-1, 0, 1, 1000]), ' ') : bytes,
+    ...(isLarge && { closesConnection: true }),
   }
 }
 
@@ -100,7 +100,7 @@ const paths = [
   '/callbacks',
 ]
 
-const queryOf = ({ pick, chance, below }: RandomChooser, junk: readonly string[], command: string): string => {
+const generateQuery = ({ pick, chance, below }: RandomChooser, junk: readonly string[], command: string): string => {
   const time = String(Math.floor(Date.now() / 1000))
   const pairs: [string, string][] = [
     ['SdkAppid', String(sdkAppId)],
@@ -114,20 +114,20 @@ const queryOf = ({ pick, chance, below }: RandomChooser, junk: readonly string[]
   if (chance(0.85)) {
     return encode(pairs)
   }
-  const at = below(pairs.length)
-  const [name, value] = pairs[at]!
+  const index = below(pairs.length)
+  const [name, value] = pairs[index]!
   switch (below(6)) {
     case 0:
-      pairs.splice(at, 1)
+      pairs.splice(index, 1)
       break
     case 1:
       pairs.push([pick([name, name.toUpperCase()]), value])
       break
     case 2:
-      pairs[at] = [pick([name.toLowerCase(), name.toUpperCase()]), value]
+      pairs[index] = [pick([name.toLowerCase(), name.toUpperCase()]), value]
       break
     case 3:
-      pairs[at] = [name, pick(junk)]
+      pairs[index] = [name, pick(junk)]
       break
     case 4:
       return `${encode(pairs)}&${pick(['%', '%zz', '&&&', '=', '__proto__=1', 'a[b]=c', '%00', '%F0%9F'])}`

@@ -18,18 +18,18 @@ export interface FuzzOptions {
   /** The number of requests before the first memory measurement. */
   readonly warmUp: number
   /** How long the service stays idle before each measurement, in milliseconds. */
-  readonly quietMs: number
+  readonly idleMs: number
 }
 
 export interface FuzzResult {
   readonly violations: readonly string[]
   readonly figures: Readonly<Record<string, number | string>>
   /** The growth in idle memory after the warm-up, in megabytes. */
-  readonly grownMb: number
+  readonly memoryGrowthMb: number
 }
 
 /** The number of concurrent keep-alive connections. */
-const lines = 12
+const connectionCount = 12
 
 const roomIds = [
   ...Array.from({ length: 40 }, (_, index) => `fuzz-${index}`),
@@ -48,48 +48,48 @@ const roomIds = [
 ]
 
 /** Sends generated callbacks and API requests, most of them malformed, to the built program over keep-alive connections. */
-export const runFuzzScenario = async ({ seed, requests, warmUp, quietMs }: FuzzOptions): Promise<FuzzResult> => {
-  const field = await createChaosEnvironment()
-  const eventStoreUrl = `sqlite:${join(field.folder, 'room-ledger.db')}`
-  const instance = await spawnInstance(field, 'one', eventStoreUrl, { ...inspectorEnv, LIVE_TIMEOUT_MS: '5000' }).catch(
+export const runFuzzScenario = async ({ seed, requests, warmUp, idleMs }: FuzzOptions): Promise<FuzzResult> => {
+  const environment = await createChaosEnvironment()
+  const eventStoreUrl = `sqlite:${join(environment.directory, 'room-ledger.db')}`
+  const instance = await spawnInstance(environment, 'one', eventStoreUrl, { ...inspectorEnv, LIVE_TIMEOUT_MS: '5000' }).catch(
     async (error: unknown) => {
-      await field.close()
+      await environment.close()
       throw error
     },
   )
   const { hostname, port } = new URL(instance.url)
-  const clients = Array.from({ length: lines }, () => createRawClient(hostname, Number(port)))
+  const clients = Array.from({ length: connectionCount }, () => createRawClient(hostname, Number(port)))
   const choose = createRandomChooser(createSeededRandom(seed))
   const junk = generateJunkValues(seed)
-  const evidence = createResponseChecker([field.secret])
+  const checker = createResponseChecker([environment.secret])
   let sent = 0
 
-  const run = (until: number): Promise<unknown> =>
+  const run = (targetCount: number): Promise<unknown> =>
     Promise.all(
       clients.map(async (client) => {
-        while (sent < until && !instance.program.hasEnded()) {
+        while (sent < targetCount && !instance.program.hasEnded()) {
           sent += 1
           const request = choose.chance(0.5)
             ? generateFuzzedCallback(choose, junk, roomIds)
-            : generateFuzzedRequest(choose, junk, roomIds, `Bearer ${field.secret}`)
-          evidence.take(request, await client.send(request))
+            : generateFuzzedRequest(choose, junk, roomIds, `Bearer ${environment.secret}`)
+          checker.record(request, await client.send(request))
         }
       }),
     )
 
   try {
-    const begun = performance.now()
+    const startTime = performance.now()
     await run(warmUp)
-    const warm = performance.now()
-    const before = await measureIdleMemory(instance.program, quietMs)
-    const again = performance.now()
+    const warmUpEndTime = performance.now()
+    const baselineMb = await measureIdleMemory(instance.program, idleMs)
+    const resumeTime = performance.now()
     await run(requests)
-    const seconds = (performance.now() - again + warm - begun) / 1000
-    const after = await measureIdleMemory(instance.program, quietMs)
-    await field.sandbox.idle()
+    const seconds = (performance.now() - resumeTime + warmUpEndTime - startTime) / 1000
+    const finalMb = await measureIdleMemory(instance.program, idleMs)
+    await environment.sandbox.idle()
     // Give the service time to finish or abandon the work for the last requests.
     await delay(500)
-    const endedEarly = instance.program.hasEnded()
+    const exitedEarly = instance.program.hasEnded()
     const stderr = instance.program.stderr().replace(inspectorOutputPattern, '')
     clients.forEach((client) => client.close())
     instance.program.kill('SIGTERM')
@@ -97,19 +97,24 @@ export const runFuzzScenario = async ({ seed, requests, warmUp, quietMs }: FuzzO
     const log = await readLogOf(eventStoreUrl, '')
     return {
       violations: [
-        ...(endedEarly ? ['the service ended by itself'] : []),
-        ...(stderr === '' ? [] : [`the service wrote on standard error: ${stderr.slice(0, 2000)}`]),
-        ...(code === 0 ? [] : [`the service ended with ${code ?? signal}: ${instance.program.output().slice(-1000)}`]),
+        ...(exitedEarly ? ['the service exited unexpectedly'] : []),
+        ...(stderr === '' ? [] : [`the service wrote to standard error: ${stderr.slice(0, 2000)}`]),
+        ...(code === 0 ? [] : [`the service exited with ${code ?? signal}: ${instance.program.output().slice(-1000)}`]),
         ...findLoggedErrors(instance.program.stdout()),
-        ...evidence.violations(log, field.callbacks.exchanges),
+        ...checker.violations(log, environment.callbacks.exchanges),
       ],
-      figures: { requests: sent, 'a second': Math.round(sent / seconds), 'MB at rest': `${before} → ${after}`, ...evidence.figures(log) },
-      grownMb: after - before,
+      figures: {
+        requests: sent,
+        'requests per second': Math.round(sent / seconds),
+        'idle memory MB': `${baselineMb} → ${finalMb}`,
+        ...checker.figures(log),
+      },
+      memoryGrowthMb: finalMb - baselineMb,
     }
   } finally {
     clients.forEach((client) => client.close())
     instance.program.kill('SIGKILL')
     await instance.program.ended
-    await field.close()
+    await environment.close()
   }
 }

@@ -14,37 +14,37 @@ export const inspectorOutputPattern = /^(Debugger .*|For help, see: .*|Waiting f
  * Returns the resident memory of an idle program in megabytes, as the median of nine samples. Garbage is collected first,
  * because V8 leaves a lot of it uncollected while memory is plentiful.
  */
-export const measureIdleMemory = async (program: Program, quietMs: number): Promise<number> => {
-  await delay(quietMs)
+export const measureIdleMemory = async (program: Program, idleMs: number): Promise<number> => {
+  await delay(idleMs)
   await collectGarbage(/^Debugger listening on (ws:\S+)/m.exec(program.stderr())![1]!)
-  await delay(quietMs)
-  const looks: number[] = []
-  while (looks.length < 9) {
-    looks.push(await residentKb(program.pid))
-    await delay(quietMs / 20)
+  await delay(idleMs)
+  const samples: number[] = []
+  while (samples.length < 9) {
+    samples.push(await residentKb(program.pid))
+    await delay(idleMs / 20)
   }
-  return Math.round(looks.toSorted((a, b) => a - b)[4]! / 1024)
+  return Math.round(samples.toSorted((a, b) => a - b)[4]! / 1024)
 }
 
 /** Collects garbage through the inspector protocol. It runs twice, because the second pass frees what finalizers released. */
 const collectGarbage = (inspector: string): Promise<void> =>
   new Promise((resolve, reject) => {
-    const line = new WebSocket(inspector)
-    const ask = (id: number): void => line.send(JSON.stringify({ id, method: 'HeapProfiler.collectGarbage' }))
-    line.addEventListener('open', () => ask(1))
-    line.addEventListener('error', () => reject(new Error(`no answer from ${inspector}`)))
-    line.addEventListener('message', ({ data }) => {
+    const socket = new WebSocket(inspector)
+    const requestCollection = (id: number): void => socket.send(JSON.stringify({ id, method: 'HeapProfiler.collectGarbage' }))
+    socket.addEventListener('open', () => requestCollection(1))
+    socket.addEventListener('error', () => reject(new Error(`Could not connect to the inspector at ${inspector}`)))
+    socket.addEventListener('message', ({ data }) => {
       const { id } = JSON.parse(String(data)) as { id?: number }
       if (id === 1) {
-        return ask(2)
+        return requestCollection(2)
       }
-      line.close()
+      socket.close()
       resolve()
     })
   })
 
 const residentKb = async (pid: number): Promise<number> => {
   const status = await readFile(`/proc/${pid}/status`, 'utf8').catch(() => '')
-  const found = /^VmRSS:\s+(\d+) kB/m.exec(status)?.[1]
-  return Number(found ?? (await promisify(execFile)('ps', ['-o', 'rss=', '-p', String(pid)])).stdout)
+  const rssKb = /^VmRSS:\s+(\d+) kB/m.exec(status)?.[1]
+  return Number(rssKb ?? (await promisify(execFile)('ps', ['-o', 'rss=', '-p', String(pid)])).stdout)
 }

@@ -8,7 +8,7 @@ export interface RawRequest {
   readonly headers: readonly (readonly [name: string, value: string])[]
   readonly body?: Buffer
   /** Whether the request leaves the connection unusable or makes the server close it. */
-  readonly ends?: boolean
+  readonly closesConnection?: boolean
 }
 
 export interface RawHttpResponse {
@@ -17,8 +17,8 @@ export interface RawHttpResponse {
   readonly body: string
 }
 
-/** Why there was no response: the connection was closed (`cut`), or the request timed out (`late`). */
-export type NoResponseReason = 'cut' | 'late'
+/** Why there was no response: the connection was closed, or the request timed out. */
+export type NoResponseReason = 'closed' | 'timeout'
 
 const timeoutMs = 30_000
 
@@ -26,7 +26,7 @@ const timeoutMs = 30_000
 export const createRawClient = (host: string, port: number) => {
   let socket: Socket | undefined
   let received = Buffer.alloc(0)
-  let changed: () => void = () => undefined
+  let notify: () => void = () => undefined
 
   const open = (): Socket => {
     if (socket && !socket.destroyed && socket.writable && !socket.readableEnded) {
@@ -34,72 +34,74 @@ export const createRawClient = (host: string, port: number) => {
     }
     socket?.destroy()
     received = Buffer.alloc(0)
-    const opened = connect({ host, port })
-    opened.on('data', (chunk) => {
-      if (opened !== socket) {
+    const newSocket = connect({ host, port })
+    newSocket.on('data', (chunk) => {
+      if (newSocket !== socket) {
         return
       }
       received = Buffer.concat([received, chunk])
-      changed()
+      notify()
     })
     // A connection error is handled by the `close` event that follows it.
-    opened.on('error', () => undefined)
-    opened.on('close', () => opened === socket && changed())
-    return (socket = opened)
+    newSocket.on('error', () => undefined)
+    newSocket.on('close', () => newSocket === socket && notify())
+    return (socket = newSocket)
   }
 
-  const answerTo = (method: string): { answer: RawHttpResponse; length: number } | undefined => {
+  const parseResponse = (method: string): { response: RawHttpResponse; length: number } | undefined => {
     for (let from = 0; ;) {
       const end = received.indexOf('\r\n\r\n', from)
       if (end < 0) {
         return undefined
       }
-      const [line = '', ...lines] = received.subarray(from, end).toString('latin1').split('\r\n')
-      const status = Number(/^HTTP\/1\.1 (\d{3}) /.exec(line)?.[1])
+      const [statusLine = '', ...headerLines] = received.subarray(from, end).toString('latin1').split('\r\n')
+      const status = Number(/^HTTP\/1\.1 (\d{3}) /.exec(statusLine)?.[1])
       from = end + 4
       if (status >= 100 && status < 200) {
         continue
       }
       const headers = new Map(
-        lines.map((text) => [text.slice(0, text.indexOf(':')).toLowerCase(), text.slice(text.indexOf(':') + 1).trim()]),
+        headerLines.map((text) => [text.slice(0, text.indexOf(':')).toLowerCase(), text.slice(text.indexOf(':') + 1).trim()]),
       )
-      const body = bodyOf(received.subarray(from), headers, method === 'HEAD' || status === 204 || status === 304)
-      return body && { answer: { status, headers, body: body.text }, length: from + body.length }
+      const body = parseBody(received.subarray(from), headers, method === 'HEAD' || status === 204 || status === 304)
+      return body && { response: { status, headers, body: body.text }, length: from + body.length }
     }
   }
 
   return {
-    send: async ({ method, path, headers, body, ends = false }: RawRequest): Promise<RawHttpResponse | NoResponseReason> => {
-      const line = open()
-      const named = (name: string): boolean => headers.some(([given]) => given.toLowerCase() === name)
-      const all = [
-        ...(named('host') ? [] : [['Host', `${host}:${port}`] as const]),
+    send: async ({ method, path, headers, body, closesConnection = false }: RawRequest): Promise<RawHttpResponse | NoResponseReason> => {
+      const connection = open()
+      const hasHeader = (name: string): boolean => headers.some(([headerName]) => headerName.toLowerCase() === name)
+      const allHeaders = [
+        ...(hasHeader('host') ? [] : [['Host', `${host}:${port}`] as const]),
         ...headers,
-        ...(body && !named('content-length') && !named('transfer-encoding') ? [['Content-Length', String(body.length)] as const] : []),
+        ...(body && !hasHeader('content-length') && !hasHeader('transfer-encoding')
+          ? [['Content-Length', String(body.length)] as const]
+          : []),
       ]
-      const head = `${method} ${path} HTTP/1.1\r\n${all.map(([name, value]) => `${name}: ${value}\r\n`).join('')}\r\n`
-      line.write(Buffer.concat([Buffer.from(head, 'latin1'), body ?? Buffer.alloc(0)]))
+      const head = `${method} ${path} HTTP/1.1\r\n${allHeaders.map(([name, value]) => `${name}: ${value}\r\n`).join('')}\r\n`
+      connection.write(Buffer.concat([Buffer.from(head, 'latin1'), body ?? Buffer.alloc(0)]))
       const deadline = performance.now() + timeoutMs
       for (;;) {
-        const found = answerTo(method)
-        if (found) {
-          received = received.subarray(found.length)
-          if (ends || found.answer.headers.get('connection') === 'close') {
-            line.destroy()
+        const parsed = parseResponse(method)
+        if (parsed) {
+          received = received.subarray(parsed.length)
+          if (closesConnection || parsed.response.headers.get('connection') === 'close') {
+            connection.destroy()
           }
-          return found.answer
+          return parsed.response
         }
-        if (line.destroyed || line.readableEnded) {
-          return 'cut'
+        if (connection.destroyed || connection.readableEnded) {
+          return 'closed'
         }
-        const left = deadline - performance.now()
-        if (left <= 0) {
-          line.destroy()
-          return 'late'
+        const remainingMs = deadline - performance.now()
+        if (remainingMs <= 0) {
+          connection.destroy()
+          return 'timeout'
         }
         await new Promise<void>((resolve) => {
-          const timer = setTimeout(resolve, left)
-          changed = () => {
+          const timer = setTimeout(resolve, remainingMs)
+          notify = () => {
             clearTimeout(timer)
             resolve()
           }
@@ -110,8 +112,12 @@ export const createRawClient = (host: string, port: number) => {
   }
 }
 
-const bodyOf = (rest: Buffer, headers: ReadonlyMap<string, string>, none: boolean): { text: string; length: number } | undefined => {
-  if (none) {
+const parseBody = (
+  rest: Buffer,
+  headers: ReadonlyMap<string, string>,
+  hasNoBody: boolean,
+): { text: string; length: number } | undefined => {
+  if (hasNoBody) {
     return { text: '', length: 0 }
   }
   if (headers.get('transfer-encoding') !== 'chunked') {
@@ -119,19 +125,19 @@ const bodyOf = (rest: Buffer, headers: ReadonlyMap<string, string>, none: boolea
     return rest.length < length ? undefined : { text: rest.subarray(0, length).toString(), length }
   }
   const parts: Buffer[] = []
-  for (let at = 0; ;) {
-    const end = rest.indexOf('\r\n', at)
+  for (let offset = 0; ;) {
+    const end = rest.indexOf('\r\n', offset)
     if (end < 0) {
       return undefined
     }
-    const size = Number.parseInt(rest.subarray(at, end).toString('latin1'), 16)
+    const size = Number.parseInt(rest.subarray(offset, end).toString('latin1'), 16)
     if (rest.length < end + 2 + size + 2) {
       return undefined
     }
     parts.push(rest.subarray(end + 2, end + 2 + size))
-    at = end + 2 + size + 2
+    offset = end + 2 + size + 2
     if (size === 0) {
-      return { text: Buffer.concat(parts).toString(), length: at }
+      return { text: Buffer.concat(parts).toString(), length: offset }
     }
   }
 }

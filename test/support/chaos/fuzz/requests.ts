@@ -4,14 +4,14 @@ import type { RawRequest } from './raw-http.js'
 
 type Route = readonly [method: string, path: string, body?: (choose: RandomChooser, roomId: string) => object, query?: readonly string[]]
 
-const info = ({ below }: RandomChooser): object => ({
+const roomInfo = ({ below }: RandomChooser): object => ({
   roomName: `Name ${below(50)}`,
   maxMemberCount: 10,
   category: [1],
   isPublicVisible: true,
 })
 
-const page = [
+const pageQueries = [
   'limit=2',
   'limit=0',
   'limit=501',
@@ -22,7 +22,7 @@ const page = [
   'minPosition=AAAA',
   'minPosition=',
 ]
-const list = [
+const listQueries = [
   'status=active',
   'owner=anna',
   'category=1',
@@ -37,8 +37,8 @@ const list = [
   'sort=-updatedAt',
   'sort=constructor',
 ]
-const times = ['at=2026-01-01T00:00:00Z', 'at=2999-01-01T00:00:00Z', 'knownAt=now', 'knownAt=9999-12-31T23:59:59-01:00', 'at=']
-const history = [
+const timeQueries = ['at=2026-01-01T00:00:00Z', 'at=2999-01-01T00:00:00Z', 'knownAt=now', 'knownAt=9999-12-31T23:59:59-01:00', 'at=']
+const historyQueries = [
   'order=desc',
   'types=RoomCreated,OwnerChanged',
   'types=toString',
@@ -47,7 +47,7 @@ const history = [
   'include=operations',
 ]
 
-const feed = [
+const feedQueries = [
   'after=start',
   'after=now',
   'after=x',
@@ -58,7 +58,7 @@ const feed = [
   'wait=-1',
   'roomId=x',
 ]
-const audit = [
+const auditQueries = [
   'size=0',
   'size=1',
   'size=1e9',
@@ -72,44 +72,44 @@ const audit = [
 ]
 
 /** Routes and their inputs. The list omits endless streams, erasures, and webhooks, which would send requests to other hosts. */
-const listed: readonly Route[] = [
-  ['POST', '/v1/rooms', (choose, roomId) => ({ roomId, seatTemplate: 'Karaoke', owner: 'anna', reason: 'fuzz', ...info(choose) })],
-  ['PATCH', '/v1/rooms/{roomId}', (choose) => ({ reason: 'fuzz', ...info(choose) })],
+const listedRoutes: readonly Route[] = [
+  ['POST', '/v1/rooms', (choose, roomId) => ({ roomId, seatTemplate: 'Karaoke', owner: 'anna', reason: 'fuzz', ...roomInfo(choose) })],
+  ['PATCH', '/v1/rooms/{roomId}', (choose) => ({ reason: 'fuzz', ...roomInfo(choose) })],
   ['PUT', '/v1/rooms/{roomId}/owner', ({ below }) => ({ newOwner: `owner-${below(10)}` })],
   ['DELETE', '/v1/rooms/{roomId}', undefined, ['reason=because', 'reason=', `reason=${'x'.repeat(501)}`, 'force=1']],
-  ['GET', '/v1/rooms', undefined, [...page, ...list]],
-  ['GET', '/v1/rooms/{roomId}', undefined, [...page, ...times]],
-  ['GET', '/v1/rooms/{roomId}/history', undefined, [...page, ...history, ...times]],
-  ['GET', '/v1/rooms/{roomId}/owners', undefined, [...page, ...times]],
-  ['GET', '/v1/rooms/{roomId}/operations', undefined, page],
-  ['GET', '/v1/operations', undefined, [...page, ...list, 'requestedBy=all', 'roomId=x']],
+  ['GET', '/v1/rooms', undefined, [...pageQueries, ...listQueries]],
+  ['GET', '/v1/rooms/{roomId}', undefined, [...pageQueries, ...timeQueries]],
+  ['GET', '/v1/rooms/{roomId}/history', undefined, [...pageQueries, ...historyQueries, ...timeQueries]],
+  ['GET', '/v1/rooms/{roomId}/owners', undefined, [...pageQueries, ...timeQueries]],
+  ['GET', '/v1/rooms/{roomId}/operations', undefined, pageQueries],
+  ['GET', '/v1/operations', undefined, [...pageQueries, ...listQueries, 'requestedBy=all', 'roomId=x']],
   ['GET', '/v1/operations/{roomId}'],
   ['GET', '/v1/operations/00000000-0000-7000-8000-000000000000'],
   ['GET', '/v1/search', undefined, ['q=a', 'q=%25', 'q=', `q=${'x'.repeat(201)}`, 'q=a&limit=0']],
-  ['GET', '/v1/accounts/anna/ownerships', undefined, [...page, ...times]],
+  ['GET', '/v1/accounts/anna/ownerships', undefined, [...pageQueries, ...timeQueries]],
   ['POST', '/v1/rooms/{roomId}/reconcile'],
   ['GET', '/v1/drift'],
   ['POST', '/v1/drift'],
   ['GET', '/v1/projections'],
-  ['GET', '/v1/quarantine', undefined, page],
+  ['GET', '/v1/quarantine', undefined, pageQueries],
   ['POST', '/v1/quarantine/{roomId}/replay'],
-  ['GET', '/v1/events', undefined, [...page, ...feed]],
+  ['GET', '/v1/events', undefined, [...pageQueries, ...feedQueries]],
   ['PUT', '/v1/consumers/{roomId}', ({ below }) => ({ from: ['start', 'now', 'x'][below(3)] })],
   ['GET', '/v1/consumers/{roomId}'],
-  ['GET', '/v1/consumers/{roomId}/events', undefined, [...page, ...feed]],
+  ['GET', '/v1/consumers/{roomId}/events', undefined, [...pageQueries, ...feedQueries]],
   ['POST', '/v1/consumers/{roomId}/ack', () => ({ cursor: 'start' })],
   ['DELETE', '/v1/consumers/{roomId}'],
-  ['GET', '/v1/consumers', undefined, page],
-  ['GET', '/v1/audit/checkpoints', undefined, page],
-  ['GET', '/v1/audit/proofs/inclusion', undefined, audit],
-  ['GET', '/v1/audit/proofs/consistency', undefined, audit],
-  ['GET', '/v1/audit/public-key', undefined, audit],
+  ['GET', '/v1/consumers', undefined, pageQueries],
+  ['GET', '/v1/audit/checkpoints', undefined, pageQueries],
+  ['GET', '/v1/audit/proofs/inclusion', undefined, auditQueries],
+  ['GET', '/v1/audit/proofs/consistency', undefined, auditQueries],
+  ['GET', '/v1/audit/public-key', undefined, auditQueries],
   ['GET', '/v1/audit/public-keys'],
   ['GET', '/v1/audit/restores'],
   ['POST', '/v1/audit/restores', () => ({ reason: 'disk failure' })],
   ['GET', '/v1/audit/report', undefined, ['roomId=x', 'roomId=']],
-  ['GET', '/v1/audit/anomalies', undefined, [...page, ...audit]],
-  ['GET', '/v1/audit/access-log', undefined, page],
+  ['GET', '/v1/audit/anomalies', undefined, [...pageQueries, ...auditQueries]],
+  ['GET', '/v1/audit/access-log', undefined, pageQueries],
   ['GET', '/schemas/OwnerChanged/1'],
   ['GET', '/schemas/{roomId}/1'],
   ['GET', '/health/live'],
@@ -119,26 +119,26 @@ const listed: readonly Route[] = [
   ['GET', '/nothing/here'],
 ]
 
-interface Described {
+interface OpenApiOperation {
   readonly tags?: readonly string[]
   readonly requestBody?: { readonly content: { readonly 'application/json'?: { readonly example: object } } }
 }
 const { paths } = JSON.parse(readFileSync(new URL('../../../../docs/openapi.json', import.meta.url), 'utf8')) as {
-  readonly paths: Readonly<Record<string, Readonly<Record<string, Described>>>>
+  readonly paths: Readonly<Record<string, Readonly<Record<string, OpenApiOperation>>>>
 }
 /** All other commands and queries, with their examples from the OpenAPI description. New routes are therefore fuzzed automatically. */
-const described = Object.entries(paths).flatMap(([pattern, operations]) =>
+const discoveredRoutes = Object.entries(paths).flatMap(([pattern, operations]) =>
   Object.entries(operations).flatMap(([name, { tags, requestBody }]): Route[] => {
     const [method, path] = [name.toUpperCase(), pattern.replaceAll(/\{\w+\}/g, '{roomId}')]
-    const isListed = listed.some((route) => route[0] === method && route[1] === path)
+    const isListed = listedRoutes.some((route) => route[0] === method && route[1] === path)
     if (isListed || !tags?.some((tag) => tag === 'commands' || tag === 'queries')) {
       return []
     }
     const example = requestBody?.content['application/json']?.example
-    return [[method, path, example && (() => example), method === 'GET' ? page : []]]
+    return [[method, path, example && (() => example), method === 'GET' ? pageQueries : []]]
   }),
 )
-const routes = [...listed, ...described]
+const routes = [...listedRoutes, ...discoveredRoutes]
 
 const methods = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE', 'HEAD', 'OPTIONS', 'TRACE', 'PROPFIND', 'QUERY']
 
@@ -221,14 +221,14 @@ export const generateFuzzedRequest = (
   credential: string,
 ): RawRequest => {
   const { pick, chance, below } = choose
-  const [usual, pattern, makeBody, queries = []] = pick(routes)
+  const [routeMethod, pattern, makeBody, queries = []] = pick(routes)
   const roomId = pick(roomIds)
-  const method = chance(0.93) ? usual : pick(methods)
-  const path = pathOf(choose, pattern.replace('{roomId}', chance(0.85) ? encodeURIComponent(roomId) : pick(oddIds)))
-  const query = queryOf(choose, junk, queries)
-  const breaks = chance(0.004)
-  const large = chance(0.002)
-  const body = bodyOf(choose, junk, makeBody?.(choose, roomId))
+  const method = chance(0.93) ? routeMethod : pick(methods)
+  const path = generatePath(choose, pattern.replace('{roomId}', chance(0.85) ? encodeURIComponent(roomId) : pick(oddIds)))
+  const query = generateQuery(choose, junk, queries)
+  const breaksConnection = chance(0.004)
+  const isLarge = chance(0.002)
+  const body = generateBody(choose, junk, makeBody?.(choose, roomId))
   return {
     method,
     path: `${path}${query}`,
@@ -237,7 +237,7 @@ export const generateFuzzedRequest = (
         'Authorization',
         chance(0.985) ? credential : pick(['', 'Bearer', 'Bearer  x', 'Basic YTpi', `${credential} ${credential}`, 'Bearer \xff']),
       ],
-      ...(body || large
+      ...(body || isLarge
         ? [
             [
               'Content-Type',
@@ -247,14 +247,14 @@ export const generateFuzzedRequest = (
         : []),
       ...(chance(0.25) ? [['Idempotency-Key', `key-${below(400)}`] as const] : []),
       ...(chance(0.15) ? [pick(oddHeaders)] : []),
-      ...(breaks ? [pick(breakingHeaders)] : []),
+      ...(breaksConnection ? [pick(breakingHeaders)] : []),
     ],
-    ...(large ? { body: Buffer.alloc(256 * 1024 + below(3), ' ') } : body && { body }),
-    ...((breaks || large) && { ends: true }),
+    ...(isLarge ? { body: Buffer.alloc(256 * 1024 + below(3), ' ') } : body && { body }),
+    ...((breaksConnection || isLarge) && { closesConnection: true }),
   }
 }
 
-const pathOf = ({ chance, pick }: RandomChooser, path: string): string =>
+const generatePath = ({ chance, pick }: RandomChooser, path: string): string =>
   chance(0.97)
     ? path
     : pick([
@@ -270,18 +270,18 @@ const pathOf = ({ chance, pick }: RandomChooser, path: string): string =>
         `${path}%00.json`,
       ])
 
-const queryOf = ({ chance, pick, below }: RandomChooser, junk: readonly string[], queries: readonly string[]): string => {
-  const dice = chance(0.5) ? 0 : below(10)
-  if (dice < 4) {
+const generateQuery = ({ chance, pick, below }: RandomChooser, junk: readonly string[], queries: readonly string[]): string => {
+  const choice = chance(0.5) ? 0 : below(10)
+  if (choice < 4) {
     return ''
   }
-  if (dice < 8 && queries.length > 0) {
+  if (choice < 8 && queries.length > 0) {
     return `?${pick(queries)}${chance(0.3) ? `&${pick(queries)}` : ''}`
   }
   return `?${pick(['limit', 'q', '__proto__', 'constructor', 'limit[]', 'limit[a]', ''])}=${encodeURIComponent(pick(junk).toWellFormed())}`
 }
 
-const bodyOf = (choose: RandomChooser, junk: readonly string[], valid: object | undefined): Buffer | undefined => {
+const generateBody = (choose: RandomChooser, junk: readonly string[], valid: object | undefined): Buffer | undefined => {
   const { chance, pick } = choose
   if (!valid) {
     return chance(0.05) ? Buffer.from(pick(junk)) : undefined
