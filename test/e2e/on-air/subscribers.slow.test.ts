@@ -85,6 +85,17 @@ describe('event delivery with on-air recording enabled', () => {
     expect(await readTypes('/v1/consumers/seats/events')).toEqual(['SeatsChanged', 'SeatsChanged'])
   })
 
+  it('sends no on-air events to a webhook that does not list their types', async () => {
+    await world
+      .api('put', '/v1/webhooks/rooms')
+      .send({ url: `${receiver.url}/default`, from: 'start' })
+      .expect(201)
+
+    await eventually(() => listAccepted('/default', 'show').some(({ type }) => type.endsWith('RoomDestroyed')))
+    expect(listAccepted('/default', 'show').map(toShortType)).toEqual(['RoomCreated', 'RoomDestroyed'])
+    await world.api('delete', '/v1/webhooks/rooms').expect(204)
+  })
+
   it('includes on-air events in a room\'s export only if the "types" parameter lists them, and the export passes verification', async () => {
     expect(await verifyExportOf(world, '?roomId=show')).toMatchObject({ ok: true, events: 2 })
     expect(await verifyExportOf(world, `?roomId=show&types=${types.join()}`)).toMatchObject({ ok: true, events: 5 })

@@ -14,8 +14,7 @@ describe('on-air recording', () => {
     callProgram(args, { ...settingsFor(world.folder, world.sandbox.url), LIVE_RECORD_ON_AIR }, world.folder)
   const startBroadcast = async (roomId: string): Promise<void> => {
     await steps.faults()
-    await steps.create(roomId).expect(202)
-    await eventually(async () => (await world.api('get', `/v1/rooms/${roomId}`)).ok)
+    await steps.create(roomId).set('Prefer', 'wait=10').expect(200)
     await steps.act('enter', roomId, { account: 'ben' })
     await steps.act('takeSeat', roomId, { account: 'ben', seat: 1 })
     await eventually(async () => (await readPeriods(roomId)).some(({ account }: { account: string }) => account === 'ben'))
