@@ -44,8 +44,9 @@ describe("the service, when the streams that are not room streams contain other 
     (await server.get('/v1/status')).streamProblems
       .filter(({ kind }: { kind: string }) => kind === 'foreign-events')
       .map(({ stream }: { stream: string }) => stream)
-  const expectReported = (streams: readonly string[]): Promise<void> =>
-    expect.poll(listReportedStreams, waitLonger).toEqual(expect.arrayContaining([...streams]))
+  const expectReported = async (streams: readonly string[]): Promise<void> => {
+    await expect.poll(listReportedStreams, waitLonger).toEqual(expect.arrayContaining([...streams]))
+  }
   /** Appends foreign events to the streams, runs the check, and then expects the streams to be reported. */
   const withForeignEvents = async (typesByStream: Record<string, readonly string[]>, check: () => Promise<void>): Promise<void> => {
     await appendForeignEvents(server.admin, typesByStream)
