@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { JsonObject } from '#store'
 import { toMerkleLeaf } from '#audit'
+import { createApiClientEventMetadata } from '#ledger'
 import { computeRowChecksum, type EventRow } from '../../../libs/store/src/sqlite/integrity.js'
 import { startReceiver } from '../../support/receiver.js'
 import { createWorld, eventually, type World } from '../../support/world.js'
@@ -40,8 +41,15 @@ const eraseAnn = (folder: string): void => {
     put({ ...row, id: randomUUID(), stream: forget(row.stream), data: forget(row.data), metadata: left })
   }
   const { position } = db.prepare('SELECT max(position) + 1 AS position FROM events').get() as { position: number }
-  const metadata = JSON.stringify({ schema: 1, recordedAt: new Date().toISOString() })
-  put({ position, stream: 'erasures', revision: 0, id: erasure, type: 'ErasureRequested', data: '{}', metadata })
+  const metadata = JSON.stringify(createApiClientEventMetadata('admin', () => new Date().toISOString()))
+  const data = JSON.stringify({
+    erasureId: erasure,
+    reason: 'Requested',
+    rooms: 2,
+    events: 0,
+    requestedBy: { kind: 'apiKey', id: 'admin' },
+  })
+  put({ position, stream: 'erasures', revision: 0, id: erasure, type: 'ErasureRequested', data, metadata })
   db.close()
   rmSync(`${file}-head`)
   rmSync(join(folder, 'derived'), { recursive: true })
