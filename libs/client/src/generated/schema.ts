@@ -1828,17 +1828,17 @@ export interface components {
       eventId: string
       /** @description True if the request was too long and this entry was truncated. */
       cut: boolean
-      method: string
-      /** @description The route template, such as `/v1/rooms/{roomId}/reconcile`. */
-      route: string
-      query: {
-        [key: string]: string
-      }
       requestedBy: {
         /** @enum {string} */
         kind: 'oidc' | 'apiKey'
         id: string
         onBehalfOf?: string
+      }
+      method: string
+      /** @description The route template, such as `/v1/rooms/{roomId}/reconcile`. */
+      route: string
+      query: {
+        [key: string]: string
       }
     }
     AccessPage: {
@@ -2628,9 +2628,9 @@ export interface components {
       events: number
       /** @enum {string} */
       status?: 'running' | 'done'
+      requestedBy?: components['schemas']['Requester']
       /** Format: date-time */
       requestedAt?: string
-      requestedBy?: components['schemas']['Requester']
       erasureId?: string
       /** @description Null if the person who requested the erasure has since been erased. */
       reason?: string | null
@@ -3313,9 +3313,6 @@ export interface components {
           late: boolean
           /** @description Whether the room had already been destroyed, in which case the event had no effect. */
           afterDestroy: boolean
-          revision: number
-          /** @description The operation that this event confirms. The link is inferred; see `attribution`. */
-          operationId?: string
           /**
            * Format: date-time
            * @description When the event occurred, in RFC 3339 UTC with milliseconds. For requests and outcomes, this is the recording time.
@@ -3347,11 +3344,14 @@ export interface components {
           claimedAt?: string
           /** @description Who caused the event: a vendor account, an API client (of this service or of the vendor's REST API), or the system. */
           actor: components['schemas']['Actor']
+          /** @description The operation that this event confirms. The link is inferred; see `attribution`. */
+          operationId?: string
           /**
            * @description `ambiguous` if another pending operation also matched this event, otherwise `unique`.
            * @enum {string}
            */
           attribution?: 'unique' | 'ambiguous'
+          revision: number
           /** @description The number of values that were left out of `values` because the event reported too many. */
           omitted?: number
         }
@@ -3407,18 +3407,15 @@ export interface components {
     OwnersItem: {
       /** Format: date-time */
       since: string | null
-      life: number
-      from: string | null
-      to: string
-      /** @description The operation that this event confirms. The link is inferred; see `attribution`. */
-      operationId?: string
-      requestedBy?: components['schemas']['Requester']
       /**
        * Format: date-time
        * @description When the service recorded the event. It never decreases within one process.
        */
       recordedAt: string
+      life: number
       eventId: string
+      from: string | null
+      to: string
       /**
        * Format: date-time
        * @description The last time at which the previous value was known to be current. Set only if `timeSource` is `observed`.
@@ -3438,12 +3435,15 @@ export interface components {
       claimedAt?: string
       /** @description Who caused the event: a vendor account, an API client (of this service or of the vendor's REST API), or the system. */
       actor: components['schemas']['Actor']
+      /** @description The operation that this event confirms. The link is inferred; see `attribution`. */
+      operationId?: string
       /**
        * @description `ambiguous` if another pending operation also matched this event, otherwise `unique`.
        * @enum {string}
        */
       attribution?: 'unique' | 'ambiguous'
       sinceWithin?: components['schemas']['Within']
+      requestedBy?: components['schemas']['Requester']
       reason?: string
       /**
        * @description How this entry relates to the previous entry. - `gap`: an owner change is missing. Either the vendor reported an unexpected previous owner, or a reconciliation check discovered this owner. In the second case, `from` is `null`. - `inferred`: no event made this account the owner, but the event `eventId` names it as the previous or final owner. For example, a change from Anna to Ben implies that Anna was the owner.
@@ -4828,8 +4828,6 @@ export interface operations {
            *           ],
            *           "late": false,
            *           "afterDestroy": false,
-           *           "revision": 4,
-           *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
            *           "occurredAt": "2026-03-26T17:29:16.000Z",
            *           "recordedAt": "2026-03-26T17:29:16.000Z",
            *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
@@ -4839,7 +4837,9 @@ export interface operations {
            *           "actor": {
            *             "kind": "account",
            *             "id": "alice"
-           *           }
+           *           },
+           *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
+           *           "revision": 4
            *         }
            *       ],
            *       "nextCursor": null
@@ -4902,18 +4902,18 @@ export interface operations {
            *       "items": [
            *         {
            *           "since": "2026-03-26T17:29:16.000Z",
+           *           "recordedAt": "2026-03-26T17:29:16.000Z",
            *           "life": 1,
+           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
            *           "from": "alice",
            *           "to": "bob",
-           *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
-           *           "recordedAt": "2026-03-26T17:29:16.000Z",
-           *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
            *           "timeSource": "eventTime",
            *           "source": "callback",
            *           "actor": {
            *             "kind": "account",
            *             "id": "alice"
            *           },
+           *           "operationId": "5b0c2b5e-9f0e-5c56-8f5c-0d8f3a1f7a11",
            *           "reason": "Handed over for the evening",
            *           "link": "first",
            *           "late": false,
@@ -8314,13 +8314,13 @@ export interface operations {
            *           "requestId": "req-1",
            *           "eventId": "0d1f0f7e-2f0c-5a0b-9c0e-6a6f2a0b7c55",
            *           "cut": false,
-           *           "method": "GET",
-           *           "route": "/v1/audit/anomalies",
-           *           "query": {},
            *           "requestedBy": {
            *             "kind": "apiKey",
            *             "id": "dashboard"
-           *           }
+           *           },
+           *           "method": "GET",
+           *           "route": "/v1/audit/anomalies",
+           *           "query": {}
            *         }
            *       ],
            *       "nextCursor": null
