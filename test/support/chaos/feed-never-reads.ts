@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { connect, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -95,10 +96,8 @@ export const runStalledSubscriberScenario = async ({
     for (let n = 0; n < stalledSubscribers; n += 1) {
       sockets.push(openStalledSubscription(url, secret))
     }
-    await waitFor(
-      `the service to accept ${stalledSubscribers} stalled subscribers`,
-      () => countOpenSockets(pid) >= baselineSockets + stalledSubscribers,
-    )
+    // The first bytes of a response show that the service has accepted the subscriber. The bytes stay in the socket's buffer.
+    await Promise.all(sockets.map((socket) => once(socket, 'readable', { signal: AbortSignal.timeout(waitTimeoutMs) })))
     const disconnectedAfterMs = { first: Infinity, last: Infinity }
     const socketTimer = setInterval(() => {
       const remaining = countOpenSockets(pid) - baselineSockets
